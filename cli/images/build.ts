@@ -113,14 +113,17 @@ export async function buildImages(
   note: (text: string) => void,
 ): Promise<Record<string, string>> {
   const references = await referencesOf(catalogue, base);
-  for (const recipe of catalogue) {
-    if (!existsSync(join(recipe.folder, "Dockerfile"))) throw new Error(`${recipe.folder} has no Dockerfile`);
-    const ref = references[recipe.name] ?? "";
-    if ((await tryExec("docker", ["image", "inspect", "-f", "{{.Id}}", ref])) === undefined) {
+  const buildInTurn = async (recipes: readonly ImageRecipe[]) => {
+    for (const recipe of recipes) {
+      if (!existsSync(join(recipe.folder, "Dockerfile"))) throw new Error(`${recipe.folder} has no Dockerfile`);
+      const ref = references[recipe.name] ?? "";
+      if ((await tryExec("docker", ["image", "inspect", "-f", "{{.Id}}", ref])) !== undefined) continue;
       note(`building ${recipe.name}`);
       await buildOne(recipe, ref, note);
     }
-    references[recipe.name] = ref;
-  }
+  };
+  // Side by side, since packages are installed on one core. Those that copy the same file take turns, to share its layer.
+  const files = [...new Set(catalogue.map(({ fetched }) => fetched))];
+  await Promise.all(files.map((file) => buildInTurn(catalogue.filter(({ fetched }) => fetched === file))));
   return references;
 }

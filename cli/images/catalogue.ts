@@ -39,7 +39,7 @@ const hasProgram = (name: string) => existsSync(join(root, "services", name, "ma
 /** Master and agent. */
 export const mesos: ImageRecipe = { ...image("mesos"), fetched: mesosLibrary };
 
-/** Every image that set-up builds. `machine` first: the image store is made inside one. */
+/** Every image that set-up builds. */
 export const catalogue: readonly ImageRecipe[] = [
   { ...image("machine"), stored: false },
   ...imageNames.map((name) => (name === mesos.name ? mesos : hasProgram(name) ? service(name) : image(name))),

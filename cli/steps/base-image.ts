@@ -24,7 +24,12 @@ async function bootstrap(archive: string, note: (text: string) => void): Promise
   const half = `${archive}.half.tar`;
   const excludes = leftOut.map((path) => `--dpkgopt=path-exclude=${path}`);
   const licences = "--dpkgopt=path-include=/usr/share/doc/*/copyright";
-  const args = ["--variant=minbase", "--include=ca-certificates", ...excludes, licences, "bookworm", half];
+  const args = [
+    ...["--variant=minbase", "--include=ca-certificates", ...excludes, licences],
+    // As in the official image: no translations of descriptions, and no wait for the disk after each file.
+    ...['--aptopt=Acquire::Languages "none"', "--dpkgopt=force-unsafe-io"],
+    ...["bookworm", half],
+  ];
   await execAsRoot("mmdebstrap", args, { limitMs: 10 * 60_000 });
   await rename(half, archive);
 }

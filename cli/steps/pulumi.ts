@@ -59,7 +59,8 @@ async function build(go: string, folder: string, target: string, version: string
   const tool = (await readFile(join(cwd, "go.mod"), "utf8")).match(/^tool (\S+)/m)?.[1];
   if (!tool) throw new Error(`cli/toolchain/${folder}/go.mod has no tool line`);
   const flags = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${version}`;
-  await exec(go, ["build", "-ldflags", flags, "-o", join(built, target), tool], {
+  // What a debugger needs would be made only to be left out by the linker.
+  await exec(go, ["build", "-gcflags=all=-dwarf=false", "-ldflags", flags, "-o", join(built, target), tool], {
     cwd,
     limitMs: 15 * 60_000,
     env: { GOTOOLCHAIN: "local", CGO_ENABLED: "0", ...goCaches },
