@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 /** The rules of the policy pack in policy/, by name. */
 export const ruleNames = [

@@ -1,5 +1,5 @@
 import { fileSystems, maxSizeGb, maxVolumeName, volumeNamePattern } from "@drover/lib/block-volume";
-import { z } from "zod";
+import * as z from "zod";
 import { maxCoreId, parseSubnet } from "./addresses";
 import { cloudNames, sections } from "./clouds";
 import { oidc } from "./oidc-schema";

@@ -1,6 +1,4 @@
-import "reflect-metadata";
 import { createPrivateKey, createPublicKey, type KeyObject, webcrypto } from "node:crypto";
-import * as x509 from "@peculiar/x509";
 import type { Seed } from "../../plugins/drover/resources/identity";
 import { derivedKey } from "./derived-key";
 import { derive, type Logins } from "./logins";
@@ -24,6 +22,9 @@ const keyHead = Buffer.from("302e020100300506032b657004220420", "hex");
 const validity = { notBefore: new Date("2020-01-01"), notAfter: new Date("2120-01-01") };
 
 async function issue(seed: Seed, name: string) {
+  // Loaded only here: they would slow every update of a cluster without passwords inside.
+  await import("reflect-metadata");
+  const x509 = await import("@peculiar/x509");
   const secret = Buffer.concat([keyHead, derive(seed, `authority of ${name}`)]);
   const signingKey = await webcrypto.subtle.importKey("pkcs8", secret, signing, false, ["sign"]);
   const issuer = `CN=Drover ${name} ${seed.generation}`;

@@ -61,5 +61,8 @@ debuggable.debuggablePromise = (promise, context) => {
 // Each resource would take a trace of where it was made into the state, which is written twice for every resource.
 Reflect.set(require("@pulumi/pulumi").Resource, "stackTrace", () => []);
 
+// The SDK would start Node.js's debugger, to name the files of closures that are run elsewhere. It still does for the first one.
+Reflect.set(require("@pulumi/pulumi/runtime/closure/v8Hooks"), "isInitializedAsync", async () => {});
+
 // When Pulumi was killed, the SDK would report for ever that it cannot report, with a whole core and ever more memory.
 process.stderr.on("error", () => process.exit(1));

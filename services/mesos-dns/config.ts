@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import { z } from "zod";
+import * as z from "zod";
 import type { IpSource } from "./task-addresses";
 
 const port = z.number().int().min(1).max(65_535);

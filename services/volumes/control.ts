@@ -1,7 +1,7 @@
 import { request } from "node:http";
 import { HttpError, json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
-import { z } from "zod";
+import * as z from "zod";
 import { BadRequest } from "./bad-request";
 import { parseSizeGb } from "./create-options";
 import type { Driver } from "./driver";

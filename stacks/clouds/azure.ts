@@ -1,6 +1,6 @@
 import { maxSizeGb } from "@drover/lib/azure-disk";
 import { version } from "@pulumi/azure-native/package.json";
-import { z } from "zod";
+import * as z from "zod";
 import { plainWord, zones } from "../patterns";
 import { type CloudFacts, comingDisks, type VolumeProblem, type WantedVolume, zoneProblem } from "./cloud";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { formatAddress, parseAddress, type Subnet } from "../addresses";
 import { label, plainWord } from "../patterns";
 import { refused } from "../refused";

@@ -1,5 +1,5 @@
 import { version } from "@pulumi/openstack/package.json";
-import { z } from "zod";
+import * as z from "zod";
 import { plainWord, zones } from "../patterns";
 import { type CloudFacts, comingDisks, zoneProblem } from "./cloud";
 

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { parse } from "yaml";
-import { z } from "zod";
+import * as z from "zod";
 import { removeSecrets } from "../../../templates/cloud-init/secret-files";
 import { sshdConfigFile, sshdLimits } from "../../../templates/cloud-init/user-data";
 import { shellCommand, shellWord } from "../ssh/shell";

@@ -5,10 +5,8 @@ import type { Failure, ResourceHandler } from "../server/resource";
 import type { SshTarget } from "../ssh/connection";
 import { type AskChronos, type ChronosPlacement, withChronos } from "../workloads/chronos";
 import { sealed } from "../workloads/definition";
+import { type JobDefinition, type Variable, withJobVariables } from "../workloads/job-definition";
 import { areAllReplaced, notRemoved } from "../workloads/removal";
-
-/** A job as its file has it: with a `schedule`, or with the `parents` after which it runs. */
-export type JobDefinition = Readonly<Record<string, unknown>> & { readonly name: string };
 
 export interface ChronosJobInputs {
   core: SshTarget[];
@@ -20,28 +18,12 @@ export interface ChronosJobInputs {
   secretsKey?: string;
 }
 
-interface Variable {
-  name: string;
-  value: string;
-}
-
 const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
 
 /** What Chronos counts up or moves on by itself. */
 const itsOwn = ["successCount", "errorCount", "lastSuccess", "lastError", "errorsSinceLastSuccess", "schedule"];
 
 const isDependent = ({ parents }: JobDefinition) => parents !== undefined;
-
-/** The definition with more variables in its environment, in the place of those of the same names. */
-export function withJobVariables(
-  definition: JobDefinition,
-  variables: Readonly<Record<string, string>>,
-): JobDefinition {
-  const given = (definition.environmentVariables ?? []) as Variable[];
-  const others = given.filter(({ name }) => !(name in variables));
-  const more = Object.entries(variables).map(([name, value]) => ({ name, value }));
-  return { ...definition, environmentVariables: [...others, ...more] };
-}
 
 /** As Chronos gets it. */
 const whole = ({ definition, secrets, secretsKey }: ChronosJobInputs) =>

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { chronosJob, type JobDefinition } from "./chronos-job";
+import type { JobDefinition } from "../workloads/job-definition";
+import { chronosJob } from "./chronos-job";
 import { marathonApp, marathonGroup } from "./marathon-workload";
 
 const docker = (more: object = {}, container: object = {}) => ({

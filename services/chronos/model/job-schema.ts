@@ -1,5 +1,5 @@
 import type { Confinement } from "@drover/lib/framework/confinement";
-import { z } from "zod";
+import * as z from "zod";
 
 /** Readers as lenient as upstream's: numbers and booleans may be written as text, text as numbers. */
 const text = z.union([z.string(), z.number().transform(String), z.boolean().transform(String)], "must be text");

@@ -2,7 +2,7 @@ import { parseJson } from "@drover/lib/http/body";
 import { HttpError, json, type Reply } from "@drover/lib/http/reply";
 import { type Context, Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
-import { z } from "zod";
+import * as z from "zod";
 import { BadRequest } from "../bad-request";
 import type { CloudVolume } from "../cloud/backend";
 import { parseCreateOptions } from "../create-options";

@@ -1,6 +1,6 @@
 import { maxSizeGb } from "@drover/lib/azure-disk";
 import { clusterMark, fileSystems, fsMark, volumeMarks } from "@drover/lib/block-volume";
-import { z } from "zod";
+import * as z from "zod";
 import { BadRequest } from "../../bad-request";
 import { KeyedQueue } from "../../keyed-queue";
 import type { Backend, CloudSnapshot, CloudVolume, VolumeSpec } from "../backend";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Answer, Call, CloudHttp } from "../http-call";
 
 /** Azure's metadata service, which every virtual machine reaches. */

@@ -1,5 +1,5 @@
 import { clusterMark, fileSystems, fsMark, volumeMarks } from "@drover/lib/block-volume";
-import { z } from "zod";
+import * as z from "zod";
 import type { Backend, CloudSnapshot, CloudVolume, VolumeSpec } from "../backend";
 import type { Answer, Call, CloudHttp } from "../http-call";
 import type { Keystone } from "./keystone";

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import type { CloudHttp } from "../http-call";
 
 const metadataUrl = "http://169.254.169.254/openstack/latest/meta_data.json";

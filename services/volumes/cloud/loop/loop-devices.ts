@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
-import { z } from "zod";
+import * as z from "zod";
 import { command } from "../../kernel/command";
 
 /** A container starts without nodes for loop devices, and losetup sees no device that has none. */

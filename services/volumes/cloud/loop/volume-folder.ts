@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { mkdir, open, readdir, readFile, readlink, rename, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileSystems } from "@drover/lib/block-volume";
-import { z } from "zod";
+import * as z from "zod";
 import { command } from "../../kernel/command";
 import type { CloudSnapshot, CloudVolume, VolumeSpec } from "../backend";
 
