@@ -27,7 +27,7 @@ export async function startMs({ marathon }: Cluster, app: { id: string; instance
 }
 
 /** The middle one of several starts, one after the other. */
-export async function medianMs(cluster: Cluster, name: string, more: object): Promise<number> {
+async function medianMs(cluster: Cluster, name: string, more: object): Promise<number> {
   const times: number[] = [];
   for (let round = 0; round < rounds; round++) {
     times.push(await startMs(cluster, { id: `/bench-${name}-${round}`, ...more }));

@@ -1,72 +1,89 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { parseDocument } from "yaml";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { configFile, stackExists } from "../cli/system/stack";
 import { renderTable } from "../cli/system/table";
 import { run, succeeded } from "../test/cluster/support/cli";
 import { demoNginxFile } from "../test/cluster/support/local";
-import { medianMs, startMs } from "./app-start";
+import { startMs } from "./app-start";
 import { computer } from "./computer";
 
-const stack = "secure";
+/** The environment with the switch, and a copy without it: that of a cluster that is there cannot change. */
+const stacks = { off: "secure-off", on: "secure" };
 const clients = 8;
-const roundSeconds = 3;
-const rounds = 3;
+const roundMs = 2_000;
+const rounds = 7;
 
 const drover = (...words: string[]) => succeeded(run("./drover", words, { limitSeconds: 900 }));
 
-/** Answers a second, of clients that each ask again at once: the middle one of some rounds. */
+/** Answers a second, of clients that each ask again at once. */
 async function perSecond(ask: () => Promise<unknown>): Promise<number> {
-  const rates: number[] = [];
-  for (let round = 0; round < rounds; round++) {
-    const end = performance.now() + roundSeconds * 1000;
-    let answered = 0;
-    const client = async () => {
-      for (; performance.now() < end; answered++) await ask();
-    };
-    await Promise.all(Array.from({ length: clients }, client));
-    rates.push(answered / roundSeconds);
-  }
-  return rates.sort((a, b) => a - b)[Math.floor(rounds / 2)] ?? 0;
+  const end = performance.now() + roundMs;
+  let answered = 0;
+  const client = async () => {
+    for (; performance.now() < end; answered++) await ask();
+  };
+  await Promise.all(Array.from({ length: clients }, client));
+  return (answered * 1000) / roundMs;
 }
 
-/** Figures of a cluster that runs demo-nginx, all through its front door. */
-async function measure(cluster: Cluster): Promise<Record<string, number>> {
-  const page = async () => {
-    const { status } = await cluster.visit(cluster.outputs.endpoints.frontDoor?.replace("//", "//demo-nginx.") ?? "");
-    if (status !== 200) throw new Error(`demo-nginx answers ${status}`);
-  };
-  return {
-    "an app's page, requests/s": await perSecond(page),
-    "Marathon's apps, requests/s": await perSecond(() => cluster.marathon.apps()),
-    "Mesos' state, requests/s": await perSecond(() => cluster.ask("mesos", "/state-summary")),
-    "a task starts, ms": await medianMs(cluster, "command", {}),
-    "20 tasks start, ms": await startMs(cluster, { id: "/bench-twenty", instances: 20 }),
-  };
+async function page(cluster: Cluster): Promise<void> {
+  const { status } = await cluster.visit(cluster.outputs.endpoints.frontDoor?.replace("//", "//demo-nginx.") ?? "");
+  if (status !== 200) throw new Error(`demo-nginx answers ${status}`);
 }
 
-/** Makes the cluster, measures it, and takes it down: the switch of one that is there cannot change. */
-async function measureWith(isOn: boolean): Promise<Record<string, number>> {
-  const committed = readFileSync(configFile(stack), "utf8");
-  writeFileSync(configFile(stack), committed.replace(/(drover:internalAuth:) .*/, `$1 "${isOn}"`));
-  try {
-    const { seconds } = await drover("up", stack);
-    await drover("deploy", demoNginxFile, "-e", stack);
-    return { ...(await withCluster(stack, measure)), "up, s": seconds };
-  } finally {
-    await drover("down", stack, "--yes");
-    writeFileSync(configFile(stack), committed);
+/** One round of each figure, of a cluster that runs demo-nginx; all through its front door. */
+const figures: Record<string, (cluster: Cluster, round: number) => Promise<number>> = {
+  "an app's page, requests/s": (cluster) => perSecond(() => page(cluster)),
+  "Marathon's apps, requests/s": (cluster) => perSecond(() => cluster.marathon.apps()),
+  "Mesos' state, requests/s": (cluster) => perSecond(() => cluster.ask("mesos", "/state-summary")),
+  "a task starts, ms": (cluster, round) => startMs(cluster, { id: `/bench-one-${round}` }),
+  "20 tasks start, ms": (cluster, round) => startMs(cluster, { id: `/bench-twenty-${round}`, instances: 20 }),
+};
+
+const sorted = (values: readonly number[]) => [...values].sort((a, b) => a - b);
+const median = (values: readonly number[]) => sorted(values)[Math.floor(values.length / 2)] ?? Number.NaN;
+
+/** The two take turns, so that what else keeps this computer busy meets both alike. */
+async function compare(off: Cluster, on: Cluster): Promise<string[][]> {
+  const rows: string[][] = [];
+  for (const [what, measure] of Object.entries(figures)) {
+    const pairs: [number, number][] = [];
+    for (let round = 0; round <= rounds; round++) pairs.push([await measure(off, round), await measure(on, round)]);
+    // The first round only warms them up.
+    const counted = pairs.slice(1);
+    const ratios = sorted(counted.map(([without, withIt]) => withIt / without));
+    const sides = [0, 1].map((side) => median(counted.map((pair) => pair[side] ?? 0)).toFixed(0));
+    rows.push([what, ...sides, median(ratios).toFixed(2), `${ratios[0]?.toFixed(2)} to ${ratios.at(-1)?.toFixed(2)}`]);
   }
+  return rows;
+}
+
+function writeCopy(): void {
+  const copy = parseDocument(readFileSync(configFile(stacks.on), "utf8"));
+  copy.setIn(["config", "drover:internalAuth"], "false");
+  copy.setIn(["config", "drover:domain"], `${stacks.off}.drover.localhost`);
+  copy.setIn(["config", "drover:network"], { subnet: "10.89.0.0/24" });
+  copy.setIn(["config", "drover:frontDoor"], { httpPort: 8489, httpsPort: 8889 });
+  writeFileSync(configFile(stacks.off), copy.toString());
 }
 
 /** The price of `drover:internalAuth`: the environment `secure` without it and with it. `npm run bench -- internal-auth`. */
 export async function internalAuth(): Promise<number> {
   await drover("setup");
-  if (await stackExists(stack)) throw new Error(`this makes ${stack} anew, twice: \`drover down ${stack}\` first`);
-  const [off, on] = [await measureWith(false), await measureWith(true)];
-  const rows = Object.entries(off).map(([what, without]) => {
-    const withIt = on[what] ?? Number.NaN;
-    return [what, without.toFixed(0), withIt.toFixed(0), (withIt / without).toFixed(2)];
-  });
-  process.stdout.write(`\n${computer()}\n\n${renderTable([["", "off", "on", "on / off"], ...rows])}`);
-  return 0;
+  if (await stackExists(stacks.on)) throw new Error(`this makes ${stacks.on} anew: \`drover down ${stacks.on}\` first`);
+  writeCopy();
+  try {
+    for (const stack of Object.values(stacks)) {
+      await drover("up", stack);
+      await drover("deploy", demoNginxFile, "-e", stack);
+    }
+    const rows = await withCluster(stacks.off, (off) => withCluster(stacks.on, (on) => compare(off, on)));
+    const head = ["", "off", "on", "on / off", `in ${rounds} rounds`];
+    process.stdout.write(`\n${computer()}\n\n${renderTable([head, ...rows])}`);
+    return 0;
+  } finally {
+    for (const stack of Object.values(stacks)) await drover("down", stack, "--yes");
+    rmSync(configFile(stacks.off));
+  }
 }
