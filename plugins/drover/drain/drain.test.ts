@@ -31,8 +31,11 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(cluster.mesos.logs());
 });
 
+let tunnelBackMs = 0;
+
 /** The ports that the machines of a cluster have, at those of this computer. */
 async function dial(address: string, port: number) {
+  if (Date.now() < tunnelBackMs) throw new Error("the tunnel is down");
   const agent = cluster.mesos.agents[address === one.address ? 0 : 1];
   return connect(
     port === mesosMasterPort ? Number(new URL(cluster.mesos.masterUrl).port) : (agent?.port ?? 0),
@@ -42,11 +45,14 @@ async function dial(address: string, port: number) {
 
 const mesos = new MesosOperator(dial, core);
 
-async function drainIt(slave: typeof one, timeoutSeconds: number) {
+async function drainIt(slave: typeof one, timeoutSeconds: number, onLine = (_line: string) => {}) {
   const lines: string[] = [];
   const client = new MarathonClient({ urls: [marathon.url] });
   const workplace = { marathon: client, link: { dial }, machineName: (address: string) => address };
-  const drained = await drain({ cluster: workplace, core, slave, timeoutSeconds }, (line) => lines.push(line));
+  const drained = await drain({ cluster: workplace, core, slave, timeoutSeconds }, (line) => {
+    lines.push(line);
+    onLine(line);
+  });
   return { drained, lines: lines.join("\n") };
 }
 
@@ -112,6 +118,13 @@ test("an app is healthy elsewhere before it ends here; what does not end by itse
     "(?:.*\n)*slave-001: drained",
   ];
   expect(lines).toMatch(new RegExp(`^${said.join("\\n")}$`));
+}, 60_000);
+
+test("a tunnel that is down for longer than an agent may be silent does not make the agent dead", async () => {
+  const { drained } = await drainIt(one, 60, (line) => {
+    if (line.includes("gets no new tasks")) tunnelBackMs = Date.now() + 18_000;
+  });
+  expect(drained?.isAlive).toBe(true);
 }, 60_000);
 
 test("an app with a volume on a slave that is gone begins anew on another", async () => {

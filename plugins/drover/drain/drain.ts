@@ -2,8 +2,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Workplace } from "@drover/lib/marathon/workplace";
 import type { Member } from "../ready/checks";
 import type { Progress } from "../server/progress";
+import { AgentWatch } from "./agent-watch";
 import { MesosOperator } from "./mesos-operator";
-import { type AgentTask, moveApps, tasksOn, withReasons } from "./tasks";
+import { moveApps, withReasons } from "./tasks";
 
 export interface DrainArgs {
   cluster: Workplace;
@@ -22,17 +23,13 @@ export interface Drained {
 
 const pollMs = 1_000;
 
-/** A restart of an agent takes a second or two; one that answers nothing for so long has nothing left to drain. */
-const silenceLimitMs = 15_000;
-
 /** What a task may take from the signal that asks it to end until it is killed. */
 const graceSeconds = 30;
 
 /** One drain of one slave. */
 class Drain {
   private readonly mesos: MesosOperator;
-  /** Since when the agent has answered nothing; undefined while it does. */
-  private silentSinceMs: number | undefined;
+  private readonly agent: AgentWatch;
   private told = "";
 
   constructor(
@@ -40,6 +37,7 @@ class Drain {
     private readonly progress: Progress,
   ) {
     this.mesos = new MesosOperator(args.cluster.link.dial, args.core);
+    this.agent = new AgentWatch(args.cluster.link.dial, this.mesos, args.slave);
   }
 
   async run(): Promise<Drained | undefined> {
@@ -61,7 +59,7 @@ class Drain {
   private async untilMoved(agentId: string): Promise<boolean> {
     const { timeoutSeconds } = this.args;
     const until = Date.now() + timeoutSeconds * 1000;
-    while (!this.isDead()) {
+    while (!(await this.agent.isDead())) {
       const left = await this.left(agentId);
       if (left?.length === 0) return true;
       if (Date.now() >= until) {
@@ -77,7 +75,7 @@ class Drain {
   /** Names of what is worth waiting for; undefined while the agent or Marathon does not answer. */
   private async left(agentId: string): Promise<string[] | undefined> {
     const { cluster } = this.args;
-    const tasks = await this.tasks();
+    const tasks = await this.agent.tasks();
     if (!tasks) return undefined;
     if (tasks.length === 0) return [];
     const [apps, own] = await Promise.all([moveApps(cluster.marathon, agentId), this.marathonId()]);
@@ -97,7 +95,7 @@ class Drain {
   private async untilDrained(agentId: string): Promise<boolean> {
     await this.mesos.drain(agentId, graceSeconds);
     const until = Date.now() + 2 * graceSeconds * 1000;
-    while (!this.isDead()) {
+    while (!(await this.agent.isDead())) {
       const agent = await this.mesos.agentOf(this.args.slave);
       if (!agent || agent.isDrained) return true;
       if (Date.now() > until) {
@@ -105,7 +103,7 @@ class Drain {
         this.tell(`Mesos has not confirmed the end of its tasks in ${2 * graceSeconds} s, and is not waited for`);
         return true;
       }
-      const tasks = await this.tasks();
+      const tasks = await this.agent.tasks();
       if (tasks) {
         const names = tasks.map(({ name }) => name).join(", ");
         this.tell(`waits for the end of ${names || "its last task"}`);
@@ -119,22 +117,6 @@ class Drain {
   private tell(what: string): void {
     if (what !== this.told) this.progress(`${this.args.slave.hostname}: ${what}`);
     this.told = what;
-  }
-
-  /** What the agent runs; undefined when it does not answer. */
-  private async tasks(): Promise<AgentTask[] | undefined> {
-    try {
-      const tasks = await tasksOn(this.args.cluster.link.dial, this.args.slave);
-      this.silentSinceMs = undefined;
-      return tasks;
-    } catch {
-      this.silentSinceMs ??= Date.now();
-      return undefined;
-    }
-  }
-
-  private isDead(): boolean {
-    return this.silentSinceMs !== undefined && Date.now() - this.silentSinceMs >= silenceLimitMs;
   }
 }
 
