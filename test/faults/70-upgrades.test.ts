@@ -46,7 +46,10 @@ it("a broken image of a core service stops at the first machine, and the old val
       const before = readFileSync(configFile(stack), "utf8");
       const broken = "nginx:latest";
       await set("images.marathon", broken);
-      expect((await up()).code).not.toBe(0);
+      const { code, output } = await up();
+      expect(code).not.toBe(0);
+      expect(output).toMatch(/marathon on ops100 is not healthy \(`.*\/ping.*\) 180 s after its change/s);
+      expect(output).toContain(`To go back, restore the former value and run \`npm run up -- ${stack}\``);
       const looks = cluster
         .names("core")
         .map((hostname) => cluster.on(hostname, "docker inspect -f '{{.Config.Image}}' marathon || true"));
@@ -55,4 +58,29 @@ it("a broken image of a core service stops at the first machine, and the old val
       writeFileSync(configFile(stack), before);
       await succeeded(up());
     },
+  }));
+
+it("a change of ZooKeeper stops no member while another one is out, and goes through when that is back", () =>
+  underFault({
+    async happens(cluster) {
+      const member = (hostname: string) =>
+        cluster.on(hostname, "docker inspect -f '{{.Id}} {{.State.StartedAt}}' zookeeper");
+      const members = () => Promise.all(cluster.names("core").map(member));
+      const before = await members();
+      // The heap follows the limit, so the containers are replaced.
+      await set("limits.zookeeper.memoryMb", "900");
+      await cluster.on("ops120", "docker stop zookeeper");
+      try {
+        const { code, output } = await up();
+        expect(code).not.toBe(0);
+        expect(output).toMatch(/zookeeper on ops100 was left as it is.*ZooKeeper on ops120 does not serve/);
+        expect(await members()).toEqual(before);
+      } finally {
+        await cluster.on("ops120", "docker start zookeeper");
+      }
+      await succeeded(up());
+      const idOf = (seen: string) => seen.split(" ")[0];
+      expect((await members()).map(idOf).filter((id) => before.map(idOf).includes(id))).toEqual([]);
+    },
+    keepsTasks: true,
   }));

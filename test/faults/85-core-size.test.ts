@@ -128,7 +128,7 @@ it("the first machine cannot go", async () => {
 it("three become five", () => resize([1, 2, 3, 4, 5]));
 
 it("five become three, though the first attempt is killed when one member has the new list", () =>
-  resize([1, 2, 3], () => killedAt(/Gate zookeeper-ops100 updat/, stack)));
+  resize([1, 2, 3], () => killedAt(/Gate zookeeper-ops100 creat/, stack)));
 
 // A mirror of packages is in all user data, and these machines install none.
 it("other user data makes the core machines again one at a time, also when it is taken back half-way", async () => {

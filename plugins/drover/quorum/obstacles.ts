@@ -9,7 +9,7 @@ import type { SshTarget } from "../ssh/connection";
 const questionLimitMs = 3_000;
 
 /** Why the master on a machine could not stand in for another one; undefined when its log has all that was decided. */
-async function logProblem(dial: Dial, { hostname, address }: Member): Promise<string | undefined> {
+export async function logProblem(dial: Dial, { hostname, address }: Member): Promise<string | undefined> {
   try {
     const { body } = await get(dial, address, mesosMasterPort, "/metrics/snapshot", questionLimitMs);
     const isRecovered = (JSON.parse(body) as Record<string, number>)["registrar/log/recovered"] === 1;
@@ -19,7 +19,8 @@ async function logProblem(dial: Dial, { hostname, address }: Member): Promise<st
   }
 }
 
-async function zooKeeperProblem(dial: Dial, member: Member): Promise<string | undefined> {
+/** Why the member of ZooKeeper on a machine has no vote; undefined when it has. */
+export async function zooKeeperProblem(dial: Dial, member: Member): Promise<string | undefined> {
   return zooKeeperMode(dial, member).then(
     () => undefined,
     (error: Error) => `ZooKeeper on ${member.hostname} does not serve: ${error.message}`,

@@ -1,3 +1,4 @@
+import type { Member } from "../ready/checks";
 import type { SshTarget } from "../ssh/connection";
 
 /**
@@ -5,8 +6,8 @@ import type { SshTarget } from "../ssh/connection";
  * not which machines are wanted now, nor the host keys of those that have been made since.
  */
 export const thisUpdate = {
-  /** Names of the core machines that there are to be; none where no program runs, as in `pulumi destroy`. */
-  wanted: undefined as readonly string[] | undefined,
+  /** The core machines that there are to be; none where no program runs, as in `pulumi destroy`. */
+  wanted: undefined as readonly Member[] | undefined,
   /** Core machines as they were made last, by name. */
   made: new Map<string, SshTarget>(),
 };

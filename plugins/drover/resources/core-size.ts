@@ -19,7 +19,7 @@ export interface CoreSizeOutputs {
 /** Which core machines there are to be. Every machine waits for it, so a change that is refused here touches none. */
 export const coreSize: ResourceHandler<CoreSizeInputs, CoreSizeOutputs> = {
   check({ members: former }, { members, fixedBy }) {
-    thisUpdate.wanted = members.map(({ hostname }) => hostname);
+    thisUpdate.wanted = members;
     if (!former) return [];
     const reason = membershipProblem(former, members) ?? (former.length === members.length ? undefined : fixedBy);
     return reason ? [{ property: "members", reason }] : [];

@@ -1,6 +1,13 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { othersLack } from "../quorum/other-voters";
+import { knownCore, thisUpdate } from "../quorum/this-update";
+import { threeGoodLooks } from "../quorum/three-looks";
+import type { Member } from "../ready/checks";
+import { inSync } from "../ready/in-sync";
+import { ClusterLink } from "../ready/link";
 import type { Progress } from "../server/progress";
 import type { ResourceHandler } from "../server/resource";
+import { unknown } from "../server/values";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { coreLog } from "../ssh/log-command";
 import { shellCommand } from "../ssh/shell";
@@ -9,7 +16,7 @@ export interface GateInputs {
   machine: SshTarget;
   /** Name of the container. */
   container: string;
-  /** Command inside the container that succeeds when the member is healthy and in sync: its own health check. */
+  /** Command inside the container that succeeds when the member is healthy: its own health check. */
   health: string[];
   /** Changes when the container was replaced; that is what the gate waits after. */
   containerId: string;
@@ -30,6 +37,7 @@ async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void
   const { machine, container } = inputs;
   const check = shellCommand(["docker", "exec", container, ...inputs.health]);
   const until = Date.now() + inputs.timeoutSeconds * 1000;
+  const link = new ClusterLink([machine]);
   let connection: SshConnection | undefined;
   try {
     for (;;) {
@@ -37,6 +45,7 @@ async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void
       try {
         if (connection === undefined || connection.isClosed) connection = await SshConnection.connect(machine);
         await connection.exec(check, checkLimitMs);
+        await inSync[container]?.(link.dial, machine);
         return;
       } catch (error) {
         problem = (error as Error).message;
@@ -51,18 +60,52 @@ async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void
     }
   } finally {
     connection?.close();
+    link.close();
   }
 }
 
+/** @throws Error when the other members of a voter's service do not become healthy without it */
+async function waitForOthers(inputs: GateInputs, members: readonly Member[], progress: Progress): Promise<void> {
+  const { machine, container, timeoutSeconds } = inputs;
+  const { hostname, stack } = machine;
+  await threeGoodLooks(
+    () => othersLack({ container, hostname }, members, knownCore([machine])),
+    timeoutSeconds * 1000,
+    (wrong) => progress(`${container} on ${hostname} stays until the others do without it: ${wrong}`),
+  ).catch((error: Error) => {
+    throw new Error(
+      `${container} on ${hostname} was left as it is, since after ${timeoutSeconds} s the others cannot do without it: ${error.message}. Mend that first: start what is stopped, or take the change back and run \`npm run up -- ${stack}\`, which makes again what is gone. Then make the change`,
+    );
+  });
+}
+
+/** Gates that this update has removed before their containers: when they are made again, that is no first start. */
+const removed = new Set<string>();
+const nameOf = ({ container, machine }: GateInputs) => `${container}-${machine.hostname}`;
+
 /**
- * Lets a change pass from one machine to the next. Creating it does not wait, since a first quorum needs all members
- * at once; updating it, because its container was replaced, waits until that member is healthy again.
+ * Lets a change pass from one machine to the next: when its container was replaced, it waits until that member is healthy
+ * again. Its first creation does not wait, since a first quorum needs all members at once. A voter's gate also goes
+ * before its container does, and only while the others are healthy.
  */
 export const gate: ResourceHandler<GateInputs, Record<string, never>> = {
   changed: (olds, news) => olds.containerId !== news.containerId || olds.voters !== news.voters,
-  create: async () => ({}),
+  // Asked while the container is still there. Where the whole machine goes, its guard looks at the others.
+  replacedBy: ({ containerId, machine, voters }) =>
+    voters !== undefined && containerId === unknown && (machine as unknown) !== unknown ? ["containerId"] : [],
+  async create(news, progress) {
+    if (removed.delete(nameOf(news))) await waitHealthy(news, progress);
+    return {};
+  },
   async update(olds, news, progress) {
     if (olds.voters === undefined || olds.voters === news.voters) await waitHealthy(news, progress);
     return {};
+  },
+  async remove(olds, progress) {
+    const members = thisUpdate.wanted;
+    // There is no quorum to keep when the cluster goes, or gets another size.
+    if (!members || members.length !== olds.voters) return;
+    if (members.length > 1) await waitForOthers(olds, members, progress);
+    removed.add(nameOf(olds));
   },
 };

@@ -68,7 +68,7 @@ async function look(inputs: QuorumGuardInputs): Promise<string[]> {
 async function letGo(inputs: QuorumGuardInputs, progress: Progress): Promise<void> {
   const { core, members = core, hostname, timeoutSeconds } = inputs;
   // One that goes for good does so last, when the others have been a core without it for a while.
-  const isMember = thisUpdate.wanted?.includes(hostname) ?? true;
+  const isMember = thisUpdate.wanted?.some((member) => member.hostname === hostname) ?? true;
   if (isMember && members.length > 1) {
     await order
       .turn(
