@@ -46,7 +46,10 @@ export const policy = z
     maximumSlaves: z.int("a whole number").min(1, "at least 1").max(10_000, "at most 10000").default(100),
     /** The largest share of the slaves that one update may remove without being confirmed. */
     maximumRemovedShare: z.number().min(0, "0 to 1").max(1, "0 to 1").default(0.5),
-    /** True lets one update remove more slaves than that, or remove or replace data volumes. Set it for that update only. */
+    /**
+     * True lets one update remove more slaves than that, remove or replace data volumes, or slaves that have persistent
+     * volumes. Set it for that update only.
+     */
     confirmRemoval: z.boolean().default(false),
     /** Estimated cost that must not be passed, in US dollars a month. Default: no limit. */
     monthlyBudget: z.number().min(1, "at least 1").optional(),

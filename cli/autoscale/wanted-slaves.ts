@@ -9,6 +9,8 @@ export interface Resources {
 export interface Demand {
   /** How many slaves there are. */
   slaves: number;
+  /** How many of the first must stay, since the last of these has persistent volumes. */
+  held: number;
   /** What one of them offers. */
   slave: Resources;
   /** What tasks use on all of them. */
@@ -43,11 +45,11 @@ export function waitingFor(queue: readonly QueueEntry[], slave: Resources): Reso
   return sum;
 }
 
-/** How many slaves there should be: as many more as what waits needs, or one less, within the limits. */
-export function wantedSlaves({ slaves, slave, used, waiting }: Demand, limits: { min: number; max: number }): number {
+/** How many slaves there should be: as many more as what waits needs, or one less, within the limits; never fewer than are held. */
+export function wantedSlaves({ slaves, held, slave, used, waiting }: Demand, limits: { min: number; max: number }): number {
   const slavesFor = ({ cpus, mem }: Resources) => Math.max(cpus / slave.cpus, mem / slave.mem);
   const missing = Math.ceil(slavesFor(waiting));
   const enough = Math.ceil(slavesFor(used) / fullShare);
   const wanted = missing > 0 ? slaves + missing : Math.min(slaves, Math.max(slaves - 1, enough));
-  return Math.min(limits.max, Math.max(limits.min, wanted));
+  return Math.max(held, Math.min(limits.max, Math.max(limits.min, wanted)));
 }

@@ -1,9 +1,12 @@
 import type { Command } from "commander";
+import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
+import type { Member } from "../../plugins/drover/ready/checks";
 import { firstPool } from "../../stacks/pools";
 import { type Resources, waitingFor, wantedSlaves } from "../autoscale/wanted-slaves";
 import type * as Workspace from "../autoscale/workspace";
 import { type Cluster, withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
+import { coreTargets } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitsWith, wholeNumber } from "../command-line";
 import { say } from "../system/progress";
 import { stackEnvironment } from "../system/stack";
@@ -36,17 +39,25 @@ interface MesosState {
   slaves: { active: boolean; resources: Resources; used_resources: Resources }[];
 }
 
-async function demandOf(cluster: Cluster, slaves: number) {
-  const [queue, state] = await Promise.all([
+/** Slaves go from the end, and an update would refuse to remove one with persistent volumes. */
+async function heldOf({ name, outputs, link }: Cluster, slaves: readonly Member[]): Promise<number> {
+  const withVolumes = await new MesosOperator(link.dial, coreTargets(name, outputs)).withVolumes();
+  return slaves.findLastIndex(({ address }) => withVolumes.has(address)) + 1;
+}
+
+async function demandOf(cluster: Cluster, slaves: readonly Member[]) {
+  const [queue, state, held] = await Promise.all([
     cluster.marathon.queue(),
     cluster.ask<MesosState>("mesos", "/state-summary"),
+    heldOf(cluster, slaves),
   ]);
   const active = state.slaves.filter((slave) => slave.active);
   const [first] = active;
   if (!first) throw new Error("no slave is alive, so nobody can tell what one offers: see `drover status`");
   const used = (of: keyof Resources) => active.reduce((sum, slave) => sum + slave.used_resources[of], 0);
   return {
-    slaves,
+    slaves: slaves.length,
+    held,
     slave: first.resources,
     used: { cpus: used("cpus"), mem: used("mem") },
     waiting: waitingFor(queue, first.resources),
@@ -67,7 +78,7 @@ async function autoscale(stack: string, { min, max, coolDown, dryRun }: Autoscal
     return dryRun ? 0 : up(stack, { check: false });
   }
   const slaves = environment.slaves.length;
-  const demand = await withCluster(stack, (cluster) => demandOf(cluster, slaves));
+  const demand = await withCluster(stack, (cluster) => demandOf(cluster, environment.slaves));
   const wanted = wantedSlaves(demand, { min, max });
   const { waiting, used } = demand;
   say(

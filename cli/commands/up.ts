@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import type * as Definitions from "../../components/apps/check-definitions";
 import { localPorts } from "../../components/clouds/docker/names";
+import { replacedMachineVariable } from "../../plugins/drover/drain/local-volumes";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
 import { checkAccount } from "../init/check-account";
 import { refuseEarlyStep } from "../rotation/refuse-step";
@@ -82,6 +83,7 @@ export async function up(stack: string, { check }: UpOptions): Promise<number> {
   // One that was lost is no longer in the state, and is made again by that.
   const urn = machineToReplace(stack, mended)?.urn;
   if (urn) say(`${stack}: ${nameOf({ urn })} is made again, as \`drover replace\` has asked`);
+  if (urn) process.env[replacedMachineVariable] = nameOf({ urn });
   const code = await runUpdate(stack, [...updateArgs(environment), ...(urn ? ["--replace", urn] : [])]);
   if (code !== 0) {
     process.stderr.write(

@@ -7,13 +7,14 @@ import { sshTarget } from "./ssh-target";
 
 /** What each slave depends on, so that a change of all of them takes a few at a time. */
 export function rollingUpdate(environment: Environment, opts: pulumi.CustomResourceOptions): RollingUpdate {
-  const { slaves, maxUnavailable, drainTimeoutSeconds, readyTimeoutSeconds } = environment;
+  const { slaves, maxUnavailable, drainTimeoutSeconds, readyTimeoutSeconds, policy } = environment;
   return new RollingUpdate(
     "slaves",
     {
       slaves: slaves.map(({ hostname, address }) => ({ hostname, address })),
       maxUnavailable,
       timeoutSeconds: drainTimeoutSeconds + readyTimeoutSeconds,
+      confirmRemoval: policy.confirmRemoval,
     },
     opts,
   );

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from "node:timers/promises";
 import type { Dial } from "@drover/lib/http/ask";
 import type { Member } from "../ready/checks";
 import type { MesosOperator } from "./mesos-operator";
@@ -5,6 +6,7 @@ import { type AgentTask, tasksOn } from "./tasks";
 
 /** A restart of an agent takes a second or two; one that answers nothing for so long has nothing left to drain. */
 const silenceLimitMs = 15_000;
+const pollMs = 1_000;
 
 /** Asks a slave's agent, and tells one that is dead from one that cannot be asked. */
 export class AgentWatch {
@@ -39,5 +41,14 @@ export class AgentWatch {
       );
     });
     return (await this.tasks()) === undefined;
+  }
+
+  /** Asks until the agent answers, or counts as dead. */
+  async isAlive(): Promise<boolean> {
+    while (!(await this.tasks())) {
+      if (await this.isDead()) return false;
+      await delay(pollMs);
+    }
+    return true;
   }
 }

@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vi
 import type { MarathonProcess } from "../../../services/marathon/test/marathon-process";
 import { TestCluster, webServer } from "../../../services/marathon/test/test-cluster";
 import { drain } from "./drain";
+import { refuseToLoseVolumes } from "./local-volumes";
 import { MesosOperator } from "./mesos-operator";
 
 const core = [{ hostname: "ops100", address: "127.0.0.10" }];
@@ -127,7 +128,7 @@ test("a tunnel that is down for longer than an agent may be silent does not make
   expect(drained?.isAlive).toBe(true);
 }, 60_000);
 
-test("an app with a volume on a slave that is gone begins anew on another", async () => {
+test("a volume keeps its slave; when that is gone all the same, its app begins anew on another", async () => {
   const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 16 } }];
   await marathon.call("POST", "/v2/apps", {
     id: "/db",
@@ -137,6 +138,9 @@ test("an app with a volume on a slave that is gone begins anew on another", asyn
   });
   expect(await hostsOf("/db", 1)).toEqual([two.address]);
   await mesos.reactivate((await mesos.agentOf(one))?.id ?? "");
+  expect(await mesos.withVolumes()).toEqual(new Set([two.address]));
+  await refuseToLoseVolumes(dial, mesos, one);
+  await expect(refuseToLoseVolumes(dial, mesos, two)).rejects.toThrow(/slave-002 was left .* db#data#.*confirmRemoval/);
 
   const { drained } = await drainIt(two, 20);
   expect(await marathon.running("/db")).toEqual([]);
@@ -145,9 +149,11 @@ test("an app with a volume on a slave that is gone begins anew on another", asyn
   expect(await hostsOf("/web", 2)).toEqual([one.address, one.address]);
 }, 60_000);
 
-test("a dead slave is no obstacle", async () => {
+test("a dead slave is no obstacle, nor is its volume", async () => {
   await cluster.mesos.agents[0]?.end("SIGKILL");
-  const { drained, lines } = await drainIt(one, 600);
+  expect((await mesos.agentOf(one))?.volumes).toHaveLength(1);
+  // Both at once: this master soon gives the agent up by itself.
+  const [{ drained, lines }] = await Promise.all([drainIt(one, 600), refuseToLoseVolumes(dial, mesos, one)]);
   expect(drained?.isAlive).toBe(false);
   expect(lines).toContain("slave-001: does not answer");
   await mesos.markGone(drained?.agentId ?? "");

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { ask, type Dial } from "@drover/lib/http/ask";
+import type { Resource } from "@drover/lib/mesos/types";
 import { mesosMasterPort } from "@drover/lib/ports";
 import { electedMaster, type Member } from "../ready/checks";
 
@@ -9,6 +10,8 @@ export interface Agent {
   /** It gets no tasks until somebody reactivates it. */
   isDeactivated: boolean;
   isDrained: boolean;
+  /** Ids of the persistent volumes on it, used by a task or not. Marathon's begin with the app's name. */
+  volumes: string[];
 }
 
 interface AgentsAnswer {
@@ -17,10 +20,14 @@ interface AgentsAnswer {
     active?: boolean;
     deactivated?: boolean;
     drain_info?: { state: string };
+    total_resources?: Resource[];
   }[];
   /** Known to a new leader from the registry only. */
   recovered_agents?: unknown[];
 }
+
+const volumesOf = ({ total_resources = [] }: { total_resources?: Resource[] }) =>
+  total_resources.flatMap(({ disk }) => disk?.persistence?.id ?? []);
 
 const answerLimitMs = 10_000;
 
@@ -58,13 +65,24 @@ export class MesosOperator {
     const found = (await this.agents(address)).find(({ agent_info }) => agent_info.hostname === address);
     if (!found) return undefined;
     const { agent_info, deactivated = false, drain_info } = found;
-    return { id: agent_info.id.value, isDeactivated: deactivated, isDrained: drain_info?.state === "DRAINED" };
+    return {
+      id: agent_info.id.value,
+      isDeactivated: deactivated,
+      isDrained: drain_info?.state === "DRAINED",
+      volumes: volumesOf(found),
+    };
   }
 
   /** Ids of the agents that may be given tasks, by their slaves' addresses. */
   async activeAgents(): Promise<ReadonlyMap<string, string>> {
     const active = (await this.agents()).filter((agent) => agent.active && !agent.deactivated);
     return new Map(active.map(({ agent_info }) => [agent_info.hostname, agent_info.id.value]));
+  }
+
+  /** Addresses of the slaves that have persistent volumes. */
+  async withVolumes(): Promise<ReadonlySet<string>> {
+    const agents = (await this.agents()).filter((agent) => volumesOf(agent).length > 0);
+    return new Set(agents.map(({ agent_info }) => agent_info.hostname));
   }
 
   /** How many agents may be given tasks. */

@@ -10,6 +10,8 @@ export interface RollingPlan {
   maxUnavailable: number;
   /** How long one may take from the beginning of its drain until it is back. */
   timeoutSeconds: number;
+  /** True lets slaves go with their persistent volumes. */
+  confirmRemoval?: boolean;
 }
 
 /** Ids of the agents that may be given tasks, by their slaves' addresses. */
@@ -22,7 +24,7 @@ export class RollingUpdate {
   /** The agents of slaves that were let go, by address: undefined for one that was away already. */
   private readonly left = new Map<string, string | undefined>();
 
-  constructor(private readonly plan: RollingPlan) {}
+  constructor(readonly plan: RollingPlan) {}
 
   /** True for a slave that is to be there again; false for one that goes for good. */
   has({ hostname }: Member): boolean {

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { drain } from "../drain/drain";
 import { leave } from "../drain/leave";
+import { refuseToLoseVolumes, replacedMachineVariable } from "../drain/local-volumes";
 import { MesosOperator } from "../drain/mesos-operator";
 import { knownCore } from "../quorum/this-update";
 import type { ResourceHandler } from "../server/resource";
@@ -20,7 +21,7 @@ export interface DrainInputs {
 
 /**
  * Does nothing until it is removed, which is before its slave: then it empties the slave, and Mesos forgets it. A slave
- * that is made again is emptied, too, once it is its turn.
+ * that is made again is emptied, too, once it is its turn. One with persistent volumes stays unless their loss was asked for.
  */
 export const drainBeforeRemoval: ResourceHandler<DrainInputs, object> = {
   // The state names what a removal is done with.
@@ -38,6 +39,10 @@ export const drainBeforeRemoval: ResourceHandler<DrainInputs, object> = {
     await withMarathon(core, async (cluster) => {
       const mesos = new MesosOperator(cluster.link.dial, core);
       const update = currentRollingUpdate();
+      const mayLoseVolumes =
+        !update || update.plan.confirmRemoval || process.env[replacedMachineVariable] === slave.hostname;
+      // Before its turn: others would wait for the return of a slave that has never left.
+      if (!mayLoseVolumes) await refuseToLoseVolumes(cluster.link.dial, mesos, slave);
       if (update?.has(slave)) await update.turn(slave, () => mesos.activeAgents(), progress);
       const drained = await drain({ cluster, core, slave, timeoutSeconds }, progress);
       if (!drained) return;
