@@ -46,7 +46,10 @@ export function waitingFor(queue: readonly QueueEntry[], slave: Resources): Reso
 }
 
 /** How many slaves there should be: as many more as what waits needs, or one less, within the limits; never fewer than are held. */
-export function wantedSlaves({ slaves, held, slave, used, waiting }: Demand, limits: { min: number; max: number }): number {
+export function wantedSlaves(
+  { slaves, held, slave, used, waiting }: Demand,
+  limits: { min: number; max: number },
+): number {
   const slavesFor = ({ cpus, mem }: Resources) => Math.max(cpus / slave.cpus, mem / slave.mem);
   const missing = Math.ceil(slavesFor(waiting));
   const enough = Math.ceil(slavesFor(used) / fullShare);

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
 import type { Member } from "../../plugins/drover/ready/checks";
 import { firstPool } from "../../stacks/pools";
+import { forgetChange, isOwnChange, noteChange } from "../autoscale/own-change";
 import { type Resources, waitingFor, wantedSlaves } from "../autoscale/wanted-slaves";
 import type * as Workspace from "../autoscale/workspace";
 import { type Cluster, withCluster } from "../cluster/cluster";
@@ -72,12 +73,13 @@ async function autoscale(stack: string, { min, max, coolDown, dryRun }: Autoscal
       `${stack} also has the pool ${other.name}, and Marathon's queue does not tell which pool is waited for. Set the numbers in the environment's file yourself`,
     );
   }
-  if ((await runningOutputs(stack)).slaves < environment.slaves.length) {
-    // Or what waits would be counted again at every run. A smaller number may be an edit that is not meant yet.
-    say(`${stack}: the update to ${environment.slaves.length} slaves has to be finished first`);
-    return dryRun ? 0 : up(stack, { check: false });
-  }
   const slaves = environment.slaves.length;
+  if ((await runningOutputs(stack)).slaves < slaves || isOwnChange(stack, slaves)) {
+    // Or what waits would be counted again at every run, and a slave that was to go would stay.
+    say(`${stack}: the update to ${slaves} slaves has to be finished first`);
+    return dryRun ? 0 : update(stack);
+  }
+  if (!dryRun) forgetChange(stack);
   const demand = await withCluster(stack, (cluster) => demandOf(cluster, environment.slaves));
   const wanted = wantedSlaves(demand, { min, max });
   const { waiting, used } = demand;
@@ -94,7 +96,14 @@ async function autoscale(stack: string, { min, max, coolDown, dryRun }: Autoscal
     );
     return 0;
   }
+  noteChange(stack, wanted);
   await setSlaves(stack, wanted);
-  // Nobody watches this update, so it is Drover's own, which clears up after one that was killed.
-  return up(stack, { check: false });
+  return update(stack);
+}
+
+/** Nobody watches this update, so it is Drover's own, which clears up after one that was killed. */
+async function update(stack: string): Promise<number> {
+  const code = await up(stack, { check: false });
+  if (code === 0) forgetChange(stack);
+  return code;
 }

@@ -2,6 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { keyFile, knownHosts } from "../../components/machines/ssh-options";
+import { forgetChange } from "../autoscale/own-change";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
 import { setUpTools } from "../setup";
 import { exportState, protectedIn, resourcesIn, type State } from "../stack/deployment";
@@ -76,6 +77,7 @@ async function down(stack: string, isSure: boolean): Promise<number> {
   await removeLeft(stack, (await lookHere(stack, {})).left.filter(goes));
   dropEncryptionSalt(stack);
   forgetReplacement(stack);
+  forgetChange(stack);
   for (const file of [keyFile(stack), knownHosts(stack)]) rmSync(join(root, file), { force: true });
   say(
     `${stack}: nothing ${stays ? "else " : ""}of it is left; the cache (image store, images, toolchain) stays for the next time`,
