@@ -2,18 +2,17 @@ import type { Command } from "commander";
 import { copiedVolume } from "../../components/storage/gluster-options";
 import { obstacles, type Quorum } from "../../plugins/drover/quorum/obstacles";
 import { threeGoodLooks } from "../../plugins/drover/quorum/three-looks";
-import { emptyMark } from "../../plugins/drover/resources/quorum-guard";
-import { SshConnection } from "../../plugins/drover/ssh/connection";
 import { runningOutputs } from "../cluster/outputs";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
-import { orderReplacement } from "../stack/replacement";
+import { exportState } from "../stack/deployment";
+import { markAsEmpty, unmark } from "../stack/empty-mark";
+import { machineIn } from "../stack/recovery";
+import { forgetReplacement, hasBegunToGo, machineToReplace, orderReplacement } from "../stack/replacement";
 import { isConfirmed } from "../system/ask";
 import { say } from "../system/progress";
 import { type Outputs, stackEnvironment } from "../system/stack";
 import { up } from "./up";
-
-const commandLimitMs = 10_000;
 
 export function addReplace(drover: Command): void {
   const command = drover.command("replace");
@@ -66,11 +65,15 @@ async function replace(stack: string, hostname: string, isSure: boolean): Promis
     process.stderr.write("Nothing was done.\n");
     return exitCodes.failed;
   }
-  orderReplacement(stack, machine);
-  if (isCore) await markAsEmpty(stack, outputs, machine);
-  const code = await up(stack, { check: false });
+  const code = await makeAgain(stack, outputs, machine);
   if (code !== 0 || !isCore) return code;
   const now = await runningOutputs(stack);
+  // Its guard takes the mark away last, and lets a machine go on which it has failed, since that may be dead.
+  if (await unmark(sshTarget(stack, now, findMachine(stack, now, hostname)))) {
+    throw new Error(
+      `${hostname} was made again, but its data disk could not be emptied. \`drover replace ${hostname}\` tries again`,
+    );
+  }
   await threeGoodLooks(
     () => obstacles(quorum(now)),
     environment.readyTimeoutSeconds * 1000,
@@ -80,14 +83,28 @@ async function replace(stack: string, hostname: string, isSure: boolean): Promis
   return 0;
 }
 
-/** The disk outlives its machine: whoever empties it must be told before the machine goes. */
-async function markAsEmpty(stack: string, outputs: Outputs, machine: Machine): Promise<void> {
+/**
+ * Orders the replacement, and runs the update. When that fails before the machine was touched the order is withdrawn: an
+ * update for another purpose would carry it out days later. @returns the exit code
+ */
+async function makeAgain(stack: string, outputs: Outputs, machine: Machine): Promise<number> {
+  const { hostname } = machine;
+  const marked = machine.role === "core" ? sshTarget(stack, outputs, machine) : undefined;
+  const before = await exportState(stack);
+  // An earlier attempt may have stopped or emptied it.
+  const wasOrdered = machineToReplace(stack, before) === machineIn(before, hostname);
+  orderReplacement(stack, machine);
+  let code: number | undefined;
   try {
-    const connection = await SshConnection.connect(sshTarget(stack, outputs, machine));
-    await connection.exec(`sudo touch ${emptyMark}`, commandLimitMs).finally(() => connection.close());
-  } catch (error) {
-    say(
-      `${machine.hostname} does not answer, so what is on its data disk comes back with it: ${(error as Error).message}`,
-    );
+    if (marked) await markAsEmpty(marked);
+    code = await up(stack, { check: false });
+    return code;
+  } finally {
+    if (code !== 0 && !wasOrdered && !hasBegunToGo(before, await exportState(stack), hostname)) {
+      forgetReplacement(stack);
+      if (marked) await unmark(marked);
+      const undrain = marked ? "" : `. If its drain had begun, \`drover undrain ${hostname}\` brings it back`;
+      say(`${hostname} was not replaced, and no later update will do it: \`drover replace\` asks again${undrain}`);
+    }
   }
 }

@@ -10,6 +10,8 @@ export interface StateResource {
   protect?: boolean;
   /** Stays where it is when the stack goes. */
   retainOnDelete?: boolean;
+  /** Was removed, and is not made again yet. */
+  pendingReplacement?: boolean;
   inputs?: Record<string, unknown>;
   outputs?: Record<string, unknown>;
   dependencies?: string[];

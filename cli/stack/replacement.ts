@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stateDir } from "../system/paths";
-import type { State, StateResource } from "./deployment";
+import { nameOf, resourcesIn, type State, type StateResource } from "./deployment";
 import { machineIn } from "./recovery";
 
 // A machine is stopped, and a core machine emptied, before it goes. Where `replace` is killed then, nothing in the state
@@ -29,7 +29,24 @@ export function machineToReplace(stack: string, state: State): StateResource | u
   return [machine?.id, ...Object.values(machine?.outputs ?? {})].includes(instance) ? machine : undefined;
 }
 
-/** When an update has come to its end, or the cluster has gone. */
+/** A machine and what is removed before it, as far as no removal of them has begun. */
+function untouched(state: State, hostname: string): string[] {
+  const names = [`quorum-${hostname}`, `guard-${hostname}`, `${hostname}-drain`];
+  const machine = machineIn(state, hostname);
+  const cutOff = (state.deployment?.pending_operations ?? []).map(({ resource }) => resource.urn);
+  return resourcesIn(state)
+    .filter((resource) => resource === machine || names.includes(nameOf(resource)))
+    .filter(({ urn, pendingReplacement }) => !pendingReplacement && !cutOff.includes(urn))
+    .map(({ urn, id }) => `${urn} ${id}`);
+}
+
+/** True when an update between two states has begun to take a machine away. */
+export function hasBegunToGo(before: State, after: State, hostname: string): boolean {
+  const left = untouched(after, hostname);
+  return untouched(before, hostname).some((resource) => !left.includes(resource));
+}
+
+/** When an update has come to its end, the order is withdrawn, or the cluster has gone. */
 export function forgetReplacement(stack: string): void {
   rmSync(fileOf(stack), { force: true });
 }

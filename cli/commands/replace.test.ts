@@ -1,0 +1,73 @@
+import { rmSync } from "node:fs";
+import { Command } from "commander";
+import { afterAll, beforeEach, expect, it, vi } from "vitest";
+import { SshConnection } from "../../plugins/drover/ssh/connection";
+import { exportState, type State, type StateResource } from "../stack/deployment";
+import { forgetReplacement, machineToReplace } from "../stack/replacement";
+import { stateDir } from "../system/paths";
+import { addReplace } from "./replace";
+import { up } from "./up";
+
+vi.mock("../system/paths", async (original) => ({
+  ...(await original<object>()),
+  stateDir: (await import("node:fs")).mkdtempSync(`${(await import("node:os")).tmpdir()}/replace-`),
+}));
+vi.mock("./up");
+vi.mock("../system/progress");
+vi.mock("../cluster/ssh-targets", () => ({ sshTarget: () => ({}) }));
+vi.mock("../../components/storage/gluster-options");
+vi.mock("../system/stack", () => ({ environments: () => ["ci"], stackEnvironment: () => ({}) }));
+vi.mock("../stack/deployment", async (original) => ({ ...(await original<object>()), exportState: vi.fn() }));
+vi.mock("../cluster/outputs", () => ({
+  runningOutputs: async () => ({ machines: [{ hostname: "ops110", role: "core", instance: "old" }] }),
+}));
+vi.mock("../../plugins/drover/quorum/three-looks", () => ({ threeGoodLooks: async () => {} }));
+
+const machine = { urn: "::ops110", type: "docker:index/container:Container", id: "old" };
+const guard = { urn: "::quorum-ops110", type: "drover:index:QuorumGuard", id: "quorum-ops110" };
+const stateOf = (...resources: StateResource[]): State => ({ deployment: { resources } });
+
+let isMarked: boolean;
+beforeEach(() => {
+  isMarked = false;
+  forgetReplacement("ci");
+  vi.mocked(exportState).mockResolvedValue(stateOf(machine, guard));
+  const exec = async (command: string) => {
+    const before = isMarked;
+    isMarked = command.includes("touch");
+    return before ? "removed" : "";
+  };
+  vi.spyOn(SshConnection, "connect").mockResolvedValue({ exec, close() {} } as unknown as SshConnection);
+});
+afterAll(() => rmSync(stateDir, { recursive: true }));
+
+/** What a replacement whose `up` does this leaves for the next one. */
+async function leftBy(update: () => Promise<number>) {
+  vi.mocked(up).mockImplementation(update);
+  const drover = new Command();
+  addReplace(drover);
+  await drover.parseAsync(["replace", "ops110", "-e", "ci", "--yes"], { from: "user" }).catch(() => {});
+  return { isOrdered: machineToReplace("ci", stateOf(machine)) !== undefined, isMarked };
+}
+
+it.each([
+  ["its own checks", () => Promise.reject(new Error("the disk is full"))],
+  ["a policy", async () => 1],
+])("order and mark are withdrawn when `up` is stopped by %s", async (_, update) => {
+  expect(await leftBy(update)).toEqual({ isOrdered: false, isMarked: false });
+});
+
+it.each([
+  ["has gone", stateOf(machine, { ...guard, pendingReplacement: true })],
+  [
+    "was cut off",
+    { deployment: { resources: [machine, guard], pending_operations: [{ type: "deleting", resource: guard }] } },
+  ],
+])("they stay when the machine's guard %s, also after a second attempt that is refused", async (_, state) => {
+  const begin = async () => {
+    vi.mocked(exportState).mockResolvedValue(state);
+    return 1;
+  };
+  expect(await leftBy(begin)).toEqual({ isOrdered: true, isMarked: true });
+  expect(await leftBy(async () => 1)).toEqual({ isOrdered: true, isMarked: true });
+});
