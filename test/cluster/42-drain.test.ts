@@ -1,10 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { configFile } from "../../cli/system/stack";
-import { pulumi } from "./support/cli";
+import { pulumi, run, succeeded } from "./support/cli";
 import { Load } from "./support/load";
 import { LocalCluster } from "./support/local";
 import { registeredSlaves, setSlaves } from "./support/slaves";
+import { expected, until } from "./support/until";
 import { updated } from "./support/update";
 
 const config = readFileSync(configFile("local"), "utf8");
@@ -56,4 +57,27 @@ it("slaves that are made again go one after the other, under requests too, and t
   expect(await registeredSlaves(cluster)).toEqual(["10.77.0.20", "10.77.0.21"]);
   expect((await agents()).slaves.filter(({ active, id }) => active && before.includes(id))).toEqual([]);
   await cluster.healthyTasks(instances, 30);
+});
+
+it("`drover drain` empties a slave under requests, and after `undrain` it takes tasks again", async () => {
+  const [stays, drained] = ["10.77.0.20", "10.77.0.21"];
+  const hostname = cluster.hostnameOf(drained);
+  const load = new Load(cluster.door, "demo-nginx", 120);
+  try {
+    await succeeded(run("./drover", ["drain", hostname])).finally(() => load.stop());
+    expect(load.failures).toEqual([]);
+    const tasks = await cluster.healthyTasks(instances, 1);
+    expect(new Set(tasks.map(({ host }) => host))).toEqual(new Set([stays]));
+  } finally {
+    await succeeded(run("./drover", ["undrain", hostname]));
+  }
+
+  const path = "/v2/apps/undrained?force=true";
+  const body = { cmd: "sleep 600", cpus: 0.05, mem: 32, constraints: [["hostname", "CLUSTER", drained]] };
+  await cluster.door.marathon(path, { method: "PUT", body });
+  await until(`a task on ${hostname}`, 30, async () => {
+    const { app } = await cluster.door.marathon<{ app: { tasksRunning: number } }>(path);
+    expected(app.tasksRunning === 1, app.tasksRunning);
+    return true;
+  }).finally(() => cluster.door.marathon(path, { method: "DELETE" }));
 });

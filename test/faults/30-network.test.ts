@@ -33,6 +33,7 @@ function blocked(service: Led, port: number, seconds: number): Promise<void> {
       });
     },
     keepsTasks: true,
+    keepsSchedule: true,
     // A master that nobody reaches gives up after its pings and a write of the registry, 35 s; and the front proxy
     // beside it, which gets a third of the questions, reaches no other one either.
     leaderlessSeconds: 75,
@@ -51,6 +52,7 @@ it("the machine of ZooKeeper's leader falls silent for 30 s, and no task is kill
     happens: async (cluster) =>
       dropped(cluster, await cluster.zooKeeperLeader(), ["INPUT -i eth0", "OUTPUT -o eth0"], () => delay(30_000)),
     keepsTasks: true,
+    keepsSchedule: true,
     lostPages: 1,
   }));
 
@@ -67,6 +69,7 @@ it.each(["mesos", "chronos"] as const)(
           dropped(cluster, few[1], rules.flat(), () => delay(200_000)),
         );
       },
+      keepsSchedule: true,
       // The front proxy in the smaller half serves apps, so it goes on getting a third of the questions.
       leaderlessSeconds: 110,
     }),

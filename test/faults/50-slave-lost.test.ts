@@ -1,4 +1,5 @@
 import { it } from "vitest";
+import { resolve } from "../cluster/support/machine";
 import { expected, until } from "../cluster/support/until";
 import { underFault } from "./support/under-fault";
 
@@ -18,6 +19,13 @@ it("the slave of the database loses its power: the volume and every row are on a
       const hostname = await place();
       await cluster.powerOff(hostname);
       await until("the database on another slave", 120, async () => (await place()) !== hostname || undefined);
+      for (const server of cluster.names("core")) {
+        await until(`${server} to name only the new slave`, 30, async () => {
+          const found = await resolve(cluster.address(server), "postgis.marathon.mesos");
+          expected(found.join() === cluster.address(await place()), found);
+          return true;
+        });
+      }
       await cluster.powerOn(hostname);
     },
     lostPages: 1,

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import type { App } from "@drover/lib/marathon/types";
 import { root } from "../../../cli/system/paths";
 import type { Outputs } from "../../../cli/system/stack";
@@ -26,6 +27,10 @@ while (1) {
 }`;
 
 const job = `bash -c 'exec 3<>/dev/tcp/$HOST/${pagePort}; printf "GET /runs/$CHRONOS_JOB_RUN_TIME.$CHRONOS_JOB_RUN_ATTEMPT HTTP/1.0\\r\\n\\r\\n" >&3; head -n 1 <&3 | grep -q " 200"'`;
+
+/** The job is due every 5 s: so long between two runs means that one was left out. */
+const gapMs = 9_000;
+const watchedMs = 30_000;
 
 /** A routed app of two instances, the database behind it, and a job that writes to it every few seconds. */
 export class Ledger {
@@ -110,6 +115,17 @@ docker exec -u postgres $c psql -qAtc "${statement}" 2>/dev/null && exit 0; done
     const slaves = machines.filter(({ role }) => role === "slave");
     const lists = slaves.map(({ hostname }) => this.cluster.on(hostname, "docker ps -q -f ancestor=postgis:15-3.3"));
     return (await Promise.all(lists)).flatMap((list) => list.split("\n").filter(Boolean));
+  }
+
+  /** Watches the job for a while from now on. @returns the times between its runs that are too long, in ms */
+  async gaps(): Promise<number[]> {
+    const sinceMs = Date.now();
+    await delay(watchedMs);
+    const times = await until("the job's next run", 30, async () => {
+      const due = (await this.ids("runs")).map((id) => Number.parseInt(id, 10)).filter((ms) => ms > sinceMs);
+      return due.some((ms) => ms > sinceMs + watchedMs) ? due.sort((a, b) => a - b) : undefined;
+    });
+    return times.map((ms, i) => ms - (times[i - 1] ?? sinceMs)).filter((ms) => ms > gapMs);
   }
 
   /** Ids that were written down, in either table. */

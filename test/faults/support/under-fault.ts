@@ -17,6 +17,8 @@ export interface Fault {
   lostPages?: number;
   /** No task of the app or the database may end. */
   keepsTasks?: boolean;
+  /** Once all is well, every run of the job that falls due must happen. Takes half a minute more. */
+  keepsSchedule?: boolean;
 }
 
 const tellEveryMs = 15_000;
@@ -74,6 +76,7 @@ export async function underFault(fault: Fault): Promise<void> {
     const after = await untilWell();
     if (fault.keepsTasks) expect.soft(after, "containers of tasks").toEqual(before);
     recoverySeconds = (Date.now() - over) / 1000;
+    if (fault.keepsSchedule) expect.soft(await ledger.gaps(), "gaps between runs of the job").toEqual([]);
   } catch (error) {
     // Or every later fault would fail, too.
     await cluster.powerOn(...cluster.names("core"), ...cluster.names("slave")).catch(() => {});
