@@ -1,9 +1,13 @@
 import type { Command } from "commander";
+import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
+import type { Member } from "../../plugins/drover/ready/checks";
 import { firstPool } from "../../stacks/pools";
+import { forgetChange, isOwnChange, noteChange } from "../autoscale/own-change";
 import { type Resources, waitingFor, wantedSlaves } from "../autoscale/wanted-slaves";
 import type * as Workspace from "../autoscale/workspace";
 import { type Cluster, withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
+import { coreTargets } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitsWith, wholeNumber } from "../command-line";
 import { say } from "../system/progress";
 import { stackEnvironment } from "../system/stack";
@@ -36,17 +40,25 @@ interface MesosState {
   slaves: { active: boolean; resources: Resources; used_resources: Resources }[];
 }
 
-async function demandOf(cluster: Cluster, slaves: number) {
-  const [queue, state] = await Promise.all([
+/** Slaves go from the end, and an update would refuse to remove one with persistent volumes. */
+async function heldOf({ name, outputs, link }: Cluster, slaves: readonly Member[]): Promise<number> {
+  const withVolumes = await new MesosOperator(link.dial, coreTargets(name, outputs)).withVolumes();
+  return slaves.findLastIndex(({ address }) => withVolumes.has(address)) + 1;
+}
+
+async function demandOf(cluster: Cluster, slaves: readonly Member[]) {
+  const [queue, state, held] = await Promise.all([
     cluster.marathon.queue(),
     cluster.ask<MesosState>("mesos", "/state-summary"),
+    heldOf(cluster, slaves),
   ]);
   const active = state.slaves.filter((slave) => slave.active);
   const [first] = active;
   if (!first) throw new Error("no slave is alive, so nobody can tell what one offers: see `drover status`");
   const used = (of: keyof Resources) => active.reduce((sum, slave) => sum + slave.used_resources[of], 0);
   return {
-    slaves,
+    slaves: slaves.length,
+    held,
     slave: first.resources,
     used: { cpus: used("cpus"), mem: used("mem") },
     waiting: waitingFor(queue, first.resources),
@@ -61,13 +73,14 @@ async function autoscale(stack: string, { min, max, coolDown, dryRun }: Autoscal
       `${stack} also has the pool ${other.name}, and Marathon's queue does not tell which pool is waited for. Set the numbers in the environment's file yourself`,
     );
   }
-  if ((await runningOutputs(stack)).slaves < environment.slaves.length) {
-    // Or what waits would be counted again at every run. A smaller number may be an edit that is not meant yet.
-    say(`${stack}: the update to ${environment.slaves.length} slaves has to be finished first`);
-    return dryRun ? 0 : up(stack, { check: false });
-  }
   const slaves = environment.slaves.length;
-  const demand = await withCluster(stack, (cluster) => demandOf(cluster, slaves));
+  if ((await runningOutputs(stack)).slaves < slaves || isOwnChange(stack, slaves)) {
+    // Or what waits would be counted again at every run, and a slave that was to go would stay.
+    say(`${stack}: the update to ${slaves} slaves has to be finished first`);
+    return dryRun ? 0 : update(stack);
+  }
+  if (!dryRun) forgetChange(stack);
+  const demand = await withCluster(stack, (cluster) => demandOf(cluster, environment.slaves));
   const wanted = wantedSlaves(demand, { min, max });
   const { waiting, used } = demand;
   say(
@@ -83,7 +96,14 @@ async function autoscale(stack: string, { min, max, coolDown, dryRun }: Autoscal
     );
     return 0;
   }
+  noteChange(stack, wanted);
   await setSlaves(stack, wanted);
-  // Nobody watches this update, so it is Drover's own, which clears up after one that was killed.
-  return up(stack, { check: false });
+  return update(stack);
+}
+
+/** Nobody watches this update, so it is Drover's own, which clears up after one that was killed. */
+async function update(stack: string): Promise<number> {
+  const code = await up(stack, { check: false });
+  if (code === 0) forgetChange(stack);
+  return code;
 }
