@@ -39,7 +39,7 @@ function coreServices({ chronos: { placement }, dhcp }: Environment): Partial<Re
 type CoreServicePlan = (machine: PlannedCore, context: CoreContext) => ServiceSpec;
 
 /** HAProxy does not start without a set of routes, and the edge writes the first, empty one. */
-const after: Partial<Record<ServiceName, ServiceName>> = { haproxy: "edge" };
+const beside: Partial<Record<ServiceName, ServiceName>> = { haproxy: "edge" };
 
 /** They come first. Others would begin with no names and no routes while these have no majority. */
 const voting: readonly ServiceName[] = ["zookeeper", "mesos-master"];
@@ -56,10 +56,10 @@ export function makeCoreServices(
   const made = new Map<string, CoreService>();
   let quorum: pulumi.Input<pulumi.Resource> = resize.handOver;
   for (const [name, plan] of Object.entries(coreServices(environment)) as [ServiceName, CoreServicePlan][]) {
-    const before = made.get(after[name] ?? "");
     const spec = (machine: PlannedCore) => withLogins(plan(machine, context), environment, context.logins);
     const order = {
-      after: [quorum, ...(before ? [before] : [])],
+      after: [quorum],
+      beside: made.get(beside[name] ?? ""),
       ...(voting.includes(name) && { voters: hosts.length }),
     };
     made.set(name, new CoreService(name, { environment, local, hosts, spec, ...order }, opts));
