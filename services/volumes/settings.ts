@@ -38,7 +38,7 @@ export interface Settings {
   /** Backend loop: the shared folder. */
   loopFolder: string;
   /** Backend cinder. */
-  cinder: { authUrl?: string; region?: string; credentialId?: string; credentialSecret?: string };
+  cinder: { authUrl?: string; region?: string; credentialId?: string; credentialSecret?: string; defaultType?: string };
   /** Backend azuredisk. */
   azure: { clientId?: string; managementUrl: string };
 }
@@ -65,6 +65,8 @@ const FLAGS = {
   loop_folder: textFlag(blockStoreFolder),
   cinder_auth_url: textFlag(),
   cinder_region: textFlag(),
+  /** Of a volume that names none. Default: the cloud's choice, which may not encrypt. */
+  cinder_default_type: textFlag(),
   cinder_credential_id: textFlag(),
   /** `file:///…`, so that the secret is in no process list. */
   cinder_credential_secret: textFlag(),
@@ -92,6 +94,7 @@ export function readSettings(environment: Record<string, string | undefined>): S
     cinder: {
       authUrl: values.cinder_auth_url,
       region: values.cinder_region,
+      defaultType: values.cinder_default_type,
       credentialId: values.cinder_credential_id,
       credentialSecret: values.cinder_credential_secret,
     },

@@ -184,6 +184,7 @@ describe("openstack", () => {
       const text = userData(instances(there).get("slave-000"));
       expect(text).toContain("NODE_EXTRA_CA_CERTS=/etc/drover/volumes/authority.pem");
       expect(text).toContain("VOLUMES_CINDER_REGION=RegionOne");
+      expect(text).toContain("VOLUMES_CINDER_DEFAULT_TYPE=LUKS");
       expect(text).toContain("the cloud's authority");
     });
 

@@ -142,7 +142,7 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     const { serviceCatalogs } = identity.getAuthScopeOutput({ name: "drover" }, this.scope.opts);
     return serviceCatalogs.apply((catalog) => ({
       files: [...awaitSecrets([credential]), ...(authority ? [authority] : [])],
-      volumesEnv: cinderEnv(keystoneUrl(catalog, region), region, authority !== undefined),
+      volumesEnv: cinderEnv(keystoneUrl(catalog, region), this.scope.settings, authority !== undefined),
     }));
   }
 

@@ -43,11 +43,16 @@ export function keystoneUrl(catalog: readonly CatalogEntry[], region?: string): 
   return `${found.url.replace(/\/(v3\/?)?$/, "")}/v3`;
 }
 
-/** What the volume driver of a slave must know to log in: the secret itself is in files that come over SSH. */
-export function cinderEnv(authUrl: string, region: string | undefined, ownAuthority: boolean): Record<string, string> {
+/** What the volume driver of a slave must know to log in and make volumes: the secret itself is in files that come over SSH. */
+export function cinderEnv(
+  authUrl: string,
+  { region, volumeType }: { region?: string; volumeType?: string },
+  ownAuthority: boolean,
+): Record<string, string> {
   return {
     VOLUMES_CINDER_AUTH_URL: authUrl,
     ...(region && { VOLUMES_CINDER_REGION: region }),
+    ...(volumeType && { VOLUMES_CINDER_DEFAULT_TYPE: volumeType }),
     VOLUMES_CINDER_CREDENTIAL_ID: `file://${cinderFiles.credentialId}`,
     VOLUMES_CINDER_CREDENTIAL_SECRET: `file://${cinderFiles.credentialSecret}`,
     ...(ownAuthority && { NODE_EXTRA_CA_CERTS: cinderFiles.authority }),

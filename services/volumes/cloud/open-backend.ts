@@ -46,5 +46,12 @@ export async function openBackend(settings: Settings): Promise<Backend> {
     credentialSecret: needed(cinder.credentialSecret, "VOLUMES_CINDER_CREDENTIAL_SECRET"),
   });
   const server = await ownServerId(new CloudHttp(slave, { ...usualPace, answerLimitMs: nearbyLimitMs }));
-  return new CinderBackend({ http, keystone, cluster, server, deviceOf: (id) => diskBySerial(id) });
+  return new CinderBackend({
+    http,
+    keystone,
+    cluster,
+    server,
+    defaultType: cinder.defaultType,
+    deviceOf: (id) => diskBySerial(id),
+  });
 }

@@ -39,6 +39,8 @@ export interface CinderArgs {
   cluster: string;
   /** Nova's id of this machine. */
   server: string;
+  /** Of a volume that names none. Default: the cloud's choice. */
+  defaultType?: string;
   /** The block device of a volume on this machine; undefined while it is not there. */
   deviceOf: (volumeId: string) => Promise<string | undefined>;
 }
@@ -72,7 +74,8 @@ export class CinderBackend implements Backend {
         volume: {
           name,
           size: spec.sizeGb,
-          volume_type: spec.type,
+          // A snapshot's copy has the type of its volume: Cinder may refuse another.
+          volume_type: spec.type ?? (spec.snapshot ? undefined : this.args.defaultType),
           metadata: volumeMarks(this.args.cluster, spec.fs),
           snapshot_id: spec.snapshot && (await this.snapshotId(name, spec.snapshot)),
         },

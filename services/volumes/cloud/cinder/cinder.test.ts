@@ -21,7 +21,7 @@ beforeEach(async () => {
   const credential = { credentialId: "id", credentialSecret: "hush", region: "one" };
   const keystone = new Keystone(http, { authUrl: `${cloud.http.url}/v3`, ...credential });
   const deviceOf = async (id: string) => `/dev/disk/by-id/virtio-${id.slice(0, 20)}`;
-  backend = new CinderBackend({ http, keystone, cluster: "test", server: "server-b", deviceOf });
+  backend = new CinderBackend({ http, keystone, cluster: "test", server: "server-b", deviceOf, defaultType: "usual" });
 });
 afterEach(() => cloud.http.close());
 
@@ -103,7 +103,7 @@ test("a refusal names volume, slave, call, status and request", async () => {
 
 test("a volume that ends in error, or is not encrypted as asked, is removed again", async () => {
   await expect(backend.create({ ...spec, type: "broken" })).rejects.toThrow("is in state error");
-  await expect(backend.create({ ...spec, encrypted: true })).rejects.toThrow("volumes of plain are not encrypted");
+  await expect(backend.create({ ...spec, encrypted: true })).rejects.toThrow("volumes of usual are not encrypted");
   await backend.create({ ...spec, name: "safe", type: "luks", encrypted: true });
   expect(await backend.find("pgdata")).toBeUndefined();
 });
@@ -196,4 +196,9 @@ test("a server's own id is in its firmware, too, for networks without a metadata
   } finally {
     rmSync(root, { recursive: true });
   }
+});
+
+test("a volume that names no type gets the environment's, and not the cloud's", async () => {
+  expect((await backend.create(spec)).type).toBe("usual");
+  expect((await backend.create({ ...spec, name: "other", type: "fast" })).type).toBe("fast");
 });
