@@ -24,7 +24,7 @@ export function wallsOf(role: PlannedMachine["role"], environment: Environment):
       role,
       inside: environment.subnet.cidr,
       core: coreAddresses(role, environment),
-      walled,
+      internalAuth: environment.internalAuth,
       hasFrameworks,
     }),
     walled ? taskWalls([dirname(sharedVolume.mountPoint), mountFolder]) : undefined,

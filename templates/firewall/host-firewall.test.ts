@@ -13,8 +13,13 @@ $${name} sh -c 'ip address add ${address} dev eth0; ip link set eth0 up; ip rout
 `;
 
 /** Runs steps on a machine. `knock <who>` gives the places that answer; nothing listens, but being refused is an answer. */
-function answers(role: "core" | "slave", places: readonly string[], steps: readonly string[]): string[][] {
-  const { files } = hostFirewall({ role, inside: "10.77.0.0/24", core: ["10.77.0.1-10.77.0.19"] });
+function answers(
+  role: "core" | "slave",
+  places: readonly string[],
+  steps: readonly string[],
+  internalAuth = false,
+): string[][] {
+  const { files } = hostFirewall({ role, inside: "10.77.0.0/24", core: ["10.77.0.1-10.77.0.19"], internalAuth });
   const script = `${placeFiles(files)}
 for address in ${[...new Set(places.map((place) => place.split("/")[0]))].join(" ")}; do ip address add $address dev lo; done
 knock() (
@@ -24,6 +29,8 @@ knock() (
   wait
   echo
 )
+# No systemd runs here: every slice is the topmost control group, which everybody is in.
+printf '#!/bin/sh\\necho /\\n' >/usr/local/sbin/systemctl; chmod +x /usr/local/sbin/systemctl
 drover-host-firewall up
 ${steps.join("\n")}`;
   const { output } = inMachine(script, "", ["--network=none", "--cap-add=NET_ADMIN", "--cap-add=SYS_ADMIN"]);
@@ -45,11 +52,25 @@ it("a slave keeps containers, and not itself, from metadata, SSH and the shared 
   expect(answers("slave", all, steps)).toEqual([all, open, all]);
 });
 
-it("a core machine has the members' ports for the core, and the shared volume for the cluster's machines", () => {
+it("with passwords inside, the user of tasks is kept back also among a slave's own services", () => {
+  const open = ["10.77.0.10/8080"];
+  const all = [...open, "169.254.169.254/80", "10.77.0.10/2181"].sort();
+  const steps = ['knock; knock "setpriv --reuid=nobody"'];
+  expect(answers("slave", all, steps, true)).toEqual([all, open]);
+});
+
+it.each([
+  [false, [2181, 5050]],
+  [true, []],
+])("a core machine has each port for those of the table; passwords inside: %s", (internalAuth, forStrangers) => {
   const at = (...ports: number[]) => ports.map((port) => `10.77.0.10/${port}`).sort();
-  const all = at(22, 443, 24007, 50000, 3888);
+  const all = at(22, 443, 2181, 5050, 24007, 50000, 3888);
   const steps = Object.entries({ core: "10.77.0.14", slave: "10.77.0.20", stranger: "10.78.0.10" }).map(
     ([name, address]) => `${neighbour(name, `to-${name}`, address)}knock "$${name}"`,
   );
-  expect(answers("core", all, steps)).toEqual([all, at(22, 443, 24007, 50000), at(22, 443)]);
+  expect(answers("core", all, steps, internalAuth)).toEqual([
+    all,
+    at(22, 443, 2181, 5050, 24007, 50000),
+    at(22, 443, ...forStrangers),
+  ]);
 });

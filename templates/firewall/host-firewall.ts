@@ -1,3 +1,4 @@
+import { plainUser } from "@drover/lib/framework/confinement";
 import { mesosAgentPort } from "@drover/lib/ports";
 import { type OpenPort, openPorts } from "./open-ports";
 
@@ -7,9 +8,9 @@ export interface HostFirewallArgs {
   inside: string;
   /** Where core machines are: addresses, networks, or "first-last". */
   core: readonly string[];
-  /** On a slave with task-walls.ts: what is not the machine's own is a task, on the machine's network too. */
-  walled?: boolean;
-  /** With `walled`: some tasks are frameworks, so that all reach what those need. */
+  /** A slave then has task-walls.ts: what is not the machine's own is a task, on the machine's network too. */
+  internalAuth?: boolean;
+  /** With `internalAuth`: some tasks are frameworks, so that all reach what those need. */
   hasFrameworks?: boolean;
 }
 
@@ -39,6 +40,11 @@ function portsOf(role: OpenPort["machine"], ...who: OpenPort["reachedFrom"][]): 
   return openPorts.filter(({ machine, reachedFrom }) => machine === role && who.includes(reachedFrom));
 }
 
+/** Who reaches what only the cluster's machines may: where no task is a framework, what frameworks need is that, too. */
+function machinesOnly({ internalAuth, hasFrameworks }: HostFirewallArgs): OpenPort["reachedFrom"][] {
+  return internalAuth && !hasFrameworks ? ["machines", "frameworks"] : ["machines"];
+}
+
 /** A chain of its own, and which packets of the kernel's chains pass it. */
 function chain(name: string, entries: readonly string[], rules: readonly string[]): string[] {
   // Of a connection only the first packet: its others cost one comparison, and no table has to know it.
@@ -46,9 +52,10 @@ function chain(name: string, entries: readonly string[], rules: readonly string[
   return [`-N ${name}`, ...rules.map((rule) => `-A ${name} ${rule}`), ...jumps];
 }
 
-function incoming({ role, inside, core }: HostFirewallArgs): string[] {
+function incoming(args: HostFirewallArgs): string[] {
+  const { role, inside, core } = args;
   // From where people log in is for the network around the machine to say.
-  const forMachines = portsOf(role, "machines").filter(({ service }) => service !== "sshd");
+  const forMachines = portsOf(role, ...machinesOnly(args)).filter(({ service }) => service !== "sshd");
   const rules = [
     ...["-i lo", ...[...core, platform].map(from)].map((match) => `${match} -j RETURN`),
     ...drop(portsOf(role, "core")),
@@ -58,17 +65,17 @@ function incoming({ role, inside, core }: HostFirewallArgs): string[] {
 }
 
 /** The cluster speaks no IPv6, but some services listen on all addresses. */
-function incomingBySix({ role }: HostFirewallArgs): string[] {
-  const rows = portsOf(role, "core", "machines").filter(({ service }) => service !== "sshd");
+function incomingBySix(args: HostFirewallArgs): string[] {
+  const rows = portsOf(args.role, "core", ...machinesOnly(args)).filter(({ service }) => service !== "sshd");
   return chain("DROVER-IN", ["INPUT"], ["-i lo -j RETURN", ...drop(rows)]);
 }
 
 /** To other machines a task looks like its slave, so it is kept back there. */
-function fromTasks({ role, inside, core, walled, hasFrameworks }: HostFirewallArgs, version: 4 | 6): string[] {
+function fromTasks({ role, inside, core, internalAuth, hasFrameworks }: HostFirewallArgs, version: 4 | 6): string[] {
   if (role !== "slave") return [];
   const kept = (machine: OpenPort["machine"], match: string) => drop(portsOf(machine, "machines", "core"), match);
   // To a master whatever comes from a slave's address may be its agent.
-  const agentOnly = walled && !hasFrameworks ? portsOf("core", "frameworks") : [];
+  const agentOnly = internalAuth && !hasFrameworks ? portsOf("core", "frameworks") : [];
   const four = [
     // Clouds tell a machine there what it was started with, and give it the token of its identity.
     "-d 169.254.169.254 -j DROP",
@@ -84,7 +91,10 @@ function fromTasks({ role, inside, core, walled, hasFrameworks }: HostFirewallAr
     [...(version === 4 ? four : six), ...kept("slave", toItself)],
   );
   const own = [
-    ...["system", "user"].map((slice) => `-m cgroup --path $(group ${slice}.slice) -j RETURN`),
+    // A task without a container could get into these by cron, or by a systemd of its user's own.
+    ...["system", "user"].map(
+      (slice) => `-m cgroup --path $(group ${slice}.slice) -m owner ! --uid-owner ${plainUser} -j RETURN`,
+    ),
     ...agentOnly.map(
       ({ port }) => `-p tcp --dport ${port} -m cgroup --path $(group tasks.slice) -m owner --uid-owner 0 -j RETURN`,
     ),
@@ -92,7 +102,7 @@ function fromTasks({ role, inside, core, walled, hasFrameworks }: HostFirewallAr
     `-o lo -p tcp --dport ${mesosAgentPort} -j RETURN`,
     "-j DROVER-TASKS",
   ];
-  return [...tasks, ...(walled ? chain("DROVER-OUT", ["OUTPUT"], own) : [])];
+  return [...tasks, ...(internalAuth ? chain("DROVER-OUT", ["OUTPUT"], own) : [])];
 }
 
 /** In the mangle table: packets pass it before Docker sends them elsewhere, and Docker leaves it alone. */

@@ -61,6 +61,11 @@ it("a slave's own services get at all but the core's own ports", async () => {
   expect(found(await on("slave-000", `docker exec -i volumes sh <<'END'\n${probe}\nEND`))).toContain(`${metadata}/80`);
 });
 
+it("the user of tasks gets no more by being among them", async () => {
+  const asNobody = "systemd-run --quiet --scope setpriv --reuid=nobody --regid=nogroup --clear-groups sh";
+  expect(found(await on("slave-000", `${asNobody} <<'END'\n${probe}\nEND`))).toEqual(forTasks);
+});
+
 const image = "nginx:latest";
 const resources = { cpus: 0.1, mem: 64 };
 const cmd = `${probe}; sleep 1000`;
