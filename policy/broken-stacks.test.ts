@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { ruleNames } from "../stacks/policy-schema";
-import { openRule, withInputs, without } from "./broken-stacks/break";
+import { openRule, withInputs, without, withResource } from "./broken-stacks/break";
 import { brokenContainers } from "./broken-stacks/containers";
 import { brokenMachines } from "./broken-stacks/machines";
 import { brokenRights } from "./broken-stacks/rights";
 import { brokenWholes } from "./broken-stacks/whole";
 import { type Rule, violations } from "./rule";
 import { rules } from "./rules";
-import { azure, openStack, type TestStack } from "./test-stacks";
+import { azure, openStack, resource, type TestStack } from "./test-stacks";
 
 /** Every message that the pack has for a stack, with the rule's name before it. */
 function found({ resources, environment, recorded }: TestStack): string[] {
@@ -34,6 +34,18 @@ describe("a stack that keeps the rules", () => {
     ["Azure", azure()],
   ])("on %s has nothing to be told", (_cloud, stack) => {
     expect(found(stack)).toEqual([]);
+  });
+
+  it("may have a tag, or a credential without rules, where its environment says so", () => {
+    const { policy } = openStack().environment;
+    const credential = resource("openstack:identity/applicationCredential:ApplicationCredential", "volumes", {});
+    const allowing = openStack({
+      policy: { ...policy, imagesByTag: ["zookeeper:3.8.6"], credentialWithoutRules: true },
+    });
+    const listed = withInputs(allowing, "zookeeper-ops110", { image: "zookeeper:3.8.6" });
+    expect(found(withResource(listed, credential))).toEqual([]);
+    const environment = { ...listed.environment, purpose: "test" as const, policy };
+    expect(found({ ...listed, environment }).filter((line) => line.startsWith("pinned"))).toEqual([]);
   });
 
   it("may do what its environment lists, and what it confirms", () => {

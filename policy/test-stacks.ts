@@ -21,9 +21,11 @@ const labels = (part: string) => Object.entries(tags(part)).map(([label, value])
 /** Options of `docker run` that keep the rule of this name. */
 export const confined = "--read-only --cap-drop=ALL --security-opt=no-new-privileges --user=7";
 
+const digest = `@sha256:${"0".repeat(64)}`;
+
 const agentUnit = `[Service]
 ExecStartPre=-/usr/bin/docker rm -f mesos-agent
-ExecStart=/usr/bin/docker run --rm --name mesos-agent --memory 256m --cpus 1 ${confined} --volume=/var/run/docker.sock:/var/run/docker.sock mesosphere/mesos-slave:1.7.1
+ExecStart=/usr/bin/docker run --rm --name mesos-agent --memory 256m --cpus 1 ${confined} --volume=/var/run/docker.sock:/var/run/docker.sock mesosphere/mesos-slave:1.7.1${digest}
 `;
 
 const daemon = JSON.stringify({ "log-driver": "json-file", "log-opts": { "max-size": "10m", "max-file": "3" } });
@@ -47,7 +49,7 @@ function services(hostname: string, id: number): Resource[] {
   const container = (name: string, image: string, envs: string[]) =>
     resource("docker:index/container:Container", `${name}-${hostname}`, {
       name,
-      image,
+      image: image + digest,
       networkMode: "host",
       restart: "always",
       user: "7:7",

@@ -60,6 +60,10 @@ export const policy = z
     privileged: z.array(name).default([]),
     /** Containers that may run as root. */
     root: z.array(name).default(["bind", "kea", "haproxy", "edge", "volumes"]),
+    /** Images, with their tag, that production may have without a digest. */
+    imagesByTag: z.array(z.string().min(1)).default([]),
+    /** True lets slaves have a credential without access rules, and so all rights of whoever made it. */
+    credentialWithoutRules: z.boolean("true or false").default(false),
     /** Cinder's volume types that encrypt what they hold. */
     encryptedVolumeTypes: z.array(name).default([]),
   })

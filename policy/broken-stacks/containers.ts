@@ -23,7 +23,9 @@ export const brokenContainers: Broken[] = [
   ],
   [
     "a slave's logs without bounds",
-    slave(userData({}, `ExecStart=/usr/bin/docker run --name edge ${confined} ${limited} haproxy:3.0.1\n`, "{}")),
+    slave(
+      userData({}, `ExecStart=/usr/bin/docker run --name edge ${confined} ${limited} drover/edge:0123456789ab\n`, "{}"),
+    ),
     ["container-logs: container edge has unbounded logs: set the driver json-file or local and max-size"],
   ],
   [
@@ -71,6 +73,13 @@ export const brokenContainers: Broken[] = [
     "an image without a tag, in a unit",
     unit(limited, "haproxy"),
     ["pinned-images: image haproxy of slave-001 is not pinned: name a digest or an exact version"],
+  ],
+  [
+    "a version's tag in production",
+    container("zookeeper", { envs: [], image: "zookeeper:3.8.6" }),
+    [
+      "pinned-images: image zookeeper:3.8.6 of zookeeper-ops110 has only a tag, which can be moved: in production add its digest (@sha256:…), or list it in drover:policy.imagesByTag",
+    ],
   ],
   [
     "the latest machine image",

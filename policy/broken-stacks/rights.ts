@@ -7,6 +7,9 @@ const grant = (inputs: Record<string, string>) =>
     resource("azure-native:authorization:RoleAssignment", "grant", inputs),
   );
 
+const withoutRules =
+  "least-roles: the credential volumes may do all that its maker may: give it accessRules, or set drover:policy.credentialWithoutRules to true if the cloud refuses those";
+
 /** What machines may ask of their cloud, and what it knows of their secrets. */
 export const brokenRights: Broken[] = [
   ...["/subscriptions/s", "/subscriptions/s/resourceGroups/prod"].map(
@@ -42,10 +45,15 @@ export const brokenRights: Broken[] = [
       openStack(),
       resource("openstack:identity/applicationCredential:ApplicationCredential", "volumes", { unrestricted: true }),
     ),
-    [
-      "least-roles: the credential volumes may make further ones: remove unrestricted",
-      "least-roles: the credential volumes may do all that its maker may: give it accessRules",
-    ],
+    ["least-roles: the credential volumes may make further ones: remove unrestricted", withoutRules],
+  ],
+  [
+    "a credential whose rules the environment leaves out",
+    withResource(
+      openStack({ openstack: { ...openStack().environment.openstack, accessRules: false } }),
+      resource("openstack:identity/applicationCredential:ApplicationCredential", "volumes", {}),
+    ),
+    [withoutRules],
   ],
   [
     "a machine's secret file in user data, too",

@@ -84,13 +84,17 @@ export const openStackModel: CloudModel = {
       .filter(({ destinationType, sourceType }) => destinationType === "volume" && sourceType !== "volume")
       .flatMap(({ volumeType }) => ofType(volumeType));
   },
-  wideRights(resource, _core, { openstack }) {
+  wideRights(resource, _core, { policy }) {
     if (kindOf(resource) !== "ApplicationCredential") return [];
     const { unrestricted, accessRules } = resource.inputs;
-    const lacksRules = openstack?.accessRules && accessRules !== unknown && records(accessRules).length === 0;
+    const lacksRules = !policy.credentialWithoutRules && accessRules !== unknown && records(accessRules).length === 0;
     return [
       ...(unrestricted === true ? ["may make further ones: remove unrestricted"] : []),
-      ...(lacksRules ? ["may do all that its maker may: give it accessRules"] : []),
+      ...(lacksRules
+        ? [
+            "may do all that its maker may: give it accessRules, or set drover:policy.credentialWithoutRules to true if the cloud refuses those",
+          ]
+        : []),
     ].map((what) => `the credential ${resource.name} ${what}`);
   },
   disksThatGo: ({ inputs }) =>

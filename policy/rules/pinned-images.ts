@@ -1,3 +1,4 @@
+import type { Environment } from "../../stacks/environment";
 import { containersOf } from "../model/container";
 import { machineOf } from "../model/machine";
 import { text } from "../resource";
@@ -9,15 +10,19 @@ const builtHere = /(^|\/)drover(-[a-z0-9-]+)?\/[a-z0-9-]+:[0-9a-f]{12}$/;
 /** An exact tag begins with a version of at least two numbers. */
 const byVersion = /:v?\d+\.\d+[A-Za-z0-9._-]*$/;
 
-/** True when the reference names one image, not whatever is newest. */
-export function isPinned(image: string): boolean {
-  return byDigest.test(image) || builtHere.test(image) || byVersion.test(image);
+/** Why the reference may name another image tomorrow, and what to do; undefined when it is pinned well enough. */
+function looseness(image: string, { purpose, policy }: Environment): string | undefined {
+  if (byDigest.test(image) || builtHere.test(image)) return undefined;
+  if (!byVersion.test(image)) return "is not pinned: name a digest or an exact version";
+  if (purpose !== "production" || policy.imagesByTag.includes(image)) return undefined;
+  return "has only a tag, which can be moved: in production add its digest (@sha256:…), or list it in drover:policy.imagesByTag";
 }
 
 /** A machine that is made again must be the same machine. */
 export const pinnedImages: ResourceRule = {
   name: "pinned-images",
-  description: "Every image is named by digest, by an exact version, or built from this repository.",
+  description:
+    "Every image is named by digest or built from this repository; outside production an exact version will do.",
   level: "mandatory",
   resource(resource, { environment }) {
     const { inputs, name } = resource;
@@ -26,11 +31,10 @@ export const pinnedImages: ResourceRule = {
     const images = [...containersOf(resource, environment).map(({ image }) => image), ...remote];
     return [
       ...(floating ? [`${name} starts from the latest machine image: name its exact version`] : []),
-      ...images.flatMap((image) =>
-        image === undefined || isPinned(image)
-          ? []
-          : [`image ${image} of ${name} is not pinned: name a digest or an exact version`],
-      ),
+      ...images.flatMap((image) => {
+        const problem = image === undefined ? undefined : looseness(image, environment);
+        return problem ? [`image ${image} of ${name} ${problem}`] : [];
+      }),
     ];
   },
 };

@@ -24,7 +24,8 @@ export const openstack = z.strictObject({
   volumeType: plainWord.optional(),
   /**
    * False leaves out the access rules of the credential that slaves handle volumes with, for clouds whose Cinder refuses
-   * all that has some: `npm run init` finds out. The credential may then do what whoever made it may.
+   * all that has some: `npm run init` finds out. The credential may then do what whoever made it may, which
+   * `policy.credentialWithoutRules` has to allow.
    */
   accessRules: z.boolean("true or false").default(true),
   /** Octavia, or an address that keepalived holds on the core machines where a cloud has no Octavia. */
