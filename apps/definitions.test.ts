@@ -2,8 +2,11 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { stackEnvironment } from "../cli/system/stack";
+import { testApp, testName } from "../cli/verify/test-app";
 import { checkDefinitions } from "../components/apps/check-definitions";
-import { empty, putGroup } from "../plugins/drover/workloads/marathon-rules";
+import { empty, putApp, putGroup } from "../plugins/drover/workloads/marathon-rules";
+import { readDependentJob, readScheduledJob } from "../services/chronos/model/job-request";
+import { confinementProblems } from "../services/marathon/model/confinement";
 
 const pod = "apps/rabbitworker/pod.json";
 
@@ -18,6 +21,23 @@ function declare(definition: string): void {
 }
 
 test.each(files)("%s can be declared as it is", (file) => declare(file));
+
+/** As with `drover:internalAuth` and nothing listed. */
+const confinement = { confine_tasks: true, unconfined: [], volume_users: [] };
+
+test.each<[string, Record<string, unknown>]>([
+  ...files.map((file): [string, Record<string, unknown>] => [file, JSON.parse(readFileSync(file, "utf8"))]),
+  ["the app of `drover verify`", { id: testName, ...testApp("a", true) }],
+])("%s asks only for its own volumes, and for nothing of its slave", (_, definition) => {
+  if (definition.name) {
+    const read = definition.parents ? readDependentJob : readScheduledJob;
+    const defaults = { cpus: 1, mem: 1, disk: 1, user: "root", confinement };
+    expect(() => read(Buffer.from(JSON.stringify(definition)), defaults)).not.toThrow();
+  } else {
+    const { specs } = (definition.apps ? putGroup : putApp)(empty, definition);
+    expect([...specs.values()].flatMap((spec) => confinementProblems(spec, confinement))).toEqual([]);
+  }
+});
 
 test("what is no definition is refused with key, file and path", () => {
   expect(() => declare("package.json")).toThrow('drover:apps.one.definition: "package.json" is not allowed; /');

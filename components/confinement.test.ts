@@ -3,5 +3,6 @@ import { expect, it } from "vitest";
 import { confinedParameters } from "./confinement";
 
 it("a Marathon that confines tasks takes what confines Drover's own apps", () => {
-  expect(beyondConfinement({ parameters: confinedParameters })).toEqual([]);
+  const confinement = { confine_tasks: true, unconfined: [], volume_users: [] };
+  expect(beyondConfinement("/docker", { parameters: confinedParameters }, confinement)).toEqual([]);
 });

@@ -31,3 +31,10 @@ export function confinedOptions(capabilities: readonly string[] = []): string[] 
     ...capabilities.map((name) => `--cap-add=${name}`),
   ];
 }
+
+/** `drover:volumeUsers` as the flag `--volume_users` of Marathon and Chronos has it. */
+export function volumeUsersFlag(volumeUsers: Readonly<Record<string, readonly string[]>>): string {
+  return Object.entries(volumeUsers)
+    .flatMap(([owner, others]) => others.map((other) => `${owner}:${other}`))
+    .join(",");
+}

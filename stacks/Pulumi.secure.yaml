@@ -15,4 +15,6 @@ config:
   drover:unconfined:
     apps: [/pod]
     jobs: [shared-volume-usage]
+  drover:volumeUsers:
+    media: [lodger]
   drover:readyTimeoutSeconds: "600"

@@ -10,5 +10,10 @@ export const label = z
 /** Values become words of shell, unit and environment files, so their alphabet is small. */
 export const plainWord = z.string().regex(/^[A-Za-z0-9._-]{1,128}$/, "letters, digits, dots, dashes and underscores");
 
+/** What volumes are named after: the beginning of an app's id or a job's name. */
+export const volumeOwner = z
+  .string()
+  .regex(/^[A-Za-z0-9][A-Za-z0-9.-]*$/, "a name without slashes and underscores, such as shop");
+
 /** Availability zones of a cloud. */
 export const zones = z.array(plainWord);

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { maxCoreId, parseSubnet } from "./addresses";
 import { cloudNames, sections } from "./clouds";
 import { oidc } from "./oidc-schema";
-import { label, labelPattern, plainWord } from "./patterns";
+import { label, labelPattern, plainWord, volumeOwner } from "./patterns";
 import { policy } from "./policy-schema";
 
 const domain = z
@@ -335,6 +335,12 @@ export const configuration = z.strictObject({
       jobs: z.array(z.string().regex(/^\w[\w.-]*$/, "a job's name")).default([]),
     })
     .prefault({}),
+
+  /**
+   * With `internalAuth` an app or job has the block volumes and shared folders that are named after it (docs/security.md).
+   * These have others, too: `media: [web, resize]` gives `media` and `media_…` to the apps /web and /resize.
+   */
+  volumeUsers: z.record(volumeOwner, z.array(volumeOwner)).default({}),
 
   /** Where BIND sends what it does not know: addresses of resolvers. Default: the cloud's own. */
   dns: z.strictObject({ forwarders: z.array(z.ipv4("an IPv4 address")).optional() }).prefault({}),

@@ -21,7 +21,7 @@ export function firstTaskPath(volume: string): string {
  * @param run names this run: a slave's Docker remembers a volume for as long as it has a container that used it
  */
 export function testApp(run: string, hasSharedVolume: boolean): AppRequest {
-  const block = { name: `${testName}-${run}`, provider: "dvdi", options: { "dvdi/driver": "rexray" } };
+  const block = { name: `${testName}_${run}`, provider: "dvdi", options: { "dvdi/driver": "rexray" } };
   const shared = { containerPath: "/verify/shared", hostPath: `${sharedVolume.mountPoint}/${testName}`, mode: "RW" };
   return {
     cmd: script,

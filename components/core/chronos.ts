@@ -1,5 +1,6 @@
 import { chronosPort } from "@drover/lib/ports";
 import type { Environment, PlannedCore } from "../../stacks/environment";
+import { volumeUsersFlag } from "../confinement";
 import type { CoreContext, ServiceSpec } from "./core-service";
 import { httpHealth } from "./health";
 import { publicUrl, zooKeeperServers, zooKeeperUrl } from "./ports";
@@ -11,12 +12,14 @@ const heapShare = 0.6;
 /** What every instance is told, wherever it runs. */
 export function chronosFlags(environment: Environment): string[] {
   const { core } = environment;
+  const volumeUsers = volumeUsersFlag(environment.volumeUsers);
   return [
     ...["--master", zooKeeperUrl(core, "mesos")],
     ...["--zk_hosts", zooKeeperServers(core)],
     ...["--webui_url", publicUrl(environment, "chronos")],
     ...(environment.internalAuth ? ["--confine_tasks"] : []),
     ...(environment.unconfined.jobs.length > 0 ? ["--unconfined", environment.unconfined.jobs.join(",")] : []),
+    ...(volumeUsers ? ["--volume_users", volumeUsers] : []),
     // A job that falls due shall not wait for the next round of offers.
     ...["--min_revive_offers_interval", "1000"],
   ];

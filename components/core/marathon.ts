@@ -1,5 +1,6 @@
 import { marathonPort } from "@drover/lib/ports";
 import type { PlannedCore } from "../../stacks/environment";
+import { volumeUsersFlag } from "../confinement";
 import type { CoreContext, ServiceSpec } from "./core-service";
 import { httpHealth } from "./health";
 import { publicUrl, zooKeeperUrl } from "./ports";
@@ -33,6 +34,7 @@ export function marathon(
       ...(environment.internalAuth && {
         MARATHON_CONFINE_TASKS: "true",
         MARATHON_UNCONFINED: environment.unconfined.apps.join(","),
+        MARATHON_VOLUME_USERS: volumeUsersFlag(environment.volumeUsers),
       }),
       // An app that is posted soon after another shall not wait for upstream's 5 s to be over.
       MARATHON_MIN_REVIVE_OFFERS_INTERVAL: "250",

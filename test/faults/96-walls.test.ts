@@ -101,6 +101,50 @@ it.each([
   expect(body).toMatch(new RegExp(`${what}.* is only for what drover:unconfined lists`));
 });
 
+const folder = (name: string) => ({ containerPath: "/v", hostPath: `/mnt/gv0/${name}`, mode: "RW" });
+const block = (external: object) => ({ containerPath: "/v", mode: "RW", external: { name: "postgis", ...external } });
+const appWith = (volume: object) => ({
+  instances: 0,
+  upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
+  container: { type: "DOCKER", docker: { image }, volumes: [volume] },
+});
+const jobWith = (volume: object) => ({
+  command: "true",
+  disabled: true,
+  container: { type: "DOCKER", image, volumes: [volume] },
+});
+const imagePod = (more: object) => pod({ image: { kind: "DOCKER", id: image }, ...more });
+
+it.each([
+  ["volumeUsers.docker", "apps", appWith(folder("docker"))],
+  ["volumeUsers.media", "apps", appWith(folder("media"))],
+  ["volumeUsers.postgis", "apps", appWith(block({ provider: "dvdi", options: { "dvdi/driver": "rexray" } }))],
+  [
+    "volumeUsers.docker",
+    "pods",
+    {
+      ...imagePod({ volumeMounts: [{ name: "v", mountPath: "/v" }] }),
+      volumes: [{ name: "v", host: "/mnt/gv0/docker" }],
+    },
+  ],
+  ["volumeUsers.docker", "jobs", jobWith(folder("docker"))],
+  ["volumeUsers.postgis", "jobs", jobWith(block({ provider: "rexray" }))],
+  ["variable LD_PRELOAD", "apps", { ...app({}), env: { LD_PRELOAD: "/mnt/gv0/greedy/a.so" } }],
+  ["variable DOCKER_CONFIG", "pods", imagePod({ environment: { DOCKER_CONFIG: "a\n" } })],
+  ["variable PATH", "jobs", { ...jobWith(folder("greedy")), environmentVariables: [{ name: "PATH", value: "." }] }],
+])("%s is in the refusal of one of the %s", async (what, kind, definition) => {
+  const { body } = await post(kind, { [kind === "jobs" ? "name" : "id"]: "greedy", ...definition });
+  expect(body).toContain(what);
+});
+
+it.each([
+  ["apps", { id: "/lodger/web", ...appWith(folder("media")) }],
+  ["jobs", { name: "lodger_backup", ...jobWith(folder("media")) }],
+])("%s get a folder that the environment shares with them", async (kind, definition) => {
+  const { status, body } = await post(kind, definition);
+  expect(status, body).toBeLessThan(300);
+});
+
 it("a job that is listed as unconfined writes to the shared volume, which has TLS", async () => {
   const { schedule: _, ...job } = JSON.parse(readFileSync("apps/chronos-jobs/shared-volume-usage.json", "utf8"));
   await post("jobs", job);

@@ -25,8 +25,8 @@ it("the job's backup brings back what was lost, as its README says", async () =>
   await sql("CREATE TABLE IF NOT EXISTS lost AS SELECT ST_Point(1, 2) AS at");
   await runJobs(cluster);
   await sql("DROP TABLE lost");
-  await onSlave(`docker run --rm -e PGPASSWORD='${password}' -v /mnt/gv0/backup/postgis:/backup postgis:15-3.3 \
+  await onSlave(`docker run --rm -e PGPASSWORD='${password}' -v /mnt/gv0/postgis-backup:/backup postgis:15-3.3 \
     pg_restore --clean --if-exists -h postgis.marathon.mesos -p 10432 -U postgres -d postgres \
-    /backup/$(ls /mnt/gv0/backup/postgis | grep dump | tail -n1)`);
+    /backup/$(ls /mnt/gv0/postgis-backup | grep dump | tail -n1)`);
   expect(await sql("SELECT ST_AsText(at) FROM lost")).toBe("POINT(1 2)");
 });

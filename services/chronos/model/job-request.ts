@@ -1,4 +1,4 @@
-import { beyondConfinement, isConfined, type Wishes } from "@drover/lib/framework/confinement";
+import { beyondConfinement, type Wishes } from "@drover/lib/framework/confinement";
 import { HttpError } from "@drover/lib/http/reply";
 import { requirementFailed } from "./bad-request";
 import type { DependentJob, ScheduledJob } from "./job";
@@ -50,19 +50,21 @@ function read(body: Buffer, defaults: JobDefaults): Common {
   if (job.fetch.length > 0 && job.uris.length > 0) {
     throw new HttpError(400, `Tried to add both uri (deprecated) and fetch parameters on ${job.name}`);
   }
-  const refused = isConfined(job.name, defaults.confinement) ? beyondConfinement(wishesOf(job)) : [];
+  const refused = beyondConfinement(job.name, wishesOf(job), defaults.confinement);
   if (refused.length > 0) throw requirementFailed(refused.join("; "));
   return job;
 }
 
-function wishesOf({ container, executor, fetch, uris }: Common): Wishes {
+function wishesOf({ container, environmentVariables, executor, fetch, uris }: Common): Wishes {
   const { volumes = [], networkInfos = [], networkName = "", parameters } = container ?? {};
   return {
     hostPaths: volumes.flatMap(({ hostPath }) => hostPath ?? []),
+    blockVolumes: volumes.flatMap(({ external }) => external ?? []),
     drivers: volumes.flatMap(({ external }) => external?.provider ?? []),
     networks: [networkName, ...networkInfos.map(({ name }) => name)],
     uris: [...uris, ...fetch.map(({ uri }) => uri)],
     parameters,
+    imageVariables: container ? environmentVariables.map(({ name }) => name) : [],
     executor,
   };
 }

@@ -1,4 +1,4 @@
-import { type Confinement, isConfined } from "@drover/lib/framework/confinement";
+import type { Confinement } from "@drover/lib/framework/confinement";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
 import { refuseInvalid } from "../model/api-error";
 import { withVersion } from "../model/app-change";
@@ -52,7 +52,7 @@ function problemsIn(
   const { allowed } = rolesFor(spec.id, groups, rules.defaultRole);
   const problems = [
     ...(isPod(spec) ? podProblems(spec, allowed) : appProblems(spec, allowed, appOf(root, spec.id))),
-    ...(isConfined(spec.id, rules.confinement) ? confinementProblems(spec) : []),
+    ...confinementProblems(spec, rules.confinement),
   ];
   if (!isOneOfMany) return problems;
   return problems.map(({ path, errors }) => ({ path, errors: errors.map((error) => `${spec.id}: ${error}`) }));

@@ -1,15 +1,21 @@
-import { beyondConfinement, type Wishes } from "@drover/lib/framework/confinement";
+import { beyondConfinement, type Confinement, type Wishes } from "@drover/lib/framework/confinement";
 import type { AppDefinition, ErrorDetail } from "@drover/lib/marathon/types";
 import { isPod, type PodSpec, type RunSpec } from "./run-spec";
 
-function appWishes({ container, fetch, networks }: AppDefinition): Wishes {
+function appWishes({ container, env, fetch, networks }: AppDefinition): Wishes {
   const { volumes = [], docker } = container ?? {};
+  const external = volumes.flatMap((volume) => ("external" in volume ? volume.external : []));
   return {
     hostPaths: volumes.flatMap((volume) => ("hostPath" in volume ? volume.hostPath : [])),
-    drivers: volumes.flatMap((volume) => ("external" in volume ? (volume.external.options["dvdi/driver"] ?? "") : [])),
+    blockVolumes: external.map(({ name, options }) => ({
+      name,
+      options: Object.entries(options).map(([key, value]) => ({ key, value })),
+    })),
+    drivers: external.map(({ options }) => options["dvdi/driver"] ?? ""),
     networks: networks.flatMap(({ name }) => name ?? []),
     uris: fetch.map(({ uri }) => uri),
     parameters: docker?.parameters,
+    imageVariables: docker ? Object.keys(env) : [],
     privileged: docker?.privileged,
   };
 }
@@ -17,6 +23,7 @@ function appWishes({ container, fetch, networks }: AppDefinition): Wishes {
 function podWishes({ pod }: PodSpec): Wishes {
   return {
     plainInPod: pod.containers.some(({ image }) => image === undefined),
+    imageVariables: [pod, ...pod.containers].flatMap(({ environment }) => Object.keys(environment)),
     hostPaths: pod.volumes.flatMap((volume) => ("host" in volume ? volume.host : [])),
     networks: pod.networks.flatMap(({ name }) => name ?? []),
     uris: pod.containers.flatMap(({ artifacts }) => artifacts.map(({ uri }) => uri)),
@@ -24,7 +31,7 @@ function podWishes({ pod }: PodSpec): Wishes {
 }
 
 /** What `--confine_tasks` refuses of an app or a pod. */
-export function confinementProblems(spec: RunSpec): ErrorDetail[] {
-  const errors = beyondConfinement(isPod(spec) ? podWishes(spec) : appWishes(spec));
+export function confinementProblems(spec: RunSpec, confinement: Confinement | undefined): ErrorDetail[] {
+  const errors = beyondConfinement(spec.id, isPod(spec) ? podWishes(spec) : appWishes(spec), confinement);
   return errors.length > 0 ? [{ path: "/", errors }] : [];
 }

@@ -64,7 +64,7 @@ const miner: Use = async () => {
 };
 
 /** One of each kind; the last one follows the backup. */
-const jobs = ["shared-volume-usage", "nightly-script", "postgis-backup", "postgis-backup-check"];
+const jobs = ["shared-volume-usage", "nightly-script", "postgis-backup", "postgis-backup_check"];
 
 /** Has every job run once more, with success. */
 export const runJobs = async ({ door }: Workloads) => {

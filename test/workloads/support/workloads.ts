@@ -37,7 +37,7 @@ export const password = "of the tests";
 
 /** What apps/README.md tells its user to do. */
 const passwordPaths = ["postgis.secrets.POSTGRES_PASSWORD", "postgis-backup.secrets.PGPASSWORD"];
-const nightlyScript = "mkdir -p /mnt/gv0/jobs && printf '#!/bin/sh\\n' >/mnt/gv0/jobs/nightly.sh";
+const nightlyScript = "mkdir -p /mnt/gv0/nightly-script && printf '#!/bin/sh\\n' >/mnt/gv0/nightly-script/nightly.sh";
 
 /** The cluster with every app of apps/ on it. */
 export class Workloads {
