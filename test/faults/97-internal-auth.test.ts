@@ -9,12 +9,14 @@ import { WebSocket } from "ws";
 import { backendDir } from "../../cli/system/paths";
 import { configFile, outputs } from "../../cli/system/stack";
 import type { Logins } from "../../components/auth/logins";
+import { ownFrameworks } from "../../stacks/internal-auth";
 import { pulumi, run, succeeded } from "../cluster/support/cli";
 import { docker } from "../cluster/support/engine";
 import { FrontDoor } from "../cluster/support/front-door";
 import { Load } from "../cluster/support/load";
 import { demoNginxFile } from "../cluster/support/local";
 import { until } from "../cluster/support/until";
+import { Outages } from "./support/outages";
 import {
   core,
   on,
@@ -41,6 +43,13 @@ async function taskIds(): Promise<string[]> {
 async function expectAccess(logins: Logins | undefined, isLetIn: boolean): Promise<void> {
   for (const [url, role] of Object.entries(pages))
     expect.soft(await statusOf(url, logins?.of(role)), url).toBe(isLetIn ? 200 : 401);
+  for (const name of ownFrameworks) {
+    const known = logins?.framework(name);
+    const login = known && { user: known.principal, password: known.secret };
+    // Who is let in is sent to the leader, or told that the call is empty.
+    const status = await statusOf(`${core}:${mesosMasterPort}/api/v1/scheduler`, login, "POST");
+    expect.soft(isLetIn ? [307, 400] : [401], `the framework ${name}`).toContain(status);
+  }
   expect.soft(await readsRegistry(logins), "the registry").toBe(isLetIn);
   const trees = await readableTrees(logins ? [logins.of("core"), logins.of("slave")] : []);
   expect(trees).toEqual(isLetIn ? ["/mesos", "/marathon", "/chronos", "/drover/volumes"] : ["/mesos"]);
@@ -146,14 +155,31 @@ it("the switch cannot be flipped", async () => {
   expect((await pulumi(["preview", "-s", stack])).output).toContain("this cluster was made with passwords inside");
 });
 
+/** In one step, for which every master and every Marathon starts again, and leaders are elected up to three times. */
+const mostOutageSeconds = 60;
+
 it("a rotation fails no request and ends no task; then the old passwords are refused", async () => {
   const [old, tasks] = [await presentLogins(), await taskIds()];
   for (const step of [1, 2, 3]) {
     // Each step's users know the authorities that there were before it.
-    const load = new Load(await frontDoor(), "demo-nginx", 1100);
-    await drover("rotate", stack).finally(() => load.stop());
+    const door = await frontDoor();
+    const load = new Load(door, "demo-nginx", 1100);
+    const failedWrites: string[] = [];
+    const outages = new Outages({
+      marathon: () => door.marathon("/v2/apps/demo-nginx"),
+      mesos: () => door.mesos("/state-summary"),
+      write: () =>
+        on("slave-000", "date | dd of=/mnt/gv0/rotation conv=fsync status=none").catch((error) =>
+          failedWrites.push(`${new Date().toISOString()} ${error}`),
+        ),
+    });
+    await drover("rotate", stack).finally(() => Promise.all([load.stop(), outages.stop()]));
+    const { marathon, mesos } = outages.totalSeconds;
     console.log(`step ${step}: ${load.failures.length} of ${load.asked} requests failed`);
-    expect.soft(load.failures).toEqual([]);
+    console.log(`step ${step}: Marathon did not answer for ${marathon} s, Mesos for ${mesos} s`);
+    expect.soft([...load.failures, ...failedWrites]).toEqual([]);
+    expect.soft(marathon, "seconds without Marathon").toBeLessThan(mostOutageSeconds);
+    expect.soft(mesos, "seconds without Mesos").toBeLessThan(mostOutageSeconds);
   }
   expect.soft(await taskIds()).toEqual(tasks);
   await expectAccess(old, false);

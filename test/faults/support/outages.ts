@@ -6,6 +6,8 @@ const pauseMs = 500;
 export class Outages {
   /** From an answer to the last failure in a row after it; 0 when it has never failed. */
   readonly longestSeconds: Record<string, number> = {};
+  /** The sum of all times from an answer to the last failure in a row after it. */
+  readonly totalSeconds: Record<string, number> = {};
   private isOver = false;
   private readonly running: Promise<unknown>;
 
@@ -14,13 +16,20 @@ export class Outages {
   }
 
   private async watch(name: string, ask: () => Promise<unknown>): Promise<void> {
-    for (let answeredMs = Date.now(), longestMs = 0; !this.isOver; await delay(pauseMs)) {
+    for (
+      let answeredMs = Date.now(), askedMs = answeredMs, longestMs = 0, totalMs = 0;
+      !this.isOver;
+      await delay(pauseMs)
+    ) {
       try {
         await ask();
         answeredMs = Date.now();
       } catch {
         longestMs = Math.max(longestMs, Date.now() - answeredMs);
+        totalMs += Date.now() - askedMs;
       }
+      askedMs = Date.now();
+      this.totalSeconds[name] = totalMs / 1000;
       this.longestSeconds[name] = longestMs / 1000;
     }
   }
