@@ -100,8 +100,7 @@ it("mesos-dns, DNS", async ({ task }) => {
 });
 
 it("edge", async ({ task }) => {
-  // Without a Marathon it calls itself unhealthy.
-  await fuzz(task.name, await portOf(await edge(), { names: ["a", "g/b"], meant: /^503/ }));
+  await fuzz(task.name, await portOf(await edge(), { names: ["a", "g/b"] }));
 });
 
 // The edge of a core machine gives its files to HAProxy's group.

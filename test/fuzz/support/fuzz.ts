@@ -16,6 +16,15 @@ const warmUp = 6_000;
 /** Over 100,000 inputs that is 32 bytes for each: less than one small object. */
 const mostGrowthMb = 3;
 
+/** Memory is looked at once in so many inputs. */
+const sampleInputs = 3_000;
+
+/** From the third quarter of a run to the fourth. Caches are full by then: what still grows, grows for ever. */
+const mostLateGrowthMb = 0.5;
+
+/** Fewer samples in a quarter tell no growth from chance. */
+const leastQuarter = 5;
+
 /** A long run goes on after a fault, to find others, too. */
 const mostFaults = 8;
 
@@ -34,15 +43,23 @@ export interface Target<Input> {
   memoryMb?(): Promise<number>;
 }
 
+/** By how much the median of the last quarter of samples is above that of the one before; undefined for too few. */
+function lateGrowth(samples: readonly number[]): number | undefined {
+  const quarter = Math.floor(samples.length / 4);
+  if (quarter < leastQuarter) return undefined;
+  const median = (some: number[]) => some.sort((a, b) => a - b)[Math.floor(quarter / 2)] ?? 0;
+  return median(samples.slice(-quarter)) - median(samples.slice(-2 * quarter, -quarter));
+}
+
 /** Tries FUZZ_INPUTS inputs, one after the other, and prints what came of them. Stops after some faults. */
 export async function fuzz<Input>(name: string, target: Target<Input>): Promise<void> {
   const counts = new Map<string, number>();
   const startMs = Date.now();
-  let warmMb: number | undefined;
+  const samplesMb: number[] = [];
   let done = 0;
   const faults: string[] = [];
   for (let roundSeed = seed; done < inputs && Date.now() - startMs < mostMs; roundSeed++) {
-    if (done >= warmUp) warmMb ??= await target.memoryMb?.();
+    if (target.memoryMb && done >= warmUp && done % sampleInputs === 0) samplesMb.push(await target.memoryMb());
     const again = `FUZZ_SEED=${roundSeed} FUZZ_INPUTS=${roundInputs} npm run test:fuzz -- -t '${name}'`;
     const round = { seed: roundSeed, numRuns: Math.min(roundInputs, inputs - done), unbiased: true };
     for (const input of fc.sample(target.inputs, round)) {
@@ -63,12 +80,15 @@ export async function fuzz<Input>(name: string, target: Target<Input>): Promise<
   if (faults.length > 0) throw new Error(`in ${done} inputs:\n${faults.join("\n\n")}`);
   const endMb = (await target.memoryMb?.()) ?? 0;
   const outcomes = [...counts].sort().map(([outcome, count]) => `${outcome}: ${count}`);
-  const memory = warmMb === undefined ? "" : `${warmMb.toFixed(1)} → ${endMb.toFixed(1)} MB`;
+  const [warmMb, lateMb] = [samplesMb[0], lateGrowth(samplesMb)];
+  const late = lateMb === undefined ? "" : `, ${lateMb.toFixed(2)} of it late`;
+  const memory = warmMb === undefined ? "" : `${warmMb.toFixed(1)} → ${endMb.toFixed(1)} MB${late}`;
   const seconds = Math.round((Date.now() - startMs) / 1000);
   process.stdout.write(`| ${name} | ${done} | seed ${seed} | ${outcomes.join(", ")} | ${memory} | ${seconds} s |\n`);
   const deep = [...counts].reduce((sum, [outcome, count]) => sum + (target.deep.test(outcome) ? count : 0), 0);
   expect(deep, "inputs that got past all checks").toBeGreaterThan(done / 10);
   expect(endMb - (warmMb ?? endMb), "growth of memory in MB").toBeLessThan(mostGrowthMb);
+  expect(lateMb ?? 0, "growth of memory in the second half, in MB").toBeLessThan(mostLateGrowthMb);
 }
 
 /** Mostly the first, and once in so many times the second. */

@@ -8,6 +8,7 @@ import { waitForStatus } from "@drover/lib/test/wait";
 import { startZookeeper } from "@drover/lib/test/zookeeper";
 import { afterAll } from "vitest";
 import { client, startProvider } from "../../../services/edge/test/oidc-provider";
+import { TestMarathon } from "../../../services/edge/test-marathon";
 import { oidc } from "../../../stacks/oidc-schema";
 import { directory, Service } from "./service";
 
@@ -100,17 +101,25 @@ export const mesosDns = onDemand(async () => {
   return { service, dnsPort };
 });
 
-/** Beside a real HAProxy, and without a Marathon. */
+/** Beside a real HAProxy, and with a Marathon that has no apps. */
 export const edge = onDemand(async () => {
   const [config, socket] = [join(directory, "haproxy.cfg"), join(directory, "master.sock")];
   writeFileSync(config, "global\n  maxconn 10\nlisten http_a_10000\n  bind :10000\n");
   const options = ["--network=none", "--user=root", `--volume=${directory}:${directory}`];
   await container("haproxy", options, ["haproxy", "-W", "-db", "-S", `${socket},mode,666`, "-f", config]);
-  return Service.start("edge", "/traffic/a", (port) => ({
+  // This computer has no `haproxy` to check routes with, and there are none to check.
+  const programs = join(directory, "bin");
+  mkdirSync(programs);
+  writeFileSync(join(programs, "haproxy"), "#!/bin/sh\n", { mode: 0o755 });
+  const apps = new TestMarathon();
+  const marathonUrl = await apps.start("127.0.0.1");
+  endings.push(() => apps.stop());
+  return Service.start("edge", "/health", (port) => ({
     environment: {
+      PATH: programs,
       EDGE_ROLE: "slave",
       EDGE_DOMAIN: "c.example",
-      EDGE_MARATHON_URLS: "http://127.0.0.1:1",
+      EDGE_MARATHON_URLS: marathonUrl,
       EDGE_ROUTES_DIR: join(directory, "routes"),
       EDGE_MASTER_SOCKET: socket,
       EDGE_LISTEN: `127.0.0.1:${port}`,
