@@ -11,4 +11,5 @@ COPY *.py /opt/mywebservice/
 ENV PYTHONUNBUFFERED=1
 WORKDIR /opt/mywebservice
 EXPOSE 16666
+USER nobody
 CMD ["python3", "single.py"]

@@ -15,4 +15,5 @@ ENV PYTHONUNBUFFERED=1 \
     BROKER_URL=amqp://jobs:jobs@rabbitmq.marathon.mesos:10672 \
     MARATHON_URL=http://marathon.mesos:8080
 RUN printf '#!/bin/sh\nexec python3 /opt/rabbitworker/load.py "$@"\n' > /usr/local/bin/load && chmod +x /usr/local/bin/load
+USER nobody
 CMD ["python3", "/opt/rabbitworker/worker.py"]
