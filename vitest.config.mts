@@ -4,10 +4,10 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const exclude = ["**/node_modules/**", ".drover/**"];
 
-const inBrowser = "services/{console/browser,console/big-cluster,edge/door}.test.ts";
+const inBrowser = "services/{console/browser,console/big-cluster.long,edge/door}.test.ts";
 
 /** `fast` runs these with small numbers. */
-const inFullSize = ["services/edge/edge.test.ts", "services/volumes/failover.test.ts"];
+const inFullSize = ["services/edge/edge.test.ts", "services/volumes/failover.long.test.ts"];
 
 /** Files in the order of their names: the cluster's tests build on what the earlier ones left running. */
 class ByName extends BaseSequencer {

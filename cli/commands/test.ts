@@ -81,13 +81,17 @@ export function addTest(drover: Command): void {
       "Check format, lint and types, then run the tests. A cluster `local` that is there is used, and stays.",
     )
     .argument("[options...]", "for vitest")
-    .option("--only <project>", "of vitest.config.mts; those that take long run only this way")
+    .option("--all", "also the files *.long.test.ts")
+    .option("--only <project>", "of vitest.config.mts, with all its files; some run only this way")
     .allowUnknownOption()
-    .addHelpText("after", examples("test", "test services/edge", "test --only workloads"))
+    .addHelpText("after", examples("test", "test --all", "test --only workloads"))
     .action(exitsWith(test));
 }
 
-async function test(options: readonly string[], { only }: { only?: string }): Promise<number> {
+/** What would make the run longer than anyone waits for after each change. */
+const withoutLong = "--exclude=**/*.long.test.ts";
+
+async function test(options: readonly string[], { only, all }: { only?: string; all?: boolean }): Promise<number> {
   await setUp();
   if (await stackExists("local")) {
     // Read by the tests that would take it down.
@@ -106,7 +110,7 @@ async function test(options: readonly string[], { only }: { only?: string }): Pr
     await check("types of the console's page", "tsc", ["--noEmit", "-p", "services/console/page"]);
   }
   for (const project of only ? [only] : ["fast", "browser", "engine", "cluster"]) {
-    const result = await vitest(project, options);
+    const result = await vitest(project, only || all ? options : [withoutLong, ...options]);
     results.push(project === "fast" ? await againAlone(result) : result);
   }
   for (const line of results.flatMap(({ flaky = [] }) => flaky))

@@ -1,8 +1,7 @@
 import Module from "node:module";
 
 // Loaded before the program (Pulumi.yaml, nodeargs): two fifths less CPU time in every preview and update. At each start
-// the SDK loads a compiler, npm's own code and a tracing library, for closures that are run elsewhere and for --tracing;
-// and it takes a stack trace of every promise, each frame mapped to its source, to name one that never settles.
+// the SDK loads a compiler, npm's own code and a tracing library, for closures that are run elsewhere and for --tracing.
 
 /** What is loaded when it is used. */
 const late = /^(typescript|\.\/automation|@npmcli\/arborist|@opentelemetry\/(?!api$).+)$/;
@@ -40,29 +39,14 @@ loader._load = (request, parent, isMain) => {
 Module.createRequire(require.resolve("@pulumi/pulumi"))("source-map-support/register");
 Reflect.deleteProperty(Error, "prepareStackTrace");
 
-/** The SDK's bookkeeping of promises. */
-interface Debuggable {
-  debuggablePromise<T>(promise: Promise<T>, context?: unknown): Promise<T>;
-}
-
-const debuggable = require("@pulumi/pulumi/runtime/debuggable") as Debuggable;
-const { debuggablePromise } = debuggable;
-
-debuggable.debuggablePromise = (promise, context) => {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
-  try {
-    return debuggablePromise(promise, context);
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-  }
-};
-
-// Each resource would take a trace of where it was made into the state, which is written twice for every resource.
-Reflect.set(require("@pulumi/pulumi").Resource, "stackTrace", () => []);
+// Not an import, which would come before all of the above.
+require("./no-traces.ts");
 
 // The SDK would start Node.js's debugger, to name the files of closures that are run elsewhere. It still does for the first one.
 Reflect.set(require("@pulumi/pulumi/runtime/closure/v8Hooks"), "isInitializedAsync", async () => {});
+
+// Each resource would tell the engine three times what becomes of it, one call after the other, for `--debug` to show.
+Reflect.set(require("@pulumi/pulumi/log"), "debug", async () => {});
 
 // When Pulumi was killed, the SDK would report for ever that it cannot report, with a whole core and ever more memory.
 process.stderr.on("error", () => process.exit(1));

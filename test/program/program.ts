@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import "@drover/lib/pulumi/no-traces";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, vi } from "vitest";
 import { parse } from "yaml";
