@@ -18,3 +18,4 @@ config:
   drover:blockVolumes:
     postgis:
       sizeGb: 2
+  drover:rotation: "3"
