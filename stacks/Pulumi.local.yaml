@@ -18,4 +18,3 @@ config:
   drover:blockVolumes:
     postgis:
       sizeGb: 2
-  drover:rotation: "3"
