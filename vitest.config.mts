@@ -2,7 +2,10 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-const exclude = ["**/node_modules/**", ".drover/**"];
+/** What `npm test` leaves to `npm run test:all`. */
+const long = process.env.DROVER_TEST_WITHOUT_LONG ? ["**/*.long.test.ts"] : [];
+
+const exclude = ["**/node_modules/**", ".drover/**", ...long];
 
 const inBrowser = "services/{console/browser,console/big-cluster.long,edge/door}.test.ts";
 

@@ -88,9 +88,6 @@ export function addTest(drover: Command): void {
     .action(exitsWith(test));
 }
 
-/** What would make the run longer than anyone waits for after each change. */
-const withoutLong = "--exclude=**/*.long.test.ts";
-
 async function test(options: readonly string[], { only, all }: { only?: string; all?: boolean }): Promise<number> {
   await setUp();
   if (await stackExists("local")) {
@@ -98,6 +95,8 @@ async function test(options: readonly string[], { only, all }: { only?: string; 
     process.env.DROVER_TEST_KEEPS_LOCAL = "yes";
     say("tests: the cluster `local` that is there is used, its machines are restarted, and it stays up with its data");
   }
+  // Read by vitest.config.mts: projects do not heed the option --exclude.
+  if (!only && !all) process.env.DROVER_TEST_WITHOUT_LONG = "yes";
   const results: Result[] = [];
   const check = async (name: string, command: string, args: readonly string[]) => {
     say(`check: ${name}`);
@@ -110,7 +109,7 @@ async function test(options: readonly string[], { only, all }: { only?: string; 
     await check("types of the console's page", "tsc", ["--noEmit", "-p", "services/console/page"]);
   }
   for (const project of only ? [only] : ["fast", "browser", "engine", "cluster"]) {
-    const result = await vitest(project, only || all ? options : [withoutLong, ...options]);
+    const result = await vitest(project, options);
     results.push(project === "fast" ? await againAlone(result) : result);
   }
   for (const line of results.flatMap(({ flaky = [] }) => flaky))

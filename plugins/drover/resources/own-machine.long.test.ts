@@ -50,7 +50,8 @@ it("sets a machine up as often as it is asked to, closes it to others, and leave
   expect(await ownMachine.read?.(there)).toEqual(there);
 
   await ownMachine.remove?.(there, () => {});
-  expect(await ownMachine.read?.(there)).toBeUndefined();
+  // Its sshd starts again, and a machine that does not answer counts as being there.
+  await expect.poll(() => ownMachine.read?.(there), { timeout: 10_000 }).toBeUndefined();
   expect(await machines.everythingOn(number)).toBe(before);
   expect(await knock(5050)).toBe("refused");
 }, 180_000);

@@ -82,6 +82,8 @@ async function replay(steps: readonly Step[]): Promise<string[]> {
     const json = step.sameAs ? steps.find(({ name }) => name === step.sameAs)?.json : step.json;
     if (!step.isUnderWay) await marathon.settled();
     if (afterStartOf) await waitFor("the next task", () => allRun(afterStartOf));
+    if (path === "/v2/deployments")
+      await waitFor("the recorded step", () => hasComeTo((json as Json)?.[0]?.currentStep));
     const sent = typeof body === "string" ? body : body && translation.here(withServer(JSON.stringify(body)));
     const url = marathon.url + translation.here(path);
     const all = { Accept: "application/json", ...marathon.authorization, ...headers };
@@ -91,6 +93,11 @@ async function replay(steps: readonly Step[]): Promise<string[]> {
     found.push(...differences({ ...step, json }, { status: answer.status, body: got }));
   }
   return found;
+}
+
+/** A step with nothing to wait for is over a moment after the answer to its deployment, not before. */
+async function hasComeTo(step = 0): Promise<boolean> {
+  return (await marathon.get("/v2/deployments")).body.every(({ currentStep }: Json) => currentStep >= step);
 }
 
 async function allRun(app: string): Promise<boolean> {
