@@ -24,3 +24,12 @@ it("its end tells problems and counts, of the preview before it, too, and no res
   expect(summaryOf(preview + begun + end)).toBe(`Policies:\n    drover\n\n${end}`);
   expect(summaryOf("error: the stack is locked\n")).toBe("error: the stack is locked\n");
 });
+
+it("what still waits is named when a later one is over", () => {
+  const printed = [
+    " ~  drover:index:GlusterVolume gv0 updating (2s) healing: 3 entries to go",
+    " ~  drover:index:ClusterReady ready updating (0s) waiting for slaves",
+    " ~  drover:index:ClusterReady ready updated (1s)",
+  ];
+  expect(progressOf(printed.join("\n"))).toBe("1 done; gv0: healing: 3 entries to go");
+});

@@ -19,11 +19,13 @@ const row = /^ *[+~-]{1,2} +\S+ (\S+) ([a-z ]+) \([\d.]+s\) ?(.*)$/gm;
 export function progressOf(printed: string): string {
   const rows = [...printed.matchAll(row)].map(([, name = "", state = "", text = ""]) => ({ name, state, text }));
   const isUnderWay = ({ state }: { state: string }) => /ing( |$)/.test(state);
-  const done = rows.filter((each) => !isUnderWay(each)).length;
+  const done = rows.filter((each) => !isUnderWay(each));
+  const waiting = rows.filter((each) => isUnderWay(each) && !done.some(({ name }) => name === each.name));
   // Warnings come again at the end.
-  const last = rows.findLast((each) => isUnderWay(each) && each.text !== "" && !each.text.startsWith("warning: "));
-  const isOver = rows.some((each) => each.name === last?.name && !isUnderWay(each));
-  return [...(done > 0 ? [`${done} done`] : []), ...(last && !isOver ? [`${last.name}: ${last.text}`] : [])].join("; ");
+  const last = waiting.findLast(({ text }) => text !== "" && !text.startsWith("warning: "));
+  return [...(done.length > 0 ? [`${done.length} done`] : []), ...(last ? [`${last.name}: ${last.text}`] : [])].join(
+    "; ",
+  );
 }
 
 /** What Pulumi tells at the end of a preview and of an update: problems, policies, counts. */
