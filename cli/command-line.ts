@@ -1,5 +1,5 @@
 import { nearest } from "@drover/lib/nearest";
-import { Argument, InvalidArgumentError, Option } from "commander";
+import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import { environments } from "./system/stack";
 
 /** What a script may conclude from `drover`'s exit code. 0: done, and all is well. */
@@ -20,14 +20,35 @@ export function anEnvironment(name: string): string {
   );
 }
 
-/** An argument that names one of the environments in stacks/, `local` unless it is given. */
+/** The environment of a command that names none. */
+export function defaultEnvironment(): string {
+  return process.env.DROVER_ENV || "local";
+}
+
+/** Rejects a `DROVER_ENV` that names no environment, unless the command was given another one. */
+export function checkDefaultEnvironment(command: Command): void {
+  const name = process.env.DROVER_ENV;
+  const position = command.registeredArguments.findIndex((argument) => argument.name() === "environment");
+  if (!name || ![command.processedArgs[position], command.opts().environment].includes(name)) return;
+  try {
+    anEnvironment(name);
+  } catch (error) {
+    command.error(`error: DROVER_ENV is invalid: ${(error as Error).message}`);
+  }
+}
+
+/** An argument that names one of the environments in stacks/. */
 export function environmentArgument(): Argument {
-  return new Argument("[environment]", "one of stacks/").default("local").argParser(anEnvironment);
+  return new Argument("[environment]", "one of stacks/")
+    .default(defaultEnvironment(), "$DROVER_ENV or local")
+    .argParser(anEnvironment);
 }
 
 /** The same for commands whose arguments name something within a cluster. */
 export function environmentOption(): Option {
-  return new Option("-e, --environment <name>", "one of stacks/").default("local").argParser(anEnvironment);
+  return new Option("-e, --environment <name>", "one of stacks/")
+    .default(defaultEnvironment(), "$DROVER_ENV or local")
+    .argParser(anEnvironment);
 }
 
 /** Reads an argument that counts something. */

@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { main } from "./main";
 
 const folder = vi.hoisted(() => {
@@ -71,6 +71,23 @@ it.each(["dry_run", "stack"])("`npm run down --%s -- --yes` touches nothing eith
   await main(["down", "--yes"]).finally(() => vi.unstubAllEnvs());
   expect(printed).toContain("which npm has kept for itself");
   expect(existsSync(called)).toBe(false);
+});
+
+it("rejects a DROVER_ENV that names no environment, unless the command names another", async () => {
+  vi.stubEnv("DROVER_ENV", "cii");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await main(["down", "--yes"]);
+  expect(printed).toContain('DROVER_ENV is invalid: there is no environment "cii", did you mean ci?');
+  expect(process.exitCode).toBe(2);
+  await main(["down", "ci"]);
+  expect(printed).toContain("--yes to remove ci");
+  expect(existsSync(called)).toBe(false);
+});
+
+it("takes the default environment from DROVER_ENV", async () => {
+  vi.stubEnv("DROVER_ENV", "secure");
+  await main(["down"]).finally(() => vi.unstubAllEnvs());
+  expect(printed).toContain("--yes to remove secure");
 });
 
 it("a whole command line does reach them", async () => {

@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { version } from "../package.json";
+import { checkDefaultEnvironment } from "./command-line";
 import { addApps } from "./commands/apps";
 import { addAudit } from "./commands/audit";
 import { addAutoscale } from "./commands/autoscale";
@@ -80,6 +81,7 @@ export function program(): Command {
     .version(version)
     .enablePositionalOptions()
     .exitOverride()
+    .hook("preAction", (_, command) => checkDefaultEnvironment(command))
     .showHelpAfterError("Nothing was done. --help shows what there is.")
     .addHelpText(
       "after",

@@ -2,13 +2,13 @@ import type { Command } from "commander";
 import { shellCommand } from "../../plugins/drover/ssh/shell";
 import { runningOutputs } from "../cluster/outputs";
 import { sshInTerminal } from "../cluster/ssh-terminal";
-import { anEnvironment, examples, exitsWith } from "../command-line";
+import { anEnvironment, defaultEnvironment, examples, exitsWith } from "../command-line";
 
 export function addSsh(drover: Command): void {
   drover
     .command("ssh")
     .description("Log in to a machine, or run a command there.")
-    .argument("<machine>", "its name, behind `<environment>/` unless that is local", aMachine)
+    .argument("<machine>", "`<machine>` or `<environment>/<machine>`", aMachine)
     .argument("[command...]", "one argument is a line for the machine's shell; several reach the command as they are")
     .passThroughOptions()
     .addHelpText("after", examples("ssh ops100", "ssh ci/ops100 docker ps --all", "ssh ops100 'dmesg | tail'"))
@@ -23,7 +23,8 @@ interface Target {
 
 function aMachine(text: string): Target {
   const [first = "", second] = text.split("/");
-  return second === undefined ? { stack: "local", hostname: first } : { stack: anEnvironment(first), hostname: second };
+  if (second === undefined) return { stack: anEnvironment(defaultEnvironment()), hostname: first };
+  return { stack: anEnvironment(first), hostname: second };
 }
 
 async function ssh({ stack, hostname }: Target, command: readonly string[]): Promise<number> {
