@@ -7,6 +7,8 @@ const long = process.env.DROVER_TEST_WITHOUT_LONG ? ["**/*.long.test.ts"] : [];
 
 const exclude = ["**/node_modules/**", ".drover/**", ...long];
 
+const testCluster = "test/cluster/support/global-setup.ts";
+
 const inBrowser = "services/{console/browser,console/big-cluster.long,edge/door}.test.ts";
 
 /** `fast` runs these with small numbers. */
@@ -30,7 +32,7 @@ export default defineConfig({
         test: {
           name: "fast",
           include: ["**/*.test.ts"],
-          exclude: [...exclude, inBrowser, "test/{cluster,engine,openstack,workloads,faults}/**"],
+          exclude: [...exclude, inBrowser, "test/{cluster,engine,openstack,workloads,faults,upgrade}/**"],
           // Those that build the whole program twice come close to 30 s on busy cores.
           testTimeout: 90_000,
         },
@@ -51,11 +53,35 @@ export default defineConfig({
         },
       },
       {
-        // A real cluster on this computer; one file at a time, since they share it.
+        // A real cluster in the production configuration. The files share it, so they run one at a time.
         test: {
           name: "cluster",
           include: ["test/cluster/**/*.test.ts"],
+          exclude: [...exclude, "**/*.long.test.ts"],
+          env: { DROVER_TEST_INTERNAL_AUTH: "true" },
+          globalSetup: testCluster,
+          fileParallelism: false,
+          testTimeout: 600_000,
+          hookTimeout: 600_000,
+        },
+      },
+      {
+        test: {
+          name: "upgrade",
+          include: ["test/upgrade/**/*.test.ts"],
           exclude,
+          fileParallelism: false,
+          testTimeout: 2_400_000,
+          hookTimeout: 2_400_000,
+        },
+      },
+      {
+        // A cluster without internal authentication, like `local`.
+        test: {
+          name: "cluster-long",
+          include: ["test/cluster/**/*.long.test.ts"],
+          exclude,
+          globalSetup: testCluster,
           fileParallelism: false,
           testTimeout: 600_000,
           hookTimeout: 600_000,
@@ -80,7 +106,7 @@ export default defineConfig({
           include: [`test/${name}/**/*.test.ts`, ...(name === "faults" ? inFullSize : [])],
           env: { DROVER_TEST_FULL_SIZE: "yes" },
           exclude,
-          globalSetup: name === "workloads" ? "test/workloads/support/tidy-up.ts" : [],
+          globalSetup: name === "workloads" ? "test/workloads/support/tidy-up.ts" : testCluster,
           fileParallelism: false,
           testTimeout: 1_200_000,
           hookTimeout: 1_200_000,

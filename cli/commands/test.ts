@@ -6,7 +6,6 @@ import { setUp } from "../setup";
 import { root, stateDir } from "../system/paths";
 import { say } from "../system/progress";
 import { pulumiEnv, toolPath } from "../system/pulumi-env";
-import { stackExists } from "../system/stack";
 import { runInTerminal } from "../system/terminal";
 
 /** What vitest's JSON report says of a run. */
@@ -77,9 +76,7 @@ async function againAlone(first: Result): Promise<Result> {
 export function addTest(drover: Command): void {
   drover
     .command("test")
-    .description(
-      "Check format, lint and types, then run the tests. A cluster `local` that is there is used, and stays.",
-    )
+    .description("Check format, lint and types, then run the tests.")
     .argument("[options...]", "for vitest")
     .option("--all", "also the files *.long.test.ts")
     .option("--only <project>", "of vitest.config.mts, with all its files; some run only this way")
@@ -90,11 +87,6 @@ export function addTest(drover: Command): void {
 
 async function test(options: readonly string[], { only, all }: { only?: string; all?: boolean }): Promise<number> {
   await setUp();
-  if (await stackExists("local")) {
-    // Read by the tests that would take it down.
-    process.env.DROVER_TEST_KEEPS_LOCAL = "yes";
-    say("tests: the cluster `local` that is there is used, its machines are restarted, and it stays up with its data");
-  }
   // Read by vitest.config.mts: projects do not heed the option --exclude.
   if (!only && !all) process.env.DROVER_TEST_WITHOUT_LONG = "yes";
   const results: Result[] = [];
@@ -108,7 +100,7 @@ async function test(options: readonly string[], { only, all }: { only?: string; 
     await check("types", "tsc", ["--noEmit"]);
     await check("types of the console's page", "tsc", ["--noEmit", "-p", "services/console/page"]);
   }
-  for (const project of only ? [only] : ["fast", "browser", "engine", "cluster"]) {
+  for (const project of only ? [only] : ["fast", "browser", "engine", "cluster", ...(all ? ["cluster-long"] : [])]) {
     const result = await vitest(project, options);
     results.push(project === "fast" ? await againAlone(result) : result);
   }

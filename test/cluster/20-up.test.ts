@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { workingSetMb } from "../../bench/memory";
 import { npm, pulumi, type Ran, succeeded } from "./support/cli";
+import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { fourLetterWord, resolve } from "./support/machine";
 import { expected, until } from "./support/until";
@@ -16,16 +17,16 @@ beforeAll(async () => {
 });
 
 it("`npm run up` ends with how to reach and use the cluster, and shows no secret", () => {
-  const block = up.output.slice(up.output.lastIndexOf("Cluster local: front door answers"));
+  const block = up.output.slice(up.output.lastIndexOf("Cluster selftest: front door answers"));
   for (const words of [
-    "https://drover.localhost:8443",
-    "https://mesos.drover.localhost:8443",
-    "https://marathon.drover.localhost:8443",
-    "https://chronos.drover.localhost:8443",
-    "ops100 10.77.0.10, ops110 10.77.0.11, ops120 10.77.0.12",
-    "slave-000 10.77.0.20, slave-001 10.77.0.21",
-    "10.77.0.10:2181,10.77.0.11:2181,10.77.0.12:2181",
-    "pulumi stack output credentials --show-secrets -s local",
+    "https://selftest.drover.localhost:8453",
+    "https://mesos.selftest.drover.localhost:8453",
+    "https://marathon.selftest.drover.localhost:8453",
+    "https://chronos.selftest.drover.localhost:8453",
+    "ops100 10.76.0.10, ops110 10.76.0.11, ops120 10.76.0.12",
+    "slave-000 10.76.0.20, slave-001 10.76.0.21",
+    "10.76.0.10:2181,10.76.0.11:2181,10.76.0.12:2181",
+    "pulumi stack output credentials --show-secrets -s selftest",
     "npm run down",
   ]) {
     expect(block).toContain(words);
@@ -37,7 +38,7 @@ it.each([
   ["a second `pulumi up`", []],
   ["one that looks at all that is there", ["--refresh"]],
 ])("%s finds nothing to do", async (what, options) => {
-  const { output } = await updated(what, pulumi(["up", ...options, "--yes", "--skip-preview", "-s", "local"]));
+  const { output } = await updated(what, pulumi(["up", ...options, "--yes", "--skip-preview", "-s", stack]));
   expect(output).toMatch(/Resources:\s+\d+ unchanged\s/);
 });
 
@@ -45,7 +46,7 @@ it("`npm run status -- --json` tells programs the same, without the password", a
   const { stdout } = await succeeded(npm("status", ["--json"]));
   const { endpoints, machines, zookeeper, dnsServers, credentials } = cluster.outputs;
   expect(JSON.parse(stdout)).toEqual({
-    stack: "local",
+    stack,
     isWell: true,
     findings: expect.any(Array),
     endpoints,
@@ -81,9 +82,9 @@ describe("the front door", () => {
   });
 
   it("sends plain HTTP to HTTPS", async () => {
-    const { status, headers } = await cluster.door.askPlain("marathon", "/v2/apps?id=a", 8080);
+    const { status, headers } = await cluster.door.askPlain("marathon", "/v2/apps?id=a", 8090);
     expect(status).toBe(308);
-    expect(headers.location).toBe("https://marathon.drover.localhost:8443/v2/apps?id=a");
+    expect(headers.location).toBe("https://marathon.selftest.drover.localhost:8453/v2/apps?id=a");
   });
 
   it("knows no other host", async () => {
@@ -104,7 +105,7 @@ it("Mesos has the slaves with what the environment gives them", async () => {
   }));
   expect(found.sort((a, b) => a.hostname.localeCompare(b.hostname))).toEqual(
     ["000", "001"].map((number, i) => ({
-      hostname: `10.77.0.${20 + i}`,
+      hostname: `10.76.0.${20 + i}`,
       active: true,
       cpus: 4,
       mem: 2048,
@@ -123,8 +124,8 @@ it("ZooKeeper has one leader and two followers", async () => {
 it("every core machine's DNS server knows the cluster's names and Mesos's", async () => {
   const core = cluster.core().map(({ address }) => address);
   for (const server of core) {
-    expect(await resolve(server, "ops110.drover.localhost")).toEqual(["10.77.0.11"]);
-    expect(await resolve(server, "marathon.drover.localhost")).toEqual(core);
+    expect(await resolve(server, "ops110.selftest.drover.localhost")).toEqual(["10.76.0.11"]);
+    expect(await resolve(server, "marathon.selftest.drover.localhost")).toEqual(core);
     await until(`leader.mesos at ${server}`, 20, async () => {
       const [leader = "no address"] = await resolve(server, "leader.mesos");
       expected(core.includes(leader), leader);
@@ -134,7 +135,7 @@ it("every core machine's DNS server knows the cluster's names and Mesos's", asyn
 });
 
 it("the five machines together use less than 4 GB of memory", async () => {
-  const machines = await workingSetMb("local");
+  const machines = await workingSetMb(stack);
   const total = Object.values(machines).reduce((sum, mb) => sum + mb, 0);
   console.log(`memory: ${total.toFixed(0)} MB together, ${JSON.stringify(machines)}`);
   expect(Object.keys(machines)).toHaveLength(5);

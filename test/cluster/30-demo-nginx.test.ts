@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { run, succeeded } from "./support/cli";
+import { stack } from "./support/environment";
 import { demoNginxFile, LocalCluster, type Task } from "./support/local";
 import { onMachine, resolve } from "./support/machine";
 import { expected, until } from "./support/until";
@@ -20,7 +21,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** The ids of the app's containers on a slave. */
 async function containersOn(hostname: string): Promise<string[]> {
-  const ids = await onMachine("local", cluster.outputs, hostname, "docker ps -q --filter ancestor=nginx:latest");
+  const ids = await onMachine(stack, cluster.outputs, hostname, "docker ps -q --filter ancestor=nginx:latest");
   return ids.split("\n").filter((id) => id !== "");
 }
 
@@ -38,7 +39,12 @@ it("an app is posted with curl, and its two tasks get healthy on slaves", async 
 it("both tasks serve through the front door, without a password", async () => {
   const seen = new Set<string>();
   await until("pages from two tasks", 30, async () => {
-    const { stdout, output } = await run("curl", ["-sSf", "--cacert", ca, "https://demo-nginx.drover.localhost:8443/"]);
+    const { stdout, output } = await run("curl", [
+      "-sSf",
+      "--cacert",
+      ca,
+      "https://demo-nginx.selftest.drover.localhost:8453/",
+    ]);
     const servedBy = /Served by <code>(\w+)<\/code>/.exec(stdout)?.[1];
     expected(servedBy !== undefined, output);
     if (servedBy) seen.add(servedBy);
@@ -59,11 +65,11 @@ it("its name is known to every DNS server, and inside the cluster", async () => 
       return true;
     });
   }
-  const line = await onMachine("local", cluster.outputs, "slave-000", "getent hosts demo-nginx.marathon.mesos");
+  const line = await onMachine(stack, cluster.outputs, "slave-000", "getent hosts demo-nginx.marathon.mesos");
   expect(hosts).toContain(line.split(/\s+/)[0]);
   const [id = ""] = await containersOn(cluster.hostnameOf(hosts[0] ?? ""));
   const inTask = `docker exec ${id} getent hosts demo-nginx.marathon.mesos`;
-  const seen = await onMachine("local", cluster.outputs, cluster.hostnameOf(hosts[0] ?? ""), inTask);
+  const seen = await onMachine(stack, cluster.outputs, cluster.hostnameOf(hosts[0] ?? ""), inTask);
   expect(hosts).toContain(seen.split(/\s+/)[0]);
 });
 
@@ -72,7 +78,7 @@ it("a container that is killed by hand is replaced", async () => {
   const hostname = cluster.hostnameOf(victim?.host ?? "");
   const [id = ""] = await containersOn(hostname);
   const before = new Set(tasks.map((task) => task.id));
-  await onMachine("local", cluster.outputs, hostname, `docker rm -f ${id}`);
+  await onMachine(stack, cluster.outputs, hostname, `docker rm -f ${id}`);
   const after = await until("a new healthy task in place of the killed one", 60, async () => {
     const now = await cluster.healthyTasks(2, 1);
     expected(now.filter((task) => !before.has(task.id)).length === 1, now);

@@ -22,7 +22,7 @@ it("the README's five minutes, typed literally, lead to an app of one's own", as
   expect(commands).toMatch(/^npm run up .*\n[\s\S]*drover deploy/);
   const { stdout, seconds } = await succeeded(run("bash", ["-e", "-c", commands]));
   console.log(`the README's five minutes, with a cluster that is there: ${seconds.toFixed(1)} s`);
-  expect(stdout).toContain("\nhttps://hello.drover.localhost:8443\nHello from 10.77.0.2");
+  expect(stdout).toContain("\nhttps://hello.drover.localhost:8443\nHello from 10.76.0.2");
   expect(stdout).toMatch(/^slave-\d+\/[0-9a-f]{4} \| .*GET \/ /m);
 });
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import type { Job } from "../../cli/jobs/jobs";
 import { type Ran, run, succeeded } from "./support/cli";
+import { stack } from "./support/environment";
 import { demoNginxFile, LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
 import { expected, until } from "./support/until";
@@ -67,7 +68,7 @@ it("`scale`, `apps`, `logs`, `exec` and `status` know its instances", async () =
   });
   expect(logs?.stdout).toMatch(/^slave-\d+\/[0-9a-f]{4} \| .*GET \/\?from=a-test /m);
   expect(inTask?.stdout).toBe("two  words|it's $HOME|");
-  expect(status?.stdout).toContain("Cluster local: all is well");
+  expect(status?.stdout).toContain("Cluster selftest: all is well");
 });
 
 it("`open` prints an address, and nothing else where no terminal reads it", async () => {
@@ -116,6 +117,6 @@ it("`audit` tells who has removed it, and every core machine has that on its dis
   expect(last).toMatchObject([{ user: "admin", method: "DELETE", path: `/v2/apps/${name}`, status: 200 }]);
   const find = `sudo grep -rl ${Date.parse(last[0].time)} /disk/ssd/data/edge/audit`;
   for (const { hostname } of cluster.core()) {
-    await until(`a copy on ${hostname}`, 15, () => onMachine("local", cluster.outputs, hostname, find));
+    await until(`a copy on ${hostname}`, 15, () => onMachine(stack, cluster.outputs, hostname, find));
   }
 });

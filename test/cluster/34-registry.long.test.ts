@@ -5,6 +5,7 @@ import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Ran, run, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
+import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
 
@@ -18,7 +19,7 @@ const drover = (...words: string[]): Promise<Ran> => run("./drover", words);
 
 /** The app's tasks, by the image that their containers run. */
 const running = (image: string) =>
-  onMachine("local", cluster.outputs, slave, `docker ps --quiet --no-trunc --filter ancestor=${image}`);
+  onMachine(stack, cluster.outputs, slave, `docker ps --quiet --no-trunc --filter ancestor=${image}`);
 
 beforeAll(async () => {
   cluster = await LocalCluster.running();
@@ -35,7 +36,7 @@ afterAll(async () => {
   const repository = `/var/lib/registry/docker/registry/v2/repositories/${name}`;
   const forget = `rm -rf ${repository} && docker-registry garbage-collect /etc/docker/registry/write.yml`;
   await succeeded(drover("exec", "docker", "--", "sh", "-c", forget));
-  await onMachine("local", cluster.outputs, slave, `docker rmi --force $(docker images --quiet ${inCluster})`);
+  await onMachine(stack, cluster.outputs, slave, `docker rmi --force $(docker images --quiet ${inCluster})`);
   await docker("rmi", inCluster);
 });
 

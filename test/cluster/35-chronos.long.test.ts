@@ -2,15 +2,16 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { configFile } from "../../cli/system/stack";
 import { pulumi, succeeded } from "./support/cli";
+import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { expected, until } from "./support/until";
 
-const config = readFileSync(configFile("local"), "utf8");
+const config = readFileSync(configFile(stack), "utf8");
 let cluster: LocalCluster;
 beforeAll(async () => {
   cluster = await LocalCluster.running();
 });
-afterAll(() => writeFileSync(configFile("local"), config));
+afterAll(() => writeFileSync(configFile(stack), config));
 
 interface Job {
   name: string;
@@ -61,8 +62,8 @@ it("jobs are posted through the front door and run on slaves, in a shell and in 
 });
 
 it("moves to Marathon, where three instances share the same jobs under the same name, and back", async () => {
-  await succeeded(pulumi(["config", "set", "--path", "chronos.placement", "marathon", "-s", "local"]));
-  const moved = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", "local"]));
+  await succeeded(pulumi(["config", "set", "--path", "chronos.placement", "marathon", "-s", stack]));
+  const moved = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
   const { tasks } = await cluster.door.marathon<{ tasks: { host: string }[] }>("/v2/apps/chronos/tasks");
   expect(tasks).toHaveLength(3);
   for (const { host } of tasks) expect(cluster.hostnameOf(host)).toMatch(/^slave-/);
@@ -70,8 +71,8 @@ it("moves to Marathon, where three instances share the same jobs under the same 
   expect((await cluster.door.ask("chronos", "/ping")).status).toBe(401);
   await ask("PUT", "job/in-docker");
   await hasRun("in-docker", 2);
-  writeFileSync(configFile("local"), config);
-  const back = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", "local"]));
+  writeFileSync(configFile(stack), config);
+  const back = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
   console.log(`to Marathon: ${moved.seconds.toFixed(1)} s, back: ${back.seconds.toFixed(1)} s`);
   await answers();
   await ask("PUT", "job/in-docker");

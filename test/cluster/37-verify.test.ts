@@ -4,6 +4,7 @@ import { secretsIn } from "../../cli/diagnose/secrets";
 import { exportState } from "../../cli/stack/deployment";
 import { exec } from "../../cli/system/exec";
 import { run, Started, succeeded } from "./support/cli";
+import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
 import { expected, until } from "./support/until";
@@ -28,7 +29,7 @@ it("`drover verify` finds all in order, also after one that was killed, and leav
     ...["app", "by name", "by port", "data", "job", "end"],
   ]);
   const left = "docker volume ls -q; ls /mnt/gv0";
-  expect(await onMachine("local", cluster.outputs, "slave-000", left)).not.toContain("drover-verify");
+  expect(await onMachine(stack, cluster.outputs, "slave-000", left)).not.toContain("drover-verify");
   const { apps } = await cluster.door.marathon<{ apps: { id: string }[] }>("/v2/apps");
   expect(apps.map(({ id }) => id)).not.toContain("/drover-verify");
 });
@@ -44,7 +45,7 @@ it("`drover diagnose` has every machine's logs, and none of the state's secrets"
   }
   const texts = await tar("-xzOf");
   console.log(`drover diagnose: ${seconds.toFixed(1)} s, ${(texts.length / 1e6).toFixed(1)} MB of text`);
-  const secrets = secretsIn(await exportState("local"));
+  const secrets = secretsIn(await exportState(stack));
   expect(secrets).toContain(cluster.outputs.credentials.password);
   expect(secrets.filter((secret) => texts.includes(secret)).map((secret) => secret.slice(0, 4))).toEqual([]);
   expect(texts).toContain("Nothing is missing.");

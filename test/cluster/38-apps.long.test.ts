@@ -6,10 +6,11 @@ import { parseDocument } from "yaml";
 import { root, stateDir } from "../../cli/system/paths";
 import { configFile } from "../../cli/system/stack";
 import { npm, pulumi, succeeded } from "./support/cli";
+import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { expected, until } from "./support/until";
 
-const config = readFileSync(configFile("local"), "utf8");
+const config = readFileSync(configFile(stack), "utf8");
 let cluster: LocalCluster;
 
 /** Has the environment run these definitions, and nothing else. */
@@ -21,7 +22,7 @@ function declare(definitions: Record<string, object>, settings: object = {}): vo
   });
   const declared = parseDocument(config);
   declared.setIn(["config", "drover:apps"], Object.fromEntries(apps));
-  writeFileSync(configFile("local"), declared.toString());
+  writeFileSync(configFile(stack), declared.toString());
 }
 
 const web = (more: object = {}) => ({
@@ -33,8 +34,8 @@ const web = (more: object = {}) => ({
   ...more,
 });
 const job = { name: "declared", command: "true", schedule: "R/2035-01-01T00:00:00Z/P1D", cpus: 0.1, mem: 32 };
-const up = (...more: string[]) => pulumi(["up", "--yes", "--skip-preview", "-s", "local", ...more]);
-const preview = () => pulumi(["preview", "--diff", "-s", "local"]);
+const up = (...more: string[]) => pulumi(["up", "--yes", "--skip-preview", "-s", stack, ...more]);
+const preview = () => pulumi(["preview", "--diff", "-s", stack]);
 const group = (...apps: object[]) => ({ id: "declared-group", apps });
 const found = async (id = "declared/web") => (await cluster.door.marathon<{ app: App }>(`/v2/apps/${id}`)).app;
 const foundJob = () => cluster.door.ask("chronos", "/v1/scheduler/job/declared", { password: true });
@@ -43,7 +44,7 @@ beforeAll(async () => {
   cluster = await LocalCluster.running();
 });
 afterAll(async () => {
-  writeFileSync(configFile("local"), config);
+  writeFileSync(configFile(stack), config);
   await succeeded(up());
 });
 
@@ -125,7 +126,7 @@ it("a change to an image that is not there is taken back", async () => {
 });
 
 it("what the environment no longer lists goes", async () => {
-  writeFileSync(configFile("local"), config);
+  writeFileSync(configFile(stack), config);
   await succeeded(up());
   expect((await cluster.door.ask("marathon", "/v2/apps/declared/web", { password: true })).status).toBe(404);
   expect((await foundJob()).status).toBe(400);

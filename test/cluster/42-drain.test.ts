@@ -2,15 +2,16 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { configFile } from "../../cli/system/stack";
 import { pulumi, run, succeeded } from "./support/cli";
+import { stack } from "./support/environment";
 import { Load } from "./support/load";
 import { LocalCluster } from "./support/local";
 import { registeredSlaves, setSlaves } from "./support/slaves";
 import { expected, until } from "./support/until";
 import { updated } from "./support/update";
 
-const config = readFileSync(configFile("local"), "utf8");
+const config = readFileSync(configFile(stack), "utf8");
 const up = (what: string, ...options: string[]) =>
-  updated(what, pulumi(["up", "--yes", "--skip-preview", "-s", "local", ...options]));
+  updated(what, pulumi(["up", "--yes", "--skip-preview", "-s", stack, ...options]));
 /** Two on each of three slaves. */
 const instances = 6;
 
@@ -23,12 +24,12 @@ beforeAll(async () => {
   await cluster.scaleDemo(instances);
 });
 afterAll(async () => {
-  writeFileSync(configFile("local"), config);
+  writeFileSync(configFile(stack), config);
   await cluster.scaleDemo(2);
 });
 
 it("slaves 3 -> 2 under requests: none fails, and every instance is healthy elsewhere", async () => {
-  const leaving = (await cluster.tasks()).filter(({ host }) => host === "10.77.0.22");
+  const leaving = (await cluster.tasks()).filter(({ host }) => host === "10.76.0.22");
   expect(leaving).toHaveLength(2);
 
   await setSlaves(2);
@@ -37,10 +38,10 @@ it("slaves 3 -> 2 under requests: none fails, and every instance is healthy else
   console.log(`${load.asked} requests, the slowest in ${load.slowestMs} ms`);
   expect(load.failures).toEqual([]);
 
-  expect(await registeredSlaves(cluster)).toEqual(["10.77.0.20", "10.77.0.21"]);
+  expect(await registeredSlaves(cluster)).toEqual(["10.76.0.20", "10.76.0.21"]);
   // At once: they were healthy before the slave went.
   const tasks = await cluster.healthyTasks(instances, 1);
-  expect(new Set(tasks.map(({ host }) => host))).toEqual(new Set(["10.77.0.20", "10.77.0.21"]));
+  expect(new Set(tasks.map(({ host }) => host))).toEqual(new Set(["10.76.0.20", "10.76.0.21"]));
 });
 
 it("slaves that are made again go one after the other, under requests too, and take tasks as new ones", async () => {
@@ -54,13 +55,13 @@ it("slaves that are made again go one after the other, under requests too, and t
   const { changes } = await up("slaves made again", ...machines).finally(() => load.stop());
   expect(load.failures).toEqual([]);
   expect(changes).toEqual(expect.arrayContaining(["replaced Container slave-000", "replaced Container slave-001"]));
-  expect(await registeredSlaves(cluster)).toEqual(["10.77.0.20", "10.77.0.21"]);
+  expect(await registeredSlaves(cluster)).toEqual(["10.76.0.20", "10.76.0.21"]);
   expect((await agents()).slaves.filter(({ active, id }) => active && before.includes(id))).toEqual([]);
   await cluster.healthyTasks(instances, 30);
 });
 
 it("`drover drain` empties a slave under requests, and after `undrain` it takes tasks again", async () => {
-  const [stays, drained] = ["10.77.0.20", "10.77.0.21"];
+  const [stays, drained] = ["10.76.0.20", "10.76.0.21"];
   const hostname = cluster.hostnameOf(drained);
   const load = new Load(cluster.door, "demo-nginx", 120);
   try {

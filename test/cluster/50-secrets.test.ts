@@ -6,6 +6,7 @@ import { exec } from "../../cli/system/exec";
 import { backendDir, pulumiHome } from "../../cli/system/paths";
 import { npm, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
+import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
 
@@ -28,7 +29,7 @@ beforeAll(async () => {
   cluster = await LocalCluster.running();
   const { credentials, ssh } = cluster.outputs;
   const certificate = await onMachine(
-    "local",
+    stack,
     cluster.outputs,
     "ops100",
     "docker exec haproxy cat /var/lib/drover/routes/certificates/given_0.pem",
@@ -46,7 +47,7 @@ beforeAll(async () => {
 
 it("are in no file of the state or of Pulumi's home", () => {
   const files = [...filesBelow(backendDir), ...filesBelow(pulumiHome)];
-  expect(files.some((file) => file.endsWith("local.json"))).toBe(true);
+  expect(files.some((file) => file.endsWith(`${stack}.json`))).toBe(true);
   for (const file of files) expect(leaks(readFileSync(file, "latin1")), file).toEqual([]);
 });
 
@@ -68,10 +69,10 @@ it("are in no command line while an update runs, nor in what it prints", async (
 
 it("are in no log, environment or command line of a container", async () => {
   for (const { hostname } of cluster.outputs.machines) {
-    const name = `drover-local-${hostname}`;
+    const name = `drover-${stack}-${hostname}`;
     expect(leaks(await docker("logs", name)), hostname).toEqual([]);
     expect(leaks(await docker("inspect", name)), hostname).toEqual([]);
     const inside = 'for id in $(docker ps -aq); do docker logs "$id" 2>&1; docker inspect "$id"; done; ps -eww -o args';
-    expect(leaks(await onMachine("local", cluster.outputs, hostname, inside)), hostname).toEqual([]);
+    expect(leaks(await onMachine(stack, cluster.outputs, hostname, inside)), hostname).toEqual([]);
   }
 });

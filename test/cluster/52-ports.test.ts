@@ -4,6 +4,7 @@ import { testNetwork } from "../../lib/test/image";
 import { shellCommand } from "../../plugins/drover/ssh/shell";
 import { openPorts, rowOf } from "../../templates/firewall/open-ports";
 import { docker } from "./support/engine";
+import { stack } from "./support/environment";
 import { expectPortsOfTable, type Listening, listeningIn } from "./support/listening";
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
@@ -24,7 +25,7 @@ with ThreadPoolExecutor(64) as pool:
 let cluster: LocalCluster;
 let listening: Listening[];
 
-const run = (hostname: string, command: string) => onMachine("local", cluster.outputs, hostname, command);
+const run = (hostname: string, command: string) => onMachine(stack, cluster.outputs, hostname, command);
 
 /** Addresses and TCP ports of everything that listens, and for which `isWanted` holds. */
 function places(isWanted: (found: Listening) => boolean = () => true): string[] {
@@ -39,10 +40,10 @@ const words = (text: string) => text.split(/\s+/).filter(Boolean);
 
 beforeAll(async () => {
   cluster = await LocalCluster.withDemo();
-  listening = await listeningIn("local", cluster.outputs);
+  listening = await listeningIn(stack, cluster.outputs);
 });
 
-it("machines listen at the ports of the table, and at no other", () => expectPortsOfTable("local", cluster.outputs));
+it("machines listen at the ports of the table, and at no other", () => expectPortsOfTable(stack, cluster.outputs));
 
 it.each(["core", "slave"])("a %s machine reaches its own, and those that the table says", async (role) => {
   const { hostname = "", address } = cluster.outputs.machines.find((machine) => machine.role === role) ?? {};
@@ -62,7 +63,7 @@ it("a task in a container reaches those that the table says", async () => {
 });
 
 it("outside there is the front door, and no machine", async () => {
-  const published = await docker("ps", "--filter", "label=drover.stack=local", "--format", "{{.Ports}}");
+  const published = await docker("ps", "--filter", `label=drover.stack=${stack}`, "--format", "{{.Ports}}");
   const outside = openPorts.filter(({ reachedFrom }) => reachedFrom === "outside");
   expect([...published.matchAll(/->(\d+)\//g)].map(([, port]) => port).sort()).toEqual(
     outside.map(({ port }) => port).sort(),

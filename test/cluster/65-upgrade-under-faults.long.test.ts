@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { stack } from "./support/environment";
 import { Load } from "./support/load";
 import { LocalCluster, type Task } from "./support/local";
 import { onMachine } from "./support/machine";
@@ -34,7 +35,7 @@ let cluster: LocalCluster;
 let load: Load;
 
 const app = async () => (await cluster.door.marathon<App>(`/v2/apps/${name}`)).app;
-const on = (hostname: string, command: string) => onMachine("local", cluster.outputs, hostname, command);
+const on = (hostname: string, command: string) => onMachine(stack, cluster.outputs, hostname, command);
 
 /** SIGKILL to a service's process, as a crash would end it: its restart policy brings it back. */
 async function kill(hostname: string, service: string): Promise<void> {

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { root } from "../../cli/system/paths";
 import { npm, run, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
+import { stack } from "./support/environment";
 import { Load } from "./support/load";
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
@@ -21,7 +22,7 @@ const slowestWriteMs = 20_000;
 
 let cluster: LocalCluster;
 
-const machine = (hostname: string) => `drover-local-${hostname}`;
+const machine = (hostname: string) => `drover-${stack}-${hostname}`;
 const onSlave = (script: string, slave = "slave-000") => docker("exec", machine(slave), "bash", "-ec", script);
 
 beforeAll(async () => {
@@ -134,7 +135,7 @@ done; echo $slowest $i`;
   await docker("start", machine("ops110"));
   const started = Date.now();
   await until("everything to be healed", 120, async () => {
-    const summary = await onMachine("local", cluster.outputs, "ops100", "sudo gluster volume heal gv0 info summary");
+    const summary = await onMachine(stack, cluster.outputs, "ops100", "sudo gluster volume heal gv0 info summary");
     const pending = [...summary.matchAll(/^Total Number of entries: (\S+)/gm)].map(([, count]) => count);
     expect(summary).not.toMatch(/in split-brain: [1-9]/);
     expected(pending.length === 3 && pending.every((count) => count === "0"), summary);

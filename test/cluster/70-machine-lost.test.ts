@@ -2,6 +2,7 @@ import { beforeAll, expect, it } from "vitest";
 import { updateLog } from "../../cli/stack/update";
 import { npm, pulumi, succeeded } from "./support/cli";
 import { docker, runningOf } from "./support/engine";
+import { stack } from "./support/environment";
 import { Load } from "./support/load";
 import { LocalCluster } from "./support/local";
 import { fourLetterWord } from "./support/machine";
@@ -27,12 +28,12 @@ async function leaders(): Promise<{ marathon: string; mesos: string }> {
 }
 
 it("a core machine that is lost takes at most the request inside it along, and comes back with the next update", async () => {
-  const before = await runningOf("local");
+  const before = await runningOf(stack);
   const lost = (await leaders()).mesos;
   const tasks = (await cluster.tasks()).map(({ id }) => id).sort();
   const load = new Load(cluster.door, "demo-nginx", 240);
 
-  await docker("rm", "-f", `drover-local-${lost}`);
+  await docker("rm", "-f", `drover-${stack}-${lost}`);
   const removed = Date.now();
   const after = await until(`leaders on machines other than ${lost}`, leaderLimitSeconds, async () => {
     const now = await leaders();
@@ -42,10 +43,10 @@ it("a core machine that is lost takes at most the request inside it along, and c
   const leaderless = (Date.now() - removed) / 1000;
   console.log(`${lost} lost: leaders ${JSON.stringify(after)} after ${leaderless.toFixed(1)} s`);
 
-  const { output, changes } = await updated(`${lost} again`, npm("up"), updateLog("local"));
-  expect(output).toContain(`local: gone, and made again now: ${lost}\n`);
+  const { output, changes } = await updated(`${lost} again`, npm("up"), updateLog(stack));
+  expect(output).toContain(`${stack}: gone, and made again now: ${lost}\n`);
   expect(changes.filter((change) => !change.startsWith("updated "))).toEqual([`created Container ${lost}`]);
-  const now = await runningOf("local");
+  const now = await runningOf(stack);
   expect(Object.keys(now)).toEqual(Object.keys(before));
   for (const [name, seen] of Object.entries(now)) {
     if (name === lost) expect(seen.id).not.toBe(before[name]?.id);
@@ -69,6 +70,6 @@ it("a core machine that is lost takes at most the request inside it along, and c
 });
 
 it("nothing is left to do after that", async () => {
-  const { output } = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", "local"]));
+  const { output } = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
   expect(output).toMatch(/Resources:\s+\d+ unchanged\s/);
 });

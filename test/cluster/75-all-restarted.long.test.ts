@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { docker, runningOf } from "./support/engine";
+import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { fourLetterWord } from "./support/machine";
 import { agentIds, isBack } from "./support/restarted";
@@ -14,8 +15,8 @@ it("all machines at once, as when this computer's Docker restarts, come back as 
     const ids = await agentIds(cluster);
     return Object.keys(ids).length === 2 ? ids : undefined;
   });
-  const before = await runningOf("local");
-  const names = Object.keys(before).map((name) => `drover-local-${name}`);
+  const before = await runningOf(stack);
+  const names = Object.keys(before).map((name) => `drover-${stack}-${name}`);
   await docker("kill", ...names);
   await docker("start", ...names);
   for (const { hostname } of cluster.outputs.machines) await isBack(cluster, before, hostname, limitSeconds);
@@ -40,5 +41,5 @@ it("all machines at once, as when this computer's Docker restarts, come back as 
     expected(status === 200, `status ${status}`);
     return true;
   });
-  expect(Object.keys(await runningOf("local")).sort()).toEqual(Object.keys(before).sort());
+  expect(Object.keys(await runningOf(stack)).sort()).toEqual(Object.keys(before).sort());
 });

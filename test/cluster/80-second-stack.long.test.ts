@@ -9,6 +9,7 @@ import { configFile, outputs, stackExists } from "../../cli/system/stack";
 import { keyFile, knownHosts } from "../../components/machines/ssh-options";
 import { npm, pulumi, Started, succeeded } from "./support/cli";
 import { everythingOf, runningOf, type Seen } from "./support/engine";
+import { stack } from "./support/environment";
 import { FrontDoor } from "./support/front-door";
 import { Load } from "./support/load";
 import { demoNginxFile, LocalCluster } from "./support/local";
@@ -27,7 +28,7 @@ beforeAll(async () => {
   cluster = await LocalCluster.withDemo();
   await succeeded(npm("down", ["ci", "--yes"]));
   config = readFileSync(configFile("ci"), "utf8");
-  local = await runningOf("local");
+  local = await runningOf(stack);
   load = new Load(cluster.door, "demo-nginx", 600);
 });
 afterAll(async () => {
@@ -161,7 +162,7 @@ it("a new `ci` gets the same app and job from the backup, and nothing from half 
 it("`local` has not noticed: the same machines, and its app answered throughout", async () => {
   await load.stop();
   console.log(`demo-nginx: ${load.asked} requests, ${load.failures.length} failed, slowest ${load.slowestMs} ms`);
-  expect(await runningOf("local")).toEqual(local);
+  expect(await runningOf(stack)).toEqual(local);
   expect(load.failures).toEqual([]);
   expect(load.asked).toBeGreaterThan(50);
 });

@@ -1,9 +1,10 @@
+import { stack } from "./environment";
 import type { LocalCluster } from "./local";
 import { onMachine } from "./machine";
 import { expected, until } from "./until";
 
 export async function isMounted(cluster: LocalCluster, hostname: string, volume: string): Promise<boolean> {
-  return (await onMachine("local", cluster.outputs, hostname, "cat /proc/mounts")).includes(`/volumes/${volume} `);
+  return (await onMachine(stack, cluster.outputs, hostname, "cat /proc/mounts")).includes(`/volumes/${volume} `);
 }
 
 /** Removes a block volume whose app was deleted, once it is mounted nowhere. */
@@ -15,5 +16,5 @@ export async function removeVolume(cluster: LocalCluster, volume: string): Promi
     return true;
   });
   const remove = `docker ps -aq --filter volume=${volume} | xargs -r docker rm -f; docker volume rm -f ${volume}`;
-  for (const hostname of cluster.slaves()) await onMachine("local", cluster.outputs, hostname, remove);
+  for (const hostname of cluster.slaves()) await onMachine(stack, cluster.outputs, hostname, remove);
 }

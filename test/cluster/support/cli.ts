@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { root } from "../../../cli/system/paths";
 import { pulumiEnv, toolPath } from "../../../cli/system/pulumi-env";
+import { stack } from "./environment";
 
 /** What a command did. */
 export interface Ran {
@@ -49,7 +50,7 @@ export class Started {
     const started = Date.now();
     const child = spawn(command, args, {
       cwd: root,
-      env: { ...process.env, ...pulumiEnv(), PATH: toolPath(), ...env },
+      env: { ...process.env, ...pulumiEnv(), PATH: toolPath(), DROVER_ENV: stack, ...env },
       stdio: ["pipe", "pipe", "pipe"],
       detached: true,
     });

@@ -1,3 +1,4 @@
+import { stack } from "./environment";
 import type { LocalCluster } from "./local";
 import { onMachine } from "./machine";
 
@@ -21,7 +22,7 @@ export async function withDiagnosis(cluster: LocalCluster, error: Error): Promis
     ["agents", () => cluster.door.mesos("/slaves")],
     ["frameworks", () => cluster.door.mesos("/frameworks")],
     ...cluster.outputs.machines.map(({ hostname, role }): [string, () => Promise<unknown>] => {
-      return [hostname, () => onMachine("local", cluster.outputs, hostname, `docker ps -a; ${logs[role]}`)];
+      return [hostname, () => onMachine(stack, cluster.outputs, hostname, `docker ps -a; ${logs[role]}`)];
     }),
   ];
   const seen: string[] = [];

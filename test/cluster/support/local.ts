@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { root } from "../../../cli/system/paths";
 import { type Outputs, outputs, stackExists } from "../../../cli/system/stack";
 import { npm, succeeded } from "./cli";
+import { stack } from "./environment";
 import { FrontDoor } from "./front-door";
 import { expected, until } from "./until";
 
@@ -18,7 +19,7 @@ export interface Task {
 /** How long an app may take from its definition until its tasks are healthy. */
 const healthyLimitSeconds = 60;
 
-/** The cluster `local`, which the tests share: each file finds it as the one before has left it, or brings it up. */
+/** The cluster that the tests share. Each file finds it as the previous one left it, or creates it. */
 export class LocalCluster {
   readonly door: FrontDoor;
 
@@ -27,8 +28,8 @@ export class LocalCluster {
   }
 
   static async running(): Promise<LocalCluster> {
-    if (!(await stackExists("local"))) await succeeded(npm("up"));
-    return new LocalCluster(await outputs("local"));
+    if (!(await stackExists(stack))) await succeeded(npm("up"));
+    return new LocalCluster(await outputs(stack));
   }
 
   /** The cluster with `demo-nginx` on it, healthy. */

@@ -1,5 +1,6 @@
 import { expect } from "vitest";
 import { runningOf, type Seen } from "./engine";
+import { stack } from "./environment";
 import type { LocalCluster } from "./local";
 import { onMachine } from "./machine";
 import { expected, until } from "./until";
@@ -19,12 +20,12 @@ export async function isBack(
   hostname: string,
   limitSeconds: number,
 ): Promise<void> {
-  const now = (await runningOf("local"))[hostname];
+  const now = (await runningOf(stack))[hostname];
   expect(now?.id).toBe(before[hostname]?.id);
   expect(now?.startedAt).not.toBe(before[hostname]?.startedAt);
   const { address } = cluster.machine(hostname);
   await until(`${hostname} to have its address`, limitSeconds, async () => {
-    const addresses = await onMachine("local", cluster.outputs, hostname, "hostname -I");
+    const addresses = await onMachine(stack, cluster.outputs, hostname, "hostname -I");
     expected(addresses.split(" ").includes(address), addresses);
     return true;
   });

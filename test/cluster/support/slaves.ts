@@ -1,9 +1,10 @@
 import { pulumi, type Ran, succeeded } from "./cli";
+import { stack } from "./environment";
 import type { LocalCluster } from "./local";
 
-/** Says how many slaves `local` is to have from the next update on. */
+/** Sets the number of slaves for the next update. */
 export function setSlaves(count: number): Promise<Ran> {
-  return succeeded(pulumi(["config", "set", "slaves", "-s", "local", "--", String(count)]));
+  return succeeded(pulumi(["config", "set", "slaves", "-s", stack, "--", String(count)]));
 }
 
 /** Addresses of the agents that may be given tasks. */

@@ -4,12 +4,13 @@ import { exec } from "../../../cli/system/exec";
 import { type Outputs, outputs, stackExists } from "../../../cli/system/stack";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
+import { stack as testStack } from "../../cluster/support/environment";
 import { FrontDoor } from "../../cluster/support/front-door";
 import { fourLetterWord } from "../../cluster/support/machine";
 import { expected, until } from "../../cluster/support/until";
 
 /** The environment whose cluster is hurt: three core machines and two slaves or more, in Docker. */
-export const stack = process.env.DROVER_FAULTS_STACK ?? "local";
+export const stack = process.env.DROVER_FAULTS_STACK ?? testStack;
 
 /** Services of which one instance leads. */
 export const led = ["mesos", "marathon", "chronos"] as const;
