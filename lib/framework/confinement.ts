@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { booleanFlag, type FlagValues } from "../flags";
 import { sharedVolume } from "../shared-volume";
+import { blockDrivers } from "./docker-volumes";
 import { steersRoot } from "./root-variables";
 import { mayUse, ownerOf } from "./volume-owners";
 
@@ -48,9 +49,6 @@ const allowedParameters = new Set(
   `add-host cap-drop dns dns-option dns-search entrypoint env hostname init interactive label log-opt memory-swap
   pids-limit read-only shm-size stop-signal tmpfs tty ulimit user volume volume-driver workdir`.split(/\s+/),
 );
-
-/** Docker's own driver mounts any folder that its options name. */
-const blockDrivers = ["drover", "rexray"];
 
 /** In the sandbox, or a part of the shared volume: never all of it. */
 function isTasksPath(path: string): boolean {
@@ -128,6 +126,7 @@ function ofTheSlave(wishes: Wishes): string[] {
       .map(({ key }) => `the Docker parameter ${key}`),
     ...paths.filter((path) => !isTasksPath(path)).map((path) => `the host path ${path}, ${outside}`),
     ...uris.filter((uri) => !isFetchable(uri)).map((uri) => `the file ${uri}, ${outside}`),
+    // Docker's local driver mounts any directory that its options name.
     ...[...drivers, ...valuesOf("volume-driver", parameters)]
       .filter((driver) => !blockDrivers.includes(driver))
       .map((driver) => `the volume driver ${driver}`),
