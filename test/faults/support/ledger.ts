@@ -9,10 +9,10 @@ import { expected, until } from "../../cluster/support/until";
 import type { Cluster } from "./cluster";
 
 /** Ports of the slaves' own proxies. */
-const [databasePort, pagePort] = [10432, 10081];
+export const [databasePort, pagePort] = [10432, 10081];
 
 /** GET / is a page; GET /rows/<id> and /runs/<id> write it down in the database, and say 200 once that is so. */
-const pages = `
+export const pages = `
 use strict; use IO::Socket::INET;
 $SIG{TERM} = sub { exit 0 }; $SIG{CHLD} = "IGNORE";
 my $door = IO::Socket::INET->new(LocalPort => 80, Listen => 128, ReuseAddr => 1) or die $!;
@@ -26,7 +26,7 @@ while (1) {
   exit 0;
 }`;
 
-const job = `bash -c 'exec 3<>/dev/tcp/$HOST/${pagePort}; printf "GET /runs/$CHRONOS_JOB_RUN_TIME.$CHRONOS_JOB_RUN_ATTEMPT HTTP/1.0\\r\\n\\r\\n" >&3; head -n 1 <&3 | grep -q " 200"'`;
+export const job = `bash -c 'exec 3<>/dev/tcp/$HOST/${pagePort}; printf "GET /runs/$CHRONOS_JOB_RUN_TIME.$CHRONOS_JOB_RUN_ATTEMPT HTTP/1.0\\r\\n\\r\\n" >&3; head -n 1 <&3 | grep -q " 200"'`;
 
 /** The job is due every 5 s: so long between two runs means that one was left out. */
 const gapMs = 9_000;
