@@ -2,6 +2,9 @@ import { expect, it } from "vitest";
 import { inMachine, placeFiles } from "../cloud-init/test/in-machine";
 import { hostFirewall } from "./host-firewall";
 
+const cloud = { metadata: "10.77.0.254", platform: "10.77.0.253" };
+const network = { inside: "10.77.0.0/24", core: ["10.77.0.1-10.77.0.19"] };
+
 /** Somebody at the other end of a cable; what is elsewhere on a cloud, is this machine's own here. */
 const neighbour = (name: string, device: string, address: string) => `
 unshare --net sleep 60 & other=$!
@@ -19,7 +22,7 @@ function answers(
   steps: readonly string[],
   internalAuth = false,
 ): string[][] {
-  const { files } = hostFirewall({ role, inside: "10.77.0.0/24", core: ["10.77.0.1-10.77.0.19"], internalAuth });
+  const { files } = hostFirewall({ role, ...network, internalAuth, cloud });
   const script = `${placeFiles(files)}
 for address in ${[...new Set(places.map((place) => place.split("/")[0]))].join(" ")}; do ip address add $address dev lo; done
 knock() (
@@ -40,21 +43,29 @@ ${steps.join("\n")}`;
     .map((line) => line.trim().split(" ").sort());
 }
 
+it("renders rules for the real cloud addresses by default", () => {
+  const [script = { content: "" }] = hostFirewall({ role: "slave", ...network }).files;
+  expect(script.content).toContain("\n-A DROVER-TASKS -d 169.254.169.254 -j DROP\n");
+  expect(script.content).toContain(
+    "\n-A DROVER-TASKS -d 168.63.129.16 -p tcp -m multiport --dports 80,32526 -j DROP\n",
+  );
+});
+
 it("a slave keeps containers, and not itself, from metadata, SSH and the shared volume, for as long as it is on", () => {
-  const kept = ["169.254.169.254/80", "168.63.129.16/80", "172.17.0.1/22", "10.77.0.10/24007", "10.77.0.20/5051"];
-  const open = ["10.77.0.10/2181", "10.77.0.20/31000", "168.63.129.16/53"];
+  const kept = [`${cloud.metadata}/80`, `${cloud.platform}/80`, "172.17.0.1/22", "10.77.0.10/24007", "10.77.0.20/5051"];
+  const open = ["10.77.0.10/2181", "10.77.0.20/31000", `${cloud.platform}/53`];
   const all = [...kept, ...open].sort();
   const steps = [
     neighbour("task", "docker0", "172.17.0.2"),
     'drover-host-firewall up; knock; knock "$task"',
     'drover-host-firewall down; knock "$task"',
   ];
-  expect(answers("slave", all, steps)).toEqual([all, open, all]);
+  expect(answers("slave", all, steps)).toEqual([all, open.sort(), all]);
 });
 
 it("with passwords inside, the user of tasks is kept back also among a slave's own services", () => {
   const open = ["10.77.0.10/8080"];
-  const all = [...open, "169.254.169.254/80", "10.77.0.10/2181"].sort();
+  const all = [...open, `${cloud.metadata}/80`, "10.77.0.10/2181"].sort();
   const steps = ['knock; knock "setpriv --reuid=nobody"'];
   expect(answers("slave", all, steps, true)).toEqual([all, open]);
 });

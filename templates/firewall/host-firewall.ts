@@ -12,13 +12,22 @@ export interface HostFirewallArgs {
   internalAuth?: boolean;
   /** With `internalAuth`: some tasks are frameworks, so that all reach what those need. */
   hasFrameworks?: boolean;
+  /** Tests pass addresses of their own subnet, so that they never contact a real cloud's. */
+  cloud?: CloudAddresses;
 }
+
+/** Where a cloud offers services to its machines. */
+export interface CloudAddresses {
+  /** Serves the machine's user data and the token of its identity. */
+  metadata: string;
+  /** The guest agent's endpoint, the resolver and the source of load balancer probes. */
+  platform: string;
+}
+
+const cloudAddresses: CloudAddresses = { metadata: "169.254.169.254", platform: "168.63.129.16" };
 
 export const hostFirewallUnit = "drover-host-firewall.service";
 const script = "/usr/local/sbin/drover-host-firewall";
-
-/** A cloud's orders to its agent on the machine, its resolver and its balancers' probes all have this address. */
-const platform = "168.63.129.16";
 
 const toItself = "-m addrtype --dst-type LOCAL";
 
@@ -53,11 +62,11 @@ function chain(name: string, entries: readonly string[], rules: readonly string[
 }
 
 function incoming(args: HostFirewallArgs): string[] {
-  const { role, inside, core } = args;
+  const { role, inside, core, cloud = cloudAddresses } = args;
   // From where people log in is for the network around the machine to say.
   const forMachines = portsOf(role, ...machinesOnly(args)).filter(({ service }) => service !== "sshd");
   const rules = [
-    ...["-i lo", ...[...core, platform].map(from)].map((match) => `${match} -j RETURN`),
+    ...["-i lo", ...[...core, cloud.platform].map(from)].map((match) => `${match} -j RETURN`),
     ...drop(portsOf(role, "core")),
     ...drop(forMachines, `! -s ${inside}`),
   ];
@@ -71,15 +80,15 @@ function incomingBySix(args: HostFirewallArgs): string[] {
 }
 
 /** To other machines a task looks like its slave, so it is kept back there. */
-function fromTasks({ role, inside, core, internalAuth, hasFrameworks }: HostFirewallArgs, version: 4 | 6): string[] {
+function fromTasks(args: HostFirewallArgs, version: 4 | 6): string[] {
+  const { role, inside, core, internalAuth, hasFrameworks, cloud = cloudAddresses } = args;
   if (role !== "slave") return [];
   const kept = (machine: OpenPort["machine"], match: string) => drop(portsOf(machine, "machines", "core"), match);
   // To a master whatever comes from a slave's address may be its agent.
   const agentOnly = internalAuth && !hasFrameworks ? portsOf("core", "frameworks") : [];
   const four = [
-    // Clouds tell a machine there what it was started with, and give it the token of its identity.
-    "-d 169.254.169.254 -j DROP",
-    `-d ${platform} -p tcp -m multiport --dports 80,32526 -j DROP`,
+    `-d ${cloud.metadata} -j DROP`,
+    `-d ${cloud.platform} -p tcp -m multiport --dports 80,32526 -j DROP`,
     ...core.flatMap((place) => [...kept("core", to(place)), ...drop(agentOnly, to(place))]),
     ...kept("slave", to(inside)),
   ];

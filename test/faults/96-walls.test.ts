@@ -11,7 +11,9 @@ import { core, on, slave, stack } from "./support/secure";
 
 const drover = (...words: string[]) => succeeded(run("./drover", words, { limitSeconds: 1100 }));
 
-const metadata = "169.254.169.254";
+/** An unused address of the cluster's own subnet. It replaces the cloud's in the slave's firewall script. */
+const metadata = slave.replace(/\d+$/, "250");
+const firewall = "/usr/local/sbin/drover-host-firewall";
 
 /** "address/port" of the table's rows, the first of a range; but for the agent's, which its own executors need. */
 const placesFor = (...who: OpenPort["reachedFrom"][]) =>
@@ -47,7 +49,11 @@ const post = (kind: string, body: object) => {
 beforeAll(async () => {
   await drover("up", stack);
   door = new FrontDoor(await outputs(stack));
-  await on("slave-000", `ip address replace ${metadata} dev lo`);
+  expect(await on("slave-000", `cat ${firewall}`)).toContain("-A DROVER-TASKS -d 169.254.169.254 -j DROP");
+  await on(
+    "slave-000",
+    `set -e; sed -i 's/169.254.169.254/${metadata}/' ${firewall}; ${firewall} up; ip address replace ${metadata} dev lo`,
+  );
 });
 afterAll(() => drover("down", stack, "--yes"));
 
