@@ -23,8 +23,8 @@ class ByName extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    // Most tests wait for processes that they have started, so that one a core would leave it idle.
-    maxWorkers: 2 * availableParallelism(),
+    // Many tests start ZooKeeper, Mesos and a service. More than one such file per core starves their sessions.
+    maxWorkers: availableParallelism(),
     sequence: { sequencer: ByName },
     projects: [
       {

@@ -23,10 +23,6 @@ interface Report {
 interface Result {
   passed: number;
   failures: string[];
-  /** The files that have them, and how many tests have passed in those. */
-  failed?: { files: string[]; passed: number };
-  /** A line for each that failed beside others and passed alone. */
-  flaky?: string[];
 }
 
 /** A line for each test that failed, and for each file that failed outside its tests. */
@@ -56,21 +52,7 @@ async function vitest(project: string, args: readonly string[]): Promise<Result>
   const report = JSON.parse(readFileSync(file, "utf8")) as Report;
   const failures = failuresOf(report);
   if (code !== 0 && failures.length === 0) failures.push(`${project}: vitest ended with code ${code}`);
-  const files = report.testResults.filter(({ status }) => status === "failed");
-  const passed = files.flatMap((each) => each.assertionResults).filter(({ status }) => status === "passed").length;
-  return { passed: report.numPassedTests, failures, failed: { files: files.map(({ name }) => name), passed } };
-}
-
-/** More failed files than this are no accident of timing. */
-const mostRunAgain = 3;
-
-/** The files of `fast` share cores and one Docker engine: those that have failed run once more, alone, and are named. */
-async function againAlone(first: Result): Promise<Result> {
-  const { files = [], passed = 0 } = first.failed ?? {};
-  if (files.length === 0 || files.length > mostRunAgain) return first;
-  const second = await vitest("fast", ["--no-file-parallelism", ...files]);
-  const { failures } = second;
-  return { passed: first.passed - passed + second.passed, failures, flaky: failures.length ? [] : first.failures };
+  return { passed: report.numPassedTests, failures };
 }
 
 export function addTest(drover: Command): void {
@@ -101,11 +83,8 @@ async function test(options: readonly string[], { only, all }: { only?: string; 
     await check("types of the console's page", "tsc", ["--noEmit", "-p", "services/console/page"]);
   }
   for (const project of only ? [only] : ["fast", "browser", "engine", "cluster", ...(all ? ["cluster-long"] : [])]) {
-    const result = await vitest(project, options);
-    results.push(project === "fast" ? await againAlone(result) : result);
+    results.push(await vitest(project, options));
   }
-  for (const line of results.flatMap(({ flaky = [] }) => flaky))
-    say(`FLAKY, passed only when run again alone: ${line}`);
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failures = results.flatMap((result) => result.failures);
   process.stdout.write(

@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { docker } from "./image";
 import { freePort, portRange } from "./port";
 import { ServerProcess } from "./server-process";
 import { waitFor } from "./wait";
@@ -171,7 +172,15 @@ export class MesosAgent {
         // It has ended by itself.
       }
     }
+    await this.removeContainers();
     rmSync(this.workDir, { recursive: true, force: true });
+  }
+
+  /** Mesos keeps exited containers for hours. This agent's are those that mount one of its sandboxes. */
+  private async removeContainers(): Promise<void> {
+    const all = await docker("ps", "--all", "--no-trunc", "--filter", "name=mesos-", "--format", "{{.ID}} {{.Mounts}}");
+    const own = all.split("\n").filter((line) => line.includes(`${this.workDir}/`));
+    if (own.length > 0) await docker("rm", "--force", "--volumes", ...own.map((line) => line.split(" ")[0] ?? ""));
   }
 }
 

@@ -56,7 +56,7 @@ export class ServerProcess {
     await this.ended();
   }
 
-  async ended(limitMs = 10_000): Promise<void> {
+  async ended(limitMs = 30_000): Promise<void> {
     await waitFor(`the end of ${this.name} on port ${this.port}`, () => this.hasEnded, limitMs);
   }
 
