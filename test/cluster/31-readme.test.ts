@@ -4,11 +4,15 @@ import { afterAll, expect, it, onTestFinished } from "vitest";
 import { root } from "../../cli/system/paths";
 import { run, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
+import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 
-/** The blocks of a page that are not within a list, as somebody would copy them. */
+/** A page's code blocks, as a reader would copy them, with the test cluster's address and name in place of `local`'s. */
 function blocksOf(page: string): string[] {
-  const blocks = readFileSync(join(root, page), "utf8").match(/(?<=\n\n) {4}\S.*\n( {4}.*\n|\n)*/g) ?? [];
+  const text = readFileSync(join(root, page), "utf8")
+    .replaceAll("drover.localhost:8443", `${stack}.drover.localhost:8453`)
+    .replaceAll("-s local", `-s ${stack}`);
+  const blocks = text.match(/(?<=\n\n) {4}\S.*\n( {4}.*\n|\n)*/g) ?? [];
   return blocks.map((block) => block.replace(/^ {4}/gm, ""));
 }
 
@@ -22,7 +26,7 @@ it("the README's five minutes, typed literally, lead to an app of one's own", as
   expect(commands).toMatch(/^npm run up .*\n[\s\S]*drover deploy/);
   const { stdout, seconds } = await succeeded(run("bash", ["-e", "-c", commands]));
   console.log(`the README's five minutes, with a cluster that is there: ${seconds.toFixed(1)} s`);
-  expect(stdout).toContain("\nhttps://hello.drover.localhost:8443\nHello from 10.76.0.2");
+  expect(stdout).toContain("\nhttps://hello.selftest.drover.localhost:8453\nHello from 10.76.0.2");
   expect(stdout).toMatch(/^slave-\d+\/[0-9a-f]{4} \| .*GET \/ /m);
 });
 
@@ -40,7 +44,7 @@ it("so do the commands of docs/first-app.md", async () => {
   });
   writeFileSync(join(root, "web/Dockerfile"), "FROM scratch\nCOPY Dockerfile /\n");
   const { stdout } = await succeeded(run("bash", ["-e", "-o", "pipefail", "-c", commands.join("")]));
-  expect(stdout).toContain("https://hello.drover.localhost:8443\ndocker.marathon.mesos:5000/web@sha256:");
+  expect(stdout).toContain("https://hello.selftest.drover.localhost:8453\ndocker.marathon.mesos:5000/web@sha256:");
   // Marathon has taken password and definition: the app is there since the tests before.
   expect(stdout).toContain("[/demo-nginx] already exists");
   expect(stdout).toContain("Served by");
