@@ -1,5 +1,6 @@
 import { appStart } from "./app-start";
 import { coldStart } from "./cold-start";
+import { consolePages } from "./console";
 import { dns } from "./dns";
 import { electedMaster } from "./elected-master";
 import { firstLight } from "./first-light";
@@ -12,6 +13,7 @@ import { microservices } from "./microservices";
 import { benchPlans } from "./plan";
 import { routeLoad } from "./route-load";
 import { routes } from "./routes";
+import { scaling } from "./scaling";
 import { sharedVolume } from "./shared-volume";
 import { volume } from "./volume";
 
@@ -20,6 +22,7 @@ const benches: Record<string, () => Promise<number>> = {
   "first-light": firstLight,
   "cold-start": coldStart,
   "app-start": appStart,
+  console: consolePages,
   dns,
   "elected-master": electedMaster,
   "internal-auth": internalAuth,
@@ -31,6 +34,7 @@ const benches: Record<string, () => Promise<number>> = {
   plan: benchPlans,
   "route-load": routeLoad,
   routes,
+  scaling,
   volume,
   "shared-volume": sharedVolume,
 };

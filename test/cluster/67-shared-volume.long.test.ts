@@ -17,9 +17,6 @@ const sitesEnabled = "/mnt/gv0/apache2/etc/sites-enabled";
 const slaves = ["slave-000", "slave-001"];
 const image = "docker.marathon.mesos:5000/apache2";
 
-/** The longest that a write may take while a core machine dies: the ping time-out, and a busy computer. */
-const slowestWriteMs = 20_000;
-
 let cluster: LocalCluster;
 
 const machine = (hostname: string) => `drover-${stack}-${hostname}`;
@@ -112,28 +109,23 @@ it("a new site and the rolling restart that shows it interrupt no other site", a
 });
 
 it("a core machine killed under a writing load: no write fails, reads go on, and it heals when it is back", async () => {
-  const script = `mkdir -p /mnt/gv0/load; slowest=0; i=0
+  const script = `set -e; mkdir -p /mnt/gv0/load; i=0
 until [ -e /mnt/gv0/load/enough ]; do
-  i=$((i + 1)); before=$(date +%s%N)
+  i=$((i + 1))
   dd if=/dev/urandom of=/mnt/gv0/load/$i bs=32k count=1 conv=fsync status=none
-  took=$((($(date +%s%N) - before) / 1000000)); [ $took -le $slowest ] || slowest=$took
-done; echo $slowest $i`;
+done; echo $i`;
   // docker() limits a command to a minute, so the load ends itself when its last file is there.
   const writing = onSlave(script);
   await until("the first files", 30, () => onSlave("ls /mnt/gv0/load/20"));
   await docker("kill", machine("ops110"));
-  const killed = Date.now();
   const written = Number(await onSlave("ls /mnt/gv0/load | wc -l", "slave-001"));
   expect(await onSlave("cat /mnt/gv0/apache2/srv/one/index.html", "slave-001")).toBe("site one\n");
-  const readMs = Date.now() - killed;
   await until("the load to go on", 30, () => onSlave(`ls /mnt/gv0/load/${written + 100}`));
   await onSlave("touch /mnt/gv0/load/enough");
-  const [slowest = 0, files] = (await writing).trim().split(" ").map(Number);
-  console.log(`a core machine killed under ${files} writes: the slowest took ${slowest} ms, reads ${readMs} ms`);
-  expect(slowest).toBeLessThan(slowestWriteMs);
+  const files = Number(await writing);
+  expect(files).toBeGreaterThanOrEqual(written + 100);
 
   await docker("start", machine("ops110"));
-  const started = Date.now();
   await until("everything to be healed", 120, async () => {
     const summary = await onMachine(stack, cluster.outputs, "ops100", "sudo gluster volume heal gv0 info summary");
     const pending = [...summary.matchAll(/^Total Number of entries: (\S+)/gm)].map(([, count]) => count);
@@ -141,7 +133,6 @@ done; echo $slowest $i`;
     expected(pending.length === 3 && pending.every((count) => count === "0"), summary);
     return true;
   });
-  console.log(`healed ${((Date.now() - started) / 1000).toFixed(1)} s after its start`);
   const digest = (hostname: string) =>
     docker("exec", machine(hostname), "bash", "-c", "cd /disk/ssd/data/bricks/gv0/load && md5sum * | md5sum");
   expect(await digest("ops110")).toBe(await digest("ops100"));

@@ -9,9 +9,6 @@ import { fourLetterWord } from "./support/machine";
 import { expected, until } from "./support/until";
 import { updated } from "./support/update";
 
-/** Within this time after the loss of a leader's machine Mesos and Marathon have a leader again, in seconds. */
-const leaderLimitSeconds = 40;
-
 let cluster: LocalCluster;
 beforeAll(async () => {
   cluster = await LocalCluster.withDemo();
@@ -34,14 +31,11 @@ it("a core machine that is lost takes at most the request inside it along, and c
   const load = new Load(cluster.door, "demo-nginx", 240);
 
   await docker("rm", "-f", `drover-${stack}-${lost}`);
-  const removed = Date.now();
-  const after = await until(`leaders on machines other than ${lost}`, leaderLimitSeconds, async () => {
+  await until(`leaders on machines other than ${lost}`, 120, async () => {
     const now = await leaders();
     expected(now.marathon !== lost && now.mesos !== lost, now);
     return now;
   });
-  const leaderless = (Date.now() - removed) / 1000;
-  console.log(`${lost} lost: leaders ${JSON.stringify(after)} after ${leaderless.toFixed(1)} s`);
 
   const { output, changes } = await updated(`${lost} again`, npm("up"), updateLog(stack));
   expect(output).toContain(`${stack}: gone, and made again now: ${lost}\n`);

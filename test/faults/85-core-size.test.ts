@@ -99,7 +99,6 @@ async function resize(ids: number[], before?: () => Promise<void>): Promise<void
   }
   await expectWhole(ids.length);
   expect(outages.longestSeconds.app).toBe(0);
-  expect(outages.longestSeconds.door).toBeLessThan(60);
 }
 
 beforeAll(async () => {

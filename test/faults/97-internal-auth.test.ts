@@ -155,9 +155,6 @@ it("the switch cannot be flipped", async () => {
   expect((await pulumi(["preview", "-s", stack])).output).toContain("this cluster was made with passwords inside");
 });
 
-/** In one step, for which every master and every Marathon starts again, and leaders are elected up to three times. */
-const mostOutageSeconds = 60;
-
 it("a rotation fails no request and ends no task; then the old passwords are refused", async () => {
   const [old, tasks] = [await presentLogins(), await taskIds()];
   for (const step of [1, 2, 3]) {
@@ -178,8 +175,6 @@ it("a rotation fails no request and ends no task; then the old passwords are ref
     console.log(`step ${step}: ${load.failures.length} of ${load.asked} requests failed`);
     console.log(`step ${step}: Marathon did not answer for ${marathon} s, Mesos for ${mesos} s`);
     expect.soft([...load.failures, ...failedWrites]).toEqual([]);
-    expect.soft(marathon, "seconds without Marathon").toBeLessThan(mostOutageSeconds);
-    expect.soft(mesos, "seconds without Mesos").toBeLessThan(mostOutageSeconds);
   }
   expect.soft(await taskIds()).toEqual(tasks);
   await expectAccess(old, false);

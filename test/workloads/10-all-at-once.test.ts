@@ -28,9 +28,9 @@ async function useAll(time: number): Promise<void> {
 }
 
 describe("every app of apps/ on one cluster", () => {
-  it("is healthy after one `up`, within the memory of a laptop", async () => {
-    const apps = await cluster.healthy(10);
-    console.log(`${apps.length} apps, ${Math.round(await totalMb(environment))} MB of memory in all`);
+  it("is healthy after one `up`, in less than 4 GB of memory", async () => {
+    expect(await cluster.healthy(10)).not.toEqual([]);
+    expect(await totalMb(environment)).toBeLessThan(4000);
   });
 
   it("does what its user wants of it", () => useAll(1));

@@ -1,15 +1,14 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Reporter, TestCase } from "vitest/node";
 import { computer } from "../../../bench/computer";
-import { cases } from "./cases";
 
-/** What a fault has cost. */
+/** What a fault cost. */
 export interface Cost {
-  /** From the end of the fault until all is well again. */
+  /** From the end of the fault until the cluster is healthy. */
   recoverySeconds: number;
   /** Of Mesos, Marathon and Chronos. */
   leaderlessSeconds: number[];
+  /** For each of `leaderlessSeconds`. */
+  targetSeconds: number;
   pages: { asked: number; failed: number; slowestMs: number };
   rows: number;
 }
@@ -20,38 +19,31 @@ declare module "vitest" {
   }
 }
 
-const heading = "## The last runs";
-const columns = ["case", "test", "passed", "well after", "without leader", "pages failed", "rows", "in all", "date"];
-const notRun = "not run";
-const line = (cells: readonly string[]) => `| ${cells.join(" | ")} |`;
+const columns = ["Fault", "Recovery (s)", "Without leader (s)", "Failed requests", "Slowest (s)", "Rows written"];
 
-function costCells(cost: Cost | undefined): string[] {
-  if (!cost) return ["", "", "", ""];
-  const { recoverySeconds, leaderlessSeconds, pages, rows } = cost;
-  const leaderless = leaderlessSeconds.map(Math.round).join(", ");
-  const failed = `${pages.failed} of ${pages.asked}; slowest ${(pages.slowestMs / 1000).toFixed(1)}`;
-  return [recoverySeconds.toFixed(0), leaderless, failed, String(rows)];
+function cells({ recoverySeconds, leaderlessSeconds, targetSeconds, pages, rows }: Cost): string[] {
+  const missed = leaderlessSeconds.some((seconds) => seconds >= targetSeconds);
+  return [
+    recoverySeconds.toFixed(0),
+    `${leaderlessSeconds.map(Math.round).join(", ")}${missed ? ` (missed target: ${targetSeconds})` : ""}`,
+    `${pages.failed} of ${pages.asked}`,
+    (pages.slowestMs / 1000).toFixed(1),
+    String(rows),
+  ];
 }
 
-/** Writes the result of each test that shows a case into docs/reliability.md, in the place of an older one. */
+/** Prints what each fault cost as a Markdown table, at the end of the run. */
 export default class Report implements Reporter {
+  private readonly rows: string[][] = [];
+
   onTestCaseResult(test: TestCase): void {
-    const { state } = test.result();
-    const shown = cases.find(({ tests }) => tests?.test(`${test.module.moduleId} > ${test.name}`));
-    if (!shown || state === "skipped") return;
-    const file = join(test.project.config.root, "docs", "reliability.md");
-    const [text = "", table = ""] = readFileSync(file, "utf8").split(heading);
-    const [date = "", ...machine] = computer().split(", ");
-    const seconds = ((test.diagnostic()?.duration ?? 0) / 1000).toFixed(0);
-    const result = [state === "passed" ? "yes" : "**no**", ...costCells(test.meta().cost), seconds, date];
-    const others = table.split("\n").filter((row) => ![notRun, test.fullName].includes(row.split(" | ")[1] ?? ""));
-    const rows = cases.flatMap((each, index) => {
-      const name = `${index + 1}. ${each.what}`;
-      const own = others.filter((row) => row.startsWith(`| ${index + 1}. `));
-      if (each === shown) own.push(line([name, test.fullName, ...result]));
-      return own.length > 0 ? own.sort() : [line([name, notRun, ...result.map(() => "")])];
-    });
-    const lines = [line(columns), line(columns.map(() => "---")), ...rows];
-    writeFileSync(file, `${text}${heading}\n\nOn ${machine.join(", ")}:\n\n${lines.join("\n")}\n`);
+    const { cost } = test.meta();
+    if (cost) this.rows.push([test.fullName, ...cells(cost)]);
+  }
+
+  onTestRunEnd(): void {
+    if (this.rows.length === 0) return;
+    const lines = [columns, columns.map(() => "---"), ...this.rows].map((row) => `| ${row.join(" | ")} |\n`);
+    process.stdout.write(`\n${computer()}\n\n${lines.join("")}`);
   }
 }
