@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { dataNameForms, isDataName } from "./delete-data";
 
 /** The rules of the policy pack in policy/, by name. */
 export const ruleNames = [
@@ -51,6 +52,11 @@ export const policy = z
      * volumes. Set it for that update only.
      */
     confirmRemoval: z.boolean().default(false),
+    /**
+     * Data that an update may delete, by name: `volume:postgis`, `app:/db`, `slave:slave-001` (its persistent volumes) or
+     * `pool:batch` (those of a scale set). `drover up --delete-data <name>` adds a name for one run.
+     */
+    deleteData: z.array(z.string().refine((text): boolean => isDataName(text), dataNameForms)).default([]),
     /** Estimated cost that must not be passed, in US dollars a month. Default: no limit. */
     monthlyBudget: z.number().min(1, "at least 1").optional(),
     /** US dollars a month by what is billed, for instance a size of machines; wins over policy/cost/prices.ts. */

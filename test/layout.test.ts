@@ -9,7 +9,7 @@ const rooms: Record<string, readonly string[]> = {
   cli: ["components", "plugins", "policy", "stacks", "templates", "lib"],
   components: ["plugins", "stacks", "templates", "lib"],
   policy: ["stacks", "lib"],
-  plugins: ["templates", "services", "lib"],
+  plugins: ["stacks", "templates", "services", "lib"],
   templates: ["lib"],
   stacks: ["lib"],
   services: ["lib"],

@@ -9,12 +9,13 @@ import type { Step } from "./step";
 
 const stamp = join(bundlesDir, "plugins.digest");
 /** The provider judges definitions by the rules of Marathon and Chronos themselves. */
-const sources = ["plugins", "services/marathon", "services/chronos", "templates", "lib", "package-lock.json"];
+const sources = ["plugins", "services/marathon", "services/chronos", "stacks", "templates", "lib", "package-lock.json"];
+const notBundled = /\.test\.ts$|Pulumi\.[^/]+\.yaml$/;
 
 function sourcesDigest(): string {
   return digestOf(
     root,
-    sources.flatMap((path) => filesBelow(join(root, path))).filter((file) => !file.endsWith(".test.ts")),
+    sources.flatMap((path) => filesBelow(join(root, path))).filter((file) => !notBundled.test(file)),
   );
 }
 

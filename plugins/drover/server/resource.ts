@@ -1,3 +1,4 @@
+import type { Operation } from "./operation";
 import type { Progress } from "./progress";
 
 /** Why a property cannot be what the program says. */
@@ -18,9 +19,13 @@ export interface ResourceHandler<Inputs, Outputs extends object> {
   /** Names of the inputs for whose sake it is removed and made again, rather than updated. Default: none. */
   replacedBy?(news: Inputs, olds: Inputs & Outputs): string[];
   create(news: Inputs, progress: Progress): Promise<Outputs>;
-  /** Takes it away; without it there is nothing to take. */
-  remove?(olds: Inputs & Outputs, progress: Progress): Promise<void>;
-  update(olds: Inputs & Outputs, news: Inputs, progress: Progress): Promise<Outputs>;
+  /**
+   * Deletes the resource. Default: there is nothing to delete.
+   * @param olds the last update's inputs, which never grant permission
+   * @param operation the current run; without it, nothing is permitted
+   */
+  remove?(olds: Inputs & Outputs, progress: Progress, operation?: Operation): Promise<void>;
+  update(olds: Inputs & Outputs, news: Inputs, progress: Progress, operation?: Operation): Promise<Outputs>;
   /** What a refresh finds: the properties as they are, or undefined when it is gone. Default: as the state says. */
   read?(olds: Inputs & Outputs): Promise<(Inputs & Outputs) | undefined>;
 }
