@@ -1,6 +1,7 @@
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { firewall } from "../../../templates/firewall/firewall";
+import { hostKeyAlias, pinnedKeys } from "../ssh/known-hosts";
 import { Machines } from "../test/machines";
 import { type OwnMachineInputs, ownMachine } from "./own-machine";
 
@@ -44,6 +45,8 @@ it("sets a machine up as often as it is asked to, closes it to others, and leave
   expect(await machines.run(number, "systemctl is-active waits docker; id -nG drover")).toMatch(
     /^active\nactive\n.*docker/,
   );
+  const pinned = (alias: string) => pinnedKeys(login.knownHostsFile, alias);
+  expect(pinned(hostKeyAlias(login.hostname, made.instance))).toEqual(pinned(login.hostKeyAlias));
   expect(await Promise.all([22, 443, 5050].map(knock))).toEqual(["open", "refused", "dropped"]);
   expect(await ownMachine.create(inputs, () => {})).toEqual(made);
   const there = { ...inputs, ...made };

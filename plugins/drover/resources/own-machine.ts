@@ -5,6 +5,7 @@ import type { Progress } from "../server/progress";
 import type { ResourceHandler } from "../server/resource";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { copyImages } from "../ssh/copy-images";
+import { copyPins, hostKeyAlias } from "../ssh/known-hosts";
 import { reach } from "../ssh/reach";
 
 export interface OwnMachineInputs {
@@ -69,6 +70,7 @@ async function setUp(inputs: OwnMachineInputs, progress: Progress): Promise<OwnM
   } finally {
     first.close();
   }
+  copyPins(login.knownHostsFile, login.hostKeyAlias, hostKeyAlias(login.hostname, instance));
   const sudo = asRoot(login);
   const second = await reach(login, booted(sudo), bootLog, timeoutSeconds, progress);
   try {

@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
-import { Client, type ConnectConfig } from "ssh2";
-import { acceptHostKey } from "./known-hosts";
+import { Client, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
+import { acceptHostKey, pinnedKeys } from "./known-hosts";
 
 /** How to reach a machine. */
 export interface SshTarget {
@@ -24,6 +24,27 @@ export interface SshTarget {
 
 /** Limit of a connection attempt in milliseconds, where nobody gives another. */
 const connectLimitMs = 10_000;
+
+/** ssh2's defaults, in its order. */
+const hostKeyAlgorithms: readonly ServerHostKeyAlgorithm[] = [
+  "ssh-ed25519",
+  "ecdsa-sha2-nistp256",
+  "ecdsa-sha2-nistp384",
+  "ecdsa-sha2-nistp521",
+  "rsa-sha2-512",
+  "rsa-sha2-256",
+  "ssh-rsa",
+];
+
+/**
+ * Puts the pinned key's algorithms first, so that a server with several keys presents that one. The others stay on
+ * offer: a server without the pinned key is then reported as a key mismatch, not as a failed negotiation.
+ */
+function pinnedFirst({ knownHostsFile, hostKeyAlias }: SshTarget): ServerHostKeyAlgorithm[] {
+  const types = pinnedKeys(knownHostsFile, hostKeyAlias).map(({ type }) => type);
+  const isPinned = (algorithm: string) => types.includes(algorithm.startsWith("rsa-") ? "ssh-rsa" : algorithm);
+  return [...hostKeyAlgorithms].sort((a, b) => Number(isPinned(b)) - Number(isPinned(a)));
+}
 
 /** One SSH connection; carries commands and tunnels. Close it when done. */
 export class SshConnection {
@@ -71,6 +92,7 @@ export class SshConnection {
       privateKey: target.privateKey,
       readyTimeout: limitMs,
       keepaliveInterval: 5_000,
+      algorithms: { serverHostKey: pinnedFirst(target) },
       hostVerifier: (key: Buffer) => {
         const accepted = acceptHostKey(target.knownHostsFile, target.hostKeyAlias, key);
         refused = !accepted;

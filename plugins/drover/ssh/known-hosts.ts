@@ -1,24 +1,58 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 
-/** "ssh-ed25519" out of a public key in SSH's wire format (RFC 4253: a length, then the name). */
-function keyType(key: Buffer): string {
-  return key.subarray(4, 4 + key.readUInt32BE(0)).toString("latin1");
+// Trust on first use, in the file that OpenSSH reads with `StrictHostKeyChecking=accept-new`.
+
+/** One public key, as a line of the file has it. */
+interface HostKey {
+  /** For example "ssh-ed25519". */
+  type: string;
+  base64: string;
 }
 
 /**
- * Trust on first use, as `ssh -o StrictHostKeyChecking=accept-new -o HashKnownHosts=no` does, in the same file: the key
- * that an alias shows first is kept, another one later is refused. Aliases carry the machine's instance id, so a
- * machine that was made again is a new alias, and only then a new key is taken.
+ * The name under which a machine's host key is pinned. It includes the instance id, so a recreated machine gets a new
+ * pin while a changed key of the same instance is rejected.
+ */
+export function hostKeyAlias(hostname: string, instance: string): string {
+  return `${hostname}.${instance.slice(0, 12)}`;
+}
+
+function contentOf(file: string): string {
+  return existsSync(file) ? readFileSync(file, "utf8") : "";
+}
+
+/** The keys pinned for an alias. Like OpenSSH, it allows several names on a line, any letter case, and comments. */
+export function pinnedKeys(file: string, alias: string): HostKey[] {
+  return contentOf(file)
+    .split("\n")
+    .flatMap((line) => {
+      const [names = "", type = "", base64 = ""] = line.trim().split(/\s+/);
+      return names.toLowerCase().split(",").includes(alias.toLowerCase()) ? [{ type, base64 }] : [];
+    });
+}
+
+function pin(file: string, alias: string, keys: readonly HostKey[]): void {
+  // An editor may have left the last line open.
+  const separator = /[^\n]$/.test(contentOf(file)) ? "\n" : "";
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  const lines = keys.map(({ type, base64 }) => `${alias} ${type} ${base64}\n`);
+  appendFileSync(file, separator + lines.join(""), { mode: 0o600 });
+}
+
+/**
+ * Pins the first key that an alias presents. Afterwards it rejects every other key, of any type.
+ * @param key in SSH's wire format (RFC 4253), which starts with the length and name of its type
  */
 export function acceptHostKey(file: string, alias: string, key: Buffer): boolean {
-  const type = keyType(key);
-  const entry = `${alias} ${type} ${key.toString("base64")}`;
-  const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n") : [];
-  const known = lines.filter((line) => line.startsWith(`${alias} `));
-  if (known.some((line) => line === entry)) return true;
-  if (known.some((line) => line.startsWith(`${alias} ${type} `))) return false;
-  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-  appendFileSync(file, `${entry}\n`, { mode: 0o600 });
+  const base64 = key.toString("base64");
+  const pinned = pinnedKeys(file, alias);
+  if (pinned.length > 0) return pinned.some((known) => known.base64 === base64);
+  pin(file, alias, [{ type: key.subarray(4, 4 + key.readUInt32BE(0)).toString("latin1"), base64 }]);
   return true;
+}
+
+/** Gives a second alias of the same server the pins of the first, so that it has no first use of its own. */
+export function copyPins(file: string, from: string, to: string): void {
+  if (pinnedKeys(file, to).length === 0) pin(file, to, pinnedKeys(file, from));
 }
