@@ -96,7 +96,8 @@ export class DockerHost {
         const isSilent = cause instanceof LimitOver || cause.message.includes("timed out");
         const waitMs = isSilent ? CONNECT_LIMIT_MS.patient : limitMs;
         const failure = classify(cause, this.name, this.remote, waitMs);
-        if (!this.remote || Date.now() + RETRY_PAUSE_MS >= started + waitMs) {
+        const isWrongKey = /host key verification failed/i.test(cause.message);
+        if (!this.remote || isWrongKey || Date.now() + RETRY_PAUSE_MS >= started + waitMs) {
           this.failure = { error: failure, until: Date.now() + FAILURE_REMEMBERED_MS };
           throw failure;
         }
