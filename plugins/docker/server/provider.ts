@@ -7,7 +7,7 @@ import { applyDefaults, check, type Failure } from "../schema/check";
 import { diff, type PropertyChange } from "../schema/diff";
 import type { EngineLog, Severity } from "./engine-log";
 import { parseConfig } from "./provider-config";
-import { DEFAULTED, inputsAsRead, knownState, withoutMarks } from "./state";
+import { DEFAULTED, inputsAsRead, knownState, withoutDefaults, withoutMarks } from "./state";
 import { hasUnknown, UNKNOWN, type Values } from "./values";
 
 /** How long an operation may take where the program sets no `customTimeouts`, in seconds. */
@@ -58,7 +58,8 @@ export class Provider {
     naming?: AutoNaming,
   ): Promise<{ inputs: Values; failures: Failure[] }> {
     const type = resourceType(subject.type);
-    const { [DEFAULTED]: _, ...news } = program;
+    // With `ignoreChanges`, the engine copies parts of the old inputs in, marks included.
+    const news = withoutDefaults(program);
     const failures = check(news, type.inputs);
     if (failures.length > 0) return { inputs: news, failures };
     const { values, defaulted } = applyDefaults(news, type.inputs);

@@ -39,6 +39,20 @@ it("a state of the official plugin is taken over without a change", async () => 
   }
 });
 
+/** Inputs as the official plugin's Check returns them: every nested object and map has `__defaults`. */
+function withDefaults(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withDefaults);
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.entries(value).map(([key, nested]) => [key, withDefaults(nested)]);
+  return { ...Object.fromEntries(entries), __defaults: [] };
+}
+
+it("adopts inputs with nested __defaults, which ignoreChanges copies from the official plugin's state", async () => {
+  for (const [name, [, inputs]] of Object.entries(recorded)) {
+    expect(await diffOf(name, withDefaults(inputs) as object), name).toEqual({ updates: [], replaces: [] });
+  }
+});
+
 it("a change to the program updates or replaces the same as with the official plugin", async () => {
   for (const { resource, change, updates, replaces } of official.changes) {
     const told = `${resource}: ${JSON.stringify(change)}`;
