@@ -1,5 +1,6 @@
 import { createServer } from "node:net";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import Docker from "dockerode";
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { docker, IMAGE, inspect, removeLeftovers, TEST_LABELS } from "./docker";
 import { type Inputs, type Made, TestPlugin } from "./plugin";
 import { sleeper } from "./sleeper";
@@ -43,8 +44,16 @@ describe("a one-shot container", () => {
 });
 
 describe("a container that does not come up", () => {
-  // As with the official plugin, only an end that comes before the start has been looked at is seen.
-  it("fails with the end of its log when it must run and ends", { retry: 3 }, async () => {
+  it("fails with the end of its log when it must run and ends", async () => {
+    // Like the official plugin, this one only notices an exit that precedes its first inspection. Force that order.
+    const start = Docker.Container.prototype.start as (this: Docker.Container) => Promise<unknown>;
+    const spy = vi.spyOn(Docker.Container.prototype, "start").mockImplementation(async function (
+      this: Docker.Container,
+    ) {
+      await start.call(this);
+      await this.wait();
+    });
+    onTestFinished(() => spy.mockRestore());
     const inputs = sleeper({ command: ["sh", "-c", "echo no config; exit 4"] });
     await expect(create(inputs)).rejects.toThrow(/exit code 4.*mustRun: false[\s\S]*no config/);
     expect(await docker("ps", "-aq", "--filter", `name=${String(inputs.name)}`)).toBe("");
