@@ -15,6 +15,9 @@ export const maxSizeGb = 65_536;
 export const clusterMark = "drover-cluster";
 export const fsMark = "drover-fs";
 
+/** The tag or metadata key in which the volume driver records that it has formatted a volume. */
+export const formattedMark = "drover-formatted";
+
 /** Says whose a volume is, to the driver of that cluster, which sees no other. */
 export function volumeMarks(cluster: string, fs: FileSystem): Record<string, string> {
   return { [clusterMark]: cluster, [fsMark]: fs };
