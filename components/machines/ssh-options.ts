@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { hostKeyAlias } from "../../plugins/drover/ssh/known-hosts";
 import { adminUser } from "../../templates/cloud-init/user-data";
 import { stateFolder } from "../local-setup";
 
@@ -15,13 +16,7 @@ export function knownHosts(stack: string): string {
   return join(sshFolder, `${stack}.known_hosts`);
 }
 
-/**
- * The name that a machine's host key is kept under. The instance id is part of it: a machine that was made again is
- * another name with another key, while a changed key of the same instance is refused.
- */
-export function hostKeyAlias(hostname: string, instance: string): string {
-  return `${hostname}.${instance.slice(0, 12)}`;
-}
+export { hostKeyAlias };
 
 /** What `ssh` needs to know of a machine. */
 export interface SshLogin {
@@ -42,11 +37,18 @@ export function sshArgs(login: SshLogin): string[] {
   const options = {
     BatchMode: "yes",
     IdentitiesOnly: "yes",
-    ConnectTimeout: jump ? "15" : "5",
+    // Covers the key exchange too, which takes many seconds on a busy host.
+    ConnectTimeout: jump ? "60" : "30",
     ServerAliveInterval: "5",
     StrictHostKeyChecking: "accept-new",
     HashKnownHosts: "no",
     UserKnownHostsFile: join(root, knownHosts(stack)),
+    // Only the stack's own pins count, whatever the user's or the system's ssh_config says.
+    GlobalKnownHostsFile: "/dev/null",
+    UpdateHostKeys: "no",
+    VerifyHostKeyDNS: "no",
+    // A recreated machine has the old address and a new key.
+    CheckHostIP: "no",
     HostKeyAlias: hostKeyAlias(login.hostname, login.instance),
     LogLevel: "ERROR",
   };
