@@ -286,6 +286,13 @@ export interface Refusal {
   declined: number;
 }
 
+/** A task that has a block volume which another task is waiting for. */
+export interface VolumeHolder {
+  volume: string;
+  taskId: string;
+  appId: string;
+}
+
 /** What waits for offers, as `GET /v2/queue` lists it. */
 export interface QueueEntry {
   app?: AppDefinition;
@@ -302,6 +309,8 @@ export interface QueueEntry {
     rejectSummaryLastOffers: Refusal[];
     /** The same of all offers since it waits. */
     rejectSummaryLaunchAttempt: Refusal[];
+    /** Present while no offer can be used because another task has the app's block volume. */
+    waitingForVolume?: VolumeHolder;
   };
 }
 

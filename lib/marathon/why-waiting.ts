@@ -33,7 +33,10 @@ function refusals(entry: QueueEntry | undefined): RejectReason[] {
 /** Whether something is in the way of the missing instances, so that they are not simply on their way. */
 export function isHeldUp(app: App, entry: QueueEntry | undefined): boolean {
   const isPutOff = entry !== undefined && !entry.delay.overdue;
-  return refusals(entry).length > 0 || isPutOff || app.tasksUnhealthy > 0 || app.deployments.length === 0;
+  const isVolumeTaken = (entry?.processedOffersSummary.waitingForVolume?.appId ?? app.id) !== app.id;
+  return (
+    refusals(entry).length > 0 || isPutOff || isVolumeTaken || app.tasksUnhealthy > 0 || app.deployments.length === 0
+  );
 }
 
 /** Why an app has not all of its instances yet, in words; empty where nothing is in the way. */
@@ -41,9 +44,13 @@ export function whyWaiting(app: App, entry: QueueEntry | undefined): string[] {
   const { healthChecks, tasksRunning, tasksHealthy, tasksUnhealthy, lastTaskFailure, versionInfo, version } = app;
   const refused = refusals(entry);
   const unchecked = healthChecks.length > 0 ? tasksRunning - tasksHealthy - tasksUnhealthy : 0;
-  const isUntried = entry?.delay.overdue && entry.processedOffersSummary.processedOffersCount === 0;
+  const holder = entry?.processedOffersSummary.waitingForVolume;
+  const isUntried = !holder && entry?.delay.overdue && entry.processedOffersSummary.processedOffersCount === 0;
   const definedAt = versionInfo?.lastConfigChangeAt ?? version;
   return [
+    ...(holder
+      ? [`waiting for task ${holder.taskId} of ${holder.appId} to release the block volume ${holder.volume}`]
+      : []),
     ...(refused.length > 0 ? [`no slave ${refused.map((reason) => lacking[reason](app)).join(", or ")}`] : []),
     ...(isUntried ? ["no slave has offered anything yet"] : []),
     ...(entry && !entry.delay.overdue ? [`the next try is in ${entry.delay.timeLeftSeconds} s`] : []),

@@ -1,5 +1,6 @@
 import { empty, json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
+import type { VolumeHolder } from "@drover/lib/marathon/types";
 import type { QueueItem } from "../leader/launch-queue";
 import type { Leader } from "../leader/leader";
 import { unknown } from "../model/api-error";
@@ -14,8 +15,9 @@ export function addQueueRoutes(router: Router, leaderOf: () => Leader): void {
   router
     .on("GET", "/v2/queue", ({ query }) => {
       const withOffers = query.getAll("embed").includes("lastUnusedOffers");
-      const queue = leaderOf().queue.describe(Date.now());
-      return json({ queue: queue.map((item) => itemView(item, withOffers)) });
+      const { queue, volumeLocks } = leaderOf();
+      const items = queue.describe(Date.now());
+      return json({ queue: items.map((item) => itemView(item, volumeLocks.holderFor(item.app), withOffers)) });
     })
     .on("DELETE", "/v2/queue/*id/delay", (context) => {
       const { queue, controller } = leaderOf();
@@ -27,11 +29,16 @@ export function addQueueRoutes(router: Router, leaderOf: () => Leader): void {
     });
 }
 
-/** Without the role of the instances, which the Python client fails on. */
-function itemView({ app: spec, lastUnusedOffers, ...rest }: QueueItem, withOffers: boolean) {
+/** The Python client fails on unknown top-level fields, so the role is left out and the volume is part of the summary. */
+function itemView(
+  { app: spec, lastUnusedOffers, ...rest }: QueueItem,
+  holder: VolumeHolder | undefined,
+  withOffers: boolean,
+) {
   return {
     ...(isPod(spec) ? { pod: podView(spec) } : { app: definitionView(spec) }),
     ...rest,
+    processedOffersSummary: { ...rest.processedOffersSummary, ...(holder ? { waitingForVolume: holder } : {}) },
     ...(withOffers ? { lastUnusedOffers: lastUnusedOffers.map(unusedOfferView) } : {}),
   };
 }

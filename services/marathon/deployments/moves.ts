@@ -1,5 +1,7 @@
 import type { AppDefinition, UpgradeStrategy } from "@drover/lib/marathon/types";
+import { contestedVolume } from "../model/block-volumes";
 import type { Instance } from "../model/instance";
+import type { RunSpec } from "../model/run-spec";
 import { zoneOf } from "../placement/spreading";
 
 /** One task of an app as the deployment sees it. Ended tasks are not seen. */
@@ -71,6 +73,16 @@ export function upgradeMoves(
     kill: kill.map((task) => task.instance),
     isDone: !hasOld && fresh.length <= instances && serving + ran >= instances,
   };
+}
+
+/**
+ * The app as deployments treat it. A task with a block volume cannot start beside its predecessor, so no old task is kept
+ * for minimum health. The successor is queued at once, and waits there for the volume.
+ */
+export function deployable(app: RunSpec): RunSpec {
+  if (contestedVolume(app, app) === undefined) return app;
+  const upgradeStrategy = { minimumHealthCapacity: 0, maximumOverCapacity: 1 };
+  return { ...app, instances: Math.min(app.instances, 1), upgradeStrategy };
 }
 
 /** Ends all tasks of an app. */

@@ -1,7 +1,9 @@
-import { type Moves, scaleMoves, stopMoves, type TaskView, upgradeMoves } from "../deployments/moves";
+import type { VolumeHolder } from "@drover/lib/marathon/types";
+import { deployable, type Moves, scaleMoves, stopMoves, type TaskView, upgradeMoves } from "../deployments/moves";
 import type { Action } from "../deployments/plan";
 import type { RunningDeployment } from "../deployments/running-deployment";
 import { configVersion } from "../model/app-change";
+import { contestedVolume } from "../model/block-volumes";
 import type { Instance } from "../model/instance";
 import type { RunSpec } from "../model/run-spec";
 import type { LeaderContext } from "./context";
@@ -33,7 +35,7 @@ export class AppController {
   }
 
   private advance(): void {
-    const { state, instances, queue, interest, releases } = this.context;
+    const { state, instances, queue, interest, releases, volumeLocks } = this.context;
     for (const deployment of [...state.deployments.values()]) this.step(deployment);
     for (const id of new Set([...state.root.specs.keys(), ...instances.appIds()])) {
       const [deployment] = state.deploymentsOf(id);
@@ -41,8 +43,27 @@ export class AppController {
       // An app whose step has not come yet gets nothing new.
       else if (deployment.actionFor(id) === undefined) this.want(id, 0);
     }
-    const ready = queue.ready(Date.now()).map((app) => app.id);
+    const ready: string[] = [];
+    for (const app of queue.ready(Date.now())) {
+      const holder = volumeLocks.holderFor(app);
+      if (holder) this.stopIfGivingUpVolume(holder, app);
+      else ready.push(app.id);
+    }
     interest.update([...ready, ...releases.pending()], state.deployments.size > 0);
+  }
+
+  /** Stops a task early if a later deployment step would free its volume, because that step may depend on `waiting`. */
+  private stopIfGivingUpVolume({ taskId, appId }: VolumeHolder, waiting: RunSpec): void {
+    const { state, instances, tracker, watch } = this.context;
+    const [instance, next, [deployment]] = [
+      instances.withTask(taskId),
+      state.root.specs.get(appId),
+      state.deploymentsOf(appId),
+    ];
+    if (instance?.goal !== "run" || next === undefined || deployment === undefined) return;
+    const isStepAhead = deployment.actionFor(appId) === undefined && !deployment.hasFinished(appId);
+    const keepsVolume = next.instances > 0 && contestedVolume(waiting, next) !== undefined;
+    if (isStepAhead && !keepsVolume) watch(tracker.retire(instance));
   }
 
   /** Does what the step in hand needs, and goes on to the next when all of it is done. */
@@ -76,7 +97,9 @@ export class AppController {
     const tasks = this.views(id, version);
     const serving = new Set(tasks.filter(({ isServing }) => isServing).map(({ instance }) => instance.id));
     const ran = deployment.countFailed(id, serving);
-    return this.apply(id, kind === "Restart" ? upgradeMoves(app, tasks, ran) : scaleMoves(app, tasks, version, ran));
+    const target = deployable(app);
+    const moves = kind === "Restart" ? upgradeMoves(target, tasks, ran) : scaleMoves(target, tasks, version, ran);
+    return this.apply(id, moves);
   }
 
   /** Outside of a deployment an app has as many tasks as it says; one that is gone has none. */
@@ -90,7 +113,9 @@ export class AppController {
   private keptMoves(app: RunSpec, tasks: readonly TaskView[]): Moves {
     const { leaving } = this.context;
     const views = tasks.map((task) => ({ ...task, isUpToDate: !leaving.mustLeave(task.instance) }));
-    return views.every(({ isUpToDate }) => isUpToDate) ? scaleMoves(app, tasks, always) : upgradeMoves(app, views);
+    return views.every(({ isUpToDate }) => isUpToDate)
+      ? scaleMoves(app, tasks, always)
+      : upgradeMoves(deployable(app), views);
   }
 
   private apply(id: string, moves: Moves): boolean {

@@ -15,6 +15,7 @@ import type { KillService } from "./kill-service";
 import type { LaunchQueue } from "./launch-queue";
 import type { LeavingAgents } from "./leaving-agents";
 import type { ReleaseList } from "./reservations";
+import type { VolumeLocks } from "./volume-locks";
 import type { WantedState } from "./wanted-state";
 
 /** What the parts of a leader have in common. They find each other here, and only once all of them are made. */
@@ -31,6 +32,7 @@ export interface LeaderContext {
   readonly queue: LaunchQueue;
   readonly releases: ReleaseList;
   readonly leaving: LeavingAgents;
+  readonly volumeLocks: VolumeLocks;
   readonly health: HealthMonitor;
   readonly readiness: ReadinessMonitor;
   readonly killer: KillService;

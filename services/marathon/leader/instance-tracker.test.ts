@@ -50,6 +50,7 @@ function trackerOf() {
     health: new HealthMonitor({ onFailed() {}, onChanged() {}, onHopeless() {} }),
     readiness: new ReadinessMonitor(() => {}),
     store: { saveInstance: ignored, removeInstance: ignored, saveFailure: ignored },
+    volumeLocks: { noteStray() {} },
     controller: { advanceSoon() {} },
     interest: { refresh() {} },
   };

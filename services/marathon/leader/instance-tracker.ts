@@ -196,8 +196,10 @@ export class InstanceTracker {
 
   /** A task that nobody here knows of, or that was given up: it must not run on beside its successor. */
   private updateUnknown(status: TaskStatus): void {
-    const { killer, events, log } = this.context;
+    const { killer, volumeLocks, controller, events, log } = this.context;
     const taskId = status.task_id.value;
+    volumeLocks.noteStray(taskId, status.state);
+    controller.advanceSoon();
     if (hasEnded(status.state)) {
       killer.remove(taskId);
       events.publish("unknown_instance_terminated_event", { ...ownerOf(taskId), condition: conditionOf(status.state) });

@@ -21,6 +21,7 @@ import { LaunchQueue } from "./launch-queue";
 import { LeavingAgents } from "./leaving-agents";
 import { OfferMatcher } from "./offer-matcher";
 import { ReleaseList } from "./reservations";
+import { VolumeLocks } from "./volume-locks";
 import { WantedState } from "./wanted-state";
 import { Watchdog } from "./watchdog";
 
@@ -48,6 +49,7 @@ export class Leader implements LeaderContext {
   readonly queue = new LaunchQueue();
   readonly releases = new ReleaseList();
   readonly leaving = new LeavingAgents();
+  readonly volumeLocks: VolumeLocks = new VolumeLocks(this);
   readonly health: HealthMonitor = new HealthMonitor(new HealthReactions(this));
   readonly readiness = new ReadinessMonitor(() => this.controller.advanceSoon());
   readonly killer: KillService;

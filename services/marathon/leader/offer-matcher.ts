@@ -53,14 +53,17 @@ export class OfferMatcher {
 
   /** Gives each missing instance of an app or pod to the offer that suits it best. */
   private place(spec: RunSpec, offers: OpenOffer[], rules: LaunchRules): void {
-    const { queue, instances, leaving } = this.context;
+    const { queue, instances, leaving, volumeLocks } = this.context;
+    const launching = offers.flatMap(({ launches }) => launches.map(({ instance }) => instance));
     const unfit = new Map<OpenOffer, RejectReason>();
     const alike = instances.ofApp(spec.id).filter((each) => isAlike(each, spec) && !leaving.mustLeave(each));
     this.agents.giveUp(instances.ofApp(spec.id).flatMap((each) => (leaving.mustLeave(each) ? each.host : [])));
     for (let wanted = queue.countOf(spec.id); wanted > 0; wanted--) {
+      if (volumeLocks.holderFor(spec, launching)) break;
       const instance = this.placeOne(spec, offers, this.siblingsOf(spec, alike, wanted), rules, unfit);
       if (instance === undefined) break;
       alike.push(instance);
+      launching.push(instance);
     }
     for (const [{ offer }, reason] of unfit) queue.rejected(spec.id, reason, offer);
   }
@@ -120,13 +123,17 @@ export class OfferMatcher {
 
   /** Tasks count as launched from here on; they are stored before Mesos hears of them, so that none is ever unknown. */
   private async answer({ offer, launches, isFallback }: OpenOffer, rules: LaunchRules | undefined): Promise<void> {
-    const { tracker, framework, log } = this.context;
-    const stored = launches.map(({ instance }) => tracker.launch(instance));
+    const { tracker, instances, framework, log } = this.context;
+    await Promise.all(launches.map(({ instance }) => tracker.launch(instance)));
+    // Mesos reports a task that was killed before its launch as gone, so it would run beside its successor.
+    const wanted = launches.filter(({ instance }) => {
+      const current = instances.withTask(instance.taskId);
+      return current?.goal === "run" && current.state !== "RESERVED";
+    });
     const operations = [
       ...(rules ? this.releasesIn(offer, rules.owner.frameworkId) : []),
-      ...joined(launches.flatMap((launch) => launch.operations)),
+      ...joined(wanted.flatMap((launch) => launch.operations)),
     ];
-    await Promise.all(stored);
     const refuseMs = isFallback ? fallbackRefuseMs : this.refuseMs();
     try {
       await (operations.length > 0 ? framework.accept(offer, operations) : framework.decline(offer, refuseMs));

@@ -26,6 +26,7 @@ export class SimulatedOffers {
     ...{ instances: this.instances, queue: this.queue, leaving: new LeavingAgents() },
     settings: readSettings({ MARATHON_MASTER: "m" }).settings,
     log: createLogger("marathon", "silent"),
+    volumeLocks: { holderFor: () => undefined },
     state: { deployments: new Map() },
     tracker: { launch: async (instance: Instance) => this.instances.put(instance) },
     framework: { id: "f", accept: async () => {}, decline: async (_: Offer, ms: number) => (this.refusedMs = ms) },
