@@ -3,16 +3,16 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { keyFile, knownHosts } from "../../components/machines/ssh-options";
 import { forgetChange } from "../autoscale/own-change";
-import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
+import { environmentArgument, examples, exitCodes } from "../command-line";
 import { setUpTools } from "../setup";
 import { exportState, protectedIn, resourcesIn, type State } from "../stack/deployment";
 import type { Thing } from "../stack/engines";
-import { removeStaleLock } from "../stack/lock";
-import { forgetLost, lookHere, removeLeft } from "../stack/recovery";
+import { removeStaleLocks } from "../stack/file-backend";
+import { withStackLock } from "../stack/lock";
+import { lookHere, removeLeft, repairBeforeDestroy } from "../stack/recovery";
 import { forgetReplacement } from "../stack/replacement";
 import { runUpdate } from "../stack/update";
 import { isConfirmed } from "../system/ask";
-import { endOrphans } from "../system/orphans";
 import { root } from "../system/paths";
 import { say } from "../system/progress";
 import { dropEncryptionSalt, pulumi, stackEnvironment, stackExists } from "../system/stack";
@@ -35,7 +35,7 @@ export function addDown(drover: Command): void {
       if (!yes && !process.stdin.isTTY) {
         command.error(`error: without a terminal to ask on, say --yes to remove ${stack}`);
       }
-      await exitsWith(down)(stack, yes);
+      process.exitCode = await withStackLock(stack, () => down(stack, yes));
     });
 }
 
@@ -57,16 +57,13 @@ async function down(stack: string, isSure: boolean): Promise<number> {
     }
   }
 
-  await endOrphans();
-  removeStaleLock(stack);
+  removeStaleLocks(stack);
+  // The question may have been open for long.
+  if (!exists && (await stackExists(stack))) {
+    throw new Error(`${stack} was created meanwhile, so nothing was removed. Run \`drover down ${stack}\` again.`);
+  }
   if (exists) {
-    // They would hold on to volumes and to the network.
-    await removeLeft(
-      stack,
-      left.filter(({ kind }) => kind === "container"),
-    );
-    // Read again: the question may have been open for long.
-    await forgetLost(stack, await exportState(stack));
+    await repairBeforeDestroy(stack);
     const code = await runUpdate(stack, ["destroy", "--yes", "--skip-preview", "--stack", stack]);
     if (code !== 0) {
       process.stderr.write(`\n${stack} is not gone. \`npm run down -- ${stack}\` tries again.\n`);

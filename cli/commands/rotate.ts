@@ -5,6 +5,7 @@ import { environmentArgument, examples, exitsWith } from "../command-line";
 import { nextStep, rotationIn } from "../rotation/progress";
 import { refuseEarlyStep } from "../rotation/refuse-step";
 import { exportState } from "../stack/deployment";
+import { withStackLock } from "../stack/lock";
 import { say } from "../system/progress";
 import { pulumi } from "../system/stack";
 import { up } from "./up";
@@ -17,7 +18,7 @@ export function addRotate(drover: Command): void {
     )
     .addArgument(environmentArgument())
     .addHelpText("after", examples("rotate", "rotate prod"))
-    .action(exitsWith(rotate));
+    .action(exitsWith((stack: string) => withStackLock(stack, () => rotate(stack))));
 }
 
 /** What is so after a step, and what a user has to do before the next. */

@@ -8,9 +8,10 @@ import { checkAccount } from "../init/check-account";
 import { refuseEarlyStep } from "../rotation/refuse-step";
 import { setUpImages, setUpTools } from "../setup";
 import { exportState, nameOf, type State } from "../stack/deployment";
-import { removeStaleLock } from "../stack/lock";
+import { removeStaleLocks } from "../stack/file-backend";
+import { withStackLock } from "../stack/lock";
 import { refuseStrangers } from "../stack/neighbours";
-import { hasBegun, mend } from "../stack/recovery";
+import { hasBegun, repairBeforeUpdate } from "../stack/recovery";
 import { forgetReplacement, machineToReplace } from "../stack/replacement";
 import { runUpdate } from "../stack/update";
 import { renderClosingBlock } from "../status/closing-block";
@@ -20,7 +21,6 @@ import { cloudPlugin } from "../steps/cloud-plugin";
 import { kernelDevices } from "../steps/kernel-devices";
 import { runStep } from "../steps/step";
 import { appArmorHintHere } from "../system/computer";
-import { endOrphans } from "../system/orphans";
 import { root } from "../system/paths";
 import { checkFreeDisk, checkPorts, dockerFolder, environmentIn } from "../system/preflight";
 import { say } from "../system/progress";
@@ -47,7 +47,11 @@ interface UpOptions {
 }
 
 /** Brings a cluster to what its file says. @returns the exit code */
-export async function up(stack: string, { check }: UpOptions): Promise<number> {
+export function up(stack: string, options: UpOptions): Promise<number> {
+  return withStackLock(stack, () => update(stack, options));
+}
+
+async function update(stack: string, { check }: UpOptions): Promise<number> {
   const environment = environmentIn(stack, readFileSync(configFile(stack), "utf8"));
   if (Object.keys(environment.apps).length > 0) {
     // Loaded only here: Marathon's rules would slow the start of every command.
@@ -73,15 +77,13 @@ export async function up(stack: string, { check }: UpOptions): Promise<number> {
   if (plugin) await runStep(plugin);
   checkFreeDisk(await dockerFolder());
 
-  await endOrphans();
-  removeStaleLock(stack);
+  removeStaleLocks(stack);
   if (!exists) await initStack(stack);
-  // Read again: another update may have ended while images were built, and what it has made is not left over.
-  const mended = await mend(stack, await exportState(stack));
+  const repaired = await repairBeforeUpdate(stack);
 
   say(`${stack}: pulumi up`);
   // One that was lost is no longer in the state, and is made again by that.
-  const urn = machineToReplace(stack, mended)?.urn;
+  const urn = machineToReplace(stack, repaired)?.urn;
   if (urn) say(`${stack}: ${nameOf({ urn })} is made again, as \`drover replace\` has asked`);
   if (urn) process.env[replacedMachineVariable] = nameOf({ urn });
   const code = await runUpdate(stack, [...updateArgs(environment), ...(urn ? ["--replace", urn] : [])]);

@@ -1,54 +1,42 @@
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { hostname } from "node:os";
-import { join } from "node:path";
-import { backendDir } from "../system/paths";
-import { say } from "../system/progress";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { createServer, type Server } from "node:net";
+import { stateDir } from "../system/paths";
+import { pulumiEnv } from "../system/pulumi-env";
+import { backendFolder } from "./file-backend";
 
-/** What Pulumi's file backend writes into a lock. */
-interface Lock {
-  pid: number;
-  username: string;
-  hostname: string;
-  timestamp: string;
-}
+/** Stacks that this process has locked: `rotate`, `replace` and `autoscale` call `up` while they hold the lock. */
+const held = new Set<string>();
 
-/** True while a Pulumi CLI runs under this process id. One that was killed but not reaped yet does not, nor another program. */
-function isRunning(pid: number): boolean {
-  try {
-    const [, name, state] = /^\d+ \((.*)\) (\w)/.exec(readFileSync(`/proc/${pid}/stat`, "utf8")) ?? [];
-    return name === "pulumi" && state !== "Z" && state !== "X";
-  } catch {
-    return false;
-  }
-}
-
-/** Removes what a killed update was about to put in place of the state: the backend writes beside it, then renames. */
-function removeHalfWritten(stack: string): void {
-  const folder = join(backendDir, ".pulumi", "stacks", "drover");
-  // Killed while the first stack was being made.
-  if (!existsSync(folder)) return;
-  for (const name of readdirSync(folder)) {
-    if (name.startsWith(`${stack}.json.`) && name.endsWith(".tmp")) rmSync(join(folder, name));
-  }
+/** Binds an abstract Unix socket. The kernel gives a name to one process only, and frees it when that process dies. */
+async function bind(stack: string, scope: string): Promise<Server> {
+  const server = createServer((socket) => socket.destroy()).unref();
+  server.listen(`\0drover-${createHash("sha256").update(`${scope}\n${stack}`).digest("hex")}`);
+  await once(server, "listening").catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== "EADDRINUSE") throw error;
+    throw new Error(
+      `another update of ${stack} is running: a drover command on this host is changing it. Nothing was changed. Wait for that command to finish.`,
+    );
+  });
+  return server;
 }
 
 /**
- * Removes the lock that a killed update of this computer has left. One whose process lives, or that another computer
- * holds, stays, and the command stops.
+ * Runs a command while no other `drover` on this host changes the stack. Pulumi's lock covers one Pulumi operation only,
+ * and two operations that start together can both fail to get it.
+ * @throws Error when another command uses the stack with the same state directory or backend
  */
-export function removeStaleLock(stack: string): void {
-  const folder = join(backendDir, ".pulumi", "locks", "organization", "drover", stack);
-  if (!existsSync(folder)) return;
-  for (const name of readdirSync(folder).filter((name) => name.endsWith(".json"))) {
-    const file = join(folder, name);
-    const lock = JSON.parse(readFileSync(file, "utf8")) as Lock;
-    if (lock.hostname !== hostname() || isRunning(lock.pid)) {
-      throw new Error(
-        `another update of ${stack} is running: process ${lock.pid} of ${lock.username} on ${lock.hostname}, since ${lock.timestamp}. Wait for it, or, if it cannot be alive, run \`pulumi cancel -s ${stack}\`.`,
-      );
+export async function withStackLock<T>(stack: string, work: () => Promise<T>): Promise<T> {
+  if (held.has(stack)) return work();
+  const servers: Server[] = [];
+  try {
+    for (const scope of [`state ${stateDir}`, `backend ${backendFolder() ?? pulumiEnv().PULUMI_BACKEND_URL}`]) {
+      servers.push(await bind(stack, scope));
     }
-    rmSync(file);
-    removeHalfWritten(stack);
-    say(`${stack}: removed the lock of an update that was killed (process ${lock.pid}, ${lock.timestamp})`);
+    held.add(stack);
+    return await work();
+  } finally {
+    held.delete(stack);
+    for (const server of servers) server.close();
   }
 }

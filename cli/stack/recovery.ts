@@ -1,6 +1,10 @@
+import { rmSync } from "node:fs";
+import { endOrphans, findOrphans } from "../system/orphans";
 import { stateDir } from "../system/paths";
 import { say } from "../system/progress";
+import { withBackendLock } from "./backend-lock";
 import {
+  exportState,
   importState,
   nameOf,
   type PendingOperation,
@@ -10,6 +14,7 @@ import {
   withoutResources,
 } from "./deployment";
 import { type Engine, enginesIn, type Kind, kinds, removeThings, type Thing, thingsOn } from "./engines";
+import { partialStateFiles } from "./file-backend";
 
 /** Where a stack's state and an engine do not agree. */
 export interface Differences {
@@ -71,39 +76,86 @@ export async function removeLeft(stack: string, things: readonly Thing[], engine
   await removeThings(engine, things);
 }
 
-/**
- * Makes state and engines agree before an update, so that it neither meets a name that is taken nor counts on what is
- * gone: containers and networks that the state does not know are removed, what is lost is taken out of the state and made
- * again. Volumes hold data, and are never removed here.
- * @returns the state as it is then
- */
-export async function mend(stack: string, state: State): Promise<State> {
-  const [here, ...machines] = enginesIn(state);
-  const { left, lost } = await look(stack, here);
-  await removeLeft(
-    stack,
-    left.filter(({ kind }) => kind !== "volume"),
-  );
+/** What a killed update has left, and what has disappeared since the last one. */
+interface Repair {
+  /** Objects that the state does not know. */
+  leftovers: { engine: Engine; things: Thing[] }[];
+  /** URNs of resources that no longer exist. */
+  gone: Set<string>;
+}
 
-  // On a cloud, where nothing is here, containers went with their machine.
-  const gone = new Set(here.known.size === 0 ? withoutMachine(state) : lost);
-  const lostNames = new Set(lost.map((urn) => nameOf({ urn })));
-  // Nothing is asked of a machine that is gone. Its disk brings its containers back when it is made again.
-  const there = machines.filter(({ machine = "" }) => !lostNames.has(machine));
-  await Promise.all(
-    there.map(async (engine) => {
+/** Finds what to repair. It changes nothing, since it first runs without the lock. */
+type Inspect = (state: State) => Promise<Repair>;
+
+/** Inspects under the backend's lock. A first inspection without the lock only tells whether taking it is necessary. */
+async function repair(stack: string, inspect: Inspect): Promise<{ state: State; gone: ReadonlySet<string> }> {
+  const unlocked = await exportState(stack);
+  const [suspected, orphans] = await Promise.all([inspect(unlocked), findOrphans()]);
+  const files = partialStateFiles(stack);
+  const work = [suspected.leftovers.flatMap(({ things }) => things), [...suspected.gone], orphans, files];
+  if ([...work, pendingIn(unlocked)].every(({ length }) => length === 0)) return { state: unlocked, gone: new Set() };
+
+  const { state, gone } = await withBackendLock(stack, async () => {
+    await endOrphans();
+    for (const file of files) rmSync(file, { force: true });
+    const state = await exportState(stack);
+    const { leftovers, gone } = await inspect(state);
+    for (const { engine, things } of leftovers) await removeLeft(stack, things, engine);
+    return { state, gone };
+  });
+  const repaired = withoutResources(state, gone);
+  for (const operation of pendingIn(state)) say(`${stack}: ${cutOff(operation)}`);
+  // The import takes the lock itself, and fails if another update has taken it meanwhile.
+  if (gone.size > 0 || pendingIn(state).length > 0) await importState(stack, repaired);
+  return { state: repaired, gone };
+}
+
+const pendingIn = (state: State): PendingOperation[] => state.deployment?.pending_operations ?? [];
+
+/**
+ * Makes the state and the Docker engines agree before an update. Containers and networks that the state does not know are
+ * removed. Resources that no longer exist leave the state, so that the update recreates them. Volumes are never removed.
+ * @returns the repaired state
+ */
+export async function repairBeforeUpdate(stack: string): Promise<State> {
+  const unreachable = new Set<string>();
+  const { state, gone } = await repair(stack, async (state) => {
+    const [here, ...machines] = enginesIn(state);
+    const { left, lost } = await look(stack, here);
+    const leftovers = [{ engine: here, things: left.filter(({ kind }) => kind !== "volume") }];
+    // On a cloud, where nothing is here, containers went with their machine.
+    const gone = new Set(here.known.size === 0 ? withoutMachine(state) : lost);
+    // A missing machine's disk brings its containers back when the machine is recreated.
+    const skipped = new Set([...lost.map((urn) => nameOf({ urn })), ...unreachable]);
+    const inspectMachine = async (engine: Engine) => {
+      const { machine = "" } = engine;
+      if (skipped.has(machine)) return;
       try {
         const found = await look(stack, engine);
-        await removeLeft(stack, found.left, engine);
+        leftovers.push({ engine, things: found.left });
         for (const urn of found.lost) gone.add(urn);
       } catch {
-        say(`${stack}: ${engine.machine} does not answer, so nothing was looked for there`);
+        unreachable.add(machine);
+        say(`${stack}: ${machine} does not answer, so nothing was looked for there`);
       }
-    }),
-  );
+    };
+    await Promise.all(machines.map(inspectMachine));
+    return { leftovers, gone };
+  });
   if (gone.size > 0) say(`${stack}: gone, and made again now: ${some([...gone].map((urn) => nameOf({ urn })))}`);
-  await forget(stack, state, gone);
-  return withoutResources(state, gone);
+  return state;
+}
+
+/** Removes unknown containers, which would keep volumes and the network in use, and forgets what no longer exists. */
+export async function repairBeforeDestroy(stack: string): Promise<void> {
+  await repair(stack, async (state) => {
+    const [here] = enginesIn(state);
+    const { left, lost } = await look(stack, here);
+    return {
+      leftovers: [{ engine: here, things: left.filter(({ kind }) => kind === "container") }],
+      gone: new Set([...lost, ...withoutMachine(withoutResources(state, new Set(lost)))]),
+    };
+  });
 }
 
 /** What to say of a half-done operation. A cloud goes on making what was ordered, and nothing here looks for it there. */
@@ -113,13 +165,6 @@ export function cutOff({ type, resource }: PendingOperation): string {
   const given = resource.inputs?.name ?? resource.inputs?.description;
   const what = `${resource.type.split(":").pop()} "${typeof given === "string" ? given : nameOf(resource)}"`;
   return `${told}. The cloud may have made it, unknown to the stack: look there for the ${what} made before now and delete it, or it stays on the bill and may be in the way`;
-}
-
-/** Takes resources out of the state, and with them the operations that a killed update has left half-done. */
-async function forget(stack: string, state: State, gone: ReadonlySet<string>): Promise<void> {
-  const pending = state.deployment?.pending_operations ?? [];
-  for (const operation of pending) say(`${stack}: ${cutOff(operation)}`);
-  if (gone.size > 0 || pending.length > 0) await importState(stack, withoutResources(state, gone));
 }
 
 /** What a machine is, by cloud; its port and disk have its name, too, and outlive it. */
@@ -144,11 +189,4 @@ export function withoutMachine(state: State): string[] {
       .map(nameOf),
   );
   return machines.filter(({ machine = "" }) => !names.has(machine)).flatMap(({ known }) => [...known.values()]);
-}
-
-/** Takes what is gone already out of the state, so that `pulumi destroy` does not fail to remove it. */
-export async function forgetLost(stack: string, state: State): Promise<void> {
-  const lost = new Set((await lookHere(stack, state)).lost);
-  const orphans = withoutMachine(withoutResources(state, lost));
-  await forget(stack, state, new Set([...lost, ...orphans]));
 }

@@ -2,20 +2,20 @@ import { readdirSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { root } from "./paths";
 
-/** How long an engine on this computer may take to accept a connection, in milliseconds. */
-const acceptLimitMs = 1_000;
+const connectTimeoutMs = 1_000;
 
-function accepts(address: string): Promise<boolean> {
+/** True when nothing listens at the address. A slow engine on a busy host is not gone. */
+function isRefused(address: string): Promise<boolean> {
   const [host = "", port = ""] = address.split(":");
   return new Promise((resolve) => {
-    const socket = connect({ host, port: Number(port), timeout: acceptLimitMs });
-    const done = (accepted: boolean) => {
+    const socket = connect({ host, port: Number(port), timeout: connectTimeoutMs });
+    const done = (refused: boolean) => {
       socket.destroy();
-      resolve(accepted);
+      resolve(refused);
     };
-    socket.on("connect", () => done(true));
+    socket.on("connect", () => done(false));
     socket.on("timeout", () => done(false));
-    socket.on("error", () => done(false));
+    socket.on("error", (error: NodeJS.ErrnoException) => done(error.code === "ECONNREFUSED"));
   });
 }
 
@@ -30,14 +30,23 @@ function argsOf(pid: string): string[] {
   }
 }
 
-/**
- * Ends the language hosts of this clone whose CLI was killed: left alone they would look after it only every 5 minutes.
- * Plugins and programs end with their CLI by themselves.
- */
-export async function endOrphans(): Promise<void> {
+/** This checkout's language hosts whose Pulumi CLI was killed. They check for their CLI only every 5 minutes. */
+export async function findOrphans(): Promise<number[]> {
+  const orphans: number[] = [];
   for (const pid of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
     const args = argsOf(pid);
     if (!args[0]?.endsWith("/pulumi-language-nodejs") || !args.includes(`-root=${root}`)) continue;
-    if (!(await accepts(args.at(-1) ?? ""))) process.kill(Number(pid));
+    if (await isRefused(args.at(-1) ?? "")) orphans.push(Number(pid));
+  }
+  return orphans;
+}
+
+export async function endOrphans(): Promise<void> {
+  for (const pid of await findOrphans()) {
+    try {
+      process.kill(pid);
+    } catch {
+      // It has exited meanwhile, or belongs to another user.
+    }
   }
 }
