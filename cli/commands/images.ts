@@ -1,0 +1,40 @@
+import { existsSync, readFileSync } from "node:fs";
+import { Argument, type Command } from "commander";
+import type { LocalSetUp } from "../../components/local-setup";
+import { imageNames } from "../../stacks/schema";
+import { environmentOption, examples, exitsWith } from "../command-line";
+import { pinImages } from "../images/pin";
+import { imagesFile } from "../system/paths";
+import { configFile, stackEnvironment } from "../system/stack";
+import { renderTable } from "../system/table";
+
+export function addImages(drover: Command): void {
+  drover
+    .command("images")
+    .description("List the services' images, or pin them to digests")
+    .addArgument(
+      new Argument("[action]", "pin: add the current digest to each image in drover:images").choices(["pin"]),
+    )
+    .addOption(environmentOption())
+    .addHelpText("after", examples("images", "images pin -e prod"))
+    .action(exitsWith(images));
+}
+
+async function images(action: "pin" | undefined, { environment }: { environment: string }): Promise<number> {
+  if (action === "pin") await pin(environment);
+  const overrides = stackEnvironment(environment).images;
+  const built = existsSync(imagesFile) ? (JSON.parse(readFileSync(imagesFile, "utf8")) as LocalSetUp).images : {};
+  const rows = imageNames.map((name) => [name, overrides[name] ?? built[name] ?? "not built yet; run: drover setup"]);
+  process.stdout.write(renderTable(rows));
+  return 0;
+}
+
+async function pin(environment: string): Promise<void> {
+  if (Object.keys(stackEnvironment(environment).images).length === 0) {
+    process.stderr.write(
+      `Nothing to pin: ${environment} sets no drover:images, and Drover's own images are tagged by their content.\n`,
+    );
+    return;
+  }
+  await pinImages(configFile(environment));
+}
