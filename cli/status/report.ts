@@ -6,6 +6,8 @@ import { lookAtCluster } from "./look";
 export interface StatusReport extends Pick<Outputs, "endpoints" | "machines" | "zookeeper" | "dnsServers"> {
   stack: string;
   isWell: boolean;
+  /** The load balancer's state: "answers", or what is wrong with it. */
+  health: string;
   findings: Finding[];
   username: string;
 }
@@ -14,5 +16,16 @@ export async function statusReport(stack: string, outputs: Outputs): Promise<Sta
   const findings = await lookAtCluster(stack, outputs);
   const { endpoints, machines, zookeeper, dnsServers, credentials } = outputs;
   const isWell = findings.every(({ ok }) => ok);
-  return { stack, isWell, findings, endpoints, machines, zookeeper, dnsServers, username: credentials.username };
+  const health = findings.find(({ what }) => what === "front door")?.text ?? "";
+  return {
+    stack,
+    isWell,
+    health,
+    findings,
+    endpoints,
+    machines,
+    zookeeper,
+    dnsServers,
+    username: credentials.username,
+  };
 }
