@@ -4,6 +4,10 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod";
 
+/** Files of a backup. */
+export const treeFile = (name: string) => `zookeeper-${name}.ndjson.gz`;
+export const volumeFile = "shared-volume.tar.gz";
+export const secretsFile = "secrets.key";
 const manifestName = "manifest.json";
 
 /** Layout of the folder; another one gets another number. */

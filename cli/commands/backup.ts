@@ -1,31 +1,17 @@
-import { createWriteStream, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { finished } from "node:stream/promises";
-import { createGzip } from "node:zlib";
 import type { Command } from "commander";
 import { withZooKeeper } from "../../plugins/drover/zookeeper/access";
-import { finishBackup, makeBackupFolder } from "../backup/folder";
+import { finishBackup, makeBackupFolder, secretsFile, treeFile, volumeFile } from "../backup/folder";
 import { readSecretsKey } from "../backup/secrets";
 import { saveSharedVolume } from "../backup/shared-volume";
-import { readTree, type StoredNode, trees } from "../backup/zookeeper-trees";
+import { writeNodes } from "../backup/tree-files";
+import { readTree, trees } from "../backup/zookeeper-trees";
 import { runningOutputs } from "../cluster/outputs";
 import { coreTargets } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitsWith } from "../command-line";
 import { say } from "../system/progress";
 import { stackEnvironment } from "../system/stack";
-
-/** Files of a backup. */
-export const treeFile = (name: string) => `zookeeper-${name}.ndjson.gz`;
-export const volumeFile = "shared-volume.tar.gz";
-export const secretsFile = "secrets.key";
-
-async function writeNodes(file: string, nodes: readonly StoredNode[]): Promise<void> {
-  const packed = createGzip();
-  const output = packed.pipe(createWriteStream(file, { mode: 0o600 }));
-  for (const node of nodes) packed.write(`${JSON.stringify(node)}\n`);
-  packed.end();
-  await finished(output);
-}
 
 export function addBackup(drover: Command): void {
   drover

@@ -1,34 +1,27 @@
-import { createReadStream, existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
-import { createGunzip } from "node:zlib";
 import type { Command } from "commander";
 import { electedMaster, marathonLeader } from "../../plugins/drover/ready/checks";
 import { ClusterLink } from "../../plugins/drover/ready/link";
 import { SshConnection, type SshTarget } from "../../plugins/drover/ssh/connection";
 import { withZooKeeper } from "../../plugins/drover/zookeeper/access";
-import { openBackup } from "../backup/folder";
-import { readSecretsKey, resealed } from "../backup/secrets";
+import { openBackup, volumeFile } from "../backup/folder";
+import { readSecretsKey } from "../backup/secrets";
 import { restoreSharedVolume } from "../backup/shared-volume";
-import { type StoredNode, trees, writeTree } from "../backup/zookeeper-trees";
+import { readSavedTrees, type SavedTree } from "../backup/tree-files";
+import { writeTree } from "../backup/zookeeper-trees";
 import { runningOutputs } from "../cluster/outputs";
 import { coreTargets } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
 import { isConfirmed } from "../system/ask";
 import { say } from "../system/progress";
 import { stackEnvironment } from "../system/stack";
-import { secretsFile, treeFile, volumeFile } from "./backup";
 
 /** The services that use the trees, in the order in which they are started again. */
 const users = ["marathon", "chronos"];
 
 const startLimitMs = 120_000;
-
-interface SavedTree {
-  path: string;
-  nodes: StoredNode[];
-}
 
 /** What uses the trees must not start on what they are now. */
 class HalfWritten extends Error {
@@ -37,13 +30,6 @@ class HalfWritten extends Error {
       `ZooKeeper's trees are half written: ${why}. ${users.join(", ")} stay stopped, since they would take that for their state: run restore again`,
     );
   }
-}
-
-async function readNodes(file: string): Promise<StoredNode[]> {
-  const lines = createInterface({ input: createReadStream(file).pipe(createGunzip()) });
-  const nodes: StoredNode[] = [];
-  for await (const line of lines) nodes.push(JSON.parse(line) as StoredNode);
-  return nodes;
 }
 
 /**
@@ -144,14 +130,7 @@ async function restore(path: string, stack: string, isSure: boolean): Promise<nu
   }
   // A machine that cannot be reached is told before anything is stopped, or started on what a cut-off restore has left.
   await onEach(core, "stop", []);
-  const keyFile = join(folder, secretsFile);
-  const before = existsSync(keyFile) ? readFileSync(keyFile, "utf8") : undefined;
-  const now = core[0] && (await readSecretsKey(core[0]));
-  const saved: SavedTree[] = [];
-  for (const [tree, path] of Object.entries(trees)) {
-    const nodes = await readNodes(join(folder, treeFile(tree)));
-    saved.push({ path, nodes: before && now ? nodes.map((node) => resealed(node, before, now)) : nodes });
-  }
+  const saved = await readSavedTrees(folder, core[0] && (await readSecretsKey(core[0])));
   say(`${stack}: stopping ${users.join(", ")}`);
   let mayStart = true;
   try {
