@@ -13,6 +13,7 @@ import { addDown } from "./commands/down";
 import { addDrain } from "./commands/drain";
 import { addEnv } from "./commands/env";
 import { addExec } from "./commands/exec";
+import { addImages } from "./commands/images";
 import { addInit } from "./commands/init";
 import { addJobs } from "./commands/jobs";
 import { addLogin } from "./commands/login";
@@ -69,6 +70,7 @@ const commands = [
   addEnv,
   addCompletion,
   addSetup,
+  addImages,
   addSbom,
   addTest,
   addBench,
