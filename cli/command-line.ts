@@ -57,9 +57,9 @@ export function wholeNumber(text: string): number {
   throw new InvalidArgumentError("it must be a whole number from 0");
 }
 
-/** How long a command waits for an app. */
-export function timeoutOption(): Option {
-  return new Option("-t, --timeout <seconds>", "how long to wait").default(300).argParser((text) => {
+/** How long a command waits. */
+export function timeoutOption(seconds = 300, description = "how long to wait"): Option {
+  return new Option("-t, --timeout <seconds>", description).default(seconds).argParser((text) => {
     const seconds = Number(text);
     if (seconds > 0) return seconds;
     throw new InvalidArgumentError("it must be a number of seconds above 0");

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { runningOutputs } from "../cluster/outputs";
-import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
+import { environmentArgument, examples, exitCodes, exitsWith, timeoutOption } from "../command-line";
 import { renderClosingBlock } from "../status/closing-block";
 import { statusReport } from "../status/report";
 import { renderFindings } from "../system/finding";
@@ -13,13 +13,14 @@ export function addStatus(drover: Command): void {
     )
     .addArgument(environmentArgument())
     .option("--json", "for programs")
+    .addOption(timeoutOption(2.5, "how long each machine and service may take to answer"))
     .addHelpText("after", examples("status", "status ci --json"))
     .action(exitsWith(status));
 }
 
-async function status(stack: string, { json = false }: { json?: boolean }): Promise<number> {
+async function status(stack: string, { json, timeout }: { json?: boolean; timeout: number }): Promise<number> {
   const outputs = await runningOutputs(stack);
-  const report = await statusReport(stack, outputs);
+  const report = await statusReport(stack, outputs, timeout * 1000);
   const { isWell, findings } = report;
   if (json) process.stdout.write(`${JSON.stringify(report, null, 2)}\n`);
   else {

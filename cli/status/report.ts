@@ -12,8 +12,8 @@ export interface StatusReport extends Pick<Outputs, "endpoints" | "machines" | "
   username: string;
 }
 
-export async function statusReport(stack: string, outputs: Outputs): Promise<StatusReport> {
-  const findings = await lookAtCluster(stack, outputs);
+export async function statusReport(stack: string, outputs: Outputs, timeoutMs?: number): Promise<StatusReport> {
+  const findings = await lookAtCluster(stack, outputs, timeoutMs);
   const { endpoints, machines, zookeeper, dnsServers, credentials } = outputs;
   const isWell = findings.every(({ ok }) => ok);
   const health = findings.find(({ what }) => what === "front door")?.text ?? "";

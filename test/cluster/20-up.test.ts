@@ -43,11 +43,12 @@ it.each([
 });
 
 it("`npm run status -- --json` tells programs the same, without the password", async () => {
-  const { stdout } = await succeeded(npm("status", ["--json"]));
+  const { stdout } = await succeeded(npm("status", ["--json", "--timeout", "30"]));
   const { endpoints, machines, zookeeper, dnsServers, credentials } = cluster.outputs;
   expect(JSON.parse(stdout)).toEqual({
     stack,
     isWell: true,
+    health: "answers",
     findings: expect.any(Array),
     endpoints,
     machines,

@@ -13,7 +13,7 @@ const name = "of-commands";
 const folder = mkdtempSync(join(tmpdir(), "drover-commands-"));
 let cluster: LocalCluster;
 
-const drover = (...words: string[]): Promise<Ran> => run("./drover", words, { limitSeconds: 60 });
+const drover = (...words: string[]): Promise<Ran> => run("./drover", words, { limitSeconds: 120 });
 
 /** The file of an app like demo-nginx. */
 function appFile(changes: object): string {
@@ -37,7 +37,7 @@ it("`deploy` says what an app waits for, and `status` that it does", async () =>
   const waiting = await drover("deploy", appFile({ cpus: 1000 }), "--timeout", "3");
   expect(waiting.output).toContain(`${name} is not up after 3 s: 0 of 1 healthy: no slave has 1000 cpus free.`);
   expect(waiting.code).toBe(1);
-  const status = await drover("status");
+  const status = await drover("status", "--timeout", "30");
   expect(status.stdout).toMatch(
     new RegExp(`NO +apps +${name}: 0 of 1 healthy: no slave has 1000 cpus free, for \\d+ s`),
   );
@@ -54,9 +54,12 @@ it("`scale`, `apps`, `logs`, `exec` and `status` know its instances", async () =
   await succeeded(drover("scale", name, "2"));
   const words = ["printf", "%s|", "two  words", "it's $HOME"];
   const [apps, logs, inTask, status] = await Promise.all(
-    [["apps", "--json"], ["logs", name], ["exec", name, "--", ...words], ["status"]].map((line) =>
-      succeeded(drover(...line)),
-    ),
+    [
+      ["apps", "--json"],
+      ["logs", name],
+      ["exec", name, "--", ...words],
+      ["status", "--timeout", "30"],
+    ].map((line) => succeeded(drover(...line))),
   );
   expect(JSON.parse(apps?.stdout ?? "")).toContainEqual({
     id: `/${name}`,

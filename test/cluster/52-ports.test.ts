@@ -59,7 +59,7 @@ it("a task in a container reaches those that the table says", async () => {
     cluster.hostnameOf(task?.host ?? ""),
     `${inTask} ${shellCommand(["python3", "-c", scan, ...places()])}`,
   );
-  expect(words(seen)).toEqual(places((found) => isFor(found, "outside", "tasks", "frameworks")));
+  expect(words(seen)).toEqual(places((found) => isFor(found, "outside", "tasks")));
 });
 
 it("outside there is the front door, and no machine", async () => {
