@@ -68,8 +68,13 @@ export function openStackFacts(settings: Partial<OpenStackSettings> = {}): Cloud
     bootLog: (stack, hostname) => `openstack console log show drover-${stack}-${hostname}`,
     volumes: {
       backend: "cinder",
-      // Unlike --volume, --mount makes no folder that is not there: the unit is tried again until the login has come.
-      options: [...comingDisks, `--mount=type=bind,src=${loginFolder},dst=${loginFolder},readonly`],
+      options: [
+        ...comingDisks,
+        // The driver rescans SCSI disks there to notice that they have grown.
+        "--volume=/sys/devices:/sys/devices",
+        // Unlike --volume, --mount makes no folder that is not there: the unit is tried again until the login has come.
+        `--mount=type=bind,src=${loginFolder},dst=${loginFolder},readonly`,
+      ],
       defaultType: () => settings.volumeType,
       problem: (volume) => zoneProblem(volume, volumeZones(settings)),
     },
