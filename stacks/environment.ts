@@ -3,6 +3,8 @@ import type { z } from "zod";
 import { coreAddress, parseSubnet, type Subnet } from "./addresses";
 import { cloudFacts } from "./clouds";
 import { addressProblems } from "./clouds/machines";
+import { ConfigurationError, located, type Source, stackFile } from "./configuration-error";
+import { upgradeSettings } from "./deprecated";
 import { internalAuthProblems } from "./internal-auth";
 import {
   type PlannedMachine,
@@ -14,8 +16,10 @@ import {
 } from "./pools";
 import { refused } from "./refused";
 import { type Configuration, configuration } from "./schema";
-import { zoneByTurn, zoneProblems } from "./zones";
+import { convertSpellings, valueAt } from "./spellings";
+import { crowdedZones, unknownZones, zoneByTurn } from "./zones";
 
+export { ConfigurationError } from "./configuration-error";
 export type { PlannedMachine, PlannedPool, PlannedSlave } from "./pools";
 
 export interface PlannedCore extends PlannedMachine {
@@ -37,35 +41,19 @@ export interface Environment extends Readonly<Omit<Configuration, "core" | "slav
   readonly slaves: readonly PlannedSlave[];
 }
 
-/** A configuration that cannot be used. Every problem is a line: key, value, what is allowed. */
-export class ConfigurationError extends Error {
-  constructor(
-    stack: string,
-    readonly problems: readonly string[],
-  ) {
-    super(`stacks/Pulumi.${stack}.yaml cannot be used:\n${problems.map((problem) => `  - ${problem}`).join("\n")}`);
-    this.name = "ConfigurationError";
-  }
-}
-
 const prefix = "drover:";
 
 /**
  * Pulumi keeps every value as text, structured ones as JSON. Turns "3", "true", "{…}" back into values; other text
  * stays text, so that the schema can say what is wrong with it.
  */
-function decoded(text: string): unknown {
+export function decoded(text: string): unknown {
   try {
     const value: unknown = JSON.parse(text);
     return value;
   } catch {
     return text;
   }
-}
-
-/** The value at a path of the raw configuration. */
-function valueAt(raw: unknown, path: readonly PropertyKey[]): unknown {
-  return path.reduce<unknown>((at, key) => (at as Record<PropertyKey, unknown> | undefined)?.[key], raw);
 }
 
 /** What a schema is made of, as far as an unknown key is explained by it. */
@@ -131,27 +119,48 @@ function explain(issue: z.core.$ZodIssue, raw: unknown): string[] {
   return [refused(issue.path.join("."), valueAt(raw, issue.path), `it must be: ${allowed}`)];
 }
 
+export interface ReadOptions {
+  /** The file that the configuration came from; it gives messages their line numbers. */
+  source?: Source;
+  /** Receives one line for each deprecated setting. */
+  warn?: (warning: string) => void;
+}
+
 /**
  * Checks the configuration of a stack and gives the environment.
  * @param stack name of the stack
  * @param config all configuration of the stack as Pulumi gives it: `drover:slaves` -> "2"
  * @throws ConfigurationError with every problem found
  */
-export function environmentOf(stack: string, config: Readonly<Record<string, string>>): Environment {
+export function environmentOf(
+  stack: string,
+  config: Readonly<Record<string, string>>,
+  { source, warn }: ReadOptions = {},
+): Environment {
+  const file = source?.file ?? stackFile(stack);
+  const rejected = (problems: readonly string[]) =>
+    new ConfigurationError(
+      stack,
+      problems.map((problem) => located(problem, source)),
+      file,
+    );
+  const warnOf = (warnings: readonly string[]) => {
+    for (const warning of warnings) warn?.(`${file}: ${located(warning, source)}`);
+  };
   const raw: Record<string, unknown> = {};
   for (const [key, text] of Object.entries(config)) {
     if (key.startsWith(prefix)) raw[key.slice(prefix.length)] = decoded(text);
   }
-  const parsed = configuration.safeParse(raw);
-  if (!parsed.success) {
-    throw new ConfigurationError(
-      stack,
-      parsed.error.issues.flatMap((issue) => explain(issue, raw)),
-    );
+  warnOf(upgradeSettings(raw));
+  const asWritten = configuration.safeParse(raw);
+  const changedTexts = convertSpellings(raw, asWritten.error?.issues ?? [], source);
+  const parsed = asWritten.success ? asWritten : configuration.safeParse(raw);
+  if (!parsed.success || changedTexts.length > 0) {
+    throw rejected([...changedTexts, ...(parsed.error?.issues ?? []).flatMap((issue) => explain(issue, raw))]);
   }
   const { core, slaves, pools: configured, network, ...rest } = parsed.data;
   const subnet = parseSubnet(network.subnet);
-  if (!subnet) throw new ConfigurationError(stack, [`${prefix}network.subnet: ${network.subnet} is no network`]);
+  if (!subnet) throw rejected([`${prefix}network.subnet: ${network.subnet} is no network`]);
   const cloud = cloudFacts(rest);
   const internalAuth = rest.internalAuth ?? !cloud.isOneComputer;
   const problems = [
@@ -163,7 +172,7 @@ export function environmentOf(stack: string, config: Readonly<Record<string, str
     ...dhcpProblems(rest),
     ...(cloud.zones && rest.zones.length > 0 ? [refused("zones", rest.zones, `use drover:${rest.cloud}.zones`)] : []),
   ];
-  if (problems.length > 0) throw new ConfigurationError(stack, problems);
+  if (problems.length > 0) throw rejected(problems);
   const zones = [...(cloud.zones ?? rest.zones)];
   const pools = plannedPools(parsed.data, { ...cloud, zones }, subnet);
   const machines = Object.entries(core)
@@ -175,12 +184,16 @@ export function environmentOf(stack: string, config: Readonly<Record<string, str
       address: cloud.addresses?.[hostname] ?? coreAddress(subnet, id),
     }))
     .sort((a, b) => a.id - b.id);
-  const misplaced = zoneProblems(zones, machines, pools);
-  if (misplaced.length > 0) throw new ConfigurationError(stack, misplaced);
+  const crowded = crowdedZones(zones, machines);
+  // Earlier releases left this to the policy rule, which an environment can turn down.
+  const allowsCrowding = (rest.policy.levels["core-zones"] ?? "mandatory") !== "mandatory";
+  if (allowsCrowding) warnOf(crowded);
+  const misplaced = [...unknownZones(zones, machines, pools), ...(allowsCrowding ? [] : crowded)];
+  if (misplaced.length > 0) throw rejected(misplaced);
   if (cloud.addresses) {
     const names = [...Object.keys(core), ...pools.flatMap((pool) => pool.slaves.map(({ hostname }) => hostname))];
     const lost = addressProblems(cloud.addresses, names, subnet);
-    if (lost.length > 0) throw new ConfigurationError(stack, lost);
+    if (lost.length > 0) throw rejected(lost);
   }
   return Object.freeze({
     ...rest,

@@ -17,27 +17,29 @@ interface Placed {
 }
 
 /**
- * Zones that there are not, and core machines that a lost zone would take more of than it must; a line each.
+ * A line for each machine or pool in a zone that does not exist.
  * @param zones none: machines may name any
- * @param core in the order of their ids
  */
-export function zoneProblems(
+export function unknownZones(
   zones: readonly string[],
   core: readonly Placed[],
   pools: readonly { name: string; zones: readonly string[] }[],
 ): string[] {
-  if (zones.length === 0) return crowding([...new Set(core.map(({ zone }) => zone))], core);
+  if (zones.length === 0) return [];
   const unknown = [
     ...core.map(({ hostname, zone }) => ({ key: `core.${hostname}.zone`, zone })),
     ...pools.flatMap((pool) => pool.zones.map((zone) => ({ key: `pools.${pool.name}.zones`, zone }))),
   ].filter(({ zone }) => !zones.includes(zone));
-  return [
-    ...unknown.map(({ key, zone }) => refused(key, zone, `it must be: one of ${zones.join(", ")}`)),
-    ...crowding(zones, core),
-  ];
+  return unknown.map(({ key, zone }) => refused(key, zone, `it must be: one of ${zones.join(", ")}`));
 }
 
-function crowding(zones: readonly string[], core: readonly Placed[]): string[] {
+/**
+ * Reports core machines that are spread so unevenly that one lost zone takes more of them than it must.
+ * @param declared none: the zones are those that the machines name
+ * @param core in the order of their ids
+ */
+export function crowdedZones(declared: readonly string[], core: readonly Placed[]): string[] {
+  const zones = declared.length > 0 ? declared : [...new Set(core.map(({ zone }) => zone))];
   const used = (machines: readonly Placed[]) => new Set(machines.map(({ zone }) => zone)).size;
   const share = (machines: readonly Placed[]) => used(machines) < Math.min(machines.length, zones.length);
   if (share(core)) {

@@ -1,7 +1,7 @@
 import { statfsSync } from "node:fs";
 import { createServer } from "node:net";
-import { parse } from "yaml";
-import { environmentOf } from "../../stacks/environment";
+import { type Environment, environmentOf } from "../../stacks/environment";
+import { readStackFile } from "../../stacks/file/read";
 import { exec, tryExec } from "./exec";
 
 /** What images, stores and two machines' disks need, with room for the users' own images. */
@@ -23,22 +23,23 @@ export async function dockerFolder(): Promise<string> {
   return (await exec("docker", ["info", "-f", "{{.DockerRootDir}}"], { limitMs: 10_000 })).trim();
 }
 
-/** In the place of a secret, `{ secure: … }`, its encrypted text: no command needs to know more than that there is one. */
-function withoutSecrets(_key: string, value: unknown): unknown {
-  return (value as { secure?: string } | null)?.secure ?? value;
+/** A command may read its environment several times. */
+const printedWarnings = new Set<string>();
+
+function warnOnce(warning: string): void {
+  if (!printedWarnings.has(warning)) process.stderr.write(`warning: ${warning}\n`);
+  printedWarnings.add(warning);
 }
 
-/** The environment that a stack's file describes, read as Pulumi would. Throws its configuration errors. */
-export function environmentIn(stack: string, yaml: string) {
-  const config = ((parse(yaml) as { config?: Record<string, unknown> } | null)?.config ?? {}) as Record<
-    string,
-    unknown
-  >;
-  const texts = Object.entries(config).map(([key, value]): [string, string] => [
-    key,
-    typeof value === "string" ? value : JSON.stringify(value, withoutSecrets),
-  ]);
-  return environmentOf(stack, Object.fromEntries(texts));
+/**
+ * The environment that a stack's file describes, read as the program reads it. Secrets stay encrypted: no command needs
+ * to know more than that they are set.
+ * @param warn receives one line for each deprecated setting
+ * @throws ConfigurationError
+ */
+export function environmentIn(stack: string, yaml: string, warn: (warning: string) => void = warnOnce): Environment {
+  const source = readStackFile(stack, yaml);
+  return environmentOf(stack, source.config, { source, warn });
 }
 
 /** Whether nothing listens at a port of this computer. */

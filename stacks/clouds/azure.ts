@@ -9,7 +9,7 @@ export const azure = z.strictObject({
   /** Region: westeurope, northeurope, … */
   location: plainWord,
   /** Default: drover-<environment>. Slaves and block volumes are in a second one, with -slaves after this name. */
-  resourceGroup: plainWord.max(83, "at most 83 characters").optional(),
+  resourceGroup: plainWord.max(90, "at most 90 characters").optional(),
   /** Zones of the region that machines are spread over; none where the region has none. */
   zones: zones.default(["1", "2", "3"]),
   /** The machines' image by its exact version. */
@@ -25,7 +25,8 @@ export type AzureSettings = z.infer<typeof azure>;
 
 /** A role holds for all of a resource group, so what slaves may touch has one of its own. */
 export function resourceGroups(stack: string, main = `drover-${stack}`) {
-  return { main, slaves: `${main}-slaves` };
+  // Azure allows 90 characters.
+  return { main, slaves: `${main.slice(0, 83)}-slaves` };
 }
 
 /** What a machine is where an environment names no size. */

@@ -1,0 +1,33 @@
+/** Where a configuration was read from. */
+export interface Source {
+  /** The file's name in messages. */
+  file: string;
+  /** The line of a setting such as "frontDoor.httpPort", or of its closest parent that the file has. */
+  lineOf(setting: string): number | undefined;
+  /** How an unquoted value is written, where YAML changes it: "1.10" for the number 1.1. */
+  spellingOf(setting: string): string | undefined;
+}
+
+/** The file of an environment, relative to the project. */
+export function stackFile(stack: string): string {
+  return `stacks/Pulumi.${stack}.yaml`;
+}
+
+/** Puts the line number before a message that starts with a setting's key. */
+export function located(message: string, source: Source | undefined): string {
+  const setting = /^drover:([^\s:]+)/.exec(message)?.[1];
+  const line = setting === undefined ? undefined : source?.lineOf(setting);
+  return line === undefined ? message : `line ${line}: ${message}`;
+}
+
+/** A configuration that cannot be used. Every problem is a line: key, value, what is allowed. */
+export class ConfigurationError extends Error {
+  constructor(
+    stack: string,
+    readonly problems: readonly string[],
+    file = stackFile(stack),
+  ) {
+    super(`${file} cannot be used:\n${problems.map((problem) => `  - ${problem}`).join("\n")}`);
+    this.name = "ConfigurationError";
+  }
+}
