@@ -39,3 +39,33 @@ it("`pulumi` says what makes a stack or installs a plugin that is not there, and
   );
   expect(run(backendUrl, "up", "-s", "ci").stderr).toBe("");
 });
+
+it("`pulumi` stops before it can erase a setting that is outside config:", async () => {
+  const root = mkdtempSync(join(tmpdir(), "drover launcher "));
+  onTestFinished(() => {
+    rmSync(root, { recursive: true });
+    vi.doUnmock("../system/paths");
+  });
+  vi.resetModules();
+  vi.doMock("../system/paths", async (original) => ({ ...(await original<object>()), root }));
+  const { pulumiLauncher } = await import("./pulumi-launcher");
+  mkdirSync(join(root, "stacks"));
+  const sound = "# Comment\nencryptionsalt: v1:a\nconfig:\n  drover:slaves: 1\n";
+  writeFileSync(join(root, "stacks", "Pulumi.sound.yaml"), sound);
+  writeFileSync(join(root, "stacks", "Pulumi.shop.yaml"), `${sound}drover:blockVolumes:\n  db: { sizeGb: 1 }\n`);
+  writeFileSync(join(root, "cli"), '#!/bin/sh\necho "$SELECTED"\n', { mode: 0o755 });
+  writeFileSync(join(root, "launcher"), pulumiLauncher(join(root, "cli")), { mode: 0o755 });
+  const run = (selected: string, words: string) => {
+    const env = { PATH: process.env.PATH, SELECTED: selected };
+    const { status, stderr } = spawnSync(join(root, "launcher"), words.split(" "), { env, encoding: "utf8" });
+    return `${status} ${stderr}`;
+  };
+  const stopped = /^1 error: stacks\/Pulumi.shop.yaml, line 5: .*indent it under config:/;
+  expect(run("sound", "config set slaves 3 -s shop")).toMatch(stopped);
+  expect(run("sound", "up --stack=shop")).toMatch(stopped);
+  expect(run("sound", "stack init shop")).toMatch(stopped);
+  expect(run("shop", "config set slaves 3")).toMatch(stopped);
+  expect(run("shop", "config set slaves 3 -s sound")).toBe("0 ");
+  expect(run("sound", "config set slaves 3")).toBe("0 ");
+  expect(run("shop", "stack ls")).toBe("0 ");
+});

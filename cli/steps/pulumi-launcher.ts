@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { shellWord } from "../../plugins/drover/ssh/shell";
 import { cloudFacts, cloudNames } from "../../stacks/clouds";
+import { topLevelKeys } from "../../stacks/file/keys";
 import { backendDir, pulumiHome, root } from "../system/paths";
 import { backendUrl } from "../system/pulumi-env";
 
@@ -9,6 +10,28 @@ const cloudPlugins = cloudNames.flatMap((cloud) => {
   const { plugin } = cloudFacts({ cloud });
   return plugin ? [`        ${cloud}) plugin=${plugin.name} ;;\n`] : [];
 });
+
+/**
+ * Whenever Pulumi saves a stack's file, it erases the top-level keys that it does not know. A setting that has only lost
+ * its indentation would be gone before the program could reject it, so these commands stop while the file has one.
+ */
+function strayKeyCheck(cli: string): string {
+  return `case $1 in config | stack | up | update | preview | refresh | destroy | import | watch)
+  for file in "$stacks"/Pulumi.*.yaml; do
+    stray=$(grep -snE '^"?[A-Za-z]' "$file" | grep -vE '^[0-9]+:"?(${topLevelKeys.join("|")})"? *:' | head -n 1)
+    [ -n "$stray" ] || continue
+    name=\${file##*/Pulumi.}
+    name=\${name%.yaml}
+    case " $* " in
+      *[\\ =/]"$name "*) ;;
+      *" -s "* | *" --stack"[\\ =]* | " stack "*) continue ;;
+      *) [ "$(${shellWord(cli)} stack --show-name --non-interactive 2>/dev/null)" = "$name" ] || continue ;;
+    esac
+    echo "error: stacks/Pulumi.$name.yaml, line \${stray%%:*}: this key is outside config:, where Pulumi ignores or erases it; indent it under config:" >&2
+    exit 1
+  done
+esac`;
+}
 
 /**
  * The script that is `pulumi` in a user's shell. Of an environment without a stack Pulumi says only that there is none;
@@ -36,6 +59,7 @@ ${cloudPlugins.join("")}      esac
     done
   esac
 fi
+${strayKeyCheck(cli)}
 exec ${shellWord(cli)} "$@"
 `;
 }

@@ -83,7 +83,8 @@ export const pulumiToolchain: Step = {
   async check() {
     const files = ["drover", "pulumi", "pulumi-language-nodejs", ...launchers].map((file) => join(binDir, file));
     const isThere = [...files, join(shellDir, "pulumi"), marker].every(existsSync);
-    return isThere && (await readFile(marker, "utf8")) === pulumiVersion;
+    if (!isThere || (await readFile(marker, "utf8")) !== pulumiVersion) return false;
+    return (await readFile(join(shellDir, "pulumi"), "utf8")) === pulumiLauncher(join(binDir, "pulumi"));
   },
   async apply(note) {
     await rm(binDir, { recursive: true, force: true });
