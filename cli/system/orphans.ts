@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { connect } from "node:net";
+import { basename } from "node:path";
 import { root } from "./paths";
 
 const connectTimeoutMs = 1_000;
@@ -30,13 +31,25 @@ function argsOf(pid: string): string[] {
   }
 }
 
-/** This checkout's language hosts whose Pulumi CLI was killed. They check for their CLI only every 5 minutes. */
+/** Whether a process is a language host or a plugin that Pulumi started for this checkout. */
+function isStartedHere(pid: string, args: readonly string[]): boolean {
+  const program = basename(args[0] ?? "");
+  if (program === "pulumi-language-nodejs") return args.includes(`-root=${root}`);
+  try {
+    return program.startsWith("pulumi-resource-") && readlinkSync(`/proc/${pid}/cwd`) === root;
+  } catch {
+    return false;
+  }
+}
+
+/** This checkout's language hosts and plugins whose Pulumi CLI was killed. Their last argument is its address. */
 export async function findOrphans(): Promise<number[]> {
   const orphans: number[] = [];
   for (const pid of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
     const args = argsOf(pid);
-    if (!args[0]?.endsWith("/pulumi-language-nodejs") || !args.includes(`-root=${root}`)) continue;
-    if (await isRefused(args.at(-1) ?? "")) orphans.push(Number(pid));
+    const address = args.at(-1) ?? "";
+    if (!/^127\.0\.0\.1:\d+$/.test(address) || !isStartedHere(pid, args)) continue;
+    if (await isRefused(address)) orphans.push(Number(pid));
   }
   return orphans;
 }

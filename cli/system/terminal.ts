@@ -1,6 +1,8 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { root } from "./paths";
 import { pulumiEnv, toolPath } from "./pulumi-env";
+import { runVariable, stopDescendantsIfKilled } from "./watchdog";
 
 /**
  * Runs a command with this process's terminal and gives its exit code. Ctrl-C reaches it, and it ends in its own way.
@@ -11,6 +13,7 @@ export function runInTerminal(
   args: readonly string[],
   env: Record<string, string> = {},
   output: number | "inherit" = "inherit",
+  onSpawn?: (child: ChildProcess) => void,
 ): Promise<number> {
   const ignore = () => {};
   process.on("SIGINT", ignore);
@@ -20,6 +23,7 @@ export function runInTerminal(
       env: { ...process.env, ...env },
       stdio: ["inherit", output, output],
     });
+    onSpawn?.(child);
     child.on("error", reject);
     child.on("close", (code) => resolve(code ?? 1));
   }).finally(() => process.off("SIGINT", ignore));
@@ -27,5 +31,7 @@ export function runInTerminal(
 
 /** Runs the Pulumi CLI with this process's terminal, or with its output in a file. */
 export function runPulumi(args: readonly string[], output?: number): Promise<number> {
-  return runInTerminal("pulumi", args, { ...pulumiEnv(), PATH: toolPath() }, output);
+  const run = randomUUID();
+  const env = { ...pulumiEnv(), PATH: toolPath(), [runVariable]: run };
+  return runInTerminal("pulumi", args, env, output, (child) => stopDescendantsIfKilled(child, run));
 }
