@@ -7,7 +7,7 @@ import { refuseEarlyStep } from "../rotation/refuse-step";
 import { exportState } from "../stack/deployment";
 import { withStackLock } from "../stack/lock";
 import { say } from "../system/progress";
-import { pulumi } from "../system/stack";
+import { pulumi, stackEnvironment } from "../system/stack";
 import { up } from "./up";
 
 export function addRotate(drover: Command): void {
@@ -35,6 +35,8 @@ function afterStep(stack: string, step: number): string {
 }
 
 async function rotate(stack: string): Promise<number> {
+  // `pulumi config set` would erase the misplaced keys of a damaged file, and so make it look valid.
+  stackEnvironment(stack);
   await runningOutputs(stack);
   const state = await exportState(stack);
   const progress = rotationIn(state);
