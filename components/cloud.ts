@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { LocalSetUp } from "./local-setup";
 import type { Bastion, CoreMachine, Machine } from "./machines/machine";
+import type { PoolGuards } from "./machines/pool-guards";
 import type { MachineSecret } from "./machines/secrets";
 import type { UserData } from "./machines/user-data";
 import type { PlannedVolume } from "./storage/declared-volumes";
@@ -42,5 +43,6 @@ export interface Cloud extends pulumi.Resource {
   /** Makes a declared block volume so that the volume driver of the slaves finds it by its name. */
   blockVolume(volume: PlannedVolume): void;
   frontDoor(core: readonly CoreMachine[]): FrontDoor;
-  slaves(userData: UserData): Slaves;
+  /** @param guards for pools whose slaves are not among `Slaves.machines` */
+  slaves(userData: UserData, guards: PoolGuards): Slaves;
 }

@@ -19,6 +19,7 @@ import { builtImages } from "./images";
 import type { LocalSetUp } from "./local-setup";
 import { openCoreHost } from "./machines/core-host";
 import type { Bastion, CoreMachine } from "./machines/machine";
+import { PoolGuards } from "./machines/pool-guards";
 import { copySecrets, type MachineSecrets } from "./machines/secrets";
 import { drainSlaves } from "./machines/slave-drain";
 import { UserData } from "./machines/user-data";
@@ -100,14 +101,14 @@ export class Cluster extends pulumi.ComponentResource {
       logins,
     };
     const resize = planResize(environment, { size, version }, hosts, mine);
-    const services = makeCoreServices(context, local, hosts, resize, mine);
+    const services = makeCoreServices(context, local, hosts, { resize, identity: this.identity }, mine);
     guardQuorum(environment, this.identity, hosts, services, mine);
     const shared = environment.sharedVolume.enabled ? [makeSharedVolume(environment, hosts, resize, mine)] : [];
     userData.holdSlavesUntil(resize.after("core", [...services, ...shared]));
     this.door = cloud.frontDoor(this.core);
 
     for (const volume of plannedVolumes(environment)) cloud.blockVolume(volume);
-    this.slaves = cloud.slaves(userData);
+    this.slaves = cloud.slaves(userData, new PoolGuards(hosts, access, mine));
     const onSlaves = copySecrets(
       this.slaves.machines,
       [...secrets.slave, ...(this.slaves.secrets ?? [])],

@@ -1,12 +1,15 @@
 import type { Command } from "commander";
 import { copiedVolume } from "../../components/storage/gluster-options";
+import { describeVolume } from "../../plugins/drover/drain/volume-inventory";
 import { obstacles, type Quorum } from "../../plugins/drover/quorum/obstacles";
 import { threeGoodLooks } from "../../plugins/drover/quorum/three-looks";
 import { runningOutputs } from "../cluster/outputs";
+import { persistentVolumesOn } from "../cluster/slave-volumes";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { exportState } from "../stack/deployment";
 import { markAsEmpty, unmark } from "../stack/empty-mark";
+import { withStackLock } from "../stack/lock";
 import { machineIn } from "../stack/recovery";
 import { forgetReplacement, hasBegunToGo, machineToReplace, orderReplacement } from "../stack/replacement";
 import { isConfirmed } from "../system/ask";
@@ -28,7 +31,7 @@ export function addReplace(drover: Command): void {
       if (!yes && !process.stdin.isTTY) {
         command.error(`error: without a terminal to ask on, say --yes to replace ${hostname}`);
       }
-      await exitsWith(replace)(environment, hostname, yes);
+      await exitsWith(() => withStackLock(environment, () => replace(environment, hostname, yes)))();
     });
 }
 
@@ -61,6 +64,9 @@ async function replace(stack: string, hostname: string, isSure: boolean): Promis
     });
   }
   say(`${hostname}: this goes: ${losses[machine.role]}`);
+  for (const volume of isCore ? [] : await persistentVolumesOn(stack, outputs, machine)) {
+    say(`${hostname}: the persistent volume ${describeVolume(volume)} is deleted`);
+  }
   if (!isSure && !(await isConfirmed(`Replace ${hostname}?`))) {
     process.stderr.write("Nothing was done.\n");
     return exitCodes.failed;

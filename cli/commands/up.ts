@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import type * as Definitions from "../../components/apps/check-definitions";
 import { localPorts } from "../../components/clouds/docker/names";
-import { replacedMachineVariable } from "../../plugins/drover/drain/local-volumes";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
 import { checkAccount } from "../init/check-account";
 import { refuseEarlyStep } from "../rotation/refuse-step";
@@ -21,6 +20,7 @@ import { cloudPlugin } from "../steps/cloud-plugin";
 import { kernelDevices } from "../steps/kernel-devices";
 import { runStep } from "../steps/step";
 import { appArmorHintHere } from "../system/computer";
+import { withDeleteData } from "../system/delete-data";
 import { root } from "../system/paths";
 import { checkFreeDisk, checkPorts, dockerFolder, environmentIn } from "../system/preflight";
 import { say } from "../system/progress";
@@ -85,8 +85,9 @@ async function update(stack: string, { check }: UpOptions): Promise<number> {
   // One that was lost is no longer in the state, and is made again by that.
   const urn = machineToReplace(stack, repaired)?.urn;
   if (urn) say(`${stack}: ${nameOf({ urn })} is made again, as \`drover replace\` has asked`);
-  if (urn) process.env[replacedMachineVariable] = nameOf({ urn });
-  const code = await runUpdate(stack, [...updateArgs(environment), ...(urn ? ["--replace", urn] : [])]);
+  const args = [...updateArgs(environment), ...(urn ? ["--replace", urn] : [])];
+  const names = urn ? [`slave:${nameOf({ urn })}` as const] : [];
+  const code = await withDeleteData(configFile(stack), names, (more) => runUpdate(stack, [...args, ...more]));
   if (code !== 0) {
     process.stderr.write(
       `\n${stack} is not complete. What was made stays; \`npm run up -- ${stack}\` goes on from here, \`npm run down -- ${stack}\` removes it.\n`,

@@ -49,7 +49,7 @@ export function makeCoreServices(
   context: CoreContext,
   local: LocalSetUp,
   hosts: readonly CoreHost[],
-  resize: Resize,
+  { resize, identity }: { resize: Resize; identity: pulumi.Resource },
   opts: pulumi.ComponentResourceOptions,
 ): CoreService[] {
   const { environment } = context;
@@ -60,7 +60,7 @@ export function makeCoreServices(
     const order = {
       after: [quorum],
       beside: made.get(beside[name] ?? ""),
-      ...(voting.includes(name) && { voters: hosts.length }),
+      ...(voting.includes(name) && { quorumUntil: identity }),
     };
     made.set(name, new CoreService(name, { environment, local, hosts, spec, ...order }, opts));
     if (name === voting.at(-1)) quorum = resize.after("quorum", [...made.values()]);

@@ -1,23 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
+import { rollingPlan } from "../../plugins/drover/drain/rolling-update";
 import { Drain, RollingUpdate } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import type { Slaves } from "../cloud";
 import type { Access, CoreHost } from "./core-host";
 import { sshTarget } from "./ssh-target";
 
-/** What each slave depends on, so that a change of all of them takes a few at a time. */
+/** Records how slaves are recreated. Each slave's `Drain` enforces it. */
 export function rollingUpdate(environment: Environment, opts: pulumi.CustomResourceOptions): RollingUpdate {
-  const { slaves, maxUnavailable, drainTimeoutSeconds, readyTimeoutSeconds, policy } = environment;
-  return new RollingUpdate(
-    "slaves",
-    {
-      slaves: slaves.map(({ hostname, address }) => ({ hostname, address })),
-      maxUnavailable,
-      timeoutSeconds: drainTimeoutSeconds + readyTimeoutSeconds,
-      confirmRemoval: policy.confirmRemoval,
-    },
-    opts,
-  );
+  return new RollingUpdate("slaves", rollingPlan(environment), opts);
 }
 
 /**

@@ -6,23 +6,24 @@ import { chronosJob } from "./resources/chronos-job";
 import { clusterReady } from "./resources/cluster-ready";
 import { coreHandOver, coreSettled, coreSize } from "./resources/core-size";
 import { coreVersion } from "./resources/core-version";
-import { drainBeforeRemoval } from "./resources/drain";
-import { gate } from "./resources/gate";
 import { glusterVolume } from "./resources/gluster-volume";
+import { createGuards } from "./resources/guards";
 import { identity } from "./resources/identity";
 import { machineFiles } from "./resources/machine-files";
 import { machineReady } from "./resources/machine-ready";
 import { machineTrust } from "./resources/machine-trust";
 import { marathonApp, marathonGroup } from "./resources/marathon-workload";
 import { ownMachine } from "./resources/own-machine";
-import { earlyGuard, quorumGuard } from "./resources/quorum-guard";
 import { rollingUpdate } from "./resources/rolling-update";
 import { rotationDone } from "./resources/rotation-done";
 import { serviceFiles } from "./resources/service-files";
 import { zooKeeperRights } from "./resources/zookeeper-rights";
-import { type AnyHandler, serve } from "./server/serve";
+import { type AnyHandler, type ProviderFunction, serve } from "./server/serve";
+
+const guards = createGuards();
 
 const handlers: Record<string, AnyHandler> = {
+  ...guards.handlers,
   "drover:index:Identity": identity,
   "drover:index:MachineTrust": machineTrust,
   "drover:index:RotationDone": rotationDone,
@@ -31,15 +32,11 @@ const handlers: Record<string, AnyHandler> = {
   "drover:index:MachineReady": machineReady,
   "drover:index:MachineFiles": machineFiles,
   "drover:index:ServiceFiles": serviceFiles,
-  "drover:index:Gate": gate,
-  "drover:index:QuorumGuard": quorumGuard,
-  "drover:index:EarlyGuard": earlyGuard,
   "drover:index:CoreSize": coreSize,
   "drover:index:CoreVersion": coreVersion,
   "drover:index:CoreHandOver": coreHandOver,
   "drover:index:CoreSettled": coreSettled,
   "drover:index:RollingUpdate": rollingUpdate,
-  "drover:index:Drain": drainBeforeRemoval,
   "drover:index:ClusterReady": clusterReady,
   "drover:index:ZooKeeperRights": zooKeeperRights,
   "drover:index:MarathonApp": marathonApp,
@@ -50,9 +47,11 @@ const handlers: Record<string, AnyHandler> = {
   "drover:index:GlusterVolume": glusterVolume,
 };
 
+const functions: Record<string, ProviderFunction> = { ...guards.functions };
+
 exitWithEngine();
 // Exiting would interrupt every operation under way. Pulumi shows what a provider writes to standard error.
 process.on("uncaughtException", (error) => process.stderr.write(`${error.stack}\n`));
 const engine = process.argv.slice(2).find((word) => !word.startsWith("-")) ?? "";
 // Pulumi reads the provider's port from the first line of its output.
-serve(handlers, engine).then((port) => process.stdout.write(`${port}\n`));
+serve({ handlers, functions }, engine).then((port) => process.stdout.write(`${port}\n`));

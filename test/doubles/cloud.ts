@@ -55,6 +55,7 @@ const replacing: Readonly<Record<string, readonly string[]>> = {
   "openstack:compute/instance:Instance": ["userData", "imageId", "availabilityZone", "name", "keyPair", "blockDevices"],
   "openstack:compute/keypair:Keypair": ["publicKey"],
   "drover:index:Drain": ["machineId"],
+  "drover:index:PoolGuard": ["scaleSetId"],
   "drover:index:EarlyGuard": ["machineId"],
   "drover:index:QuorumGuard": ["machineId"],
   "openstack:blockstorage/volume:Volume": ["volumeType", "availabilityZone"],
@@ -63,6 +64,7 @@ const replacing: Readonly<Record<string, readonly string[]>> = {
 
 /** What functions of the SDKs answer. */
 const functions: Readonly<Record<string, (args: Properties) => Record<string, unknown>>> = {
+  "drover:index:checkPoolVolumes": () => ({ checked: true }),
   "openstack:networking/getNetwork:getNetwork": ({ name }) => ({ id: `${String(name)}-id`, name }),
   "openstack:images/getImage:getImage": ({ name }) => ({ id: `${String(name)}-id`, name }),
   "openstack:identity/getAuthScope:getAuthScope": () => ({

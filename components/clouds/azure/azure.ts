@@ -11,6 +11,7 @@ import type { Cloud, FrontDoor, Slaves } from "../../cloud";
 import type { LocalSetUp } from "../../local-setup";
 import type { Bastion, CoreMachine } from "../../machines/machine";
 import { joinParts, type MachineParts } from "../../machines/parts";
+import type { PoolGuards } from "../../machines/pool-guards";
 import type { UserData } from "../../machines/user-data";
 import { mirrorsOf } from "../../mirrors";
 import { importable, keptIf } from "../../retention";
@@ -108,7 +109,7 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
     this.blockVolumes.push(managedDisk(this.slaveScope, volume));
   }
 
-  slaves(userData: UserData): Slaves {
+  slaves(userData: UserData, guards: PoolGuards): Slaves {
     const machines = this.core.map(({ resource }) => resource);
     const volumes = allowVolumes(
       this.slaveScope,
@@ -121,6 +122,7 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
       subnetId: this.network.slaves,
       balancer: slaveBalancer(this.slaveScope, this.network.slaves),
       identity: this.identities.slaves.id,
+      guards,
       after: [...this.published, ...this.blockVolumes, ...(this.registry?.grants ?? []), ...volumes],
     };
     const { clientId } = this.identities.slaves;

@@ -5,6 +5,7 @@ import type { PlannedPool, PlannedSlave } from "../../../stacks/environment";
 import { placeholders } from "../../../templates/cloud-init/placeholders";
 import { adminUser } from "../../../templates/cloud-init/user-data";
 import type { MachineParts } from "../../machines/parts";
+import type { PoolGuards } from "../../machines/pool-guards";
 import type { UserData } from "../../machines/user-data";
 import { encodedUserData } from "../../machines/user-data-limit";
 import { resourceName } from "../settings";
@@ -20,6 +21,7 @@ export interface PoolBase {
   identity: pulumi.Output<string>;
   /** What must be there before the first slave boots. */
   after: pulumi.Resource[];
+  guards: PoolGuards;
 }
 
 /** The least and the most that Azure takes for a share of a scale set, in percent. */
@@ -93,7 +95,7 @@ export function slavePool(
   const part = `pool-${pool.name}`;
   const size = pool.size ?? environment.machines.slave.size ?? defaultSizes.slave;
   const secrets = userData.secrets.slave;
-  return new compute.VirtualMachineScaleSet(
+  const scaleSet = new compute.VirtualMachineScaleSet(
     part,
     {
       ...placed(scope, part),
@@ -146,6 +148,9 @@ export function slavePool(
         diagnosticsProfile,
       },
     },
-    { ...opts, dependsOn: base.after },
+    // Its name is fixed, so a replacement that was created first would overwrite it, unchecked.
+    { ...opts, dependsOn: base.after, deleteBeforeReplace: true },
   );
+  base.guards.guardDeletion(pool.name, scaleSet);
+  return scaleSet;
 }

@@ -9,9 +9,9 @@ import type { MarathonProcess } from "../../../services/marathon/test/marathon-p
 import { TestCluster, webServer } from "../../../services/marathon/test/test-cluster";
 import { drain } from "./drain";
 import { refuseToTakeLastSlave } from "./last-slave";
-import { refuseToLoseVolumes } from "./local-volumes";
 import { giveUpLostAgents } from "./lost-agents";
 import { MesosOperator } from "./mesos-operator";
+import { readVolumeInventory, volumesOnSlave } from "./volume-inventory";
 
 const core = [{ hostname: "ops100", address: "127.0.0.10" }];
 const one = { hostname: "slave-001", address: "127.0.0.1" };
@@ -52,6 +52,12 @@ function workplace() {
   const client = new MarathonClient({ urls: [marathon.url] });
   return { marathon: client, link: { dial }, machineName: (address: string) => address };
 }
+
+async function volumesOn(slave: typeof one) {
+  return volumesOnSlave(await readVolumeInventory(mesos, workplace().marathon), slave);
+}
+
+const dbVolume = { id: expect.stringMatching(/^db#data#/), app: "/db", path: "data" };
 
 async function drainIt(slave: typeof one, timeoutSeconds: number, onLine = (_line: string) => {}) {
   const lines: string[] = [];
@@ -164,8 +170,8 @@ test("a volume keeps its slave; when that is gone all the same, its app begins a
   expect(await hostsOf("/db", 1)).toEqual([two.address]);
   await mesos.reactivate((await mesos.agentOf(one))?.id ?? "");
   expect(await mesos.withVolumes()).toEqual(new Set([two.address]));
-  await refuseToLoseVolumes(dial, mesos, one);
-  await expect(refuseToLoseVolumes(dial, mesos, two)).rejects.toThrow(/slave-002 was left .* db#data#.*confirmRemoval/);
+  expect(await volumesOn(one)).toEqual([]);
+  expect(await volumesOn(two)).toMatchObject([dbVolume]);
 
   const { drained } = await drainIt(two, 20);
   expect(await marathon.running("/db")).toEqual([]);
@@ -174,11 +180,12 @@ test("a volume keeps its slave; when that is gone all the same, its app begins a
   expect(await hostsOf("/web", 2)).toEqual([one.address, one.address]);
 }, 60_000);
 
-test("a dead slave is no obstacle, nor is its volume", async () => {
+test("a dead slave is not waited for, and its volume is still listed", async () => {
   await cluster.mesos.agents[0]?.end("SIGKILL");
   expect((await mesos.agentOf(one))?.volumes).toHaveLength(1);
   // Both at once: this master soon gives the agent up by itself.
-  const [{ drained, lines }] = await Promise.all([drainIt(one, 600), refuseToLoseVolumes(dial, mesos, one)]);
+  const [{ drained, lines }, volumes] = await Promise.all([drainIt(one, 600), volumesOn(one)]);
+  expect(volumes).toMatchObject([dbVolume]);
   expect(drained?.isAlive).toBe(false);
   expect(lines).toContain("slave-001: does not answer");
 }, 40_000);
@@ -188,6 +195,7 @@ test("when Mesos has given that slave up and lists it no more, its app with a vo
   const states = async () => (await client.tasks("/db")).map(({ state }) => state);
   await expect.poll(states, { timeout: 60_000 }).toEqual(["TASK_UNREACHABLE"]);
   expect((await drainIt(one, 600)).drained).toBeUndefined();
+  expect(await volumesOn(one)).toMatchObject([dbVolume]);
   await giveUpLostAgents(client, mesos, one);
   await expect.poll(states).toEqual([]);
 }, 70_000);

@@ -9,7 +9,15 @@ import { type MesosOperator, MesosRefusal } from "./mesos-operator";
  */
 export async function giveUpLostAgents(marathon: MarathonClient, mesos: MesosOperator, { address }: Member) {
   const { tasks } = await marathon.call<{ tasks: Task[] }>("GET", "/v2/tasks");
-  for (const id of new Set(tasks.filter(({ host }) => host === address).map(({ slaveId }) => slaveId))) {
+  await markAllGone(
+    mesos,
+    tasks.filter(({ host }) => host === address).map(({ slaveId }) => slaveId),
+  );
+}
+
+/** Marks agents gone, whether or not Mesos still knows them. */
+export async function markAllGone(mesos: MesosOperator, agentIds: readonly string[]): Promise<void> {
+  for (const id of new Set(agentIds)) {
     await mesos.markGone(id).catch((error) => {
       // Mesos has forgotten it altogether.
       if (!(error instanceof MesosRefusal && error.status === 404)) throw error;

@@ -1,12 +1,14 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { ask, type Dial } from "@drover/lib/http/ask";
-import type { Resource } from "@drover/lib/mesos/types";
+import type { Attribute, Resource } from "@drover/lib/mesos/types";
 import { mesosMasterPort } from "@drover/lib/ports";
 import { electedMaster, type Member } from "../ready/checks";
 
 /** An agent as the leading master has it. */
 export interface Agent {
   id: string;
+  address: string;
+  attributes: Attribute[];
   /** It gets no tasks until somebody reactivates it. */
   isDeactivated: boolean;
   isDrained: boolean;
@@ -16,7 +18,7 @@ export interface Agent {
 
 interface AgentsAnswer {
   agents?: {
-    agent_info: { id: { value: string }; hostname: string };
+    agent_info: { id: { value: string }; hostname: string; attributes?: Attribute[] };
     active?: boolean;
     deactivated?: boolean;
     drain_info?: { state: string };
@@ -29,10 +31,22 @@ interface AgentsAnswer {
 const volumesOf = ({ total_resources = [] }: { total_resources?: Resource[] }) =>
   total_resources.flatMap(({ disk }) => disk?.persistence?.id ?? []);
 
+function toAgent(listed: NonNullable<AgentsAnswer["agents"]>[number]): Agent {
+  const { agent_info, deactivated = false, drain_info } = listed;
+  return {
+    id: agent_info.id.value,
+    address: agent_info.hostname,
+    attributes: agent_info.attributes ?? [],
+    isDeactivated: deactivated,
+    isDrained: drain_info?.state === "DRAINED",
+    volumes: volumesOf(listed),
+  };
+}
+
 const answerLimitMs = 10_000;
 
 /** How long a new leader is waited for: a few times what an election takes. */
-const leaderLimitMs = 60_000;
+const defaultLeaderLimitMs = 60_000;
 const pollMs = 1_000;
 
 /** An agent that is alive has found a new leader by then. */
@@ -58,19 +72,18 @@ export class MesosOperator {
   constructor(
     private readonly dial: Dial,
     private readonly core: readonly Member[],
+    private readonly leaderLimitMs = defaultLeaderLimitMs,
   ) {}
 
   /** The agent of a slave; agents call themselves by their address. Undefined where Mesos has none, or has given it up. */
   async agentOf({ address }: Member): Promise<Agent | undefined> {
     const found = (await this.agents(address)).find(({ agent_info }) => agent_info.hostname === address);
-    if (!found) return undefined;
-    const { agent_info, deactivated = false, drain_info } = found;
-    return {
-      id: agent_info.id.value,
-      isDeactivated: deactivated,
-      isDrained: drain_info?.state === "DRAINED",
-      volumes: volumesOf(found),
-    };
+    return found && toAgent(found);
+  }
+
+  /** All registered agents, connected or not. Mesos stops listing an agent once it is unreachable. */
+  async registeredAgents(): Promise<Agent[]> {
+    return (await this.agents()).map(toAgent);
   }
 
   /** Ids of the agents that may be given tasks, by their slaves' addresses. */
@@ -131,7 +144,7 @@ export class MesosOperator {
 
   private async call<T>(type: string, fields?: object): Promise<T> {
     const body = JSON.stringify({ type, ...(fields && { [type.toLowerCase()]: fields }) });
-    const until = Date.now() + leaderLimitMs;
+    const until = Date.now() + this.leaderLimitMs;
     for (;;) {
       try {
         this.leader ??= await electedMaster(this.dial, this.core);
@@ -141,7 +154,7 @@ export class MesosOperator {
         if (status >= 400 && status < 500) throw new MesosRefusal(type, status, text);
         throw new Error(`the master answers ${status}`);
       } catch (error) {
-        if (error instanceof MesosRefusal || Date.now() > until) throw error;
+        if (error instanceof MesosRefusal || Date.now() >= until) throw error;
         this.leader = undefined;
         await delay(pollMs);
       }

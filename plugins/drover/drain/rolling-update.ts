@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import type { Environment } from "../../../stacks/environment";
 import type { Member } from "../ready/checks";
 import type { Progress } from "../server/progress";
 
@@ -10,8 +11,16 @@ export interface RollingPlan {
   maxUnavailable: number;
   /** How long one may take from the beginning of its drain until it is back. */
   timeoutSeconds: number;
-  /** True lets slaves go with their persistent volumes. */
-  confirmRemoval?: boolean;
+}
+
+/** The plan that an environment's settings describe. */
+export function rollingPlan(environment: Environment): RollingPlan {
+  const { slaves, maxUnavailable, drainTimeoutSeconds, readyTimeoutSeconds } = environment;
+  return {
+    slaves: slaves.map(({ hostname, address }) => ({ hostname, address })),
+    maxUnavailable,
+    timeoutSeconds: drainTimeoutSeconds + readyTimeoutSeconds,
+  };
 }
 
 /** Ids of the agents that may be given tasks, by their slaves' addresses. */
@@ -46,7 +55,7 @@ export class RollingUpdate {
     return this.left.has(address);
   }
 
-  /** A slave that has had its turn stays after all: those that wait for its return end at once. */
+  /** A slave stays after all, so the update fails: those that wait their turn stop at once. */
   endAt({ hostname }: Member): void {
     this.failedAt ??= hostname;
   }

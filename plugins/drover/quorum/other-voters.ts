@@ -1,3 +1,6 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { Dial } from "@drover/lib/http/ask";
+import { mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
 import type { Member } from "../ready/checks";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
@@ -9,6 +12,21 @@ export interface Voter {
   hostname: string;
 }
 
+const pollMs = 1_000;
+
+/** @throws Error when no machine can be reached, since every member would then seem to be down */
+async function withLink<T>(ways: readonly SshTarget[], work: (dial: Dial) => Promise<T>): Promise<T> {
+  const link = new ClusterLink(ways);
+  try {
+    await link.keyring();
+    return await work(link.dial);
+  } finally {
+    link.close();
+  }
+}
+
+const problemOf = (container: string) => (container === "zookeeper" ? zooKeeperProblem : masterProblem);
+
 /**
  * One look at the other members of a voter's own service. Other services do not count: they lose no vote by it.
  * @param ways machines through which the members can be asked
@@ -19,17 +37,42 @@ export async function othersLack(
   members: readonly Member[],
   ways: readonly SshTarget[],
 ): Promise<string[]> {
-  const problemOf = container === "zookeeper" ? zooKeeperProblem : masterProblem;
-  const link = new ClusterLink(ways);
   try {
-    // Without a way into the cluster the voter would seem to be out.
-    await link.keyring();
-    const problems = await Promise.all(members.map((member) => problemOf(link.dial, member)));
+    const problems = await withLink(ways, (dial) =>
+      Promise.all(members.map((member) => problemOf(container)(dial, member))),
+    );
     const isOut = problems[members.findIndex((member) => member.hostname === hostname)] !== undefined;
     return isOut ? [] : problems.filter((problem) => problem !== undefined);
   } catch (error) {
     return [(error as Error).message];
-  } finally {
-    link.close();
+  }
+}
+
+/** Whether a member serves in a quorum. @throws Error when the cluster cannot be reached */
+export function stillVotes(container: string, member: Member, ways: readonly SshTarget[]): Promise<boolean> {
+  return withLink(ways, async (dial) => (await problemOf(container)(dial, member)) === undefined);
+}
+
+/**
+ * Whether the service accepts connections on all of the other machines, with or without a leader.
+ * @throws Error when the cluster cannot be reached within the limit
+ */
+export async function othersListen(
+  container: string,
+  others: readonly Member[],
+  ways: readonly SshTarget[],
+  limitMs: number,
+): Promise<boolean> {
+  const port = container === "zookeeper" ? zooKeeperPort : mesosMasterPort;
+  const probe = async (dial: Dial) => {
+    const results = await Promise.allSettled(others.map(async ({ address }) => (await dial(address, port)).destroy()));
+    return results.every(({ status }) => status === "fulfilled");
+  };
+  for (const deadline = Date.now() + limitMs; ; await delay(pollMs)) {
+    try {
+      return await withLink(ways, probe);
+    } catch (error) {
+      if (Date.now() >= deadline) throw error;
+    }
   }
 }

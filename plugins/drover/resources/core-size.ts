@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from "node:util";
 import { type Ensemble, handOver, settle } from "../quorum/hand-over";
 import { type CoreMember, membershipProblem } from "../quorum/membership";
 import { sizeOn, stores } from "../quorum/stores";
-import { thisUpdate } from "../quorum/this-update";
 import type { ResourceHandler } from "../server/resource";
 
 export interface CoreSizeInputs {
@@ -19,7 +18,6 @@ export interface CoreSizeOutputs {
 /** Which core machines there are to be. Every machine waits for it, so a change that is refused here touches none. */
 export const coreSize: ResourceHandler<CoreSizeInputs, CoreSizeOutputs> = {
   check({ members: former }, { members, fixedBy }) {
-    thisUpdate.wanted = members;
     if (!former) return [];
     const reason = membershipProblem(former, members) ?? (former.length === members.length ? undefined : fixedBy);
     return reason ? [{ property: "members", reason }] : [];

@@ -3,18 +3,17 @@ import type { Dial } from "@drover/lib/http/ask";
 import { type DrainArgs, drain } from "../drain/drain";
 import { refuseToTakeLastSlave } from "../drain/last-slave";
 import { leave } from "../drain/leave";
-import { refuseToLoseVolumes, replacedMachineVariable } from "../drain/local-volumes";
-import { giveUpLostAgents } from "../drain/lost-agents";
+import { giveUpLostAgents, markAllGone } from "../drain/lost-agents";
 import { MesosOperator } from "../drain/mesos-operator";
-import type { Looks } from "../drain/rolling-update";
-import { knownCore } from "../quorum/this-update";
+import { type Looks, RollingUpdate, rollingPlan } from "../drain/rolling-update";
+import { SlaveVolumeGuard } from "../drain/volume-guard";
+import type { CoreRoutes } from "../quorum/core-routes";
 import { slaveProxiesAnswer } from "../ready/checks";
 import type { Progress } from "../server/progress";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 import type { SshTarget } from "../ssh/connection";
 import { withMarathon } from "../workloads/marathon";
-import { currentRollingUpdate } from "./rolling-update";
 
 export interface DrainInputs {
   core: SshTarget[];
@@ -47,39 +46,51 @@ async function takeOut(args: DrainArgs & { slave: SshTarget }, mesos: MesosOpera
 }
 
 /**
- * Does nothing until it is removed, which is before its slave: then it empties the slave, and Mesos forgets it. A slave
- * that is made again is emptied, too, once it is its turn. One with persistent volumes stays unless their loss was asked for.
+ * Does nothing until it is deleted, which happens before its slave is: then it empties the slave, and Mesos forgets it. A
+ * slave that is recreated waits its turn. A slave with persistent volumes stays, unless the update names it.
  */
-export const drainBeforeRemoval: ResourceHandler<DrainInputs, object> = {
-  // The state names what a removal is done with.
-  changed: ({ core, slave, machineId, timeoutSeconds }, news) =>
-    !isDeepStrictEqual(
-      [core, slave, machineId, timeoutSeconds],
-      [news.core, news.slave, news.machineId, news.timeoutSeconds],
-    ),
-  // Asked while the machine is still there, for what has to go before it. Once there is a new one, it is too late.
-  replacedBy: ({ machineId }) => (machineId === unknown ? ["machineId"] : []),
-  create: async () => ({}),
-  update: async () => ({}),
-  async remove({ core: ofState, slave, timeoutSeconds }, progress) {
-    const core = knownCore(ofState);
-    await withMarathon(core, async (cluster) => {
-      const { dial } = cluster.link;
-      const mesos = new MesosOperator(dial, core);
-      const update = currentRollingUpdate();
-      const isAskedFor = process.env[replacedMachineVariable] === slave.hostname;
-      // Before its turn: others would wait for the return of a slave that has never left.
-      if (update && !update.plan.confirmRemoval && !isAskedFor) await refuseToLoseVolumes(dial, mesos, slave);
-      const isUpgrade = update?.has(slave);
-      if (isUpgrade) await update?.turn(slave, looksAt(dial, mesos), progress);
-      try {
-        const staying = update?.plan.slaves.filter((other) => !update.hasLetGo(other)) ?? [];
-        await refuseToTakeLastSlave(mesos, slave, staying);
-        await takeOut({ cluster, core, slave, timeoutSeconds, isUpgrade }, mesos, progress);
-      } catch (error) {
-        update?.endAt(slave);
-        throw error;
-      }
-    });
-  },
-};
+export function drainBeforeRemoval(routes: CoreRoutes): ResourceHandler<DrainInputs, object> {
+  const volumeGuard = new SlaveVolumeGuard();
+  /** Shared by the concurrent deletes of one run, which take turns. */
+  let update: RollingUpdate | undefined;
+  return {
+    // A delete works with the inputs in the state, so all of them are kept current.
+    changed: ({ core, slave, machineId, timeoutSeconds }, news) =>
+      !isDeepStrictEqual(
+        [core, slave, machineId, timeoutSeconds],
+        [news.core, news.slave, news.machineId, news.timeoutSeconds],
+      ),
+    // Called while the machine still exists. Once there is a new one, it is too late.
+    replacedBy: ({ machineId }) => (machineId === unknown ? ["machineId"] : []),
+    create: async () => ({}),
+    update: async () => ({}),
+    async remove({ core: ofState, slave, timeoutSeconds }, progress, operation) {
+      if (operation?.kind === "update") update ??= new RollingUpdate(rollingPlan(operation.environment));
+      const core = routes.with(ofState);
+      await withMarathon(core, async (cluster) => {
+        const { dial } = cluster.link;
+        const mesos = new MesosOperator(dial, core);
+        const sources = { mesos, marathon: cluster.marathon, timeoutSeconds, progress };
+        const isUpgrade = update?.has(slave);
+        try {
+          let lost = await volumeGuard.check(sources, slave, operation);
+          if (isUpgrade) {
+            await update?.turn(slave, looksAt(dial, mesos), progress);
+            // The slave took tasks while it waited.
+            lost = await volumeGuard.check(sources, slave, operation);
+          }
+          const staying = update?.plan.slaves.filter((other) => !update?.hasLetGo(other)) ?? [];
+          await refuseToTakeLastSlave(mesos, slave, staying);
+          await takeOut({ cluster, core, slave, timeoutSeconds, isUpgrade }, mesos, progress);
+          await markAllGone(
+            mesos,
+            lost.flatMap(({ agentId }) => agentId ?? []),
+          );
+        } catch (error) {
+          update?.endAt(slave);
+          throw error;
+        }
+      });
+    },
+  };
+}

@@ -1,19 +1,26 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
-import { thisUpdate } from "../quorum/this-update";
+import { CoreRoutes } from "../quorum/core-routes";
 import { unknown } from "../server/values";
 import { SshConnection, type SshTarget } from "../ssh/connection";
-import { coreSize } from "./core-size";
-import { type GateInputs, gate } from "./gate";
+import { updateOf } from "../test/operation";
+import { gate as createGate, type GateInputs } from "./gate";
 
-const members = [1, 2, 3].map((id) => ({ id, hostname: `ops${id}`, address: `10.0.0.${id}` }));
+vi.mock("node:timers/promises", () => ({ setTimeout: () => new Promise(setImmediate) }));
+
+const update = updateOf(3);
+const members = update.environment.core.map(({ hostname, address }) => ({ hostname, address }));
+const [ops1, ops2, ops3] = members.map(({ address }) => address) as [string, string, string];
+const gate = createGate(new CoreRoutes());
 const quiet = () => {};
 
 /** Addresses where services answer and are not in sync. */
 let behind: string[];
 /** Addresses where they know no leader. */
 let leaderless: string[];
+/** Addresses where they refuse connections. */
+let stopped: string[];
 
 /** What a core machine says to a question, whichever service is asked. */
 function answer(question: string, address: string): string {
@@ -27,7 +34,7 @@ function answer(question: string, address: string): string {
 }
 
 const servers = members.map(({ address }) =>
-  createServer((socket) => socket.once("data", (got) => socket.end(answer(String(got), address)))),
+  createServer((socket) => socket.on("error", quiet).once("data", (got) => socket.end(answer(String(got), address)))),
 );
 await Promise.all(servers.map((server) => once(server.listen(0, "127.0.0.1"), "listening")));
 afterAll(() => {
@@ -38,6 +45,7 @@ afterAll(() => {
 const connection = {
   exec: async () => JSON.stringify({ core: [{ user: "core", password: "secret" }] }),
   async dial(address: string) {
+    if (stopped.includes(address)) throw new Error("connection refused");
     const server = servers[members.findIndex((member) => member.address === address)];
     return connect((server?.address() as AddressInfo | undefined)?.port ?? 1, "127.0.0.1");
   },
@@ -46,15 +54,14 @@ const connection = {
 } as unknown as SshConnection;
 
 beforeEach(() => {
-  [behind, leaderless] = [[], []];
-  coreSize.check?.({}, { members });
+  [behind, leaderless, stopped] = [[], [], []];
   vi.spyOn(SshConnection, "connect").mockResolvedValue(connection);
 });
 
 function first(container: string, voters?: number) {
   const machine = { ...members[0], stack: "local" } as unknown as SshTarget;
   const inputs: GateInputs = { machine, container, health: ["true"], containerId: "a", voters, timeoutSeconds: 0 };
-  return inputs as Parameters<typeof gate.update>[0];
+  return { ...inputs, ...(voters && { members }) } as Parameters<typeof gate.update>[0];
 }
 
 it("a voter's gate goes before its container, but not before its machine, which has a guard", () => {
@@ -66,12 +73,12 @@ it("a voter's gate goes before its container, but not before its machine, which 
 });
 
 it.each(["zookeeper", "mesos-master"])("%s stays while another member is out", async (service) => {
-  behind = ["10.0.0.3"];
+  behind = [ops3];
   await expect(gate.remove?.(first(service, 3), quiet)).rejects.toThrow(/on ops1 was left as it is.* on ops3/);
 });
 
 it("a master stays while another one has its log and no leader, as after a change that has broken it", async () => {
-  leaderless = ["10.0.0.2"];
+  leaderless = [ops2];
   await expect(gate.remove?.(first("mesos-master", 3), quiet)).rejects.toThrow(/was left as it is.*ops2 has no leader/);
 });
 
@@ -81,24 +88,50 @@ it("a member does not count as out because nobody can be asked", async () => {
 });
 
 it("a member that is out goes whatever the others do, and its successor is waited for", async () => {
-  behind = ["10.0.0.1", "10.0.0.3"];
+  behind = [ops1, ops3];
   await gate.remove?.(first("mesos-master", 3), quiet);
   await expect(gate.create(first("mesos-master", 3), quiet)).rejects.toThrow("has not caught up with the log");
 });
 
-it("a first start, a resize and the end of the cluster wait for nobody", async () => {
-  behind = ["10.0.0.3"];
-  leaderless = ["10.0.0.1"];
-  await gate.create(first("mesos-master", 3), quiet);
-  await gate.remove?.(first("mesos-master", 5), quiet);
-  await gate.create(first("mesos-master", 3), quiet);
-  thisUpdate.wanted = undefined;
-  await gate.remove?.(first("mesos-master", 3), quiet);
+it("the first start does not wait for a member whose peers are not running yet", async () => {
+  stopped = [ops3];
+  leaderless = [ops1];
+  await expect(gate.create(first("mesos-master", 3), quiet, update)).resolves.toEqual({});
+});
+
+it("waits for a replaced member while its peers elect a leader", async () => {
+  leaderless = [ops1, ops2, ops3];
+  await expect(gate.create(first("mesos-master", 3), quiet, update)).rejects.toThrow("has no leader");
+});
+
+it.each([
+  ["a targeted update", update],
+  ["a targeted destroy", { kind: "destroy" } as const],
+])("keeps a member in %s while another is stopped", async (_, operation) => {
+  stopped = [ops3];
+  await expect(gate.remove?.(first("zookeeper", 3), quiet, operation)).rejects.toThrow(/on ops1 was left.* on ops3/);
+});
+
+it.each([1, 5])("changes a member for a core of %i only after the resize has stopped it", async (size) => {
+  const remove = () => gate.remove?.(first("zookeeper", 3), quiet, updateOf(size));
+  await expect(remove()).rejects.toThrow("Resize the core without --target");
+  stopped = [ops1, ops2, ops3];
+  await remove();
+});
+
+it("takes the members of a gate in older state from the run's configuration", async () => {
+  const olds = { ...first("zookeeper", 3), members: undefined } as Parameters<typeof gate.update>[0];
+  await gate.remove?.(olds, quiet, update);
+  stopped = [ops3];
+  await expect(gate.remove?.(olds, quiet, update)).rejects.toThrow(/on ops1 was left.* on ops3/);
+  await expect(gate.remove?.(olds, quiet, updateOf(1))).rejects.toThrow("Resize the core without --target");
+  await expect(gate.remove?.(olds, quiet)).rejects.toThrow("quorum members are unknown");
+  await gate.remove?.(olds, quiet, { kind: "destroy" });
 });
 
 it.each(["mesos-master", "marathon", "chronos"])("%s that answers passes only with a leader", async (service) => {
   const changed = () => gate.update(first(service), { ...first(service), containerId: "b" }, quiet);
   await changed();
-  leaderless = ["10.0.0.1"];
+  leaderless = [ops1];
   await expect(changed()).rejects.toThrow(/on ops1 has no leader.*To go back/);
 });

@@ -1,10 +1,12 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { othersLack } from "../quorum/other-voters";
-import { knownCore, thisUpdate } from "../quorum/this-update";
+import { isDeepStrictEqual } from "node:util";
+import type { CoreRoutes } from "../quorum/core-routes";
+import { othersLack, othersListen, stillVotes } from "../quorum/other-voters";
 import { threeGoodLooks } from "../quorum/three-looks";
 import type { Member } from "../ready/checks";
 import { inSync } from "../ready/in-sync";
 import { ClusterLink } from "../ready/link";
+import type { Operation } from "../server/operation";
 import type { Progress } from "../server/progress";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
@@ -22,6 +24,8 @@ export interface GateInputs {
   containerId: string;
   /** How many members vote, where they do. With another number all have been stopped, and none is healthy alone. */
   voters?: number;
+  /** The quorum members that the container is configured for. Absent in state written before 0.2.0. */
+  members?: Member[];
   timeoutSeconds: number;
 }
 
@@ -65,11 +69,16 @@ async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void
 }
 
 /** @throws Error when the other members of a voter's service do not become healthy without it */
-async function waitForOthers(inputs: GateInputs, members: readonly Member[], progress: Progress): Promise<void> {
+async function waitForOthers(
+  inputs: GateInputs,
+  members: readonly Member[],
+  ways: readonly SshTarget[],
+  progress: Progress,
+): Promise<void> {
   const { machine, container, timeoutSeconds } = inputs;
   const { hostname, stack } = machine;
   await threeGoodLooks(
-    () => othersLack({ container, hostname }, members, knownCore([machine])),
+    () => othersLack({ container, hostname }, members, ways),
     timeoutSeconds * 1000,
     (wrong) => progress(`${container} on ${hostname} stays until the others do without it: ${wrong}`),
   ).catch((error: Error) => {
@@ -86,33 +95,71 @@ async function waitForOthers(inputs: GateInputs, members: readonly Member[], pro
   });
 }
 
-/** Gates that this update has removed before their containers: when they are made again, that is no first start. */
-const removed = new Set<string>();
-const nameOf = ({ container, machine }: GateInputs) => `${container}-${machine.hostname}`;
+/** The core machines that the current run's configuration lists; undefined when no program runs. */
+function configuredMembers(operation: Operation | undefined): Member[] | undefined {
+  if (operation?.kind !== "update") return undefined;
+  return operation.environment.core.map(({ hostname, address }) => ({ hostname, address }));
+}
 
 /**
- * Lets a change pass from one machine to the next: when its container was replaced, it waits until that member is healthy
- * again. Its first creation does not wait, since a first quorum needs all members at once. A voter's gate also goes
- * before its container does, and only while the others are healthy.
+ * A resize stops all members before it changes any. One that still votes would restart in a second quorum.
+ * @throws Error when the member votes, or cannot be checked
  */
-export const gate: ResourceHandler<GateInputs, Record<string, never>> = {
-  changed: (olds, news) => olds.containerId !== news.containerId || olds.voters !== news.voters,
-  // Asked while the container is still there. Where the whole machine goes, its guard looks at the others.
-  replacedBy: ({ containerId, machine, voters }) =>
-    voters !== undefined && containerId === unknown && (machine as unknown) !== unknown ? ["containerId"] : [],
-  async create(news, progress) {
-    if (removed.delete(nameOf(news))) await waitHealthy(news, progress);
-    return {};
-  },
-  async update(olds, news, progress) {
-    if (olds.voters === undefined || olds.voters === news.voters) await waitHealthy(news, progress);
-    return {};
-  },
-  async remove(olds, progress) {
-    const members = thisUpdate.wanted;
-    // There is no quorum to keep when the cluster goes, or gets another size.
-    if (!members || members.length !== olds.voters) return;
-    if (members.length > 1) await waitForOthers(olds, members, progress);
-    removed.add(nameOf(olds));
-  },
-};
+async function assertStoppedForResize({ container, machine }: GateInputs, ways: readonly SshTarget[]): Promise<void> {
+  const refusal = (cause: string) =>
+    new Error(
+      `cannot change ${container} on ${machine.hostname} while drover:core differs from the running core: ${cause}. ${machine.hostname} was not changed. Resize the core without --target: drover up ${machine.stack}`,
+    );
+  const votes = await stillVotes(container, machine, ways).catch((error: Error) => {
+    throw refusal(error.message);
+  });
+  if (votes) throw refusal("it is still a member of the old quorum");
+}
+
+/** @throws Error unless the quorum survives without this member */
+async function guardQuorum(olds: GateInputs, routes: CoreRoutes, progress: Progress, operation?: Operation) {
+  const configured = configuredMembers(operation);
+  // A full destroy skips gates that have `members`. It reaches older ones, and cannot be told from a targeted one.
+  if (!olds.members && operation?.kind === "destroy") return;
+  const members = olds.members ?? configured;
+  if (!members) {
+    throw new Error(`cannot change ${olds.container} on ${olds.machine.hostname}: its quorum members are unknown`);
+  }
+  const ways = routes.with([olds.machine]);
+  const isResize = members.length !== olds.voters || (configured && !isDeepStrictEqual(members, configured));
+  if (isResize) await assertStoppedForResize(olds, ways);
+  else if (members.length > 1) await waitForOthers(olds, members, ways, progress);
+}
+
+/**
+ * The health gate lets a change pass from one machine to the next: after its container was replaced, it waits until that
+ * member is healthy. A quorum member's gate is also deleted before its container, and only while the others are healthy.
+ */
+export function gate(routes: CoreRoutes): ResourceHandler<GateInputs, Record<string, never>> {
+  return {
+    changed: (olds, news) =>
+      !isDeepStrictEqual([olds.containerId, olds.voters, olds.members], [news.containerId, news.voters, news.members]),
+    // Called while the container still exists. When the whole machine is replaced, its own guard checks the others.
+    replacedBy: ({ containerId, machine, voters }) =>
+      voters !== undefined && containerId === unknown && (machine as unknown) !== unknown ? ["containerId"] : [],
+    // A new quorum needs all members at once, so only a member that joins running ones can be waited for.
+    async create(news, progress, operation) {
+      if (news.voters === undefined) return {};
+      const { container, machine, timeoutSeconds } = news;
+      const members = news.members ?? configuredMembers(operation) ?? [];
+      const others = members.filter(({ hostname }) => hostname !== machine.hostname);
+      if (await othersListen(container, others, routes.with([machine]), timeoutSeconds * 1000)) {
+        await waitHealthy(news, progress);
+      }
+      return {};
+    },
+    async update(olds, news, progress) {
+      const isSameQuorum = olds.voters === undefined || olds.voters === news.voters;
+      if (isSameQuorum && olds.containerId !== news.containerId) await waitHealthy(news, progress);
+      return {};
+    },
+    async remove(olds, progress, operation) {
+      if (olds.voters !== undefined) await guardQuorum(olds, routes, progress, operation);
+    },
+  };
+}

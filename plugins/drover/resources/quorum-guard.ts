@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
+import type { CoreRoutes } from "../quorum/core-routes";
 import { obstacles, type Quorum } from "../quorum/obstacles";
 import { OneAtATime } from "../quorum/one-at-a-time";
-import { knownCore, thisUpdate } from "../quorum/this-update";
-import type { Progress } from "../server/progress";
+import { sizeOn, stores } from "../quorum/stores";
+import type { Operation } from "../server/operation";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 import { SshConnection, type SshTarget } from "../ssh/connection";
@@ -41,7 +42,7 @@ ${boundContainers} | xargs -r docker start
 const commandLimitMs = 10 * 60_000;
 
 async function onMachine({ core, hostname }: QuorumGuardInputs, script: string): Promise<void> {
-  const machine = knownCore(core).find((target) => target.hostname === hostname);
+  const machine = core.find((target) => target.hostname === hostname);
   if (!machine) return;
   const connection = await SshConnection.connect(machine);
   try {
@@ -51,78 +52,100 @@ async function onMachine({ core, hostname }: QuorumGuardInputs, script: string):
   }
 }
 
-const order = new OneAtATime();
+function withRoutes(inputs: QuorumGuardInputs, routes: CoreRoutes): QuorumGuardInputs {
+  return { ...inputs, members: inputs.members ?? inputs.core, core: routes.with(inputs.core) };
+}
 
 /** What the others lack to do without the machine. */
-async function look(inputs: QuorumGuardInputs): Promise<string[]> {
-  const core = knownCore(inputs.core);
+async function look(ofState: QuorumGuardInputs, routes: CoreRoutes): Promise<string[]> {
+  const inputs = withRoutes(ofState, routes);
+  const { core } = inputs;
   if (core.length === 1) {
     // Nobody else can be asked; and one that is away already costs nothing by going.
     const failure = await onMachine(inputs, "systemctl is-active docker").catch((error: Error) => error);
     if (failure && /ended with code 3:|EHOSTUNREACH/.test(failure.message)) return [];
     if (failure) return [`${failure.message}. If it is dead, delete it and run \`pulumi refresh\``];
   }
-  return obstacles({ members: inputs.core, ...inputs, core }, inputs.hostname);
-}
-
-async function letGo(inputs: QuorumGuardInputs, progress: Progress): Promise<void> {
-  const { core, members = core, hostname, timeoutSeconds } = inputs;
-  // One that goes for good does so last, when the others have been a core without it for a while.
-  const isMember = thisUpdate.wanted?.some((member) => member.hostname === hostname) ?? true;
-  if (isMember && members.length > 1) {
-    await order
-      .turn(
-        hostname,
-        () => look(inputs),
-        timeoutSeconds * 1000,
-        (wrong) => progress(`${hostname} stays until the others do without it: ${wrong}`),
-      )
-      .catch((error: Error) => {
-        throw new Error(`${hostname} was left as it is, since the others cannot do without it: ${error.message}`);
-      });
-  }
-  await onMachine(inputs, stopScript).catch((error: Error) => progress(`${hostname}: ${error.message}`));
+  return obstacles(inputs, inputs.hostname);
 }
 
 /**
- * Stands before a core machine that is made again: one at a time, and only while the others are healthy without it.
+ * Whether a resize has already taken the machine out of the quorum. The configuration alone does not prove that: a
+ * targeted update deletes a machine without the resize.
  */
-export const quorumGuard: ResourceHandler<QuorumGuardInputs, object> = {
-  changed: (olds, news) => {
-    const wanted = ({ core, members, machineId, volume, timeoutSeconds }: QuorumGuardInputs) => [
-      ...[core, members, machineId, volume, timeoutSeconds],
-    ];
-    return !isDeepStrictEqual(wanted(olds), wanted(news));
-  },
-  replacedBy: ({ machineId }) => (machineId === unknown ? ["machineId"] : []),
-  // After a removal that was cut off its services do not run. Whether the cluster is well is for others to find out.
-  async create(news, progress) {
-    await onMachine(news, startScript).catch((error: Error) => progress(error.message));
-    return {};
-  },
-  update: async () => ({}),
-  remove: letGo,
-};
+async function hasLeftQuorum({ core, hostname }: QuorumGuardInputs, operation?: Operation): Promise<boolean> {
+  if (operation?.kind !== "update") return false;
+  const staying = operation.environment.core.map((member) => member.hostname);
+  const witness = core.find((machine) => staying.includes(machine.hostname));
+  if (!witness || staying.includes(hostname)) return false;
+  const sizes = await Promise.all(stores.map((store) => sizeOn(witness, store)));
+  return sizes.every((size) => size === staying.length);
+}
 
-/**
- * The same guard, with the way to its own machine only, and so there as soon as that is. The other one is back only when
- * all machines and services are: after an update that ended half-way it is missing, or knows former host keys.
- */
-export const earlyGuard: ResourceHandler<QuorumGuardInputs, object> = {
-  ...quorumGuard,
-  check(_olds, { core: [machine] }) {
-    // In a preview it is not known yet.
-    if (machine?.hostname) thisUpdate.made.set(machine.hostname, machine);
-    return [];
-  },
-  changed(olds, news) {
-    // Also asked, with no check before, when its machine is about to go.
-    const [machine] = olds.core;
-    if (machine && !thisUpdate.made.has(olds.hostname)) thisUpdate.made.set(olds.hostname, machine);
-    return quorumGuard.changed(olds, news);
-  },
-  async create({ hostname }) {
-    order.isBack(hostname);
-    return {};
-  },
-};
+type Guard = ResourceHandler<QuorumGuardInputs, object>;
+
+/** The two guards of core machines. They share one order, so that only one machine is away at a time. */
+export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard: Guard } {
+  const order = new OneAtATime();
+
+  /** Stands before a core machine that is recreated: only while the others are healthy without it. */
+  const quorumGuard: Guard = {
+    changed: (olds, news) => {
+      const wanted = ({ core, members, machineId, volume, timeoutSeconds }: QuorumGuardInputs) => [
+        ...[core, members, machineId, volume, timeoutSeconds],
+      ];
+      return !isDeepStrictEqual(wanted(olds), wanted(news));
+    },
+    replacedBy: ({ machineId }) => (machineId === unknown ? ["machineId"] : []),
+    // After an interrupted removal the machine's services are stopped. Other resources check the cluster's health.
+    async create(news, progress) {
+      await onMachine(withRoutes(news, routes), startScript).catch((error: Error) => progress(error.message));
+      return {};
+    },
+    update: async () => ({}),
+    async remove(olds, progress, operation) {
+      const { core, members = core, hostname, timeoutSeconds } = olds;
+      try {
+        if (members.length > 1 && !(await hasLeftQuorum(withRoutes(olds, routes), operation))) {
+          await order.turn(
+            hostname,
+            () => look(olds, routes),
+            timeoutSeconds * 1000,
+            (wrong) => progress(`${hostname} stays until the others do without it: ${wrong}`),
+          );
+        }
+      } catch (error) {
+        throw new Error(
+          `${hostname} was left as it is, since the others cannot do without it: ${(error as Error).message}`,
+        );
+      }
+      await onMachine(withRoutes(olds, routes), stopScript).catch((error: Error) =>
+        progress(`${hostname}: ${error.message}`),
+      );
+    },
+  };
+
+  /**
+   * The same guard with a route to its own machine only, so it exists as soon as that machine does. The other guard
+   * returns only after all machines and services: after an interrupted update it is missing, or has stale host keys.
+   */
+  const earlyGuard: Guard = {
+    ...quorumGuard,
+    check(_olds, { core: [machine] }) {
+      // Unknown in a preview.
+      if (machine?.hostname) routes.set(machine);
+      return [];
+    },
+    changed(olds, news) {
+      // Also called, without a check before, when its machine is about to be replaced.
+      for (const machine of olds.core) routes.add(machine);
+      return quorumGuard.changed(olds, news);
+    },
+    async create({ hostname }) {
+      order.isBack(hostname);
+      return {};
+    },
+  };
+
+  return { quorumGuard, earlyGuard };
+}

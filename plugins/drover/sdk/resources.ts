@@ -17,6 +17,7 @@ import type { MachineReadyInputs } from "../resources/machine-ready";
 import type { MachineTrustInputs } from "../resources/machine-trust";
 import type { MarathonWorkloadInputs } from "../resources/marathon-workload";
 import type { OwnMachineInputs, OwnMachineOutputs } from "../resources/own-machine";
+import type { PoolGuardInputs } from "../resources/pool-guard";
 import type { QuorumGuardInputs } from "../resources/quorum-guard";
 import type { RotationDoneInputs } from "../resources/rotation-done";
 import type { ServiceFilesInputs } from "../resources/service-files";
@@ -138,6 +139,13 @@ export class Drain extends pulumi.CustomResource {
   }
 }
 
+/** Keeps a scale set with persistent volumes from being deleted or replaced without permission. */
+export class PoolGuard extends pulumi.CustomResource {
+  constructor(name: string, args: Args<PoolGuardInputs>, opts?: pulumi.CustomResourceOptions) {
+    super("drover:index:PoolGuard", name, withOutputs(args, []), opts);
+  }
+}
+
 /** Stands before a core machine: it is made again only while the others are healthy without it. */
 export class QuorumGuard extends pulumi.CustomResource {
   constructor(name: string, args: Args<QuorumGuardInputs>, opts?: pulumi.CustomResourceOptions) {
@@ -184,7 +192,7 @@ export class CoreSettled extends pulumi.CustomResource {
   }
 }
 
-/** Says how slaves are made again: those that depend on it go a few at a time. */
+/** Records how many slaves are recreated at a time, and in which order. */
 export class RollingUpdate extends pulumi.CustomResource {
   constructor(name: string, args: Args<RollingPlan>, opts?: pulumi.CustomResourceOptions) {
     super("drover:index:RollingUpdate", name, withOutputs(args, []), opts);

@@ -18,7 +18,7 @@ export interface ResourceHandler<Inputs, Outputs extends object> {
   changed(olds: Inputs & Outputs, news: Inputs): boolean;
   /** Names of the inputs for whose sake it is removed and made again, rather than updated. Default: none. */
   replacedBy?(news: Inputs, olds: Inputs & Outputs): string[];
-  create(news: Inputs, progress: Progress): Promise<Outputs>;
+  create(news: Inputs, progress: Progress, operation?: Operation): Promise<Outputs>;
   /**
    * Deletes the resource. Default: there is nothing to delete.
    * @param olds the last update's inputs, which never grant permission

@@ -7,13 +7,22 @@ import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/st
 import { environmentOf } from "../../../stacks/environment";
 import { version } from "../version";
 import type { Operation } from "./operation";
-import { progressTo } from "./progress";
+import { type Progress, progressTo } from "./progress";
 import type { ResourceHandler } from "./resource";
 import { plain } from "./values";
 
 // The SDK's own provider server discards the provider's configuration, which the guards need.
 
 export type AnyHandler = ResourceHandler<object, object>;
+
+/** A function that the program invokes. Its arguments name the stack. */
+export type ProviderFunction = (args: { stack: string }, progress: Progress, operation: Operation) => Promise<object>;
+
+/** Resource handlers by type, and functions by token. */
+export interface Implementation {
+  handlers: Readonly<Record<string, AnyHandler>>;
+  functions: Readonly<Record<string, ProviderFunction>>;
+}
 
 /** The largest message that Pulumi's engine sends, in bytes. */
 const maxMessageBytes = 400 * 1024 * 1024;
@@ -46,7 +55,7 @@ class Provider {
   private isConfigCurrent = false;
 
   constructor(
-    private readonly handlers: Readonly<Record<string, AnyHandler>>,
+    private readonly implementation: Implementation,
     private readonly engine: string,
   ) {}
 
@@ -90,13 +99,22 @@ class Provider {
   /** A resource's id is its name, since it exists only in the state. */
   async create(request: rpc.CreateRequest): Promise<rpc.CreateResponse> {
     const [urn, news] = [request.getUrn(), fromStruct(request.getProperties())];
-    const outs = await this.handlerOf(urn).create(news, progressTo(this.engine, urn));
+    const outs = await this.handlerOf(urn).create(
+      news,
+      progressTo(this.engine, urn),
+      this.operation(parseUrn(urn).stack),
+    );
     return new rpc.CreateResponse().setId(parseUrn(urn).name).setProperties(toStruct({ ...news, ...outs }));
   }
 
   async update(request: rpc.UpdateRequest): Promise<rpc.UpdateResponse> {
     const [urn, olds, news] = [request.getUrn(), fromStruct(request.getOlds()), fromStruct(request.getNews())];
-    const outs = await this.handlerOf(urn).update(olds, news, progressTo(this.engine, urn), this.operation(urn));
+    const outs = await this.handlerOf(urn).update(
+      olds,
+      news,
+      progressTo(this.engine, urn),
+      this.operation(parseUrn(urn).stack),
+    );
     return new rpc.UpdateResponse().setProperties(toStruct({ ...news, ...outs }));
   }
 
@@ -110,32 +128,39 @@ class Provider {
 
   async delete(request: rpc.DeleteRequest): Promise<Empty> {
     const [urn, olds] = [request.getUrn(), fromStruct(request.getProperties())];
-    await this.handlerOf(urn).remove?.(olds, progressTo(this.engine, urn), this.operation(urn));
+    await this.handlerOf(urn).remove?.(olds, progressTo(this.engine, urn), this.operation(parseUrn(urn).stack));
     return new Empty();
   }
 
-  private operation(urn: string): Operation {
+  async invoke(request: rpc.InvokeRequest): Promise<rpc.InvokeResponse> {
+    const called = this.implementation.functions[request.getTok()];
+    if (!called) throw new Error(`the drover provider has no function ${request.getTok()}`);
+    const args = fromStruct(request.getArgs()) as { stack: string };
+    const result = await called(args, progressTo(this.engine, ""), this.operation(args.stack));
+    return new rpc.InvokeResponse().setReturn(toStruct(result));
+  }
+
+  private operation(stack: string): Operation {
     if (!this.isConfigCurrent) return { kind: "destroy" };
-    return { kind: "update", environment: environmentOf(parseUrn(urn).stack, this.config) };
+    return { kind: "update", environment: environmentOf(stack, this.config) };
   }
 
   private handlerOf(urn: string): AnyHandler {
     const { type } = parseUrn(urn);
-    const handler = this.handlers[type];
+    const { handlers } = this.implementation;
+    const handler = handlers[type];
     if (handler) return handler;
-    throw new Error(
-      `the drover provider has no resource type ${type}; it has ${Object.keys(this.handlers).join(", ")}`,
-    );
+    throw new Error(`the drover provider has no resource type ${type}; it has ${Object.keys(handlers).join(", ")}`);
   }
 }
 
 /**
- * Serves resource handlers, keyed by type, on a free port of 127.0.0.1.
+ * Serves the provider on a free port of 127.0.0.1.
  * @param engine the address that Pulumi starts a provider with
  * @returns the port
  */
-export function serve(handlers: Readonly<Record<string, AnyHandler>>, engine: string): Promise<number> {
-  const provider = new Provider(handlers, engine);
+export function serve(implementation: Implementation, engine: string): Promise<number> {
+  const provider = new Provider(implementation, engine);
   const server = new Server({ "grpc.max_receive_message_length": maxMessageBytes });
   server.addService(ResourceProviderService, {
     getPluginInfo: unary(async () => new PluginInfo().setVersion(version)),
@@ -144,6 +169,7 @@ export function serve(handlers: Readonly<Record<string, AnyHandler>>, engine: st
     checkConfig: unary(provider.checkConfig.bind(provider)),
     diffConfig: unary(provider.diffConfig.bind(provider)),
     configure: unary(provider.configure.bind(provider)),
+    invoke: unary(provider.invoke.bind(provider)),
     check: unary(provider.check.bind(provider)),
     diff: unary(provider.diff.bind(provider)),
     create: unary(provider.create.bind(provider)),

@@ -13,4 +13,6 @@ const probe: AnyHandler = {
 };
 
 exitWithEngine();
-serve({ "drover:index:Probe": probe }, process.argv.at(-1) ?? "").then((port) => process.stdout.write(`${port}\n`));
+serve({ handlers: { "drover:index:Probe": probe }, functions: {} }, process.argv.at(-1) ?? "").then((port) =>
+  process.stdout.write(`${port}\n`),
+);

@@ -1,0 +1,131 @@
+import type { MarathonClient } from "@drover/lib/marathon/client";
+import { MarathonError } from "@drover/lib/marathon/error";
+import type { App, Task } from "@drover/lib/marathon/types";
+import type { Attribute } from "@drover/lib/mesos/types";
+import type { Member } from "../ready/checks";
+import type { Agent, MesosOperator } from "./mesos-operator";
+
+/** A persistent volume. It cannot leave its slave: without the slave, its app restarts elsewhere on an empty one. */
+export interface PersistentVolume {
+  /** The persistence id in Mesos; undefined for a volume that only its app's definition reveals. */
+  id?: string;
+  /** Undefined for another framework's volume. */
+  app?: string;
+  /** Where the app mounts it. */
+  path?: string;
+  /** Of its slave; undefined when its location is unknown. */
+  address?: string;
+  agentId?: string;
+  /** The slave's `machine` attribute. */
+  machine?: string;
+}
+
+/** The cluster's persistent volumes, by Mesos and Marathon together. */
+export interface VolumeInventory {
+  volumes: PersistentVolume[];
+  /** Addresses of the agents that Mesos lists. It knows all volumes on those. */
+  registered: ReadonlySet<string>;
+  /** Set when Marathon could not be asked. Only Marathon knows the volumes of unreachable agents. */
+  marathonError?: Error;
+}
+
+/** An entry of `GET /v2/persistent-volumes`. */
+interface ListedVolumes {
+  persistenceIds: string[];
+  host: string;
+  agentId: string;
+  attributes?: Attribute[];
+}
+
+const machineOf = (attributes: readonly Attribute[]): string | undefined =>
+  attributes.find(({ name }) => name === "machine")?.text?.value;
+
+type Location = Pick<Agent, "id" | "address" | "attributes">;
+
+/** Marathon's ids are `<app, with _ for />#<path>#<uuid>`. App ids contain no underscores. */
+function volumesAt({ id: agentId, address, attributes }: Location, ids: readonly string[]): PersistentVolume[] {
+  return ids.map((id) => {
+    const [, app, path] = /^([^#]+)#(.+)#[^#]+$/.exec(id) ?? [];
+    return { id, app: app && `/${app.replaceAll("_", "/")}`, path, address, agentId, machine: machineOf(attributes) };
+  });
+}
+
+/** The volumes that an app's definition implies beyond the located ones. A suspended app keeps at least one. */
+function unlocatedVolumes(app: App, located: readonly PersistentVolume[]): PersistentVolume[] {
+  return (app.container?.volumes ?? [])
+    .filter((volume) => "persistent" in volume)
+    .filter(({ containerPath }) => {
+      const ids = located.filter((each) => each.app === app.id && each.path === containerPath).map(({ id }) => id);
+      return new Set(ids).size < Math.max(1, app.instances);
+    })
+    .map(({ containerPath }) => ({ app: app.id, path: containerPath }));
+}
+
+/** Upstream Marathon and Drover's before 0.2.0 list volumes only by task, which omits those that no task uses. */
+async function volumesByTasks(
+  marathon: MarathonClient,
+  inMesos: readonly PersistentVolume[],
+): Promise<PersistentVolume[]> {
+  const [{ tasks }, apps] = await Promise.all([marathon.call<{ tasks: Task[] }>("GET", "/v2/tasks"), marathon.apps()]);
+  const located = tasks.flatMap(({ host, slaveId, localVolumes = [] }) =>
+    volumesAt(
+      { id: slaveId, address: host, attributes: [] },
+      localVolumes.map(({ persistenceId }) => persistenceId),
+    ),
+  );
+  return [...located, ...apps.flatMap((app) => unlocatedVolumes(app, [...inMesos, ...located]))];
+}
+
+async function volumesInMarathon(
+  marathon: MarathonClient,
+  inMesos: readonly PersistentVolume[],
+): Promise<PersistentVolume[]> {
+  try {
+    const { volumes } = await marathon.call<{ volumes: ListedVolumes[] }>("GET", "/v2/persistent-volumes");
+    return volumes.flatMap(({ persistenceIds, host, agentId, attributes = [] }) =>
+      volumesAt({ id: agentId, address: host, attributes }, persistenceIds),
+    );
+  } catch (error) {
+    if (error instanceof MarathonError && error.status === 404) return volumesByTasks(marathon, inMesos);
+    throw error;
+  }
+}
+
+/** Lists the persistent volumes without contacting any slave. @throws Error when Mesos cannot be asked */
+export async function readVolumeInventory(mesos: MesosOperator, marathon: MarathonClient): Promise<VolumeInventory> {
+  const agents = await mesos.registeredAgents();
+  const registered = new Set(agents.map(({ address }) => address));
+  const inMesos = agents.flatMap((agent) => volumesAt(agent, agent.volumes));
+  try {
+    const inMarathon = await volumesInMarathon(marathon, inMesos);
+    const more = inMarathon.filter(({ id }) => !inMesos.some((volume) => volume.id === id));
+    return { volumes: [...inMesos, ...more], registered };
+  } catch (error) {
+    return { volumes: inMesos, registered, marathonError: error as Error };
+  }
+}
+
+/** The volumes that are, or may be, on a slave. @throws Error when neither Mesos nor Marathon can tell */
+export function volumesOnSlave(inventory: VolumeInventory, slave: Pick<Member, "address">): PersistentVolume[] {
+  const { volumes, registered, marathonError } = inventory;
+  const isListed = registered.has(slave.address);
+  if (!isListed && marathonError) {
+    throw new Error(`Mesos lists no agent there, and Marathon does not answer (${marathonError.message})`);
+  }
+  return volumes.filter(({ address }) => address === slave.address || (address === undefined && !isListed));
+}
+
+/** Azure names a scale set's members by its prefix and six base-36 digits. */
+const memberName = /^(.+)-[0-9a-z]{6}$/i;
+
+/** The volumes that are, or may be, in a scale set. @throws Error when Marathon could not be asked */
+export function volumesInPool({ volumes, marathonError }: VolumeInventory, pool: string): PersistentVolume[] {
+  if (marathonError) throw new Error(`Marathon does not answer (${marathonError.message})`);
+  return volumes.filter(({ machine = "" }) => (memberName.exec(machine)?.[1] ?? pool) === pool);
+}
+
+/** `"data" of app /db (db#data#…)` */
+export function describeVolume({ id, app, path }: PersistentVolume): string {
+  if (app === undefined) return `${id} of another framework`;
+  return `"${path}" of app ${app} (${id ?? "its slave is unknown"})`;
+}

@@ -1,0 +1,24 @@
+import type { SshTarget } from "../ssh/connection";
+
+/**
+ * The SSH targets of the core machines, from the inputs that one run has seen. A delete receives only the state, whose
+ * host keys are stale for machines that were recreated since. No guard decides by this: without a route it refuses.
+ */
+export class CoreRoutes {
+  private readonly newest = new Map<string, SshTarget>();
+
+  /** Records a machine from the program's inputs. */
+  set(machine: SshTarget): void {
+    this.newest.set(machine.hostname, machine);
+  }
+
+  /** Records a machine from the state, unless the program has already provided it. */
+  add(machine: SshTarget): void {
+    if (!this.newest.has(machine.hostname)) this.set(machine);
+  }
+
+  /** The recorded machines, followed by the remaining ones of the state. */
+  with(ofState: readonly SshTarget[]): SshTarget[] {
+    return [...this.newest.values(), ...ofState.filter(({ hostname }) => !this.newest.has(hostname))];
+  }
+}

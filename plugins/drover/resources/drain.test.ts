@@ -1,0 +1,164 @@
+import { marathonPort } from "@drover/lib/ports";
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { CoreRoutes } from "../quorum/core-routes";
+import type { Operation } from "../server/operation";
+import { SshConnection, type SshTarget } from "../ssh/connection";
+import { type MockSlave, type MockState, mockConnection } from "../test/mock-cluster";
+import { updateOf } from "../test/operation";
+import { drainBeforeRemoval } from "./drain";
+import { poolGuard } from "./pool-guard";
+
+vi.mock("node:timers/promises", () => ({ setTimeout: () => new Promise(setImmediate) }));
+
+const update = updateOf();
+const permitting = (...deleteData: string[]) => updateOf(3, { deleteData });
+const target = ({ hostname, address }: { hostname: string; address: string }) =>
+  ({ hostname, address, stack: "test" }) as SshTarget;
+const core = update.environment.core.map(target);
+const quiet = () => {};
+
+let cluster: MockState;
+let first: MockSlave;
+let second: MockSlave;
+let calls: string[];
+let drain: ReturnType<typeof drainBeforeRemoval>;
+
+beforeEach(() => {
+  const slaves = update.environment.slaves.map((slave) => ({ ...slave, volumes: [], isRegistered: false }));
+  [first, second] = slaves as MockSlave[] as [MockSlave, MockSlave];
+  first.volumes = ["shop_db#data#1"];
+  cluster = { slaves };
+  calls = [];
+  drain = drainBeforeRemoval(new CoreRoutes());
+  vi.spyOn(SshConnection, "connect").mockResolvedValue(
+    mockConnection(
+      () => cluster,
+      (line) => calls.push(line),
+    ),
+  );
+});
+
+const remove = (slave: MockSlave, operation?: Operation) =>
+  drain.remove?.({ core, slave: target(slave), machineId: "a", timeoutSeconds: 0 }, quiet, operation);
+const changes = () => calls.filter((call) => /DEACTIVATE_AGENT|DRAIN_AGENT|MARK_AGENT_GONE|systemctl/.test(call));
+
+describe("a slave with a persistent volume", () => {
+  it.each([
+    ["Mesos still lists it", true],
+    ["Mesos has marked it unreachable", false],
+  ])("is kept when it does not answer and %s", async (_, isRegistered) => {
+    first.isRegistered = isRegistered;
+    await expect(remove(first, update)).rejects.toThrow(
+      /slave-000 without losing persistent volumes: "data" of app \/shop\/db \(shop_db#data#1\).*`drover up test --delete-data slave:slave-000`.*drover:policy.deleteData/,
+    );
+    expect(changes()).toEqual([]);
+  });
+
+  it.each([
+    ["a targeted destroy", { kind: "destroy" } as const],
+    ["an unknown operation", undefined],
+    ["an update that names other data", permitting("slave:slave-001", "app:/shop/db")],
+  ])("is kept in %s", async (_, operation) => {
+    await expect(remove(first, operation)).rejects.toThrow("shop_db#data#1");
+  });
+
+  it.each([
+    ["its name", permitting("slave:slave-000")],
+    ["confirmRemoval", updateOf(3, { confirmRemoval: true })],
+  ])("is deleted with %s, and its agent is marked gone", async (_, operation) => {
+    await remove(first, operation);
+    expect(changes()).toEqual([expect.stringMatching(/MARK_AGENT_GONE.*slave-000-agent/)]);
+  });
+
+  it("stops the slaves that wait their turn", async () => {
+    second.isRegistered = true;
+    const results = await Promise.allSettled([remove(first, update), remove(second, update)]);
+    expect(results[1]).toMatchObject({ reason: { message: expect.stringContaining("the update ends at slave-000") } });
+    expect(changes()).toEqual([]);
+  });
+
+  it("names another framework's volume", async () => {
+    Object.assign(first, { isRegistered: true, volumes: ["kafka-0"] });
+    await expect(remove(first, update)).rejects.toThrow("kafka-0 of another framework");
+  });
+});
+
+it("deletes an unreachable slave that has no volume", async () => {
+  await expect(remove(second, update)).resolves.toBeUndefined();
+});
+
+it("keeps a slave when neither Mesos nor Marathon knows its volumes", async () => {
+  cluster.down = [marathonPort];
+  await expect(remove(second, update)).rejects.toThrow(
+    /volumes are unknown.*Marathon does not answer.*slave:slave-001/,
+  );
+});
+
+it("keeps a slave that receives a volume while it waits its turn", async () => {
+  first.volumes = [];
+  second.isRegistered = true;
+  const slave = target(second);
+  const waiting = () => {
+    first.isRegistered = true;
+    second.volumes = ["late#data#1"];
+  };
+  const removal = drain.remove?.({ core, slave, machineId: "a", timeoutSeconds: 0 }, waiting, update);
+  await expect(removal).rejects.toThrow("late#data#1");
+});
+
+describe("after a permitted slave was deleted", () => {
+  it("the empty volume that its app received does not stop the update", async () => {
+    await remove(first, permitting("slave:slave-000"));
+    second.volumes = ["shop_db#data#2"];
+    await expect(remove(second, permitting("slave:slave-000"))).resolves.toBeUndefined();
+  });
+
+  it("the app's other volumes are still protected", async () => {
+    second.volumes = ["shop_db#data#2"];
+    await remove(first, permitting("slave:slave-000"));
+    await expect(remove(second, permitting("slave:slave-000"))).rejects.toThrow("shop_db#data#2");
+  });
+});
+
+describe("with a Marathon that lists volumes only by task", () => {
+  const volumes = [{ containerPath: "data", persistent: { size: 1 } }];
+  const apps = [{ id: "/shop/db", instances: 0, container: { volumes } }];
+
+  it("protects the volume of an unreachable task, and no other slave", async () => {
+    const localVolumes = [{ persistenceId: "shop_db#data#1" }];
+    cluster.upstreamMarathon = { apps, tasks: [{ host: first.address, slaveId: "a", localVolumes }] };
+    await remove(second, update);
+    await expect(remove(first, update)).rejects.toThrow("shop_db#data#1");
+  });
+
+  it("assumes that a suspended app's volume is on the unreachable slave", async () => {
+    cluster.upstreamMarathon = { apps, tasks: [] };
+    await expect(remove(first, update)).rejects.toThrow('"data" of app /shop/db (its slave is unknown)');
+  });
+});
+
+describe("a scale set", () => {
+  const removePool = (pool: string, operation: Operation) =>
+    poolGuard(new CoreRoutes()).remove?.(
+      { stack: "test", pool, core, timeoutSeconds: 0, scaleSetId: "a" },
+      quiet,
+      operation,
+    );
+
+  it.each([true, false])("is kept for a member's volume (registered in Mesos: %s)", async (isRegistered) => {
+    Object.assign(first, { hostname: "big-data-00000A", isRegistered });
+    await expect(removePool("big-data", update)).rejects.toThrow(/app \/shop\/db.*--delete-data pool:big-data`/);
+    await removePool("big", update);
+    await removePool("big-data", permitting("pool:big-data"));
+  });
+
+  it("is kept for a volume whose pool is unknown", async () => {
+    first.hostname = "renamed";
+    await expect(removePool("big", update)).rejects.toThrow("shop_db#data#1");
+  });
+
+  it("is kept while Marathon does not answer", async () => {
+    cluster.down = [marathonPort];
+    await expect(removePool("big", update)).rejects.toThrow("volumes are unknown");
+  });
+});

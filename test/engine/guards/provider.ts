@@ -1,0 +1,39 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
+import { createGuards } from "../../../plugins/drover/resources/guards";
+import { type AnyHandler, type ProviderFunction, serve } from "../../../plugins/drover/server/serve";
+import { SshConnection } from "../../../plugins/drover/ssh/connection";
+import { mockConnection } from "../../../plugins/drover/test/mock-cluster";
+import { answerOf, computedOutputs } from "../../doubles/cloud";
+
+// The drover provider with its real guards. They query the mock cluster in cluster.json; all other types are mocks.
+
+const file = join(process.env.DOUBLE_FOLDER ?? "", "..", "cluster.json");
+SshConnection.connect = async () => mockConnection(() => JSON.parse(readFileSync(file, "utf8")));
+
+function mockHandler(type: string): AnyHandler {
+  const outputs = async (news: object) => computedOutputs(type, { ...news }, "");
+  return {
+    changed: (olds, news) => !isDeepStrictEqual(olds, { ...olds, ...news }),
+    create: outputs,
+    update: (_olds, news) => outputs(news),
+  };
+}
+
+/** Refuses at once instead of waiting for the cluster to recover. */
+function impatient(handler: AnyHandler): AnyHandler {
+  return { ...handler, remove: async (olds, ...rest) => handler.remove?.({ ...olds, timeoutSeconds: 0 }, ...rest) };
+}
+
+const guards = createGuards();
+const handlers = new Proxy(guards.handlers, {
+  get: (real, type: string): AnyHandler => (real[type] ? impatient(real[type]) : mockHandler(type)),
+});
+const functions = new Proxy(guards.functions, {
+  get: (real, token: string): ProviderFunction => real[token] ?? (async (args) => answerOf(token, args)),
+});
+
+exitWithEngine();
+serve({ handlers, functions }, process.argv.at(-1) ?? "").then((port) => process.stdout.write(`${port}\n`));
