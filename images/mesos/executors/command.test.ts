@@ -70,6 +70,32 @@ test("a kill ends all that a command has started, by force when it must", async 
   await waitFor("its processes to end", isGone);
 });
 
+test("a killed command is TASK_KILLED even when it exits 0", async () => {
+  await executors.launch("polite", { command: { value: "trap 'exit 0' TERM; echo up; sleep 1000 & wait" } });
+  await executors.reached("polite", "TASK_RUNNING");
+  await waitFor("its trap", () => executors.read("polite", "stdout") === "up\n");
+  await executors.kill("polite", 2);
+  expect(await executors.reached("polite", "TASK_KILLED")).toMatchObject({ message: "Command exited with status 0" });
+});
+
+test("programs under a shell get the grace period, and SIGKILL after it", async () => {
+  const underShell = (onTerm: string) => ({
+    command: { value: `sh -c 'trap "${onTerm}" TERM; echo up >&2; while :; do sleep 0.1; done' | cat` },
+  });
+  await executors.launch("saving", underShell("sleep 0.5; echo saved > saved; exit"));
+  await executors.launch("ignoring", underShell(""));
+  for (const id of ["saving", "ignoring"]) {
+    await executors.reached(id, "TASK_RUNNING");
+    await waitFor("its trap", () => executors.read(id, "stderr") === "up\n");
+  }
+  // Longer than the test may run: the task ends when its last process does.
+  await executors.kill("saving", 600);
+  await executors.kill("ignoring", 1);
+  await executors.reached("saving", "TASK_KILLED");
+  expect(executors.read("saving", "saved")).toBe("saved\n");
+  await executors.reached("ignoring", "TASK_KILLED");
+});
+
 test("a command of another user owns what was fetched for it", async () => {
   mkdirSync(join(files, "folder"));
   writeFileSync(join(files, "folder/inner"), "inner");

@@ -24,6 +24,8 @@ struct Ending {
   bool succeeded;
   std::string message;
   bool outOfMemory = false;
+  /** Appended to the message when the task failed without being stopped. */
+  std::string diagnosis = {};
 };
 
 /** A Docker container or a process. Its functions wait, so they are called on threads of their own. */

@@ -114,6 +114,16 @@ void DockerContainer::copy(http::Connection& stream) {
   }
 }
 
+/** Explains an exit that the memory limit caused or may have caused; empty otherwise. */
+static std::string memoryDiagnosis(const Json& container, int status) {
+  int64_t limitMb = container.number("/HostConfig/Memory") >> 20;
+  std::string limit = limitMb > 0 ? " (memory limit: " + std::to_string(limitMb) + " MB)" : "";
+  if (container.flag("/State/OOMKilled")) return ": out of memory" + limit;
+  // Docker can miss the kernel's event when the container exits right after one of its processes was killed.
+  if (status == 128 + SIGKILL && limitMb > 0) return ": killed by SIGKILL, probably out of memory" + limit;
+  return "";
+}
+
 Ending DockerContainer::wait() {
   for (;;) {
     auto answer = engine.ask("POST", "/containers/" + id + "/wait");
@@ -121,8 +131,9 @@ Ending DockerContainer::wait() {
     if (answer.status() == 200) {
       int status = int(Json(answer.body).number("/StatusCode", -1));
       copying.wait_for(OUTPUT_LIMIT);
-      bool outOfMemory = Json(engine.inspect(id).value_or("")).flag("/State/OOMKilled");
-      return {status == 0, settings.subject + " exited with status " + std::to_string(status), outOfMemory};
+      const Json container(engine.inspect(id).value_or(""));
+      return {status == 0, settings.subject + " exited with status " + std::to_string(status),
+              container.flag("/State/OOMKilled"), memoryDiagnosis(container, status)};
     }
     // Docker restarts; a container may outlive that.
     std::this_thread::sleep_for(1s);

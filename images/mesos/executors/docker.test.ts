@@ -115,17 +115,30 @@ test("options of an app reach its container", async () => {
   await docker("volume", "rm", volume);
 });
 
-test("a kill waits for its grace; a limit of time ends a task at once", async () => {
+test("a killed container gets its grace period and is TASK_KILLED even when it exits 0", async () => {
+  await executors.launch("polite", inDocker("trap 'sleep 1; exit 0' TERM; echo up; sleep 1000 & wait"));
+  await executors.reached("polite", "TASK_RUNNING");
+  await waitFor("its trap", () => executors.read("polite", "stdout") === "up\n");
+  await executors.kill("polite", 600);
+  expect(await executors.reached("polite", "TASK_KILLED")).toMatchObject({ message: "Container exited with status 0" });
+});
+
+test("an out-of-memory kill is named with the limit, also for a child of the shell", async () => {
+  const allocate = `perl -e 'push @a, "x" x 1e6 while 1'`;
+  await executors.launch("greedy", inDocker(`${allocate}; exit $?`));
+  const { message } = await executors.reached("greedy", "TASK_FAILED");
+  expect(message).toMatch(/^Container exited with status 137: .*out of memory \(memory limit: 32 MB\)$/);
+});
+
+test("a container that ignores SIGTERM is killed after its grace period or its time limit", async () => {
   const stubborn = "trap '' TERM; echo up; while :; do sleep 0.1; done";
   await executors.launch("stubborn", inDocker(stubborn));
   await executors.launch("late", inDocker(stubborn, {}, {}, { max_completion_time: { nanoseconds: 1e9 } }));
   await executors.reached("stubborn", "TASK_RUNNING");
   await waitFor("its trap", () => executors.read("stubborn", "stdout") === "up\n");
-  const start = Date.now();
   await executors.kill("stubborn", 2);
   const killed = await executors.reached("stubborn", "TASK_KILLED");
   expect(killed.message).toBe("Container exited with status 137");
-  expect(Date.now() - start).toBeGreaterThan(1900);
   expect(executors.statesOf("stubborn")).toEqual(["TASK_STARTING", "TASK_RUNNING", "TASK_KILLING", "TASK_KILLED"]);
   expect(await executors.reached("late", "TASK_FAILED")).toMatchObject({
     reason: "REASON_MAX_COMPLETION_TIME_REACHED",

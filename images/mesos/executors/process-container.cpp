@@ -6,6 +6,9 @@
 #include <unistd.h>
 
 #include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
 
 #include "docker-options.hpp"
 
@@ -64,13 +67,33 @@ Running ProcessContainer::start() {
   return running;
 }
 
+/** Whether a process of the group still runs. kill(-group, 0) cannot tell, because it also finds zombies. */
+static bool isGroupRunning(pid_t group) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end; entry.increment(error)) {
+    pid_t process = std::atoi(entry->path().filename().c_str());
+    if (process <= 0 || getpgid(process) != group) continue;
+    std::ostringstream content;
+    content << std::ifstream(entry->path() / "stat").rdbuf();
+    // "pid (name) state ...", where the name may contain parentheses.
+    const std::string stat = content.str();
+    size_t nameEnd = stat.rfind(") ");
+    if (nameEnd != stat.npos && stat[nameEnd + 2] != 'Z') return true;
+  }
+  return false;
+}
+
+static constexpr auto GROUP_POLL_INTERVAL = std::chrono::milliseconds(50);
+
 Ending ProcessContainer::wait() {
   siginfo_t about = {};
   // Seen but not yet taken away, so that the number stays the task's while others are told.
   while (waitid(P_PID, id_t(pid), &about, WEXITED | WNOWAIT) < 0 && errno == EINTR) {
   }
   {
-    std::lock_guard lock(mutex);
+    std::unique_lock lock(mutex);
+    // A shell exits on SIGTERM at once; the programs that it started still get the grace period.
+    while (stopped && !graceExpired && isGroupRunning(pid)) changed.wait_for(lock, GROUP_POLL_INTERVAL);
     ended = true;
     changed.notify_all();
     // What it has left behind would hold its output open, and its place in the sandbox.
@@ -90,7 +113,9 @@ void ProcessContainer::stop(Nanoseconds grace) {
   stopped = true;
   if (pid == 0 || ended) return;
   kill(-pid, SIGTERM);
-  if (!changed.wait_for(lock, std::max(grace, MIN_GRACE), [this] { return ended; })) kill(-pid, SIGKILL);
+  if (changed.wait_for(lock, std::max(grace, MIN_GRACE), [this] { return ended; })) return;
+  graceExpired = true;
+  kill(-pid, SIGKILL);
 }
 
 int ProcessContainer::execute(const mesos::Command& command, Clock::time_point deadline) {

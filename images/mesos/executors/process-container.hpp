@@ -29,5 +29,5 @@ class ProcessContainer : public Runnable {
   std::mutex mutex;
   std::condition_variable changed;
   pid_t pid = 0;
-  bool stopped = false, ended = false;
+  bool stopped = false, graceExpired = false, ended = false;
 };

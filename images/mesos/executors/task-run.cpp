@@ -114,13 +114,15 @@ void TaskRun::finish(const Ending& ending) {
   healthChecks.reset();
   checks.reset();
   ended = true;
+  // The cause outranks the exit status: a task that exits 0 on SIGTERM has not finished its work.
   auto state = mesos::FAILED;
-  if (cause != Cause::overdue && ending.succeeded)
-    state = mesos::FINISHED;
-  else if (cause == Cause::killed || cause == Cause::unhealthy)
+  if (cause == Cause::killed || cause == Cause::unhealthy)
     state = mesos::KILLED;
+  else if (cause == Cause::none && ending.succeeded)
+    state = mesos::FINISHED;
   auto update = status(state);
-  update.set_message(readable(ending.message));
+  bool failedByItself = cause == Cause::none && !ending.succeeded;
+  update.set_message(readable(failedByItself ? ending.message + ending.diagnosis : ending.message));
   if (cause == Cause::unhealthy) update.set_healthy(false);
   if (cause == Cause::overdue)
     update.set_reason(mesos::Status::MAX_COMPLETION_TIME_REACHED);
