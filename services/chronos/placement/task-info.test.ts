@@ -55,6 +55,18 @@ describe("the task", () => {
       "c",
       { shell: false, value: "/bin/echo", arguments: ["echo", "a b", "c"] },
     ],
+    [
+      "a program with the arguments of a run",
+      { command: "echo", shell: false },
+      "hello",
+      { shell: false, value: "echo", arguments: ["echo", "hello"] },
+    ],
+    [
+      "a program in a container, without repeating its name",
+      { command: "echo", shell: false, container: { image: "x" } },
+      "hello",
+      { shell: false, value: "echo", arguments: ["hello"] },
+    ],
     ["nothing but an image", { container: { image: "x" } }, undefined, { shell: false }],
     [
       "a URL",

@@ -67,7 +67,9 @@ function taskEnvironment(job: Job, run: Run, host: string): Record<string, strin
 function whatToRun(job: Job, run: Run): Omit<CommandInfo, "environment" | "user"> {
   const words = (run.arguments ?? "").replaceAll(";", "").split(/\s+/).filter(Boolean);
   if (!job.shell) {
-    const argv = [...(job.arguments.length === 0 && words.length > 0 ? [job.command] : job.arguments), ...words];
+    // A process takes its first argument as its own name; Docker passes all of them on.
+    const needsName = !job.container && job.arguments.length === 0 && words.length > 0;
+    const argv = [...(needsName ? [job.command] : job.arguments), ...words];
     return { shell: false, ...(job.command ? { value: job.command } : {}), arguments: argv, ...fetched(job) };
   }
   const given = (run.arguments ?? job.arguments.join(" ")).replaceAll(";", "");
