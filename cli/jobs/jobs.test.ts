@@ -33,3 +33,29 @@ it("starts a job, and none that was misspelt", async () => {
   await expect(runJob(cluster, "bakcup")).rejects.toThrow("there is no job bakcup, did you mean backup?");
   expect(asked.filter((line) => line.startsWith("PUT"))).toHaveLength(1);
 });
+
+it.each([
+  [{ disabled: true }, "cannot start job: the job is disabled. Post it with"],
+  [{ disabled: true, schedule: "R0/2026-01-01T03:00:00Z/P1D" }, "its schedule has no repetitions left"],
+  [{ state: "queued" }, "a run is already queued"],
+  [{ state: "1 running", queued: true }, "a run is already queued"],
+  [{ state: "1 running" }, "the job is already running"],
+])("reports a run that Chronos would drop: %j", async (summary, message) => {
+  const { cluster } = await clusterThat({
+    "GET /v1/scheduler/jobs/summary": [{ body: { jobs: [{ ...summaries[0], name: "job", ...summary }] } }],
+    "GET /v1/scheduler/jobs": [{ body: [] }],
+    "GET /v1/scheduler/job/job": [{ body: { concurrent: false } }],
+    "PUT /v1/scheduler/job/job": [{ status: 204, body: undefined }],
+  });
+  await expect(runJob(cluster, "job")).rejects.toThrow(message);
+});
+
+it("starts another run of a concurrent job", async () => {
+  const { cluster, asked } = await clusterThat({
+    ...answers,
+    "GET /v1/scheduler/job/report": [{ body: { concurrent: true } }],
+    "PUT /v1/scheduler/job/report": [{ status: 204, body: undefined }],
+  });
+  await runJob(cluster, "report");
+  expect(asked.at(-1)).toBe("PUT /v1/scheduler/job/report");
+});

@@ -5,7 +5,7 @@ import { inWords } from "../system/duration";
 /** What `drover jobs` tells of a job of Chronos. */
 export interface Job {
   name: string;
-  /** When it runs: ISO 8601's repeating interval, or the jobs that it follows. */
+  /** When it runs: an ISO 8601 repeating interval, a cron expression, or the jobs that it follows. */
   runs: string;
   /** "idle", "queued", "1 running", "disabled". */
   state: string;
@@ -20,6 +20,8 @@ interface Summary {
   schedule?: string;
   parents?: string[];
   disabled: boolean;
+  /** Present when a run is queued while others are running. */
+  queued?: true;
 }
 
 interface Details {
@@ -50,14 +52,41 @@ export function lastRun({ lastSuccess, lastError }: Job, now: number): string {
   return failure > success ? `failed ${inWords(now - failure)} ago` : `succeeded ${inWords(now - success)} ago`;
 }
 
-/** Starts a job now, whatever its schedule says. @throws Error that names the job that was probably meant */
+/**
+ * Queues a run of a job, whatever its schedule says.
+ * @throws Error when the job does not exist, or when Chronos would drop the run
+ */
 export async function runJob(cluster: Door, name: string): Promise<void> {
-  const known = (await allJobs(cluster)).map((job) => job.name);
-  if (!known.includes(name)) {
-    const meant = nearest(name, known);
+  const { jobs } = await cluster.ask<{ jobs: Summary[] }>("chronos", "/v1/scheduler/jobs/summary");
+  const summary = jobs.find((job) => job.name === name);
+  if (summary === undefined) {
+    const meant = nearest(
+      name,
+      jobs.map((job) => job.name),
+    );
     throw new Error(
       `there is no job ${name}${meant ? `, did you mean ${meant}?` : "; `drover jobs` shows those there are"}`,
     );
   }
-  await cluster.ask("chronos", `/v1/scheduler/job/${encodeURIComponent(name)}`, { method: "PUT" });
+  const path = `/v1/scheduler/job/${encodeURIComponent(name)}`;
+  // Chronos answers 204 for a run that it drops, as upstream does.
+  const reason = await whyDropped(summary, () => cluster.ask<{ concurrent?: boolean }>("chronos", path));
+  if (reason !== undefined) throw new Error(`cannot start ${name}: ${reason}`);
+  await cluster.ask("chronos", path, { method: "PUT" });
+}
+
+async function whyDropped(
+  { state, schedule, disabled, queued }: Summary,
+  definition: () => Promise<{ concurrent?: boolean }>,
+): Promise<string | undefined> {
+  if (disabled) {
+    const cause = schedule?.startsWith("R0/") ? " because its schedule has no repetitions left" : "";
+    return `the job is disabled${cause}. Post it with "disabled": false, then run it again`;
+  }
+  if (queued || state === "queued")
+    return "a run is already queued. It is waiting for a slave with room, or for a block volume";
+  if (state.endsWith("running") && !(await definition()).concurrent) {
+    return 'the job is already running. Wait for it to finish, or set "concurrent": true';
+  }
+  return undefined;
 }
