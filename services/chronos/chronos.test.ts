@@ -1,8 +1,10 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { callJson } from "@drover/lib/framework/test/call-json";
 import { seal } from "@drover/lib/sealed-secret";
+import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { ChronosApi } from "./test/chronos-api";
 import type { ChronosProcess } from "./test/chronos-process";
 import { containerLabel, TestCluster } from "./test/test-cluster";
@@ -95,6 +97,73 @@ test("a job that is deleted while it runs leaves no task behind", async () => {
   expect((await chronos.call("DELETE", "job/gone")).status).toBe(204);
   await waitFor("the end of its task", () => chronos.process.output.includes(':gone:","state":"TASK_KILLED"'), 20_000);
 }, 45_000);
+
+test("a recreated job starts only after the container of the deleted one has left their volume", async () => {
+  const file = (name: string) => join(cluster.mesos.directory, name);
+  const volume = `chronos-test-${process.pid}`;
+  const container = {
+    image: "debian:bookworm-slim",
+    volumes: [{ hostPath: cluster.mesos.directory, containerPath: "/seen" }],
+    parameters: [containerLabel, { key: "volume", value: `${volume}:/data` }],
+  };
+  const job = { name: "writer", schedule: "R1//PT1H", container, ...small };
+  onTestFinished(async () => {
+    for (const id of (await docker("ps", "-aq", "--filter", `volume=${volume}`)).split("\n").filter(Boolean)) {
+      await docker("rm", "--force", id);
+    }
+    await docker("volume", "rm", "--force", volume);
+  });
+  // Ignores SIGTERM, and records that it is running until it is killed.
+  const stubborn = "trap '' TERM; while :; do echo old >> /seen/writes; sleep 0.1; done";
+  await chronos.call("POST", "iso8601", { ...job, command: stubborn });
+  await waitFor("the first container", () => existsSync(file("writes")), 60_000);
+  await chronos.call("DELETE", "job/writer");
+  await chronos.call("POST", "iso8601", { ...job, command: "echo new >> /seen/writes; sleep 0.5" });
+  await chronos.succeeded("writer", 1, 60_000);
+  expect(readFileSync(file("writes"), "utf8")).toMatch(/^(old\n)+new\n$/);
+}, 150_000);
+
+test("a drained run that exits 0 during a leader failover is retried, and starts its child only then", async () => {
+  const file = (name: string) => join(cluster.mesos.directory, `drain-${name}`);
+  const operator = async (type: string, agentId: string) => {
+    const body = { type, [type.toLowerCase()]: { agent_id: { value: agentId } } };
+    return (await callJson("POST", `${cluster.mesos.masterUrl}/api/v1`, body)).status;
+  };
+  const first = await cluster.chronos("/drain");
+  await first.answers(60_000);
+  const onTerm = `until [ -e ${file("exit")} ]; do sleep 0.05; done; exit 0`;
+  const firstAttempt = `trap '${onTerm}' TERM; touch ${file("up")}; sleep 1000 & wait`;
+  const command = `if [ $CHRONOS_JOB_RUN_ATTEMPT = 0 ]; then ${firstAttempt}; else echo retry >> ${file("runs")}; fi`;
+  const child = { name: "child", parents: ["parent"], command: `echo child >> ${file("runs")}`, ...small };
+  await first.call("POST", "dependency", child);
+  await first.call("POST", "iso8601", { name: "parent", schedule: "R1//PT1H", command, ...small });
+  await waitFor("the first attempt", () => existsSync(file("up")), 60_000);
+  const history = async (api: ChronosApi) => (await api.get("job/stat/parent")).body.taskStatHistory;
+  const { slaveId } = await waitFor("its status", async () => (await history(first))[0], 60_000);
+
+  await first.process.end("SIGTERM");
+  expect(await operator("DRAIN_AGENT", slaveId)).toBe(200);
+  writeFileSync(file("exit"), "");
+  const second = await cluster.chronos("/drain");
+  await second.succeeded("child", 1, 90_000);
+  await waitFor("the reactivation", async () => (await operator("REACTIVATE_AGENT", slaveId)) === 200, 60_000);
+
+  expect(readFileSync(file("runs"), "utf8")).toBe("retry\nchild\n");
+  expect(await history(second)).toMatchObject([{ status: "Success" }, { status: "Fail" }]);
+}, 240_000);
+
+test("data in a newer format is refused by name and left unchanged", async () => {
+  const client = await cluster.mesos.zookeeper.client({ sessionTimeoutMs: 60_000 });
+  onTestFinished(() => client.close());
+  expect((await client.get("/alone/state")).data.toString()).toBe('{"formatVersion":1}');
+  await client.mkdirp("/newer/state");
+  await client.set("/newer/state", Buffer.from('{"formatVersion":2}'));
+  const older = await cluster.chronos("/newer");
+  const refusal = "cannot read Chronos's data in ZooKeeper at /newer/state: it has format version 2";
+  await waitFor("the refusal", () => older.process.output.includes(refusal), 60_000);
+  expect([await client.children("/newer"), await client.children("/newer/state")]).toEqual([["state"], []]);
+  await older.process.end("SIGKILL");
+}, 90_000);
 
 test("disabled after failures, and closed without the password", async () => {
   const strict = await cluster.chronos("/strict", { disable_after_failures: "1", http_credentials: "user:secret" });

@@ -112,6 +112,10 @@ function summary({ job, activity }: JobRecord) {
     schedule: isScheduled(job) ? job.schedule : "",
     parents: parentsOf(job),
     disabled: job.disabled,
+    // `state` shows only the running tasks of a concurrent job.
+    ...(activity.queued && activity.active.length > 0 ? { queued: true } : {}),
+    // An ISO 8601 schedule contains its next run time; a cron expression does not.
+    ...(isScheduled(job) && job.nextRunMs !== undefined ? { nextRun: new Date(job.nextRunMs).toISOString() } : {}),
   };
 }
 

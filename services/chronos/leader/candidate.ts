@@ -2,6 +2,7 @@ import type { Leadership } from "@drover/lib/framework/leadership";
 import type { Logger } from "@drover/lib/log";
 import { createMasterDetector, type MasterDetector } from "@drover/lib/mesos/master-detector";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
+import { UnsupportedFormatError } from "@drover/lib/zookeeper/format-version";
 import { LeaderLatch } from "@drover/lib/zookeeper/leader-latch";
 import type { Settings } from "../settings";
 import { Store } from "../state/store";
@@ -19,6 +20,7 @@ export interface CandidateOptions {
 /** One stay in the election. */
 interface Term {
   zookeeper: ZookeeperClient;
+  store: Store;
   latch: LeaderLatch;
   detector: MasterDetector;
   isOver: boolean;
@@ -39,7 +41,8 @@ export class Candidate {
 
   start(): void {
     this.begin().catch((error: Error) => {
-      this.options.log.warn({ reason: error.message }, "cannot stand for election, tries again");
+      const level = error instanceof UnsupportedFormatError ? "error" : "warn";
+      this.options.log[level]({ reason: error.message }, "cannot stand for election, tries again");
       this.again();
     });
   }
@@ -57,6 +60,12 @@ export class Candidate {
       ...(settings.zk_auth ? { credentials: settings.zk_auth } : {}),
       sessionTimeoutMs: settings.zk_timeout,
     });
+    const store = new Store(zookeeper, `${settings.zk_path}/state`);
+    // An instance that cannot read the data stays out of the election, so that one that can is elected.
+    await store.assertReadable().catch(async (error: Error) => {
+      await zookeeper.close();
+      throw error;
+    });
     const latch = new LeaderLatch(zookeeper, `${settings.zk_path}/candidate`, address, {
       onElected: () => void this.lead(term).catch((error: Error) => this.fail(term, `cannot lead: ${error.message}`)),
       onDeposed: () => this.fail(term, "leadership lost"),
@@ -65,7 +74,7 @@ export class Candidate {
         else delete leadership.address;
       },
     });
-    const term: Term = { zookeeper, latch, detector: createMasterDetector(settings.master), isOver: false };
+    const term: Term = { zookeeper, store, latch, detector: createMasterDetector(settings.master), isOver: false };
     this.term = term;
     zookeeper.onState((state) => {
       if (state === "expired") this.fail(term, "ZooKeeper session lost");
@@ -79,7 +88,7 @@ export class Candidate {
     log.info("elected");
     const leader = await Leader.take({
       settings,
-      store: new Store(term.zookeeper, `${settings.zk_path}/state`),
+      store: term.store,
       detector: term.detector,
       log,
       onFatal: (reason) => this.fail(term, reason),

@@ -1,6 +1,6 @@
 import { isScheduled, type Job } from "../model/job";
 import type { JobRecord } from "../model/run";
-import { parseSchedule, type Schedule } from "../model/schedule";
+import { nextRunMs } from "../model/timetable";
 import type { JobBook } from "./job-registry";
 import { fallenDue, isBusy } from "./run-rules";
 
@@ -10,7 +10,7 @@ const minWaitMs = 20;
 /** Puts runs into the queue when their time has come. */
 export class Clock {
   /** Parsed once for every definition: a schedule changes with each run only. */
-  private readonly schedules = new WeakMap<Job, Schedule | undefined>();
+  private readonly dueTimes = new WeakMap<Job, number>();
   private timer: NodeJS.Timeout | undefined;
   private isClosed = false;
 
@@ -57,15 +57,14 @@ export class Clock {
   private nextMs(record: JobRecord): number {
     if (isBusy(record)) return Number.POSITIVE_INFINITY;
     const delayed = record.activity.delayed.map(({ notBeforeMs }) => notBeforeMs);
-    const schedule = this.scheduleOf(record.job);
-    return Math.min(...delayed, schedule ? schedule.start.toMillis() : Number.POSITIVE_INFINITY);
+    return Math.min(...delayed, this.scheduledMs(record.job));
   }
 
-  /** Undefined when it never runs by the clock, or no more. */
-  private scheduleOf(job: Job): Schedule | undefined {
-    if (!isScheduled(job) || job.disabled) return undefined;
-    if (!this.schedules.has(job)) this.schedules.set(job, parseSchedule(job.schedule, job.scheduleTimeZone));
-    const schedule = this.schedules.get(job);
-    return schedule?.repetitions === 0 ? undefined : schedule;
+  /** Infinite when the job never runs by the clock, or no more. */
+  private scheduledMs(job: Job): number {
+    if (!isScheduled(job) || job.disabled) return Number.POSITIVE_INFINITY;
+    const dueMs = this.dueTimes.get(job) ?? nextRunMs(job, Date.now()) ?? Number.POSITIVE_INFINITY;
+    this.dueTimes.set(job, dueMs);
+    return dueMs;
   }
 }

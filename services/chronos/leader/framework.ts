@@ -30,7 +30,7 @@ export function createFramework({ settings, detector, frameworkId, log, listener
 
 /**
  * Not PARTITION_AWARE, as upstream: a task on an agent that has gone is TASK_LOST and runs again elsewhere; Mesos kills
- * the old one should the agent come back.
+ * the old one should the agent come back. TASK_KILLING_STATE reveals kills that an executor reports as TASK_FINISHED.
  */
 function frameworkInfo(settings: Settings, id: string | undefined): FrameworkInfo {
   const principal = settings.mesos_authentication_principal;
@@ -44,6 +44,6 @@ function frameworkInfo(settings: Settings, id: string | undefined): FrameworkInf
     hostname: settings.hostname,
     webui_url: settings.webui_url ?? `http://${settings.hostname}:${settings.http_port}`,
     ...(principal ? { principal } : {}),
-    capabilities: [{ type: "MULTI_ROLE" }],
+    capabilities: [{ type: "MULTI_ROLE" }, { type: "TASK_KILLING_STATE" }],
   };
 }

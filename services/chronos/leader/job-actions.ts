@@ -1,20 +1,22 @@
 import { requirementFailed, unknownJob } from "../model/bad-request";
+import { volumesHeldBy } from "../model/block-volumes";
 import { childrenOf, orphaned, wouldBeCycle } from "../model/graph";
-import { isScheduled, type Job, parentsOf } from "../model/job";
-import { type JobRecord, newRun, noActivity } from "../model/run";
+import { type Job, parentsOf } from "../model/job";
+import { afterPost } from "../model/job-update";
+import { type JobRecord, newRun } from "../model/run";
 import type { Draft } from "./job-registry";
 import type { Leader } from "./leader";
-import { afterSuccess, enqueued, reported, withActive, withoutScheduledRun } from "./run-rules";
+import { afterSuccess, enqueued, killed, reported, withActive, withoutScheduledRun } from "./run-rules";
 import { triggerChildren } from "./triggers";
 
 /** What users do with jobs. Everything resolves when it is stored. */
 export interface JobActions {
   /**
-   * Creates or replaces. A new job may name parents that come later.
+   * Creates a job or updates it, see {@link afterPost}. A new job may name parents that come later.
    * @throws HttpError 400 when an update names another parent that is not there, or the job would depend on itself
    */
   put(job: Job): Promise<void>;
-  /** Its children get its parents, or its schedule. Its tasks are killed. */
+  /** Its children get its parents, or its schedule if they have no other parent. Its tasks are killed. */
   remove(name: string): Promise<void>;
   /** @param given arguments of this run, in place of the job's own */
   runNow(name: string, given: string | undefined): Promise<void>;
@@ -29,14 +31,14 @@ export interface JobActions {
 /** @param historyLimit runs that are kept of each job */
 export function changeJobs(leader: Leader, historyLimit: number): JobActions {
   const { book } = leader;
-  const recordOf = (draft: Draft, name: string): JobRecord => {
+  const recordOf = (draft: Pick<Draft, "get">, name: string): JobRecord => {
     const record = draft.get(name);
     if (record === undefined) throw unknownJob(name);
     return record;
   };
   const kill = async (names: readonly string[]) => {
     await book.changeEach((draft) => {
-      for (const name of names) draft.put(toBeKilled(recordOf(draft, name)));
+      for (const name of names) draft.put(toBeKilled(recordOf(draft, name), historyLimit));
     });
     leader.kill(names.flatMap((name) => book.get(name)?.activity.active ?? []));
   };
@@ -52,18 +54,20 @@ export function changeJobs(leader: Leader, historyLimit: number): JobActions {
         if (wouldBeCycle(draft.jobs(), job.name, parentsOf(job))) {
           throw requirementFailed(`JobSchedule ${job.name} would depend on itself: edge would induce a cycle`);
         }
-        const activity = withoutScheduledRun(before?.activity ?? noActivity);
-        draft.put({ job, activity: isScheduled(job) ? activity : { ...activity, rounds: {} } });
+        const { job: updated, activity } = afterPost(before && withRecordedVolumes(before), job, Date.now());
+        draft.put({ job: updated, activity: withoutScheduledRun(activity) });
       }),
 
     remove: async (name) => {
       const tasks = book.get(name)?.activity.active ?? [];
       await book.change((draft) => {
-        const { job } = recordOf(draft, name);
+        const { job, activity } = recordOf(draft, name);
         for (const child of childrenOf(draft.jobs().values(), name)) {
           const record = recordOf(draft, child.name);
-          draft.put({ job: orphaned(child, job), activity: { ...record.activity, rounds: {} } });
+          const { [name]: _, ...rounds } = record.activity.rounds;
+          draft.put({ job: orphaned(child, job), activity: { ...record.activity, rounds } });
         }
+        for (const run of activity.active) draft.detach({ ...run, isToBeKilled: true }, volumesHeldBy(run, job));
         draft.remove(name);
       });
       leader.statistics.forget(name);
@@ -104,6 +108,19 @@ export function changeJobs(leader: Leader, historyLimit: number): JobActions {
   };
 }
 
-function toBeKilled(record: JobRecord): JobRecord {
-  return record.activity.active.reduce((result, run) => withActive(result, { ...run, isToBeKilled: true }), record);
+/** A run that only awaits its report has no task left to kill, so it ends at once. */
+function toBeKilled(record: JobRecord, historyLimit: number): JobRecord {
+  return record.activity.active.reduce(
+    (result, run) =>
+      run.awaitsReport
+        ? killed(result, run, Date.now(), historyLimit)
+        : withActive(result, { ...run, isToBeKilled: true }),
+    record,
+  );
+}
+
+/** Records the volumes of runs that an earlier release launched, before their definition is replaced. */
+function withRecordedVolumes({ job, activity }: JobRecord): JobRecord {
+  const active = activity.active.map((run) => ({ ...run, volumes: volumesHeldBy(run, job) }));
+  return { job, activity: { ...activity, active } };
 }

@@ -1,12 +1,16 @@
+import { volumesHeldBy } from "../model/block-volumes";
 import type { Job } from "../model/job";
-import type { JobRecord } from "../model/run";
+import type { DetachedTask, JobRecord } from "../model/run";
 import { encodeJob, type RecordChange, type Store } from "../state/store";
 
 /** The jobs as one change sees and leaves them. */
 export class Draft {
   private readonly changed = new Map<string, JobRecord | undefined>();
 
-  constructor(private readonly records: ReadonlyMap<string, JobRecord>) {}
+  constructor(
+    private readonly records: ReadonlyMap<string, JobRecord>,
+    public detached: readonly DetachedTask[],
+  ) {}
 
   get(name: string): JobRecord | undefined {
     return this.changed.has(name) ? this.changed.get(name) : this.records.get(name);
@@ -30,6 +34,20 @@ export class Draft {
     this.changed.set(name, undefined);
   }
 
+  /** Keeps the block volumes of a task reserved after its run is gone, until {@link release}. */
+  detach({ taskId, agentId, isToBeKilled }: Omit<DetachedTask, "volumes">, volumes: string[]): void {
+    if (volumes.length === 0 || this.isDetached(taskId)) return;
+    this.detached = [...this.detached, { taskId, agentId, volumes, isToBeKilled }];
+  }
+
+  release(taskId: string): void {
+    if (this.isDetached(taskId)) this.detached = this.detached.filter((task) => task.taskId !== taskId);
+  }
+
+  private isDetached(taskId: string): boolean {
+    return this.detached.some((task) => task.taskId === taskId);
+  }
+
   changes(): RecordChange[] {
     return [...this.changed].flatMap(([name, after]) => {
       const before = this.records.get(name);
@@ -42,6 +60,7 @@ export class Draft {
 /** All jobs of this Chronos: in memory, and written to the store in the order of the changes. */
 export class JobBook {
   private readonly records = new Map<string, JobRecord>();
+  private detached: readonly DetachedTask[] = [];
 
   /** @param onChange called after every change in memory */
   constructor(
@@ -49,7 +68,8 @@ export class JobBook {
     private readonly onChange: () => void,
   ) {}
 
-  load(records: readonly JobRecord[]): void {
+  load(records: readonly JobRecord[], detached: readonly DetachedTask[]): void {
+    this.detached = detached;
     for (const record of records) this.records.set(record.job.name, record);
   }
 
@@ -61,35 +81,48 @@ export class JobBook {
     return [...this.records.values()];
   }
 
+  detachedTasks(): readonly DetachedTask[] {
+    return this.detached;
+  }
+
+  /** The block volumes of all tasks that have not exited yet. */
+  volumesInUse(): Set<string> {
+    const ofRuns = this.all().flatMap(({ job, activity }) => activity.active.flatMap((run) => volumesHeldBy(run, job)));
+    return new Set([...ofRuns, ...this.detached.flatMap(({ volumes }) => volumes)]);
+  }
+
   /**
    * Changes jobs in one step: at once in memory; resolves when it is stored.
    * @throws what `edit` throws, with nothing changed; HttpError 400 for a job that is too large
    */
   async change(edit: (draft: Draft) => void): Promise<void> {
-    const changes = this.apply(edit);
-    if (changes.length > 0) await this.store.commit(changes);
+    const { changes, detached } = this.apply(edit);
+    if (changes.length > 0 || detached) await this.store.commit(changes, detached);
   }
 
   /**
    * As {@link change} for jobs that do not depend on each other, however many: a new leader may find only the first of
    * them changed.
    */
-  async changeEach(edit: (draft: Draft) => void): Promise<void> {
-    const changes = this.apply(edit);
+  async changeEach(edit: (draft: Pick<Draft, "get" | "put">) => void): Promise<void> {
+    const { changes } = this.apply(edit);
     if (changes.length > 0) await this.store.commitEach(changes);
   }
 
-  private apply(edit: (draft: Draft) => void): RecordChange[] {
-    const draft = new Draft(this.records);
+  /** @returns `detached` only if it changed */
+  private apply(edit: (draft: Draft) => void): { changes: RecordChange[]; detached?: readonly DetachedTask[] } {
+    const draft = new Draft(this.records, this.detached);
     edit(draft);
     const changes = draft.changes();
-    if (changes.length === 0) return [];
+    const detached = draft.detached === this.detached ? undefined : draft.detached;
+    if (changes.length === 0 && detached === undefined) return { changes };
     for (const { before, after } of changes) if (after && after.job !== before?.job) encodeJob(after.job);
     for (const { name, after } of changes) {
       if (after) this.records.set(name, after);
       else this.records.delete(name);
     }
+    this.detached = draft.detached;
     this.onChange();
-    return changes;
+    return { changes, detached };
   }
 }

@@ -3,6 +3,7 @@ import type { Logger } from "@drover/lib/log";
 import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import { plainResources, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource, TaskInfo } from "@drover/lib/mesos/types";
+import { blockVolumesOf, needsAny } from "../model/block-volumes";
 import type { JobRecord } from "../model/run";
 import { fulfils } from "../placement/constraints";
 import { taskInfo } from "../placement/task-info";
@@ -46,21 +47,27 @@ export class Launcher {
       launches: [],
     }));
     const stored = book.changeEach((draft) => {
+      const inUse = book.volumesInUse();
       for (const record of queuedRecords(book)) {
-        const place = mayRun(record) ? this.place(record, open) : undefined;
-        if (place) draft.put(launched(record, place.offer.agent_id.value, Date.now()));
-        else if (!mayRun(record)) draft.put(withoutQueued(record));
+        if (!mayRun(record)) {
+          draft.put(withoutQueued(record));
+          continue;
+        }
+        const place = needsAny(record.job, inUse) ? undefined : this.place(record, open);
+        if (place === undefined) continue;
+        draft.put(launched(record, place.offer.agent_id.value, Date.now()));
+        for (const volume of blockVolumesOf(record.job)) inUse.add(volume);
       }
     });
     await stored;
-    for (const { offer, launches } of open) {
-      try {
-        await this.send(offer, launches);
-      } catch (error) {
+    // All calls are issued at once. A kill that overtook its launch would be answered TASK_LOST and free the volumes.
+    const answers = open.map(({ offer, launches }) =>
+      this.send(offer, launches).catch((error: Error) => {
         // The subscription is gone and the offer with it; whether the launch arrived only the master knows.
-        log.warn({ offer: offer.id.value, error: (error as Error).message }, "offer could not be answered");
-      }
-    }
+        log.warn({ offer: offer.id.value, error: error.message }, "offer could not be answered");
+      }),
+    );
+    await Promise.all(answers);
   }
 
   private async send(offer: Offer, launches: OpenOffer["launches"]): Promise<void> {

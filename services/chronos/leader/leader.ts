@@ -3,6 +3,7 @@ import type { Logger } from "@drover/lib/log";
 import type { MasterDetector } from "@drover/lib/mesos/master-detector";
 import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import { type Event, isTerminal, type TaskStatus } from "@drover/lib/mesos/types";
+import { needsAny } from "../model/block-volumes";
 import type { ActiveRun } from "../model/run";
 import type { Settings } from "../settings";
 import type { Store } from "../state/store";
@@ -38,10 +39,11 @@ export class Leader {
   /** Takes the state over from a former leader and goes on from there. */
   static async take(options: LeaderOptions): Promise<Leader> {
     const records = await options.store.open();
+    const detached = await options.store.detachedTasks();
     const frameworkId = await options.store.frameworkId();
     const leader = new Leader(options, frameworkId);
     options.log.info({ jobs: records.length, frameworkId }, "leading");
-    leader.book.load(records);
+    leader.book.load(records, detached);
     leader.driver.start();
     leader.clock.look();
     leader.onChange();
@@ -105,7 +107,11 @@ export class Leader {
 
   private onChange(): void {
     if (this.isClosed) return;
-    const queued = this.book.all().flatMap(({ activity }) => (activity.queued ? [activity.queued.taskId] : []));
+    // A run that waits for a volume needs no offer; it counts as new, and revives offers, once the volume is free.
+    const inUse = this.book.volumesInUse();
+    const queued = this.book
+      .all()
+      .flatMap(({ job, activity }) => (activity.queued && !needsAny(job, inUse) ? [activity.queued.taskId] : []));
     this.interest.update(queued);
     this.clock.setAlarm();
   }

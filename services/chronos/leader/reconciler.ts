@@ -53,19 +53,22 @@ export class Reconciler {
     const runs = this.runs();
     const unheard = runs.filter((run) => !run.isConfirmed && run.launchedAtMs + launchMs <= nowMs);
     if (unheard.length > 0) this.ask(unheard);
-    for (const run of runs) if (run.isToBeKilled) this.send(run.taskId, run.agentId);
-    for (const [taskId, agentId] of this.strays) this.send(taskId, agentId);
+    const toKill = new Map(this.strays);
+    for (const task of [...runs, ...this.book.detachedTasks()])
+      if (task.isToBeKilled) toKill.set(task.taskId, task.agentId);
+    for (const [taskId, agentId] of toKill) this.send(taskId, agentId);
   }
 
   /** The runs in the book, and whatever else of ours the master knows. A run just launched may not have arrived yet. */
   private askAll(): void {
     this.askedAtMs = Date.now();
     const known = this.runs().filter((run) => run.isConfirmed || run.launchedAtMs + launchMs <= Date.now());
-    if (known.length > 0) this.ask(known);
+    const tasks = [...known, ...this.book.detachedTasks()];
+    if (tasks.length > 0) this.ask(tasks);
     this.driver.reconcile([]).catch((error: Error) => this.warn(error));
   }
 
-  private ask(runs: readonly ActiveRun[]): void {
+  private ask(runs: readonly Pick<ActiveRun, "taskId" | "agentId">[]): void {
     this.driver
       .reconcile(runs.map(({ taskId, agentId }) => ({ taskId, agentId })))
       .catch((error: Error) => this.warn(error));

@@ -1,8 +1,9 @@
 import { DateTime } from "luxon";
-import { isScheduled, type Job, type ScheduledJob } from "../model/job";
+import { blockVolumesOf } from "../model/block-volumes";
+import { isScheduled, type Job } from "../model/job";
 import type { ActiveRun, Activity, DelayedRun, JobRecord, Run, RunReport } from "../model/run";
 import { newRun } from "../model/run";
-import { advance, formatSchedule, parseSchedule } from "../model/schedule";
+import { nextRunMs, withNextStart } from "../model/timetable";
 
 export interface RetryRules {
   /** `--failure_retry` */
@@ -54,16 +55,16 @@ export function launched({ job, activity }: JobRecord, agentId: string, nowMs: n
   const { queued, ...rest } = activity;
   if (queued === undefined) return { job, activity };
   const { queuedAtMs: _, isScheduled: isBySchedule, ...run } = queued;
-  const active: ActiveRun = { ...run, agentId, launchedAtMs: nowMs, isConfirmed: false };
+  const active: ActiveRun = { ...run, agentId, launchedAtMs: nowMs, isConfirmed: false, volumes: blockVolumesOf(job) };
   return {
-    job: isBySchedule && isScheduled(job) ? afterLaunch(job, nowMs) : job,
+    job: isBySchedule && isScheduled(job) ? withNextStart(job, nowMs, 1) : job,
     activity: { ...rest, active: [...rest.active, active], rounds: {} },
   };
 }
 
 /** Takes back a run that never started: its repetition is used up already, so it waits for its turn. */
 export function requeued(record: JobRecord, run: ActiveRun, nowMs: number): JobRecord {
-  const { agentId: _, launchedAtMs: __, isConfirmed: ___, startedAtMs: ____, ...plain } = run;
+  const { agentId: _, launchedAtMs: __, isConfirmed: ___, startedAtMs: ____, volumes: _____, ...plain } = run;
   return withDelayed(withoutActive(record, run), { ...plain, notBeforeMs: nowMs });
 }
 
@@ -89,7 +90,7 @@ export function afterSuccess(record: JobRecord, nowMs: number): Job {
     errorsSinceLastSuccess: 0,
     lastSuccess: instant(nowMs),
   };
-  return hasNoRunsLeft(record) ? { ...updated, disabled: true } : updated;
+  return hasNoRunsLeft(record, nowMs) ? { ...updated, disabled: true } : updated;
 }
 
 /**
@@ -161,15 +162,10 @@ function withDelayed({ job, activity }: JobRecord, run: DelayedRun): JobRecord {
   return { job, activity: { ...activity, delayed: [...activity.delayed, run] } };
 }
 
-function afterLaunch(job: ScheduledJob, nowMs: number): ScheduledJob {
-  const schedule = parseSchedule(job.schedule, job.scheduleTimeZone);
-  return schedule ? { ...job, schedule: formatSchedule(advance(schedule, DateTime.fromMillis(nowMs))) } : job;
-}
-
 /** The schedule has come to its end, and no run of the job is under way or waits. */
-function hasNoRunsLeft({ job, activity: { active, queued, delayed } }: JobRecord): boolean {
+function hasNoRunsLeft({ job, activity: { active, queued, delayed } }: JobRecord, nowMs: number): boolean {
   if (!isScheduled(job) || active.length > 0 || queued || delayed.length > 0) return false;
-  return parseSchedule(job.schedule, job.scheduleTimeZone)?.repetitions === 0;
+  return nextRunMs(job, nowMs) === undefined;
 }
 
 function instant(ms: number): string {

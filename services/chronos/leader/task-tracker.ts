@@ -1,5 +1,6 @@
 import type { Logger } from "@drover/lib/log";
 import { isEndedByDrain, isTerminal, type TaskStatus } from "@drover/lib/mesos/types";
+import { blockVolumesOf, volumesHeldBy } from "../model/block-volumes";
 import type { ActiveRun, JobRecord } from "../model/run";
 import { parseTaskId } from "../model/task-id";
 import type { Draft, JobBook } from "./job-registry";
@@ -25,7 +26,8 @@ export class TaskTracker {
     const taskId = status.task_id.value;
     const found = this.find(taskId);
     if (found === undefined || found.run.awaitsReport) {
-      if (!isTerminal(status.state)) this.killUnknown(status);
+      if (isTerminal(status.state)) await this.parts.book.change((draft) => draft.release(taskId));
+      else await this.killUnknown(status);
     } else if (isTerminal(status.state)) {
       await this.parts.book.change((draft) => this.end(draft, found.name, found.run, status));
     } else {
@@ -41,7 +43,13 @@ export class TaskTracker {
     const found = this.find(taskId);
     const record = found && this.parts.book.get(found.name);
     if (found === undefined || !record?.job.async) return false;
-    await this.parts.book.change((draft) => this.conclude(draft, found.name, found.run, isSuccess));
+    const { name, run } = found;
+    await this.parts.book.change((draft) => {
+      // The task usually sends the report itself, so it is still running.
+      draft.detach(run, volumesHeldBy(run, record.job));
+      if (isKilled(run)) this.endKilled(draft, record, run);
+      else this.conclude(draft, name, run, isSuccess);
+    });
     return true;
   }
 
@@ -51,37 +59,43 @@ export class TaskTracker {
     return run ? { name, run } : undefined;
   }
 
-  private progress(draft: Draft, name: string, run: ActiveRun, { state, timestamp }: TaskStatus): void {
+  private progress(draft: Draft, name: string, run: ActiveRun, status: TaskStatus): void {
     const record = draft.get(name);
     if (record === undefined) return;
+    const { state, timestamp } = status;
     const isStart = state === "TASK_RUNNING" && run.startedAtMs === undefined;
-    if (run.isConfirmed && !isStart) return;
+    const noted = withKillNoted(run, status);
+    if (run.isConfirmed && !isStart && noted === run) return;
     const startedAtMs = isStart ? Math.round((timestamp ?? Date.now() / 1000) * 1000) : run.startedAtMs;
-    const next: ActiveRun = { ...run, isConfirmed: true, ...(startedAtMs === undefined ? {} : { startedAtMs }) };
+    const next: ActiveRun = { ...noted, isConfirmed: true, ...(startedAtMs === undefined ? {} : { startedAtMs }) };
     const updated = withActive(record, next);
     const report = reportOf(next, "Running", Date.now());
     draft.put({ ...updated, activity: reported(updated.activity, report, this.parts.rules.historyLimit) });
   }
 
-  private end(draft: Draft, name: string, run: ActiveRun, status: TaskStatus): void {
+  private end(draft: Draft, name: string, active: ActiveRun, status: TaskStatus): void {
     const record = draft.get(name);
     if (record === undefined) return;
-    const { rules } = this.parts;
-    const nowMs = Date.now();
-    // A run that is cut off because its slave goes has failed, and is tried again as its job allows.
-    const wasKilled = status.state === "TASK_KILLED" && !isEndedByDrain(status);
-    if (status.state === "TASK_FINISHED" && record.job.async) {
+    const run = withKillNoted(active, status);
+    // The kill outranks the state: executors of earlier releases report TASK_FINISHED for a task that exits 0 on SIGTERM.
+    if (isKilled(run)) {
+      this.endKilled(draft, record, run);
+    } else if (status.state === "TASK_FINISHED" && record.job.async) {
       draft.put(withActive(record, { ...run, isConfirmed: true, awaitsReport: true }));
     } else if (status.state === "TASK_FINISHED") {
       this.conclude(draft, name, run, true);
-    } else if (wasKilled || run.isToBeKilled) {
-      draft.put(killed(record, run, nowMs, rules.historyLimit));
     } else if (neverStarted(run, status)) {
-      draft.put(requeued(record, run, nowMs));
+      draft.put(requeued(record, run, Date.now()));
     } else {
       this.parts.log.warn({ taskId: run.taskId, state: status.state, message: status.message }, "task failed");
       this.conclude(draft, name, run, false);
     }
+  }
+
+  /** A run that a drain interrupts has failed, and is retried as its job allows. Other kills are not errors. */
+  private endKilled(draft: Draft, record: JobRecord, run: ActiveRun): void {
+    if (run.killedBy === "drain" && !run.isToBeKilled) this.conclude(draft, record.job.name, run, false);
+    else draft.put(killed(record, run, Date.now(), this.parts.rules.historyLimit));
   }
 
   private conclude(draft: Draft, name: string, run: ActiveRun, isSuccess: boolean): void {
@@ -99,15 +113,31 @@ export class TaskTracker {
     draft.put(outcome.record);
     if (!outcome.isFinal) return;
     statistics.failed(name);
-    if (record.job.softError) triggerChildren(draft, name, nowMs);
+    if (record.job.softError && !isKilled(run)) triggerChildren(draft, name, nowMs);
   }
 
   /** A task whose job is gone, or whose run was given up, must not run on. */
-  private killUnknown({ task_id, agent_id, state }: TaskStatus): void {
+  private async killUnknown({ task_id, agent_id, state }: TaskStatus): Promise<void> {
     if (state === "TASK_UNREACHABLE" || state === "TASK_UNKNOWN" || agent_id === undefined) return;
-    this.parts.log.warn({ taskId: task_id.value, state }, "killing a task that is not known here");
-    this.parts.kill(task_id.value, agent_id.value);
+    const { book, log } = this.parts;
+    const task = { taskId: task_id.value, agentId: agent_id.value, isToBeKilled: true } as const;
+    if (state !== "TASK_KILLING") log.warn({ taskId: task.taskId, state }, "killing a task that is not known here");
+    this.parts.kill(task.taskId, task.agentId);
+    // The job of the same name is the only record of the volumes that the task may have mounted.
+    const job = book.get(parseTaskId(task.taskId)?.jobName ?? "")?.job;
+    if (job) await book.change((draft) => draft.detach(task, blockVolumesOf(job)));
   }
+}
+
+function isKilled(run: ActiveRun): boolean {
+  return run.isToBeKilled === true || run.killedBy !== undefined;
+}
+
+/** Only the agent's own update names the drain; an answer to a reconciliation may come before or after it. */
+function withKillNoted(run: ActiveRun, status: TaskStatus): ActiveRun {
+  if (status.state !== "TASK_KILLING" && status.state !== "TASK_KILLED") return run;
+  const killedBy = isEndedByDrain(status) ? "drain" : (run.killedBy ?? "other");
+  return killedBy === run.killedBy ? run : { ...run, killedBy };
 }
 
 /** The launch was lost on its way, with its offer or with a leader: the master says so, and nobody else has said anything. */

@@ -1,4 +1,5 @@
 import { isScheduled, type Job, lastState, parentsOf } from "./job";
+import { timetableOf } from "./timetable";
 
 /** How often each parent has succeeded since the child last started. */
 export type Rounds = Readonly<Record<string, number>>;
@@ -64,11 +65,14 @@ function edgesOf(jobs: readonly Job[]): [parent: string, child: string][] {
   );
 }
 
-/** The definition of a job's child once the job is gone: it gets the job's schedule, or the job's parents. */
+/**
+ * A child after one of its parents is deleted. It keeps its other parents and inherits those of the deleted job. Only a
+ * child that has no parent left inherits the schedule.
+ */
 export function orphaned(child: Job, gone: Job): Job {
   if (isScheduled(child)) return child;
   const { parents, ...rest } = child;
-  if (isScheduled(gone)) return { ...rest, schedule: gone.schedule, scheduleTimeZone: gone.scheduleTimeZone };
   const others = parents.filter((parent) => parent !== gone.name);
-  return { ...rest, parents: [...new Set([...others, ...gone.parents])] };
+  if (isScheduled(gone) && others.length === 0) return { ...rest, ...timetableOf(gone) };
+  return { ...rest, parents: [...new Set([...others, ...parentsOf(gone)])] };
 }

@@ -1,14 +1,20 @@
 import { beyondConfinement, type Wishes } from "@drover/lib/framework/confinement";
 import { HttpError } from "@drover/lib/http/reply";
+import { nearest } from "@drover/lib/nearest";
 import { requirementFailed } from "./bad-request";
+import { cronProblem, isCron } from "./cron";
 import type { DependentJob, ScheduledJob } from "./job";
 import { type JobDefaults, jobSchema, type PostedJob } from "./job-schema";
-import { earliestStart, parseSchedule } from "./schedule";
+import { earliestStart, parseSchedule, withPaddedStart } from "./schedule";
+import { findZone } from "./time-zone";
 
 const namePattern = /^[\w.-]+$/;
 
 /** A job that no URL can name could never be removed. */
 const longestName = 1000;
+
+/** Longer than any time zone name; bounds the search for a similar one. */
+const longestZone = 64;
 
 /** Upstream's schedule of a job that says neither when nor after which others it runs. */
 const once = "R1//PT24H";
@@ -17,12 +23,29 @@ const once = "R1//PT24H";
 export function readScheduledJob(body: Buffer, defaults: JobDefaults): ScheduledJob {
   const { parents = [], schedule = once, ...rest } = read(body, defaults);
   if (parents.length > 0) throw requirementFailed("a job with parents is to be posted to dependency, not to iso8601");
-  const parsed = parseSchedule(schedule, rest.scheduleTimeZone);
+  const job = { ...rest, schedule: withPaddedStart(schedule) };
+  checkSchedule(job);
+  return job;
+}
+
+function checkSchedule(job: ScheduledJob): void {
+  const { schedule, scheduleTimeZone } = job;
+  if (scheduleTimeZone !== "" && findZone(scheduleTimeZone) === undefined) {
+    const meant = nearest(scheduleTimeZone.slice(0, longestZone), Intl.supportedValuesOf("timeZone"));
+    throw requirementFailed(
+      `scheduleTimeZone: unknown time zone '${scheduleTimeZone}'. Use an IANA name such as ${meant ?? "Europe/Berlin"}, or an offset such as GMT+2`,
+    );
+  }
+  if (isCron(schedule)) {
+    const problem = cronProblem(job);
+    if (problem === undefined) return;
+    throw new HttpError(400, `Cannot parse schedule '${schedule}' as a cron expression: ${problem}`);
+  }
+  const parsed = parseSchedule(schedule, scheduleTimeZone);
   if (parsed === undefined) throw new HttpError(400, `Cannot parse schedule '${schedule}'`);
   if (parsed.start < earliestStart) {
     throw new HttpError(400, `Scheduled start date '${parsed.start.toISO()}' is before 1970!`);
   }
-  return { ...rest, schedule: withStart(schedule, parsed.start.toISO() ?? "") };
 }
 
 /** Reads the body of `POST dependency`. @throws HttpError 400 */
@@ -83,9 +106,4 @@ function withoutNulls(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   const given = Object.entries(value).filter(([, each]) => each !== null);
   return Object.fromEntries(given.map(([key, each]) => [key, withoutNulls(each)]));
-}
-
-/** An empty start means now: it must not mean another now each time the job is looked at. */
-function withStart(schedule: string, start: string): string {
-  return schedule.replace(/^(R\d*)\/\//, (_, repeat: string) => `${repeat}/${start}/`);
 }

@@ -91,9 +91,15 @@ interface JobBase {
 }
 
 export interface ScheduledJob extends JobBase {
-  /** `R[n]/<start>/<period>` */
+  /** `R[n]/<start>/<period>`, which moves on with every run, or a cron expression. */
   schedule: string;
   scheduleTimeZone: string;
+  /** The schedule as it was posted, to recognize it when it is posted again. */
+  postedSchedule?: string;
+  /** The schedule before it first moved on. Later starts are counted from it. */
+  scheduleOrigin?: string;
+  /** When a cron schedule is due next. */
+  nextRunMs?: number;
 }
 
 export interface DependentJob extends JobBase {

@@ -33,8 +33,20 @@ export interface ActiveRun extends Run {
   startedAtMs?: number;
   /** Asked for by a user: not to be tried again. */
   isToBeKilled?: true;
+  /** Mesos has reported TASK_KILLING, because the slave is drained or for another reason. */
+  killedBy?: "drain" | "other";
+  /** The block volumes that the task mounts; the job's definition may change while it runs. */
+  volumes?: string[];
   /** The task of an async job has ended; `PUT task/{id}` will say how. */
   awaitsReport?: true;
+}
+
+/** A task that belongs to no run, for example because its job was deleted. It holds its block volumes until it exits. */
+export interface DetachedTask {
+  taskId: string;
+  agentId: string;
+  volumes: string[];
+  isToBeKilled?: true;
 }
 
 /** The end of a run, or its middle. */

@@ -8,7 +8,7 @@ const at = (text: string) => DateTime.fromISO(text, { zone: "utc" });
 /** The schedule after a run at a time. */
 function next(schedule: string, now: string, zone = ""): string | undefined {
   const parsed = parseSchedule(schedule, zone);
-  return parsed && formatSchedule(advance(parsed, at(now)));
+  return parsed && formatSchedule(advance(parsed, at(now).toMillis()));
 }
 
 describe("what is read", () => {
@@ -26,10 +26,7 @@ describe("what is read", () => {
   });
 
   test("an empty start is a second ago", () => {
-    const parsed = parseSchedule("R1//PT1H", "Asia/Tokyo");
-    const ago = Date.now() - (parsed?.start.toMillis() ?? 0);
-    expect(ago).toBeGreaterThanOrEqual(1000);
-    expect(ago).toBeLessThan(2000);
+    expect(parseSchedule("R1//PT1H", "Asia/Tokyo", 5_000)?.start.toMillis()).toBe(4_000);
   });
 
   test.each([
@@ -77,7 +74,7 @@ describe("after a run", () => {
     expect(next("R/2024-01-02T03:00:00Z/P999999Y", "2024-01-02T03:00:01Z")).toMatch(/^R0\//);
   });
 
-  test("it is the first start after now, whatever the period, and found at once", () => {
+  test("it is the first start after now, whatever the period", () => {
     const period = fc.oneof(
       fc.integer({ min: 1, max: 100_000 }).map((seconds) => `PT${seconds}S`),
       fc.integer({ min: 1, max: 400 }).map((days) => `P${days}D`),
@@ -90,7 +87,7 @@ describe("after a run", () => {
         const schedule = parseSchedule(`R/1999-01-31T02:30:00Z/${text}`, timeZone);
         if (schedule === undefined) throw new Error(`${text} is not read`);
         const now = schedule.start.plus(lateMs);
-        const after = advance(schedule, now);
+        const after = advance(schedule, now.toMillis());
         expect(after.start > now).toBe(true);
         const slackMs = text.endsWith("M") ? 3 * 86_400_000 : text.endsWith("D") ? 7_200_000 : 0;
         expect(after.start.minus(schedule.period).toMillis()).toBeLessThanOrEqual(now.toMillis() + slackMs);

@@ -1,10 +1,14 @@
-import { DateTime, Duration, FixedOffsetZone, IANAZone, type Zone } from "luxon";
+import { DateTime, Duration, type Zone } from "luxon";
+import { zoneOf } from "./time-zone";
 
+/** An ISO 8601 repeating interval. */
 export interface Schedule {
   /** Runs that are left; -1: no end. */
   repetitions: number;
   /** The next run. */
   start: DateTime;
+  /** The date and time of `start` as written, in UTC. They differ from it when daylight saving time skips that time. */
+  wallClock: DateTime;
   period: Duration;
 }
 
@@ -20,62 +24,94 @@ export const earliestStart = DateTime.fromISO("1970-01-01T00:00:01.000Z", { zone
  * @param timeZone takes the place of the start's own zone while the clock's fields stay; empty: the start's own
  * @returns undefined when it is not of that form
  */
-export function parseSchedule(text: string, timeZone: string): Schedule | undefined {
+export function parseSchedule(text: string, timeZone: string, nowMs = Date.now()): Schedule | undefined {
   const [, count, startText, periodText = ""] = pattern.exec(text) ?? [];
   if (count === undefined || startText === undefined || !periodPattern.test(periodText)) return undefined;
   const repetitions = count === "" ? -1 : Number(count);
-  const start = parseStart(startText, timeZone);
+  const written =
+    startText === ""
+      ? DateTime.fromMillis(nowMs - 1000, { zone: zoneOf(timeZone) })
+      : DateTime.fromISO(startText, { zone: "utc", setZone: true });
   const period = Duration.fromISO(periodText.replace(",", "."));
-  if (!Number.isSafeInteger(repetitions) || !start.isValid || !period.isValid) return undefined;
-  return { repetitions, start, period };
+  if (!Number.isSafeInteger(repetitions) || !written.isValid || !period.isValid) return undefined;
+  const wallClock = wallClockOf(written);
+  const start = timeZone === "" ? written : inZone(wallClock, zoneOf(timeZone), written.offset);
+  return { repetitions, start, wallClock, period };
 }
 
 export function formatSchedule({ repetitions, start, period }: Schedule): string {
   return `R${repetitions === -1 ? "" : repetitions}/${start.toISO()}/${period.toISO()}`;
 }
 
+/** Pads the one-digit fields that upstream accepts in a start: `2030-1-5T3:00Z` becomes `2030-01-05T03:00Z`. */
+export function withPaddedStart(text: string): string {
+  return text.replace(/(?<=^R\d*\/\d{4})-\d{1,2}(-\d{1,2})?(T\d{1,2}(:\d{1,2}){0,2})?(?!\d)/, (fields) =>
+    fields.replace(/(?<!\d)\d(?!\d)/g, "0$&"),
+  );
+}
+
+export function hasEmptyStart(text: string): boolean {
+  return /^R\d*\/\//.test(text);
+}
+
 /**
- * The schedule after a run that is launched at `now`: one repetition less whatever number of periods was missed, and the
- * first start after `now`. Days, months and years follow the zone's calendar, so 03:00 stays 03:00 over a change of the
- * clocks.
+ * The schedule with its first start after `nowMs`.
+ * @param used repetitions to subtract; a launch uses one, however many periods were missed
+ * @param origin an earlier state of the schedule to count from. Counting from the last run would keep an adjustment for
+ *   good: 02:30 moved to 03:30 by daylight saving time, or the 31st moved to the 28th by February.
  */
-export function advance(schedule: Schedule, now: DateTime): Schedule {
-  const { repetitions, start, period } = schedule;
-  const left = repetitions === -1 ? -1 : Math.max(0, repetitions - 1);
-  const next = firstAfter(now, start, period);
+export function advance(schedule: Schedule, nowMs: number, used = 1, origin = schedule): Schedule {
+  const { repetitions, period } = schedule;
+  const left = repetitions === -1 ? -1 : Math.max(0, repetitions - used);
+  if (period.toMillis() === 0) return { ...schedule, repetitions: left };
+  const start = occurrence(origin, countUntil(origin, Math.max(nowMs, schedule.start.toMillis())));
   // Beyond what a date can say there are no more runs.
-  return next.isValid ? { repetitions: left, start: next, period } : { ...schedule, repetitions: 0 };
+  if (!start.isValid) return { ...schedule, repetitions: 0 };
+  return { repetitions: left, start, wallClock: wallClockOf(start), period };
 }
 
-function firstAfter(now: DateTime, start: DateTime, period: Duration): DateTime {
-  const second = start.plus(period);
-  if (!second.isValid) return second;
-  const periodMs = second.toMillis() - start.toMillis();
-  if (periodMs <= 0) return start;
-  // Calendar periods differ in length by some days at most: an estimate from below, then step by step.
-  const followsCalendar = period.years > 0 || period.months > 0 || period.weeks > 0 || period.days > 0;
-  const estimate = ((now.toMillis() - start.toMillis()) / periodMs) * (followsCalendar ? 0.9 : 1);
-  let count = Math.max(1, Math.floor(estimate));
-  while (multiple(start, period, count) <= now) count++;
-  return multiple(start, period, count);
+/** How many starts lie at or before `ms`, whatever the repetitions; infinitely many for a period of zero. */
+export function countUntil(schedule: Schedule, ms: number): number {
+  const elapsedMs = ms - schedule.start.toMillis();
+  if (elapsedMs < 0) return 0;
+  const averageMs = schedule.period.reconfigure({ conversionAccuracy: "longterm" }).as("milliseconds");
+  if (averageMs === 0) return Number.POSITIVE_INFINITY;
+  let index = Math.floor(elapsedMs / averageMs);
+  while (index > 0 && !(occurrence(schedule, index).toMillis() <= ms)) index--;
+  while (occurrence(schedule, index).toMillis() <= ms) index++;
+  return index;
 }
 
-function multiple(start: DateTime, period: Duration, count: number): DateTime {
-  return start.plus(period.mapUnits((value) => value * count));
+/** The start that is `index` periods after the first. Days, months and years follow the calendar; hours are exact. */
+export function occurrence({ start, wallClock, period }: Schedule, index: number): DateTime {
+  if (index === 0) return start;
+  const { months, days, ms } = partsOf(period);
+  if (months === 0 && days === 0) return start.plus(ms * index);
+  return inZone(wallClock.plus({ months: months * index, days: days * index }), start.zone).plus(ms * index);
 }
 
-function parseStart(text: string, timeZone: string): DateTime {
-  if (text === "") return DateTime.utc().minus({ seconds: 1 });
-  const start = DateTime.fromISO(text, { zone: "utc", setZone: true });
-  return timeZone === "" ? start : start.setZone(zoneOf(timeZone), { keepLocalTime: true });
+/** Whether two periods give the same starts, as `PT1H` and `PT60M` do. */
+export function isSamePeriod(one: Duration, other: Duration): boolean {
+  const [a, b] = [partsOf(one), partsOf(other)];
+  return a.months === b.months && a.days === b.days && a.ms === b.ms;
 }
 
-/** As Java reads time-zone ids: names, `GMT+2`, `GMT-03:30`; anything else is GMT. */
-function zoneOf(id: string): Zone {
-  const [, sign, hours, minutes = "0"] = /^GMT([+-])(\d{1,2}):?(\d{2})?$/.exec(id) ?? [];
-  if (hours !== undefined && Number(hours) < 24 && Number(minutes) < 60) {
-    const offset = Number(hours) * 60 + Number(minutes);
-    return FixedOffsetZone.instance(sign === "-" ? -offset : offset);
-  }
-  return IANAZone.isValidZone(id) ? IANAZone.create(id) : FixedOffsetZone.utcInstance;
+function partsOf({ years, months, weeks, days, hours, minutes, seconds, milliseconds }: Duration) {
+  const ms = ((hours * 60 + minutes) * 60 + seconds) * 1000 + milliseconds;
+  return { months: years * 12 + months, days: weeks * 7 + days, ms };
+}
+
+function wallClockOf(time: DateTime): DateTime {
+  return time.setZone("utc", { keepLocalTime: true });
+}
+
+/**
+ * The moment at which the zone's clocks show `wallClock`. A skipped time moves forward by the length of the gap.
+ * @param offset chooses between the two moments of a repeated time; otherwise the first one is used
+ */
+function inZone(wallClock: DateTime, zone: Zone, offset?: number): DateTime {
+  const time = wallClock.setZone(zone, { keepLocalTime: true });
+  if (!time.isValid) return time;
+  const candidates = time.getPossibleOffsets();
+  return candidates.find((each) => each.offset === offset) ?? DateTime.min(...candidates) ?? time;
 }

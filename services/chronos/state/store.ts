@@ -3,8 +3,9 @@ import { inChunks } from "@drover/lib/framework/in-chunks";
 import { HttpError } from "@drover/lib/http/reply";
 import type { MultiOperation, ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
+import { assertSupportedFormat, claimFormat, type DataFormat } from "@drover/lib/zookeeper/format-version";
 import type { Job } from "../model/job";
-import { type Activity, type JobRecord, noActivity } from "../model/run";
+import { type Activity, type DetachedTask, type JobRecord, noActivity } from "../model/run";
 
 /** What one change does to one job; without `after` the job goes. */
 export interface RecordChange {
@@ -20,6 +21,9 @@ export class FencedError extends Error {
     this.name = "FencedError";
   }
 }
+
+/** Raise the version when an earlier release would misread the data. Optional fields that it ignores need no new one. */
+const format: DataFormat = { service: "Chronos", version: 1 };
 
 /** ZooKeeper's default limit of a packet is 1 MiB; one change may touch several nodes. */
 const maxDefinitionBytes = 256 * 1024;
@@ -47,12 +51,28 @@ export class Store {
     private readonly path: string,
   ) {}
 
-  /** Takes the state over from any former leader and reads it. */
+  /** Writes nothing. @throws UnsupportedFormatError when a newer release wrote the data */
+  async assertReadable(): Promise<void> {
+    await assertSupportedFormat(this.client, this.path, format);
+  }
+
+  /**
+   * Takes the state over from any former leader and reads it.
+   * @throws UnsupportedFormatError when a newer release wrote the data
+   */
   async open(): Promise<JobRecord[]> {
-    for (const folder of ["jobs", "runs", "framework", "revision"]) await this.client.mkdirp(`${this.path}/${folder}`);
+    await claimFormat(this.client, this.path, format);
+    for (const node of ["jobs", "runs", "detached", "framework", "revision"]) {
+      await this.client.mkdirp(`${this.path}/${node}`);
+    }
     this.version = await this.client.set(this.revision, this.marker());
     const nodes = await this.client.children(`${this.path}/jobs`);
     return inChunks(nodes, (node) => this.read(node));
+  }
+
+  async detachedTasks(): Promise<DetachedTask[]> {
+    const { data } = await this.client.get(`${this.path}/detached`);
+    return data.length > 0 ? (JSON.parse(data.toString("utf8")) as DetachedTask[]) : [];
   }
 
   async frameworkId(): Promise<string | undefined> {
@@ -67,10 +87,15 @@ export class Store {
 
   /**
    * Writes all or nothing, after all earlier writes.
+   * @param detached replaces the stored list, if given
    * @throws FencedError when another instance has taken over, ZookeeperError when ZooKeeper cannot be reached
    */
-  commit(changes: readonly RecordChange[]): Promise<void> {
-    return this.write(changes.flatMap((change) => this.operations(change)));
+  commit(changes: readonly RecordChange[], detached?: readonly DetachedTask[]): Promise<void> {
+    const operations = changes.flatMap((change) => this.operations(change));
+    if (detached) {
+      operations.push({ type: "set", path: `${this.path}/detached`, data: Buffer.from(JSON.stringify(detached)) });
+    }
+    return this.write(operations);
   }
 
   /**
@@ -99,10 +124,7 @@ export class Store {
       this.client.get(`${this.path}/jobs/${node}`),
       this.client.get(`${this.path}/runs/${node}`),
     ]);
-    return {
-      job: JSON.parse(job.data.toString("utf8")) as Job,
-      activity: { ...noActivity, ...(JSON.parse(activity.data.toString("utf8")) as Activity) },
-    };
+    return decodeRecord(job.data, activity.data);
   }
 
   private operations({ name, before, after }: RecordChange): MultiOperation[] {
@@ -170,6 +192,14 @@ export class Store {
 function bytesOf(operation: MultiOperation): number {
   const dataBytes = "data" in operation ? (operation.data?.length ?? 0) : 0;
   return operationBytes + Buffer.byteLength(operation.path) + dataBytes;
+}
+
+/** Reads the data of a job's nodes in `jobs` and `runs`. */
+export function decodeRecord(job: Buffer, activity: Buffer): JobRecord {
+  return {
+    job: JSON.parse(job.toString("utf8")) as Job,
+    activity: { ...noActivity, ...(JSON.parse(activity.toString("utf8")) as Activity) },
+  };
 }
 
 /** @throws HttpError 400 when the definition is too large to be stored */

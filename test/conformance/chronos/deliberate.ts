@@ -46,6 +46,9 @@ export const deliberate: readonly Deliberate[] = [
   { where: /^definitions\/(nulls|zone-null)\.read \/\w+: "null"/, why: "means that the field is left out" },
   { where: /^definitions\/schedule-null status: 400/, why: "means that the field is left out" },
   { where: /^definitions\/async\.read \/async/, why: "a field of 2.x that counts here" },
+  { where: /^definitions\/schedule-cron status: 400/, why: "cron expressions are accepted" },
+  { where: /^definitions\/zone-(nonsense|offset)(\.read)? status: 20/, why: "unknown time zones are rejected" },
+  { where: /^ending\/update-to-nonsense-zone status: 204/, why: "unknown time zones are rejected" },
   // Updates.
   { where: /^updates\/(3|4)-/, why: "checked as a new job is" },
   { where: /^updates\/8-unknown-parent \/message/, why: "names the parents" },
@@ -57,4 +60,5 @@ export const deliberate: readonly Deliberate[] = [
   { where: /^dependencies\/create-unknown-parent\.read status/, why: "shown, so that it can be mended or deleted" },
   { where: /^dependencies\/delete-[23]-.*-jobs \//, why: "keep all their fields" },
   { where: /^dependencies\/delete-[23]-.*-(csv|dot) /, why: "has no parents in the graph either" },
+  { where: /^dependencies\/delete-[23]-.*-summary \/jobs\/[02]\//, why: "a child keeps its other parents" },
 ];

@@ -105,12 +105,12 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(body).not.toHaveProperty("nonsense");
   });
 
-  test("POST iso8601 again replaces the whole job: what is not said falls back", async () => {
+  test("POST iso8601 again replaces the definition and keeps the counters", async () => {
     const name = `${prefix}replaced`;
     await post(api(), "iso8601", { name, schedule: later, command: "a", owner: "x", successCount: 7 });
     expect(await api().job(name)).toMatchObject({ successCount: 7 });
     await post(api(), "iso8601", { name, schedule: later, command: "b" });
-    expect(await api().job(name)).toMatchObject({ command: "b", owner: "", successCount: 0 });
+    expect(await api().job(name)).toMatchObject({ command: "b", owner: "", successCount: 7 });
   });
 
   test("POST dependency: a job after others; the other call turns it into a scheduled one, and back", async () => {

@@ -1,0 +1,109 @@
+import { createLogger } from "@drover/lib/log";
+import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
+import type { Offer, Operation, TaskState, TaskStatus } from "@drover/lib/mesos/types";
+import { Clock } from "../leader/clock";
+import { changeJobs, type JobActions } from "../leader/job-actions";
+import { JobBook } from "../leader/job-registry";
+import { Launcher } from "../leader/launcher";
+import type { Leader } from "../leader/leader";
+import { Statistics } from "../leader/statistics";
+import { TaskTracker } from "../leader/task-tracker";
+import { readDependentJob, readScheduledJob } from "../model/job-request";
+import { jobView } from "../model/job-view";
+import { Store } from "../state/store";
+import { MemoryZookeeper } from "./memory-zookeeper";
+
+const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
+const rules = { retryMs: 0, disableAfter: 0, historyLimit: 5 };
+const log = createLogger("chronos", "silent");
+
+export const statePath = "/chronos/state/state";
+
+/** A schedule that no test reaches. */
+export const never = "R/2999-01-01T00:00:00Z/P1D";
+
+const offer: Offer = {
+  id: { value: "offer" },
+  framework_id: { value: "framework" },
+  agent_id: { value: "agent" },
+  hostname: "slave-000",
+  resources: ["cpus", "mem", "disk"].map((name) => ({ name, type: "SCALAR", scalar: { value: 10_000 } })),
+};
+
+/** The leader's parts with the test in the place of Mesos: it sends the offers and the status updates. */
+export class SimulatedChronos {
+  readonly actions: JobActions;
+  readonly tracker: TaskTracker;
+
+  private constructor(
+    readonly zookeeper: MemoryZookeeper,
+    readonly book: JobBook,
+  ) {
+    const statistics = new Statistics();
+    this.tracker = new TaskTracker({ book, statistics, rules, log, kill: () => {} });
+    this.actions = changeJobs({ book, statistics, kill: () => {} } as unknown as Leader, rules.historyLimit);
+  }
+
+  static async start(zookeeper = new MemoryZookeeper()): Promise<SimulatedChronos> {
+    const store = new Store(zookeeper.client, statePath);
+    const book = new JobBook(store, () => {});
+    book.load(await store.open(), await store.detachedTasks());
+    return new SimulatedChronos(zookeeper, book);
+  }
+
+  /** A new leader, which knows only what was stored. */
+  failOver(): Promise<SimulatedChronos> {
+    return SimulatedChronos.start(this.zookeeper);
+  }
+
+  async post(...jobs: Record<string, unknown>[]): Promise<void> {
+    for (const job of jobs) {
+      const read = "parents" in job ? readDependentJob : readScheduledJob;
+      await this.actions.put(read(Buffer.from(JSON.stringify(job)), defaults));
+    }
+  }
+
+  /** The answer to `GET job/<name>`. */
+  job(name: string): Record<string, unknown> {
+    const record = this.book.get(name);
+    if (record === undefined) throw new Error(`there is no job ${name}`);
+    return jobView(record.job);
+  }
+
+  /** Queues what is due and offers room for everything. @returns the ids of the launched tasks */
+  async launch(): Promise<string[]> {
+    const pending: Promise<unknown>[] = [];
+    const watch = (work: Promise<unknown>) => void pending.push(work);
+    const clock = new Clock(this.book, 60_000, watch);
+    clock.look();
+    clock.close();
+    const taskIds: string[] = [];
+    const accept = async (_: unknown, operations: Operation[]) => {
+      const tasks = operations.flatMap((each) => (each.type === "LAUNCH" ? each.launch.task_infos : []));
+      taskIds.push(...tasks.map(({ task_id }) => task_id.value));
+    };
+    const driver = { accept, decline: async () => {} } as unknown as SchedulerDriver;
+    new Launcher({ book: this.book, driver, role: "*", log, watch }).onOffers([offer]);
+    await Promise.all(pending);
+    for (const taskId of taskIds) await this.update(taskId, "TASK_RUNNING");
+    return taskIds;
+  }
+
+  /** Launches what is due and lets it succeed. @returns the names of the jobs that ran */
+  async runDue(): Promise<string[]> {
+    const taskIds = await this.launch();
+    for (const taskId of taskIds) await this.update(taskId, "TASK_FINISHED");
+    return taskIds.map((taskId) => taskId.split(":")[3] ?? "");
+  }
+
+  /** Requests a run by hand. @returns its task id, or undefined if it has to wait */
+  async run(name: string): Promise<string | undefined> {
+    await this.actions.runNow(name, undefined);
+    return (await this.launch()).find((taskId) => taskId.split(":")[3] === name);
+  }
+
+  update(taskId: string | undefined, state: TaskState, reason?: TaskStatus["reason"]): Promise<void> {
+    if (taskId === undefined) throw new Error("no task was launched");
+    return this.tracker.update({ task_id: { value: taskId }, agent_id: offer.agent_id, state, reason });
+  }
+}
