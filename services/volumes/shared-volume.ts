@@ -5,8 +5,11 @@ import { command } from "./kernel/command";
 /** The mount on the machine itself, whose first process this container sees. */
 const mountPoint = `/proc/1/root${sharedVolume.mountPoint}`;
 
-/** Size and use in bytes, then a line for each copy: GlusterFS' client tells of itself in a folder that no list shows. */
-const look = `timeout 2 df --block-size=1 --output=size,used ${mountPoint} | tail -n 1
+/**
+ * Prints block size, blocks and free blocks, then a line for each copy from a hidden folder of GlusterFS' client. It uses
+ * `stat`, because `df` rejects a mount that is missing from this container's mount table.
+ */
+const look = `timeout 2 stat --file-system --format='%S %b %f' ${mountPoint} &&
 timeout 2 grep -h '^connected' ${mountPoint}/.meta/graphs/active/${sharedVolume.name}-client-*/private`;
 
 /** Who asks a volume without servers waits long; in processes of their own that harms nobody. */
@@ -14,12 +17,14 @@ const answerLimitMs = 5_000;
 
 const gb = 1024 ** 3;
 
-/** Reads what {@link look} prints. */
-export function parseLook(text: string): SharedVolumeState {
+/** Parses what {@link look} prints; undefined when it has no sizes. */
+export function parseLook(text: string): SharedVolumeState | undefined {
   const [space = "", ...copies] = text.trim().split("\n");
-  const [size = 0, used = 0] = space.trim().split(/\s+/).map(Number);
+  if (!/^\d+ \d+ \d+$/.test(space)) return undefined;
+  const [blockBytes = 0, blocks = 0, free = 0] = space.split(" ").map(Number);
   const reached = copies.filter((line) => line.endsWith("1")).length;
-  return { sizeGb: size / gb, usedGb: used / gb, copies: copies.length, reached };
+  const toGb = (count: number) => (count * blockBytes) / gb;
+  return { sizeGb: toGb(blocks), usedGb: toGb(blocks - free), copies: copies.length, reached };
 }
 
 /** The shared volume as this slave sees it; undefined where it has none, or gets no answer. */
