@@ -34,6 +34,8 @@ export class Leases {
   private readonly process = randomUUID();
   private readonly held = new Set<string>();
   private readonly losing = new Map<string, Promise<void>>();
+  /** Volumes that are not held, but whose node may still be ours because ZooKeeper did not answer. */
+  private readonly unreleased = new Set<string>();
   private client: ZookeeperClient | undefined;
   private timeoutMs: number;
   /** When the last request was sent that was answered. */
@@ -72,14 +74,16 @@ export class Leases {
     const end = performance.now() + limitMs;
     let reason = "no session with ZooKeeper";
     for (;;) {
-      await this.losing.get(name);
+      while (this.losing.has(name)) await this.losing.get(name);
       if (this.held.has(name)) return;
+      this.unreleased.delete(name);
       try {
         const holder = await this.tryAcquire(name);
         if (!holder) return;
         reason = `${holder.slave} holds it since ${holder.since}; stop its container there first`;
       } catch (error) {
         reason = (error as Error).message;
+        this.unreleased.add(name);
       }
       if (performance.now() > end) {
         throw new Error(`the lease of volume ${name} could not be had within ${Math.round(limitMs)} ms: ${reason}`);
@@ -88,7 +92,7 @@ export class Leases {
     }
   }
 
-  /** Gives the lease up. When ZooKeeper cannot be reached it ends with the session. */
+  /** Gives the lease up. When ZooKeeper cannot be reached, that is retried in the background. */
   async release(name: string): Promise<void> {
     if (!this.held.delete(name)) return;
     await this.remove(name);
@@ -154,7 +158,8 @@ export class Leases {
       await client.remove(this.path(name), version);
     } catch (error) {
       if (!isZookeeperError(error, "NO_NODE")) {
-        this.args.log.warn({ volume: name, error: (error as Error).message }, "the lease ends with the session only");
+        this.args.log.warn({ volume: name, error: (error as Error).message }, "cannot release the lease; retrying");
+        this.unreleased.add(name);
       }
     }
   }
@@ -197,7 +202,9 @@ export class Leases {
    */
   private async beat(): Promise<void> {
     const client = this.client;
-    if (!client || this.held.size === 0) return;
+    if (!client) return;
+    this.retryReleases();
+    if (this.held.size === 0) return;
     const sentMs = performance.now();
     try {
       await client.multi([{ type: "check", path: this.folder() }]);
@@ -212,6 +219,18 @@ export class Leases {
       }
     } catch {
       // Silence is what look() counts.
+    }
+  }
+
+  /** A session that survives a short outage would otherwise keep these nodes, and their volumes, for ever. */
+  private retryReleases(): void {
+    for (const name of this.unreleased) {
+      if (this.losing.has(name)) continue;
+      this.unreleased.delete(name);
+      this.losing.set(
+        name,
+        this.remove(name).finally(() => this.losing.delete(name)),
+      );
     }
   }
 
