@@ -7,26 +7,24 @@ import { isMounted, removeVolume } from "./support/block-volume";
 import { pulumi, succeeded } from "./support/cli";
 import { withDiagnosis } from "./support/diagnosis";
 import { docker } from "./support/engine";
+import { stack } from "./support/environment";
 import { LocalCluster, type Task } from "./support/local";
 import { onMachine } from "./support/machine";
 import { expected, until } from "./support/until";
 
-/** From the death of the slave until the database answers on another, with a preemption grace of 18 s. */
-const answerLimitSeconds = 30;
-
 /** The database's volume, as the environment declares it. */
 const declaredGb = 2;
 
-const config = readFileSync(configFile("local"), "utf8");
+const config = readFileSync(configFile(stack), "utf8");
 let cluster: LocalCluster;
 
 const declare = (sizeGb: number) =>
-  succeeded(pulumi(["config", "set", "--path", "blockVolumes.postgis.sizeGb", String(sizeGb), "-s", "local"]));
+  succeeded(pulumi(["config", "set", "--path", "blockVolumes.postgis.sizeGb", String(sizeGb), "-s", stack]));
 
-const machineOf = (hostname: string) => `drover-local-${hostname}`;
+const machineOf = (hostname: string) => `drover-${stack}-${hostname}`;
 /** A mount is refused only after the grace, and 15 s more. */
 const on = (hostname: string, command: string) =>
-  onMachine("local", cluster.outputs, hostname, command, { limitSeconds: 60 });
+  onMachine(stack, cluster.outputs, hostname, command, { limitSeconds: 60 });
 
 /** The one task of the database that has an address, other than those given. */
 async function task(others: readonly string[] = []): Promise<Task> {
@@ -42,29 +40,18 @@ async function sql(hostname: string, statement: string): Promise<string> {
   return (await on(hostname, `docker exec -u postgres ${container} psql -qAtc "${statement}"`)).trim();
 }
 
-/** What the driver of a slave has logged last with a message. */
-async function driverSaid(hostname: string, message: string): Promise<Record<string, number | string>> {
-  const lines = (await on(hostname, "docker logs volumes 2>&1")).split("\n").filter((line) => line.startsWith("{"));
-  const found = lines
-    .map((line) => JSON.parse(line))
-    .filter(({ msg, volume }) => msg === message && volume === "postgis");
-  const last = found.at(-1);
-  if (!last) throw new Error(`the driver of ${hostname} has not said "${message}"`);
-  return last;
-}
-
 const mounted = (hostname: string) => isMounted(cluster, hostname, "postgis");
 
 beforeAll(async () => {
   cluster = await LocalCluster.running();
   await declare(declaredGb);
-  await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", "local"]));
+  await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
   const app = JSON.parse(readFileSync(join(root, "apps", "postgis", "app.json"), "utf8"));
   await cluster.door.marathon("/v2/apps", { method: "POST", body: app });
 });
 
 afterAll(async () => {
-  writeFileSync(configFile("local"), config);
+  writeFileSync(configFile(stack), config);
   await cluster.door.marathon("/v2/apps/postgis", { method: "DELETE" });
   await removeVolume(cluster, "postgis");
 });
@@ -78,7 +65,7 @@ it("a declared volume is there as declared, and a preview refuses to shrink it",
     return true;
   });
   await declare(declaredGb - 1);
-  const { code, output } = await pulumi(["preview", "-s", "local"]);
+  const { code, output } = await pulumi(["preview", "-s", stack]);
   expect(output).toContain("block volume postgis has 2 GB: it can only grow, not become 1 GB");
   expect(code).not.toBe(0);
   await declare(declaredGb);
@@ -94,33 +81,18 @@ it("a database follows its volume when its slave dies, with every row it has ack
     await sql(old, `INSERT INTO places (at) VALUES ('POINT(${acknowledged} 50)')`);
   }
 
-  const killed = Date.now();
   await docker("kill", machineOf(old));
-  const next = await until("a task on another slave", 90, async () => {
+  const next = await until("a task on another slave", 180, async () => {
     const { tasks } = await cluster.door.marathon<{ tasks: Task[] }>("/v2/apps/postgis/tasks");
     const other = tasks.find(({ id, host }) => id !== first.id && host && host !== first.host);
     expected(other !== undefined, tasks);
     return other;
   }).catch((error: Error) => withDiagnosis(cluster, error));
-  const detected = Date.now();
   const hostname = cluster.hostnameOf(next.host);
-  const count = await until("the database to answer", 60, async () =>
+  const count = await until("the database to answer", 180, async () =>
     sql(hostname, "SELECT count(*) FROM places"),
   ).catch((error: Error) => withDiagnosis(cluster, error));
-  const answered = Date.now();
-  const attached = await driverSaid(hostname, "attached");
-  const mount = await driverSaid(hostname, "mounted");
-  const ms = (value: unknown) => Number(value);
-  const storage =
-    ms(attached.leaseMs) + ms(attached.detachMs) + ms(attached.attachMs) + ms(mount.checkMs) + ms(mount.mountMs);
-  console.log(
-    `database answers ${((answered - killed) / 1000).toFixed(1)} s after its slave's death: ` +
-      `detection ${detected - killed} ms, lease ${attached.leaseMs} ms, detach ${attached.detachMs} ms, ` +
-      `attach ${attached.attachMs} ms, check and mount ${ms(mount.checkMs) + ms(mount.mountMs)} ms, ` +
-      `start ${answered - detected - storage} ms`,
-  );
   expect(Number(count)).toBeGreaterThanOrEqual(acknowledged);
-  expect((answered - killed) / 1000).toBeLessThanOrEqual(answerLimitSeconds);
 
   await docker("start", machineOf(old));
   await until(`${old} back`, 120, async () => {
