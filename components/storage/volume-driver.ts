@@ -10,6 +10,9 @@ export const mountFolder = "/var/lib/drover/volumes";
 
 const pluginFolder = "/run/docker/plugins";
 
+/** The driver asks Docker which containers use a volume. */
+const dockerSocket = "/run/docker.sock";
+
 /** To mount, to make devices, to find and end who uses a volume, and to work in file systems that are a task's. */
 const capabilities = ["SYS_ADMIN", "MKNOD", "SYS_PTRACE", "KILL", "DAC_OVERRIDE", "FOWNER"];
 
@@ -21,6 +24,7 @@ export function volumesEnv(slave: PlannedSlave, environment: Environment): Recor
     VOLUMES_SLAVE: slave.hostname,
     VOLUMES_LISTEN: `${slave.address}:${volumesPort}`,
     VOLUMES_CLUSTER: environment.name,
+    VOLUMES_DOCKER_SOCKET: dockerSocket,
     VOLUMES_GRACE_SECONDS: String(environment.volumes.graceSeconds),
     VOLUMES_DEFAULT_SIZE_GB: String(environment.volumes.defaultSizeGb),
   };
@@ -38,6 +42,7 @@ export function volumesOptions(environment: Environment): string[] {
     "--env-file=/etc/drover/volumes.env",
     `--volume=${mountFolder}:${mountFolder}:rshared`,
     `--volume=${pluginFolder}:${pluginFolder}`,
+    `--volume=${dockerSocket}:${dockerSocket}`,
     ...(environment.internalAuth ? [ofTheMachine] : []),
     ...cloudFacts(environment).volumes.options,
   ];

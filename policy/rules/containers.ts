@@ -38,6 +38,9 @@ export const containerLogs = containerRule(
     boundedLogs ? undefined : `container ${name} has unbounded logs: set the driver json-file or local and max-size`,
 );
 
+/** The volume driver asks Docker which containers use a volume. It is root on its slave with or without the socket. */
+const volumeDriver = "volumes";
+
 /** Whoever reaches the Docker engine is root on the machine. */
 export const dockerSocket = containerRule(
   {
@@ -47,7 +50,7 @@ export const dockerSocket = containerRule(
   },
   ({ name, hostPaths }, { environment }) => {
     const path = hostPaths.find((host) => /\/docker\.sock$/.test(host) || ["/", "/run", "/var/run"].includes(host));
-    return path === undefined || environment.policy.dockerSocket.includes(name)
+    return path === undefined || [volumeDriver, ...environment.policy.dockerSocket].includes(name)
       ? undefined
       : `container ${name} reaches the Docker engine by ${path}: list it in drover:policy.dockerSocket if it must`;
   },

@@ -8,7 +8,7 @@ import type { Driver } from "./driver";
 import { canonicalName } from "./volume-name";
 
 /** What Docker's protocol has no call for, by the words an operator types. */
-const usage = `grow <volume> <size in GB> | snapshot <volume> <snapshot> | remove-snapshot <snapshot> | let-go`;
+const usage = `grow <volume> <size in GB> | snapshot <volume> <snapshot> | remove-snapshot <snapshot> | fsck <volume> | let-go`;
 
 const body = z.object({ args: z.array(z.string()) });
 
@@ -25,6 +25,9 @@ async function perform(driver: Driver, [verb, ...args]: readonly string[]): Prom
   if (verb === "remove-snapshot" && args.length === 1) {
     await driver.removeSnapshot(canonicalName(first, "snapshot"));
     return `${first} is removed`;
+  }
+  if (verb === "fsck" && args.length === 1) {
+    return `${await driver.repair(canonicalName(first))}${first} was checked and can be mounted`;
   }
   if (verb === "let-go" && args.length === 0) {
     await driver.letGoOfAll();

@@ -1,13 +1,21 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { request } from "node:http";
 import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { createLogger } from "@drover/lib/log";
 import { waitFor } from "@drover/lib/test/wait";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { ZookeeperClient } from "@drover/lib/zookeeper/client";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import type { Backend, CloudVolume, VolumeSpec } from "./cloud/backend";
 import { Driver } from "./driver";
 import { Leases } from "./lease/leases";
 import { LocalVolume } from "./local-volume";
+import { pluginApi } from "./plugin/api";
+import { VolumeOwners } from "./plugin/names";
+import { listenOnSocket } from "./plugin/socket";
 
 const spec: VolumeSpec = { name: "v", sizeGb: 1, fs: "ext4", encrypted: false };
 const log = createLogger("volumes-test", "silent");
@@ -23,6 +31,7 @@ class OneVolume implements Backend {
   snapshot = async () => {};
   snapshots = async () => [];
   removeSnapshot = async () => {};
+  recordFormat = async () => {};
   grow = async () => {};
   find = async () => this.volume;
   list = async () => (this.volume ? [this.volume] : []);
@@ -68,11 +77,11 @@ afterAll(() => zookeeper.remove());
 
 beforeEach(() => {
   cloud = new OneVolume();
-  const graceMs = 2_000;
+  const graceMs = 6_000;
   const at = { servers: [zookeeper.server], path: "/volumes" };
   const onLost = (name: string, cutAtMs: number) => driver.fence(name, cutAtMs);
   leases = new Leases({ zookeeper: at, slave: "slave-000", graceMs, onLost, log });
-  const local = (name: string) => new Diskless(name, "/nowhere", log);
+  const local = (name: string) => new Diskless(name, "/nowhere", async () => [], log);
   driver = new Driver({ backend: cloud, leases, local, graceMs, log });
   leases.start();
 });
@@ -109,6 +118,47 @@ test("a volume is given up although its cloud does not detach it, so that its le
   cloud.detach = () => Promise.reject(new Error("no answer"));
   await driver.fence("v", performance.now());
   expect(driver.path("v")).toBeUndefined();
+});
+
+test("a mount that Docker gave up on releases its lease and its attachment", async () => {
+  const folder = await mkdtemp(join(tmpdir(), "volumes-"));
+  const socketPath = join(folder, "rexray.sock");
+  const plugin = pluginApi({ name: "rexray", owners: new VolumeOwners(), driver, defaultSizeGb: 1, log });
+  const server = await listenOnSocket(plugin.handle, socketPath);
+  try {
+    const disconnected = new Promise((resolve) => server.on("connection", (socket) => socket.on("close", resolve)));
+    const call = request({ socketPath, method: "POST", path: "/VolumeDriver.Mount" }).on("error", () => {});
+    cloud.whileAttaching = async () => {
+      call.destroy();
+      await disconnected;
+    };
+    call.end(JSON.stringify({ Name: "v", ID: "1" }));
+    await disconnected;
+    await waitFor("the lease to be released", async () => (await leases.holders()).size === 0, 30_000);
+    expect(cloud.volume?.attachedTo).toEqual([]);
+  } finally {
+    server.close();
+    await rm(folder, { recursive: true });
+  }
+});
+
+test("a failed mount releases its lease even when the cloud does not detach the volume", async () => {
+  cloud.whileAttaching = () => Promise.reject(new Error("the disk did not appear"));
+  cloud.detach = () => Promise.reject(new Error("no answer"));
+  await expect(driver.mount("v", "1")).rejects.toThrow("the disk did not appear");
+  expect(await leases.holders()).toEqual(new Map());
+});
+
+test("a lease whose release ZooKeeper missed is released later", async () => {
+  await leases.acquire("v", 30_000);
+  const remove = vi.spyOn(ZookeeperClient.prototype, "remove").mockRejectedValueOnce(new Error("connection lost"));
+  try {
+    await leases.release("v");
+    await waitFor("the lease to be released", async () => (await leases.holders()).size === 0, 30_000);
+    expect(remove).toHaveBeenCalledTimes(2);
+  } finally {
+    remove.mockRestore();
+  }
 });
 
 test("a slave that is to go gives back what nothing uses, and says what something does", async () => {

@@ -1,8 +1,9 @@
 import { performance } from "node:perf_hooks";
+import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "@drover/lib/log";
 import { BadRequest } from "./bad-request";
 import type { Backend, CloudVolume, VolumeSpec } from "./cloud/backend";
-import { fillMounted, whileFrozen } from "./kernel/file-system";
+import { whileFrozen } from "./kernel/file-system";
 import { KeyedQueue } from "./keyed-queue";
 import type { Leases } from "./lease/leases";
 import type { LocalVolume } from "./local-volume";
@@ -26,6 +27,12 @@ const patienceMs = 15_000;
  */
 const lingerMs = 2_000;
 
+/** How often a volume in use is checked for growth, and for a container that exited without an Unmount call. */
+const watchMs = 5_000;
+
+/** Pause between two attempts to mount a volume that another container on this slave is using. */
+const conflictPollMs = 500;
+
 /** What an earlier process has mounted, and may no longer be, is cut off after this time. */
 const recoveryCutMs = 1_000;
 
@@ -34,7 +41,7 @@ export class Driver {
   private readonly queue = new KeyedQueue();
   /** Volumes that are attached here under our lease. */
   private readonly here = new Map<string, LocalVolume>();
-  private readonly lingering = new Map<string, NodeJS.Timeout>();
+  private readonly timers = new Map<string, NodeJS.Timeout>();
 
   constructor(private readonly args: DriverArgs) {}
 
@@ -84,29 +91,48 @@ export class Driver {
   }
 
   /**
-   * Mounts a volume for one container start, wherever it was before.
-   * @param id Docker's id of the start; the same id twice counts once
+   * Mounts a volume for one container, wherever it was before. Waits for another container that is using it to exit.
+   * @param id Docker's id of the mount; every call needs its own {@link unmount}
+   * @param abandoned aborted when Docker stops waiting. Docker sends no Unmount for such a call
    * @returns the folder with the data
+   * @throws BadRequest when another container on this slave keeps using the volume
    */
-  mount(name: string, id: string): Promise<string> {
-    return this.queue.run(name, async () => {
-      clearTimeout(this.lingering.get(name));
-      const known = this.here.get(name);
-      const local = known?.mounted && !known.isLost ? known : await this.attach(name);
-      local.ids.add(id);
-      return local.dataFolder;
-    });
+  async mount(name: string, id: string, abandoned?: AbortSignal): Promise<string> {
+    const deadline = performance.now() + this.args.graceMs;
+    for (;;) {
+      // Each attempt queues separately, so that the other container's Unmount gets its turn.
+      const { folder, conflict } = await this.queue.run(name, () => this.tryMount(name, id, abandoned));
+      if (folder !== undefined) return folder;
+      if (performance.now() > deadline) {
+        throw new BadRequest(
+          `cannot mount volume ${name}: ${conflict}. A block volume serves one container at a time; stop the other one first`,
+        );
+      }
+      await delay(conflictPollMs);
+    }
   }
 
-  /** Ends one container's use. After the last the file system is unmounted, and the volume detached a moment later. */
+  /** Ends one mount. After the last the file system is unmounted, and the volume detached a moment later. */
   unmount(name: string, id: string): Promise<void> {
     return this.queue.run(name, async () => {
       const local = this.here.get(name);
       if (!local) return;
-      local.ids.delete(id);
-      if (local.ids.size > 0) return;
-      if ((await local.users()).length === 0) await local.unmount();
-      this.letGoLater(name);
+      local.occupancy.release(id);
+      this.watch(name, lingerMs);
+      await local.occupancy.observe();
+      if (!local.occupancy.hasMounts && (await local.users()).length === 0) await local.unmount();
+    });
+  }
+
+  /** Runs fsck on a volume that no container uses, and repairs what it finds. @returns the tool's report */
+  repair(name: string): Promise<string> {
+    return this.queue.run(name, async () => {
+      await this.letGo(name);
+      const report = await this.attach(name, (local, volume, device) => local.repair(volume, device));
+      this.watch(name, lingerMs);
+      this.args.log.warn({ volume: name }, "checked and repaired");
+      await this.letGo(name);
+      return report;
     });
   }
 
@@ -125,15 +151,7 @@ export class Driver {
         }
         await backend.grow(volume, sizeGb);
         log.info({ volume: name, fromGb: volume.sizeGb, toGb: sizeGb }, "grown");
-        const local = this.here.get(name);
-        if (!local?.mounted) return false;
-        try {
-          await fillMounted(local.mounted.device, local.mounted.fs, local.mountPoint);
-          return true;
-        } catch (error) {
-          log.warn({ volume: name, error: (error as Error).message }, "the file system grows at the next mount");
-          return false;
-        }
+        return (await this.here.get(name)?.fill()) ?? false;
       }),
     );
   }
@@ -162,10 +180,14 @@ export class Driver {
 
   /** The lease is gone: stops what uses the volume here. Not queued, since what is under way may hang. */
   async fence(name: string, cutAtMs: number): Promise<void> {
-    clearTimeout(this.lingering.get(name));
     const local = this.here.get(name);
     if (!local) return;
     await local.giveUp(cutAtMs);
+    await this.forget(name);
+  }
+
+  /** Drops an unmounted volume, and detaches it if its cloud allows. */
+  private async forget(name: string): Promise<void> {
     this.here.delete(name);
     try {
       await this.detachHere(name);
@@ -209,20 +231,53 @@ export class Driver {
       await this.fence(name, performance.now() + recoveryCutMs);
       return;
     }
-    const users = await local.users();
-    log.warn({ volume: name, processes: users.length }, "found mounted");
-    if (users.length === 0) await this.letGo(name);
-    else this.letGoLater(name);
+    log.warn({ volume: name, processes: (await local.occupancy.observe()).length }, "found mounted");
+    this.watch(name, 0);
   }
 
-  /** Takes the lease, attaches the volume here and mounts it; by force where a holder that is gone has left it attached. */
-  private async attach(name: string): Promise<LocalVolume> {
+  private async tryMount(
+    name: string,
+    id: string,
+    abandoned?: AbortSignal,
+  ): Promise<{ folder?: string; conflict?: string }> {
+    abandoned?.throwIfAborted();
+    const known = this.here.get(name);
+    const local = known?.mounted && !known.isLost ? known : await this.attachAndMount(name, abandoned);
+    const conflict = await local.occupancy.conflict();
+    if (conflict) return { conflict };
+    abandoned?.throwIfAborted();
+    this.mustHold(name);
+    local.occupancy.grant(id);
+    return { folder: local.dataFolder };
+  }
+
+  private attachAndMount(name: string, abandoned?: AbortSignal): Promise<LocalVolume> {
+    const { backend } = this.args;
+    const use = async (local: LocalVolume, volume: CloudVolume, device: string) => {
+      await local.mount(volume, device, (formatted) => backend.recordFormat(volume, formatted));
+      await backend.mounted?.(device);
+      this.watch(name, lingerMs);
+      return local;
+    };
+    return this.attach(name, use, abandoned);
+  }
+
+  /**
+   * Takes the lease and attaches the volume here, by force where a holder that is gone has left it attached. Undoes both
+   * when that or `use` fails.
+   */
+  private async attach<T>(
+    name: string,
+    use: (local: LocalVolume, volume: CloudVolume, device: string) => Promise<T>,
+    abandoned?: AbortSignal,
+  ): Promise<T> {
     const { backend, leases, graceMs, local: open, log } = this.args;
     const startedMs = Date.now();
     await leases.acquire(name, graceMs + patienceMs);
     const leasedMs = Date.now();
     let local: LocalVolume | undefined;
     try {
+      abandoned?.throwIfAborted();
       // What could not be given up when its lease was lost.
       await this.here.get(name)?.unmount();
       const volume = await this.existing(name);
@@ -231,7 +286,6 @@ export class Driver {
       this.mustHold(name);
       const device = await backend.attach(volume);
       local = open(name);
-      local.attached(device, volume.fs);
       this.here.set(name, local);
       this.mustHold(name);
       const attachedMs = Date.now();
@@ -245,15 +299,14 @@ export class Driver {
         },
         "attached",
       );
-      await local.mount();
-      await backend.mounted?.(device);
-      return local;
+      return await use(local, volume, device);
     } catch (error) {
       // One that was known here when its lease was lost is being given up already.
       if (!local?.isLost) {
+        // The watch tries again if this unmount fails.
+        this.watch(name, lingerMs);
         await this.here.get(name)?.unmount();
-        await this.detachHere(name);
-        this.here.delete(name);
+        await this.forget(name);
         await leases.release(name);
       }
       throw error;
@@ -264,28 +317,27 @@ export class Driver {
     if (!this.args.leases.holds(name)) throw new Error(`the lease of volume ${name} was lost meanwhile; try again`);
   }
 
-  /** Lets the volume go once nothing uses it; containers that an earlier process saw start have no id here. */
-  private letGoLater(name: string): void {
-    clearTimeout(this.lingering.get(name));
-    const look = () =>
-      this.queue
-        .run(name, async () => {
-          const local = this.here.get(name);
-          if (!local || local.isLost || local.ids.size > 0) return;
-          if ((await local.users()).length > 0) this.letGoLater(name);
-          else await this.letGo(name);
-        })
-        .catch((error: Error) => {
-          this.args.log.error({ volume: name, error: error.message }, "detaching failed");
-          this.letGoLater(name);
-        });
-    this.lingering.set(name, setTimeout(look, lingerMs));
+  /** Checks an attached volume repeatedly: releases it once nothing uses it, and until then follows its device's size. */
+  private watch(name: string, afterMs: number): void {
+    const { backend, log } = this.args;
+    const check = async () => {
+      // A call that was queued ahead of this check has scheduled a later one.
+      if (this.timers.get(name) !== timer) return;
+      const local = this.here.get(name);
+      if (!local || local.isLost) return;
+      this.watch(name, watchMs);
+      if ((await local.occupancy.isVacant()) && (await local.users()).length === 0) return this.letGo(name);
+      if (local.mounted) await backend.refreshSize?.(local.mounted.device);
+      await local.fill();
+    };
+    const report = (error: Error) => log.error({ volume: name, error: error.message }, "periodic check failed");
+    const timer = setTimeout(() => this.queue.run(name, check).catch(report), afterMs).unref();
+    clearTimeout(this.timers.get(name));
+    this.timers.set(name, timer);
   }
 
   /** Unmounts, detaches, and gives the lease up. @throws BadRequest when a container uses the volume */
   private async letGo(name: string): Promise<void> {
-    clearTimeout(this.lingering.get(name));
-    this.lingering.delete(name);
     const local = this.here.get(name);
     if (!local) return;
     if ((await local.users()).length > 0) throw new BadRequest(`volume ${name} is in use on this slave`);

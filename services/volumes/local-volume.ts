@@ -4,19 +4,23 @@ import { performance } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
 import type { FileSystem } from "@drover/lib/block-volume";
 import type { Logger } from "@drover/lib/log";
+import type { CloudVolume, FormatRecord } from "./cloud/backend";
+import type { ActiveContainers } from "./docker-engine";
+import { formatOnce, fsckAdvice } from "./format-once";
 import { CommandError, command } from "./kernel/command";
 import {
   check,
   fillMounted,
   fillUnmounted,
-  format,
   mount,
   probe,
+  repair,
   shutDown,
   unmount,
   writeOut,
 } from "./kernel/file-system";
-import { ownMounts, usersOf } from "./kernel/mount-table";
+import { ownMounts, processesWith, sectorsOf } from "./kernel/mount-table";
+import { Occupancy } from "./occupancy";
 
 /** Data lies below this folder of the file system, as REX-Ray has it: lost+found is not in the way. */
 const dataName = "data";
@@ -26,23 +30,26 @@ const pollMs = 20;
 /** How long an unmount is tried again while the file system is busy, once nobody should use it any more. */
 const leaveLimitMs = 10_000;
 
-/** One volume on this slave: its device, its mount, who uses it. The kernel is asked, nothing is remembered. */
+/** One volume on this slave: its device, its mount, who uses it. */
 export class LocalVolume {
   readonly mountPoint: string;
   readonly dataFolder: string;
-  /** Docker's ids of the container starts that use it; those of an earlier driver process are only seen as users. */
-  readonly ids = new Set<string>();
-  private device: { path: string; fs: FileSystem } | undefined;
+  readonly occupancy: Occupancy;
+  /** Size of the device when the file system was last made to fill it. */
+  private filledSectors = 0;
+  private isFilled = false;
   private current: { device: string; fs: FileSystem; number: string } | undefined;
   private readonly ended = new AbortController();
 
   constructor(
     readonly name: string,
     folder: string,
+    containers: ActiveContainers,
     private readonly log: Logger,
   ) {
     this.mountPoint = join(folder, name);
     this.dataFolder = join(this.mountPoint, dataName);
+    this.occupancy = new Occupancy({ volume: name, containers, processes: () => this.dataUsers() });
   }
 
   /** The device and file system, while it is mounted. */
@@ -55,36 +62,33 @@ export class LocalVolume {
     return this.ended.signal.aborted;
   }
 
-  /** Says which device it is. @param fs what a blank one is formatted with */
-  attached(device: string, fs: FileSystem): void {
-    this.device = { path: device, fs };
-  }
-
   /** Takes over the mount of an earlier process. */
   async adopt(): Promise<void> {
     const words = ["--noheadings", "--output", "SOURCE,FSTYPE", "--mountpoint", this.mountPoint];
     const [device = "", fs] = (await command("findmnt", words)).stdout.trim().split(/\s+/);
-    this.attached(device, fs === "xfs" ? "xfs" : "ext4");
+    this.occupancy.inherit();
     await this.mountedNow(device, fs === "xfs" ? "xfs" : "ext4");
   }
 
-  /** Formats a blank device, checks one that is not, and mounts it. Does nothing when it is mounted. */
-  async mount(): Promise<void> {
-    if (this.current) return;
-    if (!this.device) throw new Error(`volume ${this.name} is not attached`);
-    const { path, fs: wanted } = this.device;
+  /**
+   * Formats a new volume or checks a used one, and mounts it.
+   * @param record stores the format record with the volume
+   */
+  async mount(volume: CloudVolume, path: string, record: (formatted: FormatRecord) => Promise<void>): Promise<void> {
     const { signal } = this.ended;
+    const log = this.log.child({ volume: this.name });
     const startedMs = Date.now();
-    const found = await probe(path, { signal });
-    const fs = found ?? wanted;
-    if (found) {
-      if (found !== wanted)
-        this.log.warn({ volume: this.name, found, wanted }, "the file system that is there is kept");
-      await check(path, fs, this.log.child({ volume: this.name }), { signal });
-      await fillUnmounted(path, fs, { signal });
+    const onUnrecorded = (error: Error) => log.warn({ error: error.message }, "cannot record the format");
+    const { fs, isNew } = await formatOnce({ volume, device: path, record, onUnrecorded, signal });
+    if (isNew) {
+      log.info({ device: path, fs }, "formatted");
     } else {
-      await format(path, fs, { signal });
-      this.log.info({ volume: this.name, device: path, fs }, "formatted");
+      if (fs !== volume.fs) log.warn({ found: fs, wanted: volume.fs }, "the file system that is there is kept");
+      await check(path, fs, log, { signal }).catch((error: Error) => {
+        signal.throwIfAborted();
+        throw new Error(`cannot mount volume ${this.name}: ${error.message}. ${fsckAdvice(this.name)}`);
+      });
+      await fillUnmounted(path, fs, { signal });
     }
     const checkedMs = Date.now();
     signal.throwIfAborted();
@@ -94,9 +98,38 @@ export class LocalVolume {
       await this.unmount();
       signal.throwIfAborted();
     }
-    if (fs === "xfs") await fillMounted(path, fs, this.mountPoint);
+    // This also covers a device that grew during the check. An ext4 that already fits is left as it is.
+    await this.fill();
     await mkdir(this.dataFolder, { recursive: true, mode: 0o755 });
     this.log.info({ volume: this.name, checkMs: checkedMs - startedMs, mountMs: Date.now() - checkedMs }, "mounted");
+  }
+
+  /**
+   * Grows the mounted file system if its device has grown. Each size is tried once.
+   * @returns false when the kernel refused; the file system then grows at the next mount
+   */
+  async fill(): Promise<boolean> {
+    if (!this.current) return false;
+    const { device, fs, number } = this.current;
+    const sectors = await sectorsOf(number);
+    if (sectors > this.filledSectors) {
+      this.filledSectors = sectors;
+      this.isFilled = await fillMounted(device, fs, this.mountPoint).then(
+        () => true,
+        (error: Error) => {
+          this.log.warn({ volume: this.name, error: error.message }, "the file system grows at the next mount");
+          return false;
+        },
+      );
+    }
+    return this.isFilled;
+  }
+
+  /** Runs fsck on the unmounted volume, and stops when the lease is lost. @returns the tool's report */
+  async repair({ fs, formatted }: CloudVolume, device: string): Promise<string> {
+    const options = { signal: this.ended.signal };
+    const recorded = formatted === "started" ? undefined : formatted;
+    return repair(device, (await probe(device, options)) ?? recorded ?? fs, options);
   }
 
   async unmount(): Promise<void> {
@@ -105,9 +138,16 @@ export class LocalVolume {
     this.current = undefined;
   }
 
-  /** Processes of containers that see the file system. */
+  /** Processes of containers that see the file system. Namespaces that have it at our own path are copies of the machine's. */
   async users(): Promise<number[]> {
-    return this.current ? usersOf(this.current.number, this.mountPoint) : [];
+    const number = this.current?.number;
+    return number ? processesWith(({ device, mountPoint }) => device === number && mountPoint !== this.mountPoint) : [];
+  }
+
+  /** The same without containers that merely see all of the machine's mounts, as monitoring agents do. */
+  private async dataUsers(): Promise<number[]> {
+    const number = this.current?.number;
+    return number ? processesWith(({ device, root }) => device === number && root !== "/") : [];
   }
 
   /**

@@ -9,6 +9,7 @@ import { LoopBackend } from "./cloud/loop/loop-backend";
 import { storeCommand } from "./cloud/loop/store-command";
 import { openBackend } from "./cloud/open-backend";
 import { ask, controlApi } from "./control";
+import { dockerEngine } from "./docker-engine";
 import { Driver } from "./driver";
 import { ownMounts } from "./kernel/mount-table";
 import { Leases } from "./lease/leases";
@@ -34,7 +35,8 @@ async function serve(settings: Settings, log: Logger): Promise<void> {
   const backend = await openBackend(settings);
   const onLost = (name: string, cutAtMs: number): Promise<void> => driver.fence(name, cutAtMs);
   const leases = new Leases({ zookeeper, slave, graceMs, onLost, log });
-  const local = (name: string) => new LocalVolume(name, settings.folder, log);
+  const containers = dockerEngine(settings.dockerSocket);
+  const local = (name: string) => new LocalVolume(name, settings.folder, containers, log);
   const driver: Driver = new Driver({ backend, leases, local, graceMs, log });
   leases.start();
   await driver.recoverMounts(await mountedIn(settings.folder), graceMs * (1 - fenceAfter));

@@ -30,6 +30,8 @@ export interface Settings {
   /** Where Docker looks for plugins. */
   pluginFolder: string;
   controlSocket: string;
+  /** The slave's Docker engine. Without it, a Mount call for a volume in use is always rejected. */
+  dockerSocket?: string;
   /** Where the cluster's network is told which volumes there are. */
   listen: { host: string; port: number };
   /** Who is told. Default: everybody. */
@@ -59,6 +61,7 @@ const FLAGS = {
   folder: textFlag("/var/lib/drover/volumes"),
   plugin_folder: textFlag("/run/docker/plugins"),
   control_socket: textFlag("/run/drover-volumes.sock"),
+  docker_socket: textFlag(),
   listen: requiredFlag(parseListen),
   http_credentials: optionalFlag(parseCredentials),
   default_size_gb: { parse: parseSizeGb, initial: "16" },
@@ -87,6 +90,7 @@ export function readSettings(environment: Record<string, string | undefined>): S
     folder: values.folder,
     pluginFolder: values.plugin_folder,
     controlSocket: values.control_socket,
+    dockerSocket: values.docker_socket,
     listen: values.listen,
     httpCredentials: values.http_credentials,
     defaultSizeGb: values.default_size_gb,

@@ -7,17 +7,21 @@ let all: VolumeSlaves;
 let slave: TestSlave;
 
 beforeAll(async () => {
-  all = await VolumeSlaves.start(["slave-000"], 4);
+  all = await VolumeSlaves.start(["slave-000"], 8);
   slave = all.first;
 }, 240_000);
 afterAll(() => all?.remove());
 
 const unused = (volume: string) =>
-  waitFor(`nothing of ${volume} on the slave`, async () => {
-    const mounts = (await slave.mounts()).filter((path) => path.endsWith(`/${volume}`));
-    const left = [...mounts, ...(await slave.devices(volume))];
-    return left.length === 0;
-  });
+  waitFor(
+    `nothing of ${volume} on the slave`,
+    async () => {
+      const mounts = (await slave.mounts()).filter((path) => path.endsWith(`/${volume}`));
+      const left = [...mounts, ...(await slave.devices(volume))];
+      return left.length === 0;
+    },
+    60_000,
+  );
 
 test.each([
   ["ext4", "drover"],
@@ -71,17 +75,68 @@ test("what is refused is named, and nothing is made", async () => {
   expect(await slave.sh("ls -A /var/lib/drover/block-store/volumes")).toBe("");
 });
 
-test("two containers share one mount, which goes with the last of them", async () => {
-  await slave.run("shared", "sleep 600", "-d", "--name=one");
-  await slave.run("shared", "sleep 600", "-d", "--name=two");
-  expect(await slave.mounts()).toHaveLength(1);
+test("a volume in use cannot be removed, and an unknown Unmount is harmless", async () => {
+  await slave.run("used", "sleep 600", "-d", "--name=one");
+  expect(await slave.call("VolumeDriver.Unmount", { Name: "used", ID: "unknown" })).toEqual({ Err: "" });
+  expect((await slave.call("VolumeDriver.Remove", { Name: "used" })).Err).toContain("in use on this slave");
+  expect(await slave.sh("docker exec one busybox touch /data/still-there")).toBe("");
   await slave.sh("docker rm -f one");
-  expect(await slave.sh("docker exec two busybox touch /data/still-there")).toBe("");
-  expect((await slave.call("VolumeDriver.Remove", { Name: "shared" })).Err).toContain("in use on this slave");
-  await slave.sh("docker rm -f two");
-  await unused("shared");
-  expect(await slave.call("VolumeDriver.Unmount", { Name: "shared", ID: "again" })).toEqual({ Err: "" });
-  await slave.sh("docker volume rm shared");
+  await unused("used");
+  await slave.sh("docker volume rm used");
+});
+
+test("a container that outlives its Docker engine keeps the volume, and one that dies with it does not", async () => {
+  await slave.killEngine("--live-restore");
+  await slave.run("restored", "echo kept >/data/file; sleep 600", "-d", "--name=survivor");
+  await slave.killEngine("--live-restore");
+  await expect(slave.run("restored", "true", "--rm")).rejects.toThrow("container survivor is using it");
+  expect(await slave.sh("docker cp survivor:/data/file - | tar -xO")).toBe("kept");
+  await slave.killEngine();
+  expect(await slave.run("restored", "cat /data/file", "--rm")).toBe("kept");
+  await unused("restored");
+  await slave.sh("docker rm survivor; docker volume rm restored");
+}, 240_000);
+
+test.each(["ext4", "xfs"])("a damaged %s volume is not formatted again, and fsck recovers its files", async (fs) => {
+  const name = `damaged-${fs}`;
+  await slave.sh(`docker volume create -d rexray -o fs=${fs} ${name}`);
+  await slave.run(name, "echo precious >/data/file", "--rm");
+  await slave.released(name);
+  await slave.sh(`dd if=/dev/zero of=${slave.folderOf(name)}/disk.img bs=2k count=1 conv=notrunc`);
+  await expect(slave.run(name, "true", "--rm")).rejects.toThrow(new RegExp(`it was formatted before.* fsck ${name}`));
+  await slave.control(`fsck ${name}`);
+  expect(await slave.run(name, "cat /data/file", "--rm")).toBe("precious");
+  await unused(name);
+  await slave.sh(`docker volume rm ${name}`);
+});
+
+test("a volume that is grown from outside the slave grows under its running container", async () => {
+  await slave.control("store make growing size=1 fs=xfs");
+  await slave.run("growing", "sleep 600", "-d", "--name=user");
+  await slave.control("store make growing size=3 fs=xfs");
+  const sizeMb = async () => Number(await slave.sh("docker exec user busybox df -m /data | awk 'END { print $2 }'"));
+  await waitFor("the larger file system", async () => (await sizeMb()) > 2900, 60_000, 500);
+  await slave.sh("docker rm -f user");
+  await unused("growing");
+  await slave.sh("docker volume rm growing");
+});
+
+test("an interrupted mkfs.xfs is repeated although it has written its signature", async () => {
+  await slave.sh("docker volume create -d rexray -o fs=xfs unfinished");
+  await slave.sh(`cd ${slave.folderOf("unfinished")}
+    sed -i 's/^{/{"formatted":"started",/' volume.json
+    mkfs.xfs -q disk.img && xfs_db -x -c 'sb 0' -c 'write inprogress 1' disk.img`);
+  expect(await slave.run("unfinished", "echo works", "--rm")).toBe("works");
+  await unused("unfinished");
+  await slave.sh("docker volume rm unfinished");
+});
+
+test("a damaged xfs volume from an earlier release, which has no format record, is not formatted", async () => {
+  await slave.sh("docker volume create -d rexray -o fs=xfs legacy");
+  await slave.sh(`cd ${slave.folderOf("legacy")}
+    mkfs.xfs -q disk.img && dd if=/dev/zero of=disk.img bs=1M count=64 conv=notrunc`);
+  await expect(slave.run("legacy", "true", "--rm")).rejects.toThrow("no file system signature, but it contains data");
+  await slave.sh("docker volume rm legacy");
 });
 
 test("a volume grows, in use or at its next mount, and a snapshot of it becomes another volume", async () => {

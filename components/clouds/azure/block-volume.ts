@@ -1,4 +1,4 @@
-import { volumeMarks } from "@drover/lib/block-volume";
+import { formattedMark, volumeMarks } from "@drover/lib/block-volume";
 import * as compute from "@pulumi/azure-native/compute";
 import { importable, keptIf } from "../../retention";
 import { declaredVolume } from "../../storage/block-volume";
@@ -23,6 +23,13 @@ export function managedDisk(scope: Scope, volume: PlannedVolume): compute.Disk {
       networkAccessPolicy: "DenyAll",
       publicNetworkAccess: "Disabled",
     },
-    { ...opts, ...keptIf(protect), ...importable, dependsOn: declaredVolume(volume, { parent: opts.parent }) },
+    {
+      ...opts,
+      ...keptIf(protect),
+      ...importable,
+      dependsOn: declaredVolume(volume, { parent: opts.parent }),
+      // The volume driver sets this tag.
+      ignoreChanges: [`tags["${formattedMark}"]`],
+    },
   );
 }

@@ -1,4 +1,4 @@
-import { volumeMarks } from "@drover/lib/block-volume";
+import { formattedMark, volumeMarks } from "@drover/lib/block-volume";
 import * as blockstorage from "@pulumi/openstack/blockstorage";
 import { importable, keptIf } from "../../retention";
 import { declaredVolume } from "../../storage/block-volume";
@@ -20,6 +20,13 @@ export function cinderVolume(scope: Scope, volume: PlannedVolume): blockstorage.
       enableOnlineResize: true,
       metadata: { ...tagsOf(environment, "block-volume"), ...volumeMarks(environment.name, fs) },
     },
-    { ...opts, ...keptIf(protect), ...importable, dependsOn: declaredVolume(volume, { parent: opts.parent }) },
+    {
+      ...opts,
+      ...keptIf(protect),
+      ...importable,
+      dependsOn: declaredVolume(volume, { parent: opts.parent }),
+      // The volume driver sets this key.
+      ignoreChanges: [`metadata["${formattedMark}"]`],
+    },
   );
 }

@@ -1,4 +1,4 @@
-import type { FileSystem } from "@drover/lib/block-volume";
+import { type FileSystem, fileSystems } from "@drover/lib/block-volume";
 
 /** A volume that is to be made. */
 export interface VolumeSpec {
@@ -12,6 +12,15 @@ export interface VolumeSpec {
   snapshot?: string;
 }
 
+/** The file system that a volume was formatted with, or `started` while its first format is unfinished. */
+export type FormatRecord = FileSystem | "started";
+
+/** Reads a stored record. Unknown text counts as formatted with `fs`, so that it never permits a format. */
+export function parseFormatRecord(text: string | undefined, fs: FileSystem): FormatRecord | undefined {
+  if (text === undefined || text === "started") return text;
+  return fileSystems.find((known) => known === text) ?? fs;
+}
+
 /** A volume as its cloud describes it. */
 export interface CloudVolume {
   name: string;
@@ -20,6 +29,8 @@ export interface CloudVolume {
   sizeGb: number;
   /** What a blank volume is formatted with. */
   fs: FileSystem;
+  /** Undefined for a new volume, and for one that only earlier releases have mounted. */
+  formatted?: FormatRecord;
   type?: string;
   encrypted: boolean;
   /** ISO 8601. */
@@ -57,6 +68,10 @@ export interface Backend {
   attach(volume: CloudVolume): Promise<string>;
   /** Told that the device is mounted now; the loop backend lets the kernel end the attachment with the mount then. */
   mounted?(device: string): Promise<void>;
+  /** Stores the format record with the volume, so that both are deleted together. */
+  recordFormat(volume: CloudVolume, formatted: FormatRecord): Promise<void>;
+  /** Makes the kernel read the size of an attached device again, where it does not notice growth by itself. */
+  refreshSize?(device: string): Promise<void>;
   /** Detaches from a server where nothing uses the device any more. None attached is no error. */
   detach(volume: CloudVolume, server: string): Promise<void>;
   /** Detaches from a server that may be dead, cut off or still writing; afterwards it can write no more. */

@@ -17,6 +17,7 @@ export class NoBackend implements Backend {
   create = async (): Promise<never> => this.check();
   remove = this.create;
   attach = this.create;
+  recordFormat = this.create;
   detach = this.create;
   forceDetach = this.create;
   grow = this.create;

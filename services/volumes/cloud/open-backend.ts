@@ -1,8 +1,8 @@
+import { rescan } from "../kernel/rescan";
 import type { Settings } from "../settings";
 import { AzureDiskBackend } from "./azuredisk/azuredisk-backend";
 import { diskAtLun } from "./azuredisk/disk-at-lun";
 import { Management, ownMachine } from "./azuredisk/management";
-import { rescan } from "./azuredisk/rescan";
 import type { Backend } from "./backend";
 import { CinderBackend } from "./cinder/cinder-backend";
 import { diskBySerial } from "./cinder/disk-by-serial";
@@ -53,5 +53,7 @@ export async function openBackend(settings: Settings): Promise<Backend> {
     server,
     defaultType: cinder.defaultType,
     deviceOf: (id) => diskBySerial(id),
+    // The hypervisor announces the new size of a virtio disk (/dev/vd*); a SCSI disk needs a rescan.
+    rescan: async (device) => device.startsWith("/dev/sd") && rescan(device),
   });
 }

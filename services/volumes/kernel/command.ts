@@ -29,6 +29,9 @@ export interface CommandResult {
   output: string;
 }
 
+/** A program that prints more is killed, and fsck prints a line for every repair. */
+const maxOutputBytes = 32 * 1024 ** 2;
+
 /** Runs a program without a shell. @throws CommandError when its exit code is not among `codes` */
 export function command(
   program: string,
@@ -36,7 +39,8 @@ export function command(
   { limitMs = 30_000, codes = [0], signal }: CommandOptions = {},
 ): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
-    const options = { timeout: limitMs, killSignal: "SIGKILL" as const, signal, env: { ...process.env, LC_ALL: "C" } };
+    const env = { ...process.env, LC_ALL: "C" };
+    const options = { timeout: limitMs, killSignal: "SIGKILL" as const, signal, env, maxBuffer: maxOutputBytes };
     execFile(program, [...args], options, (error, stdout, stderr) => {
       const output = stdout + stderr;
       const code = error === null ? 0 : typeof error.code === "number" ? error.code : undefined;

@@ -36,9 +36,10 @@ export async function probe(device: string, options: CommandOptions = {}): Promi
   return undefined;
 }
 
-/** Makes a file system on a device that {@link probe} found blank. Both tools refuse one that is not. */
+/** Creates a file system, also over the remains of an interrupted format. Only format-once.ts may decide that. */
 export async function format(device: string, fs: FileSystem, options: CommandOptions = {}): Promise<void> {
-  const words = fs === "ext4" ? ["-q", "-E", "lazy_itable_init=1,lazy_journal_init=1", device] : ["-q", device];
+  const words =
+    fs === "ext4" ? ["-q", "-F", "-E", "lazy_itable_init=1,lazy_journal_init=1", device] : ["-q", "-f", device];
   await command(`mkfs.${fs}`, words, { ...options, limitMs: longLimitMs });
 }
 
@@ -63,6 +64,19 @@ export async function check(device: string, fs: FileSystem, log: Logger, options
   }
   const { output } = await command("xfs_logprint", ["-t", device], { ...options, codes: [0, 1] });
   if (/<DIRTY>/.test(output)) log.warn({ device }, "the journal is replayed by the mount");
+}
+
+/** A full repair of a large disk reads all its metadata. */
+const repairLimitMs = 6 * 3_600_000;
+
+/**
+ * Checks an unmounted file system fully and repairs it. Both tools find a backup of a damaged superblock.
+ * @returns the tool's report
+ */
+export async function repair(device: string, fs: FileSystem, options: CommandOptions = {}): Promise<string> {
+  const limits = { ...options, limitMs: repairLimitMs };
+  if (fs === "xfs") return (await command("xfs_repair", [device], limits)).output;
+  return (await command("e2fsck", ["-f", "-y", device], { ...limits, codes: [0, e2fsckCorrected] })).output;
 }
 
 /** Mounts a device. xfs: `nouuid`, since a volume made from a snapshot has its origin's. */

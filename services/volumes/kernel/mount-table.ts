@@ -4,10 +4,12 @@ import { readdir, readFile, readlink } from "node:fs/promises";
 export interface MountEntry {
   /** `major:minor` of the device. */
   device: string;
+  /** The directory of the file system that is mounted; `/` for all of it. */
+  root: string;
   mountPoint: string;
 }
 
-/** Parses mountinfo, proc_pid_mountinfo(5): fields 3 and 5; blanks and backslashes in paths are octal escapes. */
+/** Parses mountinfo, proc_pid_mountinfo(5): fields 3 to 5; blanks and backslashes in paths are octal escapes. */
 export function parseMountInfo(text: string): MountEntry[] {
   return text
     .split("\n")
@@ -17,8 +19,13 @@ export function parseMountInfo(text: string): MountEntry[] {
       const mountPoint = (fields[4] ?? "").replace(/\\([0-7]{3})/g, (_, octal) =>
         String.fromCharCode(Number.parseInt(octal, 8)),
       );
-      return { device: fields[2] ?? "", mountPoint };
+      return { device: fields[2] ?? "", root: fields[3] ?? "", mountPoint };
     });
+}
+
+/** Size of a block device in sectors. @param device `major:minor` */
+export async function sectorsOf(device: string): Promise<number> {
+  return Number(await readFile(`/sys/dev/block/${device}/size`, "utf8"));
 }
 
 /** What is mounted in this process's mount namespace. */
@@ -27,12 +34,11 @@ export async function ownMounts(): Promise<MountEntry[]> {
 }
 
 /**
- * Processes that see a file system at a place other than `mountPoint`: those of the containers that use a volume.
- * Namespaces that have it at the very same path are copies of the machine's own.
- * @param device `major:minor`
+ * Processes that have a matching mount. Those in the machine's own mount namespace never count: during `docker cp`,
+ * Docker mounts a container's volumes there.
  */
-export async function usersOf(device: string, mountPoint: string): Promise<number[]> {
-  const verdicts = new Map<string, boolean>();
+export async function processesWith(matches: (mount: MountEntry) => boolean): Promise<number[]> {
+  const verdicts = new Map([[await readlink("/proc/1/ns/mnt").catch(() => ""), false]]);
   const users: number[] = [];
   for (const entry of await readdir("/proc")) {
     if (!/^\d+$/.test(entry)) continue;
@@ -41,7 +47,7 @@ export async function usersOf(device: string, mountPoint: string): Promise<numbe
       let uses = verdicts.get(namespace);
       if (uses === undefined) {
         const mounts = parseMountInfo(await readFile(`/proc/${entry}/mountinfo`, "utf8"));
-        uses = mounts.some((mount) => mount.device === device && mount.mountPoint !== mountPoint);
+        uses = mounts.some(matches);
         verdicts.set(namespace, uses);
       }
       if (uses) users.push(Number(entry));

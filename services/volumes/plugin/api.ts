@@ -44,11 +44,13 @@ export function pluginApi({ name: plugin, owners, driver, defaultSizeGb, log }: 
   const failure = (error: HttpError): Reply =>
     json({ Err: error.message }, error.status, { "Content-Type": mediaType });
   const router = new Router({ onError: failure });
-  const on = (call: string, answer: (body: unknown) => Promise<object>) =>
+  const on = (call: string, answer: (body: unknown, abandoned: AbortSignal) => Promise<object>) =>
     router.on("POST", `/${call}`, async (context: Context) => {
+      const abandoned = new AbortController();
+      context.response.once("close", () => abandoned.abort(new Error("Docker stopped waiting for the answer")));
       try {
         const body = await context.body();
-        return reply(await answer(body.length === 0 ? {} : parseJson(body)));
+        return reply(await answer(body.length === 0 ? {} : parseJson(body), abandoned.signal));
       } catch (error) {
         if (error instanceof HttpError) throw error;
         const message =
@@ -68,7 +70,7 @@ export function pluginApi({ name: plugin, owners, driver, defaultSizeGb, log }: 
     const { Name, Opts } = created.parse(body);
     const spec = parseCreateOptions(canonicalName(Name), Opts ?? {}, defaultSizeGb);
     await driver.create(spec);
-    owners.claim(spec.name, plugin);
+    owners.claim(String(Name), plugin);
     return {};
   });
   on("VolumeDriver.Remove", async (body) => {
@@ -77,11 +79,11 @@ export function pluginApi({ name: plugin, owners, driver, defaultSizeGb, log }: 
     owners.forget(name);
     return {};
   });
-  on("VolumeDriver.Mount", async (body) => {
+  on("VolumeDriver.Mount", async (body, abandoned) => {
     const { Name, ID } = used.parse(body);
     const name = canonicalName(Name);
-    const folder = await driver.mount(name, ID);
-    owners.claim(name, plugin);
+    const folder = await driver.mount(name, ID, abandoned);
+    owners.claim(String(Name), plugin);
     return { Mountpoint: folder };
   });
   on("VolumeDriver.Unmount", async (body) => {
@@ -93,7 +95,7 @@ export function pluginApi({ name: plugin, owners, driver, defaultSizeGb, log }: 
   on("VolumeDriver.Get", async (body) => {
     const { Name } = named.parse(body);
     const name = canonicalName(Name);
-    const volume = owners.isShown(name, plugin) ? await driver.find(name) : undefined;
+    const volume = owners.isShown(String(Name), plugin) ? await driver.find(name) : undefined;
     if (!volume) throw new BadRequest(`there is no volume ${name}`);
     return { Volume: shown(volume, String(Name), driver.path(name)) };
   });

@@ -6,7 +6,8 @@ export type PluginName = (typeof pluginNames)[number];
 /**
  * Under which of its names the driver shows a volume. Docker asks all drivers for a volume that it does not know, in no
  * order, keeps to the first that has it, and from then on refuses the volume under any other name. So only one may have
- * it: the name by which this slave's Docker has made or mounted it, and `rexray` before that.
+ * it: the name by which this slave's Docker has made or mounted it, and `rexray` before that. Docker treats
+ * names that differ in case as different volumes, so each spelling has its own owner.
  */
 export class VolumeOwners {
   private readonly owners = new Map<string, PluginName>();
@@ -20,8 +21,8 @@ export class VolumeOwners {
     return (this.owners.get(volume) ?? "rexray") === plugin;
   }
 
-  /** The volume is no more. */
+  /** The volume was removed. @param volume in lower case */
   forget(volume: string): void {
-    this.owners.delete(volume);
+    for (const spelling of this.owners.keys()) if (spelling.toLowerCase() === volume) this.owners.delete(spelling);
   }
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { copyFile, mkdtemp, rm } from "node:fs/promises";
+import { copyFile, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loopControl, loopDeviceRule } from "@drover/lib/block-volume";
@@ -16,6 +16,16 @@ async function buildSlaveImage(): Promise<void> {
   const context = await mkdtemp(join(tmpdir(), "volumes-image-"));
   try {
     await copyFile(process.execPath, join(context, "node"));
+    await writeFile(join(context, "volumes.cjs"), "");
+    const dockerfile = join(root, "services/volumes/Dockerfile");
+    await docker(
+      "build",
+      "--quiet",
+      "--network=host",
+      `--file=${dockerfile}`,
+      "--tag=drover-test/volumes-tools",
+      context,
+    );
     await build({
       entryPoints: [join(root, "services/volumes/main.ts")],
       ...{ bundle: true, platform: "node", target: "node20", outfile: join(context, "volumes.cjs"), logLevel: "error" },
@@ -26,6 +36,8 @@ async function buildSlaveImage(): Promise<void> {
   }
   await docker("build", "--quiet", "--network", "host", "--tag", tag, join(__dirname, "slave"));
 }
+
+let built: Promise<void> | undefined;
 
 export interface SlaveOptions {
   name: string;
@@ -57,7 +69,8 @@ export class TestSlave {
   ) {}
 
   static async start(store: BlockStore, options: SlaveOptions): Promise<TestSlave> {
-    await buildSlaveImage();
+    built ??= buildSlaveImage();
+    await built;
     const version = await docker("info", "--format", "{{.CgroupVersion}}");
     const cgroups =
       version === "1" ? ["--cgroupns=host", "--volume=/sys/fs/cgroup:/sys/fs/cgroup"] : ["--cgroupns=private"];
@@ -79,7 +92,7 @@ export class TestSlave {
     );
     const slave = new TestSlave(container, options);
     process.once("exit", slave.removeNow);
-    await waitFor("the slave's Docker engine", () => slave.sh("docker version"), 30_000);
+    await waitFor("the slave's Docker engine", () => slave.sh("docker version"), 120_000);
     await slave.sh("tar --create --directory / bin/busybox | docker import - box:1");
     await slave.startDriver();
     return slave;
@@ -92,6 +105,7 @@ export class TestSlave {
       `VOLUMES_ZK=zk://${zookeeper}/volumes`,
       `VOLUMES_SLAVE=${name}`,
       "VOLUMES_CLUSTER=test",
+      "VOLUMES_DOCKER_SOCKET=/run/docker.sock",
       "VOLUMES_LISTEN=127.0.0.1:8093",
       `VOLUMES_GRACE_SECONDS=${graceSeconds}`,
       "VOLUMES_DEFAULT_SIZE_GB=1",
@@ -99,7 +113,7 @@ export class TestSlave {
     await this.sh("rm -f /run/docker/plugins/*.sock");
     const run = "exec node /usr/local/lib/drover/volumes.cjs >>/var/log/volumes.log 2>&1";
     await docker("exec", "--detach", ...env.map((pair) => `--env=${pair}`), this.container, "sh", "-c", run);
-    await waitFor("the driver's socket", () => this.sh("test -S /run/docker/plugins/rexray.sock && echo yes"), 20_000);
+    await waitFor("the driver's socket", () => this.sh("test -S /run/docker/plugins/rexray.sock && echo yes"), 120_000);
   }
 
   /** Sends the driver a signal, by default the one that leaves it no time. */
@@ -130,6 +144,30 @@ export class TestSlave {
   async call(method: string, body: object): Promise<Record<string, unknown>> {
     const words = ["exec", this.container, "node", "-e", callScript, method, JSON.stringify(body)];
     return JSON.parse(await docker(...words)) as Record<string, unknown>;
+  }
+
+  /** Runs one of the driver's own commands, such as `grow v 2`. */
+  control(words: string): Promise<string> {
+    return this.sh(`node /usr/local/lib/drover/volumes.cjs ${words}`);
+  }
+
+  /** A volume's folder in the store. */
+  folderOf(volume: string): string {
+    return `/var/lib/drover/block-store/volumes/${volume}`;
+  }
+
+  /** Waits until a volume is attached nowhere. */
+  async released(volume: string): Promise<void> {
+    const ask = () => this.sh(`test -L ${this.folderOf(volume)}/attached-to || echo released`).then(Boolean);
+    await waitFor(`volume ${volume} to be released`, ask, 60_000, 250);
+  }
+
+  /** Kills the Docker engine, and waits for the next one. @param options of the next dockerd */
+  async killEngine(options = ""): Promise<void> {
+    const pid = await this.sh("cat /run/docker.pid");
+    await this.sh(`echo ${options} >/run/engine-options; kill -KILL ${pid}`);
+    const ask = () => this.sh(`test "$(cat /run/docker.pid)" != ${pid} && docker ps && echo up`);
+    await waitFor("the slave's next Docker engine", ask, 120_000, 250);
   }
 
   /** What the driver tells the cluster's network. */
@@ -164,7 +202,7 @@ export class TestSlave {
     await docker("start", this.container);
     // The engine asks the driver for the volumes of the containers it remembers before it answers.
     await this.startDriver();
-    await waitFor("the slave's Docker engine", () => this.sh("docker version"), 30_000);
+    await waitFor("the slave's Docker engine", () => this.sh("docker version"), 120_000);
   }
 
   private readonly removeNow = () =>

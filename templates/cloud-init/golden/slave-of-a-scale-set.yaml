@@ -168,7 +168,7 @@ write_files:
       [Service]
       ExecStartPre=-/usr/bin/docker rm -f volumes
       ExecStartPre=/bin/sh -c "mkdir -p /var/lib/drover/volumes /run/docker/plugins; mountpoint -q /var/lib/drover/volumes || mount --bind /var/lib/drover/volumes /var/lib/drover/volumes; mount --make-rshared /var/lib/drover/volumes; rm -f /run/docker/plugins/drover.sock /run/docker/plugins/rexray.sock"
-      ExecStart=/usr/bin/docker run --rm --name volumes --memory 256m --cpus 0.5 --network=host --pid=host --read-only=true --tmpfs=/tmp --security-opt=no-new-privileges --cap-drop=ALL --cap-add=SYS_ADMIN --cap-add=MKNOD --cap-add=SYS_PTRACE --cap-add=KILL --cap-add=DAC_OVERRIDE --cap-add=FOWNER --tmpfs=/run --security-opt=seccomp=unconfined --security-opt=apparmor=unconfined --env-file=/etc/drover/volumes.env --volume=/var/lib/drover/volumes:/var/lib/drover/volumes:rshared --volume=/run/docker/plugins:/run/docker/plugins --device=/dev/loop-control "--device-cgroup-rule=b 7:* rwm" --volume=/var/lib/drover/block-store:/var/lib/drover/block-store drover/volumes:1
+      ExecStart=/usr/bin/docker run --rm --name volumes --memory 256m --cpus 0.5 --network=host --pid=host --read-only=true --tmpfs=/tmp --security-opt=no-new-privileges --cap-drop=ALL --cap-add=SYS_ADMIN --cap-add=MKNOD --cap-add=SYS_PTRACE --cap-add=KILL --cap-add=DAC_OVERRIDE --cap-add=FOWNER --tmpfs=/run --security-opt=seccomp=unconfined --security-opt=apparmor=unconfined --env-file=/etc/drover/volumes.env --volume=/var/lib/drover/volumes:/var/lib/drover/volumes:rshared --volume=/run/docker/plugins:/run/docker/plugins --volume=/run/docker.sock:/run/docker.sock --device=/dev/loop-control "--device-cgroup-rule=b 7:* rwm" --volume=/var/lib/drover/block-store:/var/lib/drover/block-store drover/volumes:1
       ExecStartPost=/bin/sh -c "timeout 120 sh -c \"until [ -S /run/docker/plugins/rexray.sock ]; do sleep 0.2; done\""
       ExecStop=-/usr/bin/docker stop -t 10 volumes
       Restart=always
@@ -415,6 +415,7 @@ write_files:
       VOLUMES_SLAVE=@HOSTNAME@
       VOLUMES_LISTEN=@ADDRESS@:8093
       VOLUMES_CLUSTER=test
+      VOLUMES_DOCKER_SOCKET=/run/docker.sock
       VOLUMES_GRACE_SECONDS=18
       VOLUMES_DEFAULT_SIZE_GB=16
     permissions: "0600"

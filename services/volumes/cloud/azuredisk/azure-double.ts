@@ -101,7 +101,9 @@ export class AzureDouble {
     if (method === "GET") return { status: 200, body: disk };
     if (method === "PATCH") {
       return this.accept(() => {
-        disk.properties.diskSizeGB = (body as Disk).properties.diskSizeGB;
+        const { tags, properties } = body as Partial<Disk>;
+        disk.tags = tags ?? disk.tags;
+        disk.properties.diskSizeGB = properties?.diskSizeGB ?? disk.properties.diskSizeGB;
       });
     }
     if (disk.managedBy) return refusal(409, "OperationNotAllowed", `disk ${name} is attached to ${disk.managedBy}`);

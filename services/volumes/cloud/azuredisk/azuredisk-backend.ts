@@ -1,9 +1,16 @@
 import { maxSizeGb } from "@drover/lib/azure-disk";
-import { clusterMark, fileSystems, fsMark, volumeMarks } from "@drover/lib/block-volume";
+import { clusterMark, fileSystems, formattedMark, fsMark, volumeMarks } from "@drover/lib/block-volume";
 import * as z from "zod";
 import { BadRequest } from "../../bad-request";
 import { KeyedQueue } from "../../keyed-queue";
-import type { Backend, CloudSnapshot, CloudVolume, VolumeSpec } from "../backend";
+import {
+  type Backend,
+  type CloudSnapshot,
+  type CloudVolume,
+  type FormatRecord,
+  parseFormatRecord,
+  type VolumeSpec,
+} from "../backend";
 import type { CloudHttp } from "../http-call";
 import type { Management, OwnMachine } from "./management";
 
@@ -159,6 +166,18 @@ export class AzureDiskBackend implements Backend {
     );
   }
 
+  /** A PATCH replaces all tags, so it repeats the others. */
+  async recordFormat({ name }: CloudVolume, formatted: FormatRecord): Promise<void> {
+    const disk = await this.read(name);
+    if (!disk) throw this.args.http.error(name, "record format", "the disk no longer exists");
+    const body = { tags: { ...disk.tags, [formattedMark]: formatted } };
+    await this.args.management.change(`${this.disks()}/${name}?${diskApi}`, { volume: name, method: "PATCH", body });
+  }
+
+  async refreshSize(device: string): Promise<void> {
+    await this.args.rescan(device);
+  }
+
   async detach({ name, id }: CloudVolume, server: string): Promise<void> {
     await this.changeMachine(name, server, { dataDisksToDetach: [{ diskId: id }] });
     await this.free(name, ({ managedBy }) => !isSame(managedBy, server));
@@ -311,11 +330,13 @@ function isSame(one: string | null | undefined, other: string | undefined): bool
 }
 
 function shown({ id, name, managedBy, sku, tags, properties }: Disk): CloudVolume {
+  const fs = fileSystems.find((known) => known === tags[fsMark]) ?? "ext4";
   return {
     id,
     name: name.toLowerCase(),
     sizeGb: properties.diskSizeGB,
-    fs: fileSystems.find((fs) => fs === tags[fsMark]) ?? "ext4",
+    fs,
+    formatted: parseFormatRecord(tags[formattedMark], fs),
     type: sku?.name,
     encrypted: true,
     createdAt: properties.timeCreated,

@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { rescan } from "../../kernel/rescan";
 import type { VolumeSpec } from "../backend";
 import { CloudHttp } from "../http-call";
 import { AzureDouble, group } from "./azure-double";
 import { AzureDiskBackend } from "./azuredisk-backend";
 import { Management } from "./management";
-import { rescan } from "./rescan";
 
 const virtualMachine = `${group}/providers/Microsoft.Compute/virtualMachines/vm-a`;
 const instance = `${group}/providers/Microsoft.Compute/virtualMachineScaleSets/pool/virtualMachines/4`;
@@ -71,6 +71,17 @@ test.each([
   await on(virtualMachine, "test", zone).create({ ...spec, type });
   const body = cloud.http.requests.find(({ method }) => method === "PUT")?.body as Record<string, unknown>;
   expect([body.sku, body.zones]).toEqual([{ name }, zones]);
+});
+
+test("the format record is stored with the disk, keeps its other tags, and is deleted with it", async () => {
+  const made = await backend.create(spec);
+  expect(made.formatted).toBeUndefined();
+  for (const formatted of ["started", "xfs"] as const) {
+    await backend.recordFormat(made, formatted);
+    expect(await backend.find("pgdata")).toEqual({ ...made, formatted });
+  }
+  await backend.remove(made);
+  expect((await backend.create(spec)).formatted).toBeUndefined();
 });
 
 test("a disk that has grown and never shows it is told, with what was seen", async () => {

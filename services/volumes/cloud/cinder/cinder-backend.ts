@@ -1,6 +1,13 @@
-import { clusterMark, fileSystems, fsMark, volumeMarks } from "@drover/lib/block-volume";
+import { clusterMark, fileSystems, formattedMark, fsMark, volumeMarks } from "@drover/lib/block-volume";
 import * as z from "zod";
-import type { Backend, CloudSnapshot, CloudVolume, VolumeSpec } from "../backend";
+import {
+  type Backend,
+  type CloudSnapshot,
+  type CloudVolume,
+  type FormatRecord,
+  parseFormatRecord,
+  type VolumeSpec,
+} from "../backend";
 import type { Answer, Call, CloudHttp } from "../http-call";
 import type { Keystone } from "./keystone";
 
@@ -43,6 +50,8 @@ export interface CinderArgs {
   defaultType?: string;
   /** The block device of a volume on this machine; undefined while it is not there. */
   deviceOf: (volumeId: string) => Promise<string | undefined>;
+  /** Makes the kernel read a device's size again. */
+  rescan?: (device: string) => Promise<unknown>;
 }
 
 /** OpenStack: Cinder's volumes, attached by Nova. */
@@ -122,6 +131,16 @@ export class CinderBackend implements Backend {
       () => this.args.deviceOf(id),
       () => "no such disk",
     );
+  }
+
+  /** Updates the volume itself, since the credential's access rules exclude `/metadata`. That replaces all keys. */
+  async recordFormat({ name, id }: CloudVolume, formatted: FormatRecord): Promise<void> {
+    const metadata = { ...(await this.get(name, id)).metadata, [formattedMark]: formatted };
+    await this.volume(name, "PUT", `/volumes/${id}`, { body: { volume: { metadata } } });
+  }
+
+  async refreshSize(device: string): Promise<void> {
+    await this.args.rescan?.(device);
   }
 
   async detach({ name, id }: CloudVolume, server: string): Promise<void> {
@@ -278,11 +297,13 @@ function utc(time: string | null | undefined): string | undefined {
 }
 
 function shown({ id, name, size, volume_type, encrypted, created_at, metadata, attachments }: Shape): CloudVolume {
+  const fs = fileSystems.find((known) => known === metadata[fsMark]) ?? "ext4";
   return {
     id,
     name: name ?? "",
     sizeGb: size,
-    fs: fileSystems.find((fs) => fs === metadata[fsMark]) ?? "ext4",
+    fs,
+    formatted: parseFormatRecord(metadata[formattedMark], fs),
     type: volume_type ?? undefined,
     encrypted,
     createdAt: utc(created_at),

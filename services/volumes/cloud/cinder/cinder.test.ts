@@ -48,6 +48,17 @@ test("a volume is made, attached, grown, detached and removed", async () => {
   expect(cloud.tokens).toBe(1);
 });
 
+test("the format record is stored with the volume, keeps its other metadata, and is deleted with it", async () => {
+  const made = await backend.create(spec);
+  expect(made.formatted).toBeUndefined();
+  for (const formatted of ["started", "xfs"] as const) {
+    await backend.recordFormat(made, formatted);
+    expect(await backend.find("pgdata")).toEqual({ ...made, formatted });
+  }
+  await backend.remove(made);
+  expect((await backend.create(spec)).formatted).toBeUndefined();
+});
+
 test("volumes of others are not seen, and one name twice is refused", async () => {
   const made = await backend.create(spec);
   const twin = cloud.volumes.get(made.id);

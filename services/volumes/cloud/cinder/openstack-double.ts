@@ -94,6 +94,11 @@ export class OpenStackDouble {
       this.progress(id);
       return this.volumes.has(id) ? { status: 200, body: { volume } } : refusal(404, "gone");
     }
+    if (method === "PUT" && action === undefined) {
+      // Cinder's volume_update deletes the keys that the request leaves out.
+      volume.metadata = (body as { volume: Partial<Volume> }).volume.metadata ?? volume.metadata;
+      return { status: 200, body: { volume } };
+    }
     if (method === "DELETE") {
       if (volume.status !== "available" && !volume.status.startsWith("error")) return refusal(400, "must be available");
       volume.status = "deleting";

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { BadRequest } from "../../bad-request";
 import { command } from "../../kernel/command";
 import { shutDown } from "../../kernel/file-system";
-import type { Backend, CloudSnapshot, CloudVolume, VolumeSpec } from "../backend";
+import type { Backend, CloudSnapshot, CloudVolume, FormatRecord, VolumeSpec } from "../backend";
 import { CloudError } from "../cloud-error";
 import { bind, devicesOf, refreshSize, unbind } from "./loop-devices";
 import { VolumeFolder } from "./volume-folder";
@@ -76,6 +76,10 @@ export class LoopBackend implements Backend {
   /** The binding goes with the mount, also when the machine is killed: no device is left bound to anything. */
   mounted(device: string): Promise<void> {
     return unbind(device);
+  }
+
+  recordFormat({ name }: CloudVolume, formatted: FormatRecord): Promise<void> {
+    return this.call(name, "record format", () => this.folder.recordFormat(name, formatted));
   }
 
   detach({ name }: CloudVolume, server: string): Promise<void> {

@@ -1,15 +1,22 @@
 import { randomUUID } from "node:crypto";
 import { mkdir, open, readdir, readFile, readlink, rename, rm, stat, symlink, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileSystems } from "@drover/lib/block-volume";
 import * as z from "zod";
 import { command } from "../../kernel/command";
-import type { CloudSnapshot, CloudVolume, VolumeSpec } from "../backend";
+import {
+  type CloudSnapshot,
+  type CloudVolume,
+  type FormatRecord,
+  parseFormatRecord,
+  type VolumeSpec,
+} from "../backend";
 
 const gb = 1024 ** 3;
 
 const facts = z.object({
   fs: z.enum(fileSystems),
+  formatted: z.string().optional(),
   type: z.enum(["thin", "thick"]),
   createdAt: z.string(),
 });
@@ -29,11 +36,12 @@ export class VolumeFolder {
 
   async read(name: string): Promise<CloudVolume | undefined> {
     try {
-      const { fs, type, createdAt } = facts.parse(JSON.parse(await readFile(this.facts(name), "utf8")));
+      const { fs, formatted: record, type, createdAt } = await this.readFacts(name);
       const { size } = await stat(this.image(name));
       const server = await readlink(this.claim(name)).catch(() => undefined);
       const attachedTo = server === undefined ? [] : [server];
-      return { name, id: name, sizeGb: size / gb, fs, type, encrypted: false, createdAt, attachedTo };
+      const formatted = parseFormatRecord(record, fs);
+      return { name, id: name, sizeGb: size / gb, fs, formatted, type, encrypted: false, createdAt, attachedTo };
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
       throw error;
@@ -63,6 +71,16 @@ export class VolumeFolder {
     const aside = join(this.root, "volumes", `.${name}.${randomUUID()}`);
     await rename(join(this.root, "volumes", name), aside);
     await rm(aside, { recursive: true });
+  }
+
+  /** Replaces the volume's facts atomically. The caller holds its lease. */
+  async recordFormat(name: string, formatted: FormatRecord): Promise<void> {
+    const path = this.facts(name);
+    const aside = `${path}.new`;
+    await writeFile(aside, JSON.stringify({ ...(await this.readFacts(name)), formatted }));
+    await command("sync", [aside]);
+    await rename(aside, path);
+    await command("sync", [dirname(path)]);
   }
 
   /** Notes a server as the one that has the volume. @returns who has it now */
@@ -139,6 +157,10 @@ export class VolumeFolder {
   /** A symbolic link to the name of the volume that a snapshot is of. */
   private origin(snapshot: string): string {
     return join(this.root, "snapshots", `${snapshot}.of`);
+  }
+
+  private async readFacts(name: string): Promise<z.infer<typeof facts>> {
+    return facts.parse(JSON.parse(await readFile(this.facts(name), "utf8")));
   }
 
   private facts(name: string): string {

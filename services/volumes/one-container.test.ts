@@ -1,0 +1,67 @@
+import { waitFor } from "@drover/lib/test/wait";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { VolumeSlaves } from "./test/slaves";
+import type { TestSlave } from "./test/test-slave";
+
+/** Also how long a second container waits before it is rejected. */
+const graceSeconds = 8;
+const timeoutMs = 60_000;
+const run = "docker run --network=none";
+const sleeper = "box:1 /bin/busybox sleep 600";
+
+let all: VolumeSlaves;
+let slave: TestSlave;
+
+beforeAll(async () => {
+  all = await VolumeSlaves.start(["slave-000"], graceSeconds);
+  slave = all.first;
+}, 600_000);
+afterEach(() => slave.sh("docker ps -aq | xargs -r docker rm -f"));
+afterAll(() => all?.remove());
+
+const running = async () => (await slave.sh("docker ps --format '{{.Names}}'")).split("\n").filter(Boolean);
+
+test("a second container is rejected under either driver name and spelling, also after a driver restart", async () => {
+  await slave.run("db", "echo kept >/data/file; sleep 600", "-d", "--name=first");
+  await slave.signalDriver();
+  await slave.startDriver();
+  const attempts = await Promise.allSettled([
+    slave.sh(`${run} -d -v db:/data ${sleeper}`),
+    slave.sh(`${run} -d --volume-driver=drover -v DB:/data:ro ${sleeper}`),
+    slave.sh(`${run} -d --volumes-from=first ${sleeper}`),
+  ]);
+  for (const attempt of attempts) {
+    const message = expect.stringContaining("cannot mount volume db: container first is using it");
+    expect(attempt).toMatchObject({ status: "rejected", reason: { message } });
+  }
+  expect(await running()).toEqual(["first"]);
+  expect(await slave.sh("docker cp first:/data/file - | tar -xO")).toBe("kept");
+});
+
+test("containers that start at the same time never run together", async () => {
+  await slave.sh("docker volume create -d rexray race");
+  const script = "/bin/busybox mkdir /data/lock && sleep 1 && /bin/busybox rmdir /data/lock || echo overlap";
+  const attempts = await Promise.allSettled([1, 2, 3].map(() => slave.run("race", script, "--rm")));
+  const outputs = attempts.flatMap((attempt) => (attempt.status === "fulfilled" ? attempt.value : []));
+  expect(new Set(outputs)).toEqual(new Set([""]));
+});
+
+test("one container can mount a volume twice, be copied from, be entered and be restarted", async () => {
+  await slave.run("twice", "echo same >/data/file; sleep 600", "-d", "--name=only", "--volume=twice:/again");
+  await waitFor("the file at the second path", () => slave.sh("docker exec only busybox cat /again/file"), timeoutMs);
+  expect(await slave.sh("docker cp only:/again/file - | tar -xO")).toBe("same");
+  await slave.sh("docker restart -t 0 only");
+  expect(await running()).toEqual(["only"]);
+  await slave.sh("docker kill only");
+  await slave.released("twice");
+});
+
+test("a mount whose Unmount never comes blocks neither the next container nor other slaves", async () => {
+  await slave.run("orphan", "sleep 600", "-d", "--name=dead");
+  await slave.call("VolumeDriver.Mount", { Name: "orphan", ID: "unanswered" });
+  await slave.sh("docker kill dead");
+  await slave.call("VolumeDriver.Mount", { Name: "orphan", ID: "never-unmounted" });
+  await slave.run("orphan", "sleep 600", "-d", "--name=next");
+  await slave.sh("docker kill next");
+  await slave.released("orphan");
+});
