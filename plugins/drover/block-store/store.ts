@@ -18,6 +18,8 @@ const limitMs = 300_000;
 /** A volume as the driver's own code describes it. */
 export interface Found {
   sizeGb: number;
+  /** The slave that has it attached, if any. */
+  attachedTo: string[];
 }
 
 /**

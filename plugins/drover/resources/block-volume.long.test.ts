@@ -1,5 +1,5 @@
 import { docker } from "@drover/lib/test/image";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { VolumeSlaves } from "../../../services/volumes/test/slaves";
 import type { TestSlave } from "../../../services/volumes/test/test-slave";
 import { type BlockVolumeInputs, blockVolume } from "./block-volume";
@@ -56,6 +56,19 @@ it("refuses what would lose data, and goes away when it is asked to", async () =
   await blockVolume.remove?.(declared(), silent);
   expect(await slave.call("VolumeDriver.List", {})).toEqual({ Volumes: [], Err: "" });
 }, 60_000);
+
+it("warns that an ext4 volume in use grows at the next start, and it does", async () => {
+  const before = declared({ name: "ext", fs: "ext4" });
+  await blockVolume.create(before, silent);
+  await slave.run("ext", "sleep 600", "-d", "--name=user");
+  const progress = vi.fn();
+  await blockVolume.update(before, { ...before, sizeGb: 2 }, progress);
+  expect(progress).toHaveBeenCalledWith(expect.stringContaining("Restart its app"), "lasting");
+  await slave.sh("docker restart -t 0 user");
+  const sizeMb = await slave.sh("docker exec user busybox df -m /data | awk 'END { print $2 }'");
+  expect(Number(sizeMb)).toBeGreaterThan(1900);
+  await slave.sh("docker rm -f user");
+});
 
 it("says in a preview already what cannot change", () => {
   const check = (news: Partial<BlockVolumeInputs>, olds: Partial<BlockVolumeInputs> = declared({ sizeGb: 4 })) =>

@@ -1,5 +1,5 @@
 import type { FileSystem } from "@drover/lib/block-volume";
-import { inBlockStore, type LoopStore } from "../block-store/store";
+import { type Found, inBlockStore, type LoopStore } from "../block-store/store";
 import type { Failure, ResourceHandler } from "../server/resource";
 
 export interface BlockVolumeInputs {
@@ -32,9 +32,8 @@ function failures(olds: Partial<BlockVolumeInputs>, news: BlockVolumeInputs): Fa
   ];
 }
 
-async function converge({ name, sizeGb, fs, type, store }: BlockVolumeInputs): Promise<object> {
-  if (store) await inBlockStore(store, "make", name, `size=${sizeGb}`, `fs=${fs}`, ...(type ? [`type=${type}`] : []));
-  return {};
+async function converge({ name, sizeGb, fs, type, store }: BlockVolumeInputs): Promise<Found | undefined> {
+  return store && inBlockStore(store, "make", name, `size=${sizeGb}`, `fs=${fs}`, ...(type ? [`type=${type}`] : []));
 }
 
 /** A block volume that an environment declares. */
@@ -45,14 +44,29 @@ export const blockVolume: ResourceHandler<BlockVolumeInputs, object> = {
     olds.store?.volume !== news.store?.volume ||
     // The state names the image that a removal is done with.
     olds.store?.image !== news.store?.image,
-  create: converge,
-  update: (_olds, news) => converge(news),
+  async create(news) {
+    await converge(news);
+    return {};
+  },
+  async update(olds, news, progress) {
+    const [slave] = (await converge(news))?.attachedTo ?? [];
+    // The kernel grows a mounted ext4 only with CAP_SYS_RESOURCE, which local machines do not have.
+    if (slave && news.fs === "ext4" && news.sizeGb > olds.sizeGb) {
+      progress(
+        `block volume ${news.name} now has ${news.sizeGb} GB, but a local cluster cannot grow ext4 while it is in use on ${slave}. Restart its app to use the space: drover restart <app>`,
+        "lasting",
+      );
+    }
+    return {};
+  },
   async read(olds) {
     if (!olds.store) return olds;
     const found = await inBlockStore(olds.store, "show", olds.name);
     return found ? { ...olds, sizeGb: found.sizeGb } : undefined;
   },
-  async remove({ name, store }) {
+  async remove({ name, store }, _progress, operation) {
+    // `--replace` deletes a resource after creating it again, and both are the same volume.
+    if (operation?.kind === "update" && Object.hasOwn(operation.environment.blockVolumes, name)) return;
     if (store) await inBlockStore(store, "remove", name);
   },
 };
