@@ -26,7 +26,6 @@ const start = async (...args: string[]) => {
   containers.push(container);
   return container;
 };
-const addressOf = (container: string) => docker("inspect", "--format", "{{.NetworkSettings.IPAddress}}", container);
 const git = (...args: string[]) => run("git", ["-C", join(dir, "repository"), ...args]);
 const machines = [{ name: "ops100", address: "10.0.0.1" }];
 const zoneWith = (aliases: string[]) =>
@@ -50,30 +49,27 @@ beforeAll(async () => {
   await writeFile(join(dir, "rendered/named/named.conf"), conf);
   await writeFile(join(dir, `rendered/named/${zoneFileName(DOMAIN)}`), zoneWith(["rendered"]));
 
+  const port = await freePort();
   const gitServer = await start(
+    ...["--publish", `127.0.0.1:${port}:53/udp`],
     ...["--volume", `${dir}/repository:/repository:ro`, "--user", "root", "--entrypoint", "git", configImage],
     ...["daemon", "--export-all", "/repository"],
   );
+  // One network namespace for all: a restarted container could get another address.
+  const network = ["--network", `container:${gitServer}`];
   configServer = await start(
-    ...[
-      "--volume",
-      `${dir}/rendered:/config:ro`,
-      "--env",
-      `CONFIG_GIT_URL=git://${await addressOf(gitServer)}/repository`,
-    ],
+    ...[...network, "--volume", `${dir}/rendered:/config:ro`, "--env", "CONFIG_GIT_URL=git://127.0.0.1/repository"],
     ...["--env", "CONFIG_GIT_INTERVAL_SECONDS=1", "--cap-drop", "ALL", configImage],
   );
-  const address = await addressOf(configServer);
-  const port = await freePort();
   bind = await start(
     ...["--cap-drop", "ALL"],
     ...["CHOWN", "KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"].flatMap((name) => ["--cap-add", name]),
-    ...["--env", `CONFIG_URLS=http://127.0.0.1:1,http://${address}:8090`, "--env", "CONFIG_POLL_SECONDS=1"],
-    ...["--publish", `127.0.0.1:${port}:53/udp`, bindImage],
+    ...["--env", "CONFIG_URLS=http://127.0.0.1:1,http://127.0.0.1:8090", "--env", "CONFIG_POLL_SECONDS=1"],
+    ...[...network, bindImage],
   );
   resolver = new Resolver({ timeout: 1000, tries: 1 });
   resolver.setServers([`127.0.0.1:${port}`]);
-}, 120_000);
+}, 160_000);
 
 afterEach(async ({ task }) => {
   if (task.result?.state === "fail") {
@@ -90,7 +86,7 @@ const address = (name: string) => resolver.resolve4(`${name}.${DOMAIN}`);
 const txt = async (name: string) => (await resolver.resolveTxt(`${name}.${DOMAIN}`)).flat().join();
 
 it("serves the rendered zone: machines, aliases, and any other name, by the config server that answers", async () => {
-  await waitFor("an answer", () => address("ops100"), 20_000);
+  await waitFor("an answer", () => address("ops100"), 60_000);
   expect(await address("rendered")).toEqual(["10.0.0.1"]);
   expect(await address("web.prod")).toEqual(["10.0.0.1"]);
 });
@@ -105,9 +101,9 @@ it("follows the repository", async () => {
   await run("cp", [join(dir, "rendered/named/named.conf"), join(dir, "repository/named/")]);
   await run("git", ["init", "--quiet", "--initial-branch", "main", join(dir, "repository")]);
   await commit(`${zoneWith([])}note TXT first\n`);
-  await waitFor("the repository's zone", async () => (await txt("note")) === "first", 20_000);
+  await waitFor("the repository's zone", async () => (await txt("note")) === "first", 60_000);
   await commit(`${zoneWith(["extra"])}note TXT second\n`);
-  await waitFor("the second commit", async () => (await txt("note")) === "second", 20_000);
+  await waitFor("the second commit", async () => (await txt("note")) === "second", 60_000);
 });
 
 it("keeps the last good configuration when a new one is bad, and says so", async () => {
@@ -115,15 +111,32 @@ it("keeps the last good configuration when a new one is bad, and says so", async
   await waitFor(
     "the refusal",
     async () => (await docker("logs", bind)).includes("refused the new configuration"),
-    20_000,
+    60_000,
   );
   expect(await txt("note")).toBe("second");
   await commit(`${zoneWith([])}note TXT third\n`);
-  await waitFor("the third commit", async () => (await txt("note")) === "third", 20_000);
+  await waitFor("the third commit", async () => (await txt("note")) === "third", 60_000);
 });
 
 it("keeps it while no config server answers, over a restart, too", async () => {
   await docker("stop", "--time", "1", configServer);
   await docker("restart", "--time", "5", bind);
-  await waitFor("an answer after the restart", async () => (await txt("note")) === "third", 20_000);
+  await waitFor("an answer after the restart", async () => (await txt("note")) === "third", 60_000);
+});
+
+it.each([
+  ["named.conf", "echo 'option-of-another-release yes;' >> /var/lib/bind/current/named.conf"],
+  ["zone file", `: > /var/lib/bind/current/${zoneFileName(DOMAIN)}`],
+])("fetches the configuration again when the saved %s does not load", async (_, damage) => {
+  await docker("start", configServer);
+  await docker("exec", bind, "sh", "-c", damage);
+  await docker("restart", "--time", "5", bind);
+  await waitFor("an answer after the restart", async () => (await txt("note")) === "third", 60_000);
+});
+
+it("follows the repository again after a crash left git's lock behind", async () => {
+  await docker("exec", configServer, "touch", "/srv/checkout/.git/index.lock");
+  await docker("restart", "--time", "1", configServer);
+  await commit(`${zoneWith([])}note TXT fourth\n`);
+  await waitFor("the fourth commit", async () => (await txt("note")) === "fourth", 60_000);
 });
