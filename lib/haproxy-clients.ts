@@ -14,3 +14,12 @@ backend clients
 export const COUNT_CLIENT = `  tcp-request connection track-sc0 src table clients
   tcp-request connection reject if { sc0_conn_cur gt ${proxyConnections * 0.9} }
 `;
+
+/** An environment variable that haproxy.cfg sets when it has {@link CLIENTS_TABLE}. */
+export const HAS_CLIENTS_TABLE = "DROVER_HAS_CLIENTS_TABLE";
+
+/**
+ * {@link COUNT_CLIENT} for generated routes. An upgrade replaces the route controller before HAProxy, so the routes must
+ * also load with a haproxy.cfg that has no such table.
+ */
+export const COUNT_CLIENT_IF_POSSIBLE = `.if defined(${HAS_CLIENTS_TABLE})\n${COUNT_CLIENT}.endif\n`;

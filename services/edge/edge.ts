@@ -2,6 +2,7 @@ import type { Logger } from "@drover/lib/log";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { EventStream } from "@drover/lib/marathon/event-stream";
 import type { Haproxy } from "./haproxy/haproxy";
+import type { RouteCache } from "./haproxy/route-cache";
 import { appsOf, MarathonApps } from "./marathon-apps";
 import { routeTable } from "./routes/route-table";
 import type { Problem } from "./routes/types";
@@ -34,6 +35,7 @@ export class Edge {
   constructor(
     private readonly settings: Settings,
     private readonly proxy: Haproxy,
+    private readonly cache: RouteCache,
     private readonly status: Status,
     private readonly log: Logger,
     servedAtStart: ReadonlySet<string>,
@@ -111,7 +113,9 @@ export class Edge {
   }
 
   private async synchronise(changed?: ReadonlySet<string>): Promise<void> {
-    const table = routeTable(await this.apps.read(changed), this.settings.servicePorts);
+    const read = async () => routeTable(await this.apps.read(changed), this.settings.servicePorts);
+    await this.cache.requireRunningProxy(() => this.proxy.saveForStart(async () => (await read()).apps));
+    const table = await read();
     this.hosts = table.apps.flatMap((app) => app.hosts.map(({ host }) => host));
     const { by, problems } = await this.proxy.apply(table.apps);
     const all = [...table.problems, ...problems];

@@ -7,6 +7,8 @@ import type { App, Task } from "@drover/lib/marathon/types";
 /** The calls of Marathon that the edge makes, answered from a list of apps that a test changes. */
 export class TestMarathon {
   apps: App[] = [];
+  /** False: every request gets 503, as during an election. */
+  isAvailable = true;
   private readonly streams = new Set<ServerResponse>();
   private server: HttpServer | undefined;
 
@@ -24,7 +26,11 @@ export class TestMarathon {
         response.on("close", () => this.streams.delete(response));
         return undefined;
       });
-    this.server = await listen(router.handle, port, host);
+    this.server = await listen(
+      (request, response) => (this.isAvailable ? router.handle(request, response) : response.writeHead(503).end()),
+      port,
+      host,
+    );
     return `http://${host}:${this.server.port}`;
   }
 

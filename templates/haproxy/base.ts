@@ -1,3 +1,4 @@
+import { HAS_CLIENTS_TABLE } from "@drover/lib/haproxy-clients";
 import { mostConnections, type Timeouts } from "./settings";
 import { filePath } from "./syntax";
 
@@ -42,6 +43,7 @@ export function baseSections(paths: EdgePaths, timeouts: Timeouts, logNormal: bo
   log stdout format raw local0 info
   stats socket ${filePath(paths.socketDir, "socketDir")}/stats.sock mode 660 level admin expose-fd listeners
   server-state-file ${filePath(paths.routesDir, "routesDir")}/server-state
+  setenv ${HAS_CLIENTS_TABLE} 1
   maxconn ${mostConnections.proxy}
   hard-stop-after 10m
   mworker-max-reloads 20

@@ -20,6 +20,9 @@ export const LEAVING_PATH = "/_drover/leaving";
  */
 export const mostConnections = { proxy: proxyConnections, frontDoor: 1_000 };
 
+/** Default memory limit of a proxy's container. */
+export const proxyMemoryMb = 256;
+
 /** What one address may have of one front proxy. Generous, since a whole office may be behind it. */
 export const mostOfOneClient = { connections: mostConnections.proxy / 2, requestsPerSecond: 5_000 };
 

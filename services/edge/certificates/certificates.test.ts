@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { Agent, get } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -163,4 +163,16 @@ it("keeps certificates while the account changes, and orders new ones when that 
     issuer: expect.stringMatching(/^Pebble/),
     serial: expect.not.stringMatching(serial),
   });
+});
+
+it("starts without saved certificates that are damaged, and restores them from ZooKeeper", async () => {
+  const files = new CertificateFiles(dir);
+  const pem = await readFile(files.path("shop.example"), "utf8");
+  await writeFile(files.path("shop.example"), pem.slice(0, -100));
+  await writeFile(files.path(domain), "");
+  const restarted = edge();
+  await restarted.prepare();
+  expect(await docker("exec", proxy, "haproxy", "-c", "-f", `${dir}/haproxy.cfg`)).toContain("is valid");
+  await restarted.round();
+  expect(await readFile(files.path("shop.example"), "utf8")).toBe(pem);
 });

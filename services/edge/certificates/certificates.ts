@@ -5,7 +5,7 @@ import type { Logger } from "@drover/lib/log";
 import { changeCertificates } from "../haproxy/certificate-changes";
 import type { CertificateFiles } from "../haproxy/certificate-files";
 import type { MasterSocket } from "../haproxy/master-socket";
-import { type HostCertificate, isDue, isOld, validityOf } from "./host-certificate";
+import { type HostCertificate, isDue, isLoadable, isOld, validityOf } from "./host-certificate";
 import { type HostCertificates, SharedCertificates } from "./shared-certificates";
 
 const roundMs = 30_000;
@@ -41,7 +41,9 @@ export class Certificates {
   async prepare(): Promise<void> {
     if (this.wanted.acme) {
       for (const [name, pem] of await this.files.read()) {
-        if (!name.startsWith(GIVEN)) this.ordered.set(name, { pem, triedAt: 0 });
+        if (name.startsWith(GIVEN)) continue;
+        if (isLoadable(pem)) this.ordered.set(name, { pem, triedAt: 0 });
+        else this.log.warn({ host: name }, "discarding a damaged certificate file; ZooKeeper has the original");
       }
     }
     await this.files.write(this.all());

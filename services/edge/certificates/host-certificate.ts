@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { createSecureContext } from "node:tls";
 
 /** What is known of the certificate that was ordered for a host name. */
 export interface HostCertificate {
@@ -23,6 +24,17 @@ export interface Validity {
 export function validityOf(pem: string): Validity {
   const { validFrom, validTo } = new X509Certificate(pem);
   return { from: Date.parse(validFrom), to: Date.parse(validTo) };
+}
+
+/** Whether the text has a complete certificate chain and the matching key. */
+export function isLoadable(pem: string): boolean {
+  try {
+    createSecureContext({ cert: pem, key: pem });
+    // An empty text passes as "no certificate".
+    return pem !== "";
+  } catch {
+    return false;
+  }
 }
 
 /** Whether a third of its life is left, or less: the time at which authorities want a certificate renewed. */

@@ -31,7 +31,7 @@ export class Haproxy {
 
   /** @throws Error when HAProxy cannot be brought there; the files then hold what it runs with */
   async apply(wanted: readonly AppRoutes[]): Promise<Applied> {
-    const free = await this.withoutTakenPorts(wanted);
+    const free = await this.withoutTakenPorts(wanted, await this.ownFrontends());
     const known = this.filter.known(free.apps);
     const changes = this.applied && runtimeChanges(this.applied, known.apps);
     const by = changes && (await this.applyAtRunTime(changes, known.apps));
@@ -39,6 +39,15 @@ export class Haproxy {
     const { apps, problems } = await this.filter.accepted(free.apps);
     await this.reload(apps);
     return { by: "reload", problems: [...free.problems, ...problems] };
+  }
+
+  /** Saves routes for an HAProxy that is not running. The next {@link apply} reloads it. */
+  async saveForStart(wanted: () => Promise<readonly AppRoutes[]>): Promise<void> {
+    // Before Marathon is read, which may fail: the saved routes may have been discarded.
+    this.applied = undefined;
+    const free = await this.withoutTakenPorts(await wanted(), new Set());
+    const { apps } = await this.filter.accepted(free.apps);
+    await this.files.select(await this.files.write(apps));
   }
 
   /** Undefined when HAProxy does not take the changes. */
@@ -97,8 +106,10 @@ export class Haproxy {
   }
 
   /** A port that another program holds would make the whole reload fail, and `haproxy -c` does not see it. */
-  private async withoutTakenPorts(wanted: readonly AppRoutes[]): Promise<{ apps: AppRoutes[]; problems: Problem[] }> {
-    const own = await this.ownFrontends();
+  private async withoutTakenPorts(
+    wanted: readonly AppRoutes[],
+    own: ReadonlySet<string>,
+  ): Promise<{ apps: AppRoutes[]; problems: Problem[] }> {
     const taken = new Set<PortRoute>();
     for (const route of wanted.flatMap(({ ports }) => ports)) {
       if (!own.has(frontendName(route.port)) && !(await isPortFree(route.port))) taken.add(route);

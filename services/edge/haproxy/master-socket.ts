@@ -26,6 +26,14 @@ export class MasterSocket {
     }
   }
 
+  /** Whether the master process accepts commands. */
+  isRunning(): Promise<boolean> {
+    return this.send("show proc").then(
+      () => true,
+      () => false,
+    );
+  }
+
   /** Names of the frontends of the current worker. */
   async frontends(): Promise<Set<string>> {
     const table = await this.worker("show stat -1 1 -1");

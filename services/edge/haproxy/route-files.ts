@@ -8,7 +8,7 @@ import type { AppRoutes } from "../routes/types";
 const CURRENT = "current";
 const SERVER_STATE = "server-state";
 /** What HAProxy takes for a file of no servers: the number of its format. */
-const NO_SERVER_STATE = "1\n";
+const NO_SERVER_STATE = "1";
 
 /**
  * The directory that HAProxy reads: every set of files has a folder of its own, and the link
@@ -19,14 +19,19 @@ export class RouteFiles {
 
   constructor(private readonly dir: string) {}
 
-  /** Makes sure that HAProxy can start: with the last set there is, else with one that says there is none yet. */
+  /** Creates the files that HAProxy needs to start, where they are missing. */
   async prepare(): Promise<void> {
     await mkdir(this.dir, { recursive: true });
-    const state = join(this.dir, SERVER_STATE);
-    if (!existsSync(state)) await writeFile(state, NO_SERVER_STATE);
-    if ((await this.current()) === undefined) {
-      await this.select(await this.writeSet([], `${NO_ROUTES_YET} unknown_host\n`));
-    }
+    if (!existsSync(join(this.dir, SERVER_STATE))) await this.saveServerState(NO_SERVER_STATE);
+    if ((await this.current()) === undefined) await this.reset();
+  }
+
+  /** Replaces the routes and the server state with empty ones. The proxy then reports that it has no routes yet. */
+  async reset(): Promise<void> {
+    await this.saveServerState(NO_SERVER_STATE);
+    // A copied data disk may have a directory in place of the link, which a rename cannot replace.
+    if ((await this.current()) === undefined) await rm(join(this.dir, CURRENT), { recursive: true, force: true });
+    await this.select(await this.writeSet([], `${NO_ROUTES_YET} unknown_host\n`));
   }
 
   /** Name of the current set. */
@@ -36,8 +41,16 @@ export class RouteFiles {
 
   /** Ids of the tasks that are servers in the current set. */
   async servedTasks(): Promise<Set<string>> {
-    const routes = await readFile(this.configPath(CURRENT), "utf8");
-    return new Set(routes.match(/(?<=^ {2}server )\S+/gm));
+    return new Set(await this.findInRoutes(/(?<=^ {2}server )\S+/gm));
+  }
+
+  /** The service ports that the current set binds. */
+  async boundPorts(): Promise<number[]> {
+    return (await this.findInRoutes(/(?<=^ {2}bind :)\d+/gm)).map(Number);
+  }
+
+  private async findInRoutes(pattern: RegExp): Promise<string[]> {
+    return (await readFile(this.configPath(), "utf8")).match(pattern) ?? [];
   }
 
   /** Writes a set beside the current one and returns its name. */
@@ -55,8 +68,8 @@ export class RouteFiles {
     return set;
   }
 
-  /** Path of a set's part of the configuration. */
-  configPath(set: string): string {
+  /** Path of a set's part of the configuration; by default, the current set's. */
+  configPath(set = CURRENT): string {
     return join(this.dir, set, "routes.cfg");
   }
 

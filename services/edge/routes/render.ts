@@ -1,4 +1,4 @@
-import { COUNT_CLIENT } from "@drover/lib/haproxy-clients";
+import { COUNT_CLIENT_IF_POSSIBLE } from "@drover/lib/haproxy-clients";
 import type { AppRoutes, Backend, PortRoute, Server } from "./types";
 
 /**
@@ -72,5 +72,5 @@ function renderBackend({ name, mode, lines, users, servers }: Backend, withServe
 function renderPort({ port, mode, backend, clientTimeout }: PortRoute): string {
   const log = mode === "http" ? "httplog" : "tcplog";
   const timeout = clientTimeout ? `  timeout client ${clientTimeout}\n` : "";
-  return `frontend ${frontendName(port)}\n  bind :${port}\n  mode ${mode}\n  option ${log}\n${timeout}${COUNT_CLIENT}  default_backend ${backend}\n`;
+  return `frontend ${frontendName(port)}\n  bind :${port}\n  mode ${mode}\n  option ${log}\n${timeout}${COUNT_CLIENT_IF_POSSIBLE}  default_backend ${backend}\n`;
 }

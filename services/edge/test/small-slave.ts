@@ -6,6 +6,7 @@ import { type HttpServer, listen } from "@drover/lib/http/server";
 import { buildTestImage, docker, testNetwork } from "@drover/lib/test/image";
 import { freePort } from "@drover/lib/test/port";
 import { waitFor } from "@drover/lib/test/wait";
+import { proxyMemoryMb } from "../../../templates/haproxy/settings";
 import { renderSlaveProxy } from "../../../templates/haproxy/slave-proxy";
 import { buildEdgeImage } from "../test-edge";
 import { TestMarathon } from "../test-marathon";
@@ -15,6 +16,8 @@ export const domain = "c.example";
 export const servicePort = 10_001;
 
 const configFile = "/usr/local/etc/haproxy/haproxy.cfg";
+
+export const slaveConfig = renderSlaveProxy({ httpPort: 80, socketDir: "/run/haproxy", routesDir: "/routes" });
 
 export interface Answer {
   status: number;
@@ -31,11 +34,15 @@ export class SmallSlave {
   host = "";
   /** The edge's container. */
   edge = "";
-  private dir = "";
+  /** HAProxy's container. */
+  proxy = "";
+  /** Has haproxy.cfg, and the generated files in `routes`. */
+  dir = "";
   private readonly containers: string[] = [];
   private readonly tasks: HttpServer[] = [];
 
-  async start(): Promise<void> {
+  /** @param memoryMb HAProxy's memory limit */
+  async start(memoryMb = proxyMemoryMb): Promise<void> {
     const [haproxyImage, edgeImage] = await Promise.all([buildTestImage("haproxy"), buildEdgeImage()]);
     const bridge = await testNetwork();
     this.host = bridge.host;
@@ -44,23 +51,34 @@ export class SmallSlave {
 
     this.dir = await mkdtemp(join(tmpdir(), "edge-"));
     for (const folder of ["run", "routes"]) await mkdir(join(this.dir, folder));
-    const config = renderSlaveProxy({ httpPort: 80, socketDir: "/run/haproxy", routesDir: "/routes" });
-    await writeFile(join(this.dir, "haproxy.cfg"), config);
-    const volumes = ["run:/run/haproxy", `haproxy.cfg:${configFile}:ro`, "routes:/routes"];
-    const mounts = volumes.flatMap((volume) => ["--volume", `${this.dir}/${volume}`]);
+    // A copy for each, as on a core machine, where an upgrade replaces them one after the other.
+    for (const file of ["haproxy.cfg", "edge-haproxy.cfg"]) await writeFile(join(this.dir, file), slaveConfig);
+    const mounts = (config: string) =>
+      ["run:/run/haproxy", `${config}:${configFile}:ro`, "routes:/routes"].map(
+        (each) => `--volume=${this.dir}/${each}`,
+      );
 
     const published = [`${this.ports.http}:80`, `${this.ports.service}:${servicePort}`, `${this.ports.edge}:9091`];
     const publish = published.flatMap((pair) => ["--publish", `127.0.0.1:${pair}`]);
     const network = await this.run("--network", bridge.name, ...publish, haproxyImage, "sleep", "infinity");
     this.edge = await this.run(
-      ...["--network", `container:${network}`, "--cap-drop", "ALL", ...mounts, "--env", "EDGE_ROLE=slave"],
+      ...[
+        "--network",
+        `container:${network}`,
+        "--cap-drop",
+        "ALL",
+        ...mounts("edge-haproxy.cfg"),
+        "--env",
+        "EDGE_ROLE=slave",
+      ],
       ...["--env", `EDGE_MARATHON_URLS=${urls.join(",")}`, "--env", `EDGE_DOMAIN=${domain}`],
       ...["--env", "EDGE_ROUTES_DIR=/routes", "--env", "EDGE_LISTEN=0.0.0.0:9091", edgeImage],
     );
     const routes = join(this.dir, "routes/current/routes.cfg");
     await waitFor("the first set of routes", () => readFile(routes).then(() => true));
-    await this.run(
-      ...["--network", `container:${network}`, "--user", "root", ...mounts, "--cap-drop", "ALL"],
+    this.proxy = await this.run(
+      ...["--network", `container:${network}`, "--user", "root", ...mounts("haproxy.cfg"), "--cap-drop", "ALL"],
+      ...["--memory", `${memoryMb}m`],
       ...[...["KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"].flatMap((name) => ["--cap-add", name]), haproxyImage],
       ...["haproxy", "-W", "-db", "-S", "/run/haproxy/master.sock,mode,660", "-f", configFile],
       ...["-f", "/routes/current/routes.cfg"],
@@ -70,9 +88,9 @@ export class SmallSlave {
   }
 
   async stop(): Promise<void> {
-    await docker("rm", "--force", "--volumes", ...this.containers);
+    if (this.containers.length > 0) await docker("rm", "--force", "--volumes", ...this.containers);
     await Promise.all([...this.tasks.map((task) => task.close(0)), ...this.marathons.map((one) => one.stop())]);
-    await rm(this.dir, { recursive: true });
+    if (this.dir) await rm(this.dir, { recursive: true });
   }
 
   /** The last lines that the edge and HAProxy have written. */
