@@ -7,6 +7,7 @@ import { mesosAgent, mesosPrograms } from "../../templates/cloud-init/mesos-agen
 import { proxyVariables } from "../../templates/cloud-init/mirrors";
 import { renderContainerUnit } from "../../templates/cloud-init/unit";
 import { renderUserData } from "../../templates/cloud-init/user-data";
+import { proxyCpus, proxyMemoryMb } from "../../templates/haproxy/settings";
 import { renderSlaveProxy } from "../../templates/haproxy/slave-proxy";
 import { sharedVolumeClient, waitForSharedVolume } from "../../templates/storage/shared-volume";
 import { slaveAuth } from "../auth/machines";
@@ -110,6 +111,7 @@ export function slaveUserData(slave: PlannedSlave, args: SlaveArgs): string {
     memoryMb: environment.limits[service]?.memoryMb ?? memoryMb,
     cpus: environment.limits[service]?.cpus ?? cpus,
   });
+  const proxyLimits = limits("haproxy", proxyMemoryMb, proxyCpus);
   const registry = environment.appRegistry ? appRegistryClient(args.authority, imageOf("registry")) : undefined;
   const agent = mesosAgent(imageOf("mesos"), [...(volume ? [waitForSharedVolume] : []), ...(registry?.prepare ?? [])]);
   const auth = environment.internalAuth ? slaveAuth : undefined;
@@ -135,7 +137,10 @@ export function slaveUserData(slave: PlannedSlave, args: SlaveArgs): string {
         content: renderEnvFile({ ...volumesEnv(slave, environment), ...auth?.volumes, ...parts.volumesEnv }),
         permissions: "0600",
       },
-      { path: proxyConfig, content: renderSlaveProxy({ ...proxyPaths, httpPort: slaveProxyPort }) },
+      {
+        path: proxyConfig,
+        content: renderSlaveProxy({ ...proxyPaths, httpPort: slaveProxyPort, cpus: proxyLimits.cpus }),
+      },
     ],
     units: {
       ...parts.units,
@@ -178,7 +183,7 @@ export function slaveUserData(slave: PlannedSlave, args: SlaveArgs): string {
         ],
         command: proxyCommand,
         prepare: [routesAreThere],
-        ...limits("haproxy", 256, 1),
+        ...proxyLimits,
         after: ["edge.service"],
       }),
     },

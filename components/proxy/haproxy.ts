@@ -4,7 +4,13 @@ import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { renderFrontProxy } from "../../templates/haproxy/front-proxy";
 import { leavingFirst } from "../../templates/haproxy/leaving";
-import { frontDoorPolicy, HEALTH_PATH, mostOfOneClient } from "../../templates/haproxy/settings";
+import {
+  frontDoorPolicy,
+  HEALTH_PATH,
+  mostOfOneClient,
+  proxyCpus,
+  proxyMemoryMb,
+} from "../../templates/haproxy/settings";
 import type { Logins } from "../auth/logins";
 import type { CoreContext, ServiceFile, ServiceSpec } from "../core/core-service";
 import { httpHealth } from "../core/health";
@@ -25,6 +31,7 @@ export function frontProxyConfig(
     .apply(([user, present, former, secret, credentials]) =>
       renderFrontProxy({
         ...proxyPaths,
+        cpus: environment.limits.haproxy?.cpus ?? proxyCpus,
         domain: environment.domain,
         httpPort: 80,
         httpsPort: 443,
@@ -53,8 +60,8 @@ export function haproxy(machine: PlannedCore, { environment, proxyConfig }: Core
   return {
     name: "haproxy",
     image: "haproxy",
-    memoryMb: 256,
-    cpus: 1,
+    memoryMb: proxyMemoryMb,
+    cpus: proxyCpus,
     env: {},
     user: "root",
     capabilities: proxyCapabilities,

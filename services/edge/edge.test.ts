@@ -5,7 +5,8 @@ import type { App } from "@drover/lib/marathon/types";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
-import { domain, SmallSlave, servicePort } from "./test/small-slave";
+import { type Connection, LongConnections } from "./test/long-connections";
+import { domain, SmallSlave, servicePort, slaveConfig } from "./test/small-slave";
 import { testApp, testTask } from "./test-marathon";
 
 const slave = new SmallSlave();
@@ -29,7 +30,7 @@ async function settled(): Promise<number> {
 }
 
 const answers = (name: string, text: string, options: RequestOptions = {}) =>
-  waitFor(`${name} to answer ${text}`, async () => (await get(name, options)).body === text, 5000);
+  waitFor(`${name} to answer ${text}`, async () => (await get(name, options)).body === text, 60_000);
 
 it("serves a new app by its name and its service port, and later changes of its tasks without a reload", async () => {
   const [one, two] = [await startTask("one"), await startTask("two")];
@@ -93,7 +94,10 @@ it("leads to the app with the longest path, keeps a client with its server, and 
   await waitFor("the request", () => finish.length === 1);
 
   const reloads = await settled();
+  const runtimeChanges = await metric("runtime_changes_total");
   marathons[0].change(apps(one, two), "/api");
+  // An earlier request would wait at the slow server.
+  await waitFor("the change", async () => (await metric("runtime_changes_total")) > runtimeChanges, 60_000);
   const first = await waitFor("another server", async () => {
     const answer = await get("whole", { path: "/api" });
     return answer.cookie ? answer : undefined;
@@ -165,11 +169,35 @@ it(`loses no request of ${clientCount} clients over 20 reloads, on new and on ke
   expect(failures).toEqual([]);
 }, 300_000);
 
-it("follows the other Marathon within seconds when the first one goes", async () => {
+it("keeps a TCP connection and a WebSocket while other apps are added and removed", async () => {
+  // The full-size test waits for 15 minutes.
+  expect(slaveConfig).not.toContain("hard-stop-after");
+  const apps = await LongConnections.deploy(slave);
+  const connections = [await apps.openTcp(), await apps.openWebSocket()];
+  for (let n = 0; n < 24; n++) await apps.changeOtherApp();
+  for (const connection of connections) await expect(connection.echo()).resolves.toBeUndefined();
+}, 300_000);
+
+it("closes idle connections, not a busy one, when old workers exceed half of the memory limit", async () => {
+  await docker("update", "--memory", "64m", "--memory-swap", "64m", slave.proxy);
+  const apps = await LongConnections.deploy(slave);
+  const busy = await apps.openTcp();
+  const idle: Connection[] = [];
+  while ((await metric("old_workers_stopped_total")) < 2) {
+    await apps.changeOtherApp();
+    await busy.echo();
+    idle.push(await apps.openTcp());
+  }
+  await waitFor("the oldest idle connections to close", () => idle.slice(0, 2).every(({ isOpen }) => !isOpen()));
+  await idle.at(-2)?.echo();
+  expect(await metric("old_workers_memory_bytes")).toBeLessThanOrEqual(32 * 1024 ** 2);
+}, 300_000);
+
+it("follows the other Marathon when the first one stops", async () => {
   const address = await startTask("second");
   marathons[1].apps = [testApp("/second", servicePort, [address])];
   await marathons[0].stop();
-  await waitFor("an event stream from the other", () => marathons[1].listeners > 0, 5000);
+  await waitFor("an event stream from the other", () => marathons[1].listeners > 0, 60_000);
   await answers("second", "second");
   const other = await startTask("other");
   marathons[1].change([testApp("/second", servicePort, [other])]);

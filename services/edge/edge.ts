@@ -2,6 +2,7 @@ import type { Logger } from "@drover/lib/log";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { EventStream } from "@drover/lib/marathon/event-stream";
 import type { Haproxy } from "./haproxy/haproxy";
+import type { OldWorkers } from "./haproxy/old-workers";
 import type { RouteCache } from "./haproxy/route-cache";
 import { appsOf, MarathonApps } from "./marathon-apps";
 import { routeTable } from "./routes/route-table";
@@ -36,6 +37,7 @@ export class Edge {
     private readonly settings: Settings,
     private readonly proxy: Haproxy,
     private readonly cache: RouteCache,
+    private readonly oldWorkers: OldWorkers,
     private readonly status: Status,
     private readonly log: Logger,
     servedAtStart: ReadonlySet<string>,
@@ -118,6 +120,8 @@ export class Edge {
     const table = await read();
     this.hosts = table.apps.flatMap((app) => app.hosts.map(({ host }) => host));
     const { by, problems } = await this.proxy.apply(table.apps);
+    // Only a reload adds an old worker. Full reads keep the metrics and the workers' activity current.
+    if (by === "reload" || changed === undefined) await this.oldWorkers.check();
     const all = [...table.problems, ...problems];
     this.report(all);
     const backends = table.apps.flatMap((app) => app.backends);

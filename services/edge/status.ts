@@ -1,6 +1,7 @@
 import { json, type Reply, text } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import type { CertificateState } from "./certificates/certificates";
+import type { OldWorkers } from "./haproxy/old-workers";
 import type { Problem } from "./routes/types";
 
 /** What the edge knows of itself, for /health and /metrics. */
@@ -16,6 +17,7 @@ export class Status {
   constructor(
     private readonly staleAfterSeconds: number,
     private readonly certificates: () => readonly CertificateState[],
+    private readonly oldWorkers: OldWorkers,
   ) {}
 
   synced(by: "nothing" | "runtime" | "reload", apps: number, servers: number, problems: Problem[]): void {
@@ -66,12 +68,16 @@ export class Status {
         ? ""
         : `# HELP drover_edge_${name} ${help}\n# TYPE drover_edge_${name} ${type}\ndrover_edge_${name} ${value}\n`;
     const { syncs, failures, reloads, runtimeChanges, streamLosses } = this.counts;
+    const old = this.oldWorkers.summary();
     return [
       metric("staleness_seconds", "gauge", "Time since the proxy last matched Marathon.", this.staleness()),
       metric("event_stream_up", "gauge", "Whether Marathon's event stream stands.", Number(this.streamUp)),
       metric("apps", "gauge", "Apps with routes.", this.apps),
       metric("servers", "gauge", "Servers in all backends.", this.servers),
       metric("problems", "gauge", "Apps, or parts of them, not served as asked.", this.problems.length),
+      metric("old_workers", "gauge", "Replaced HAProxy workers that still serve connections.", old.count),
+      metric("old_workers_memory_bytes", "gauge", "Memory of the old workers.", old.memoryBytes),
+      metric("old_workers_stopped_total", "counter", "Old workers stopped to bound their memory.", old.stopped),
       metric("syncs_total", "counter", "Times the proxy was brought in line with Marathon.", syncs),
       metric("sync_failures_total", "counter", "Times that failed.", failures),
       metric("reloads_total", "counter", "Reloads of HAProxy.", reloads),

@@ -23,7 +23,12 @@ export class TestMarathon {
         response.writeHead(200, { "Content-Type": "text/event-stream" });
         response.flushHeaders();
         this.streams.add(response);
-        response.on("close", () => this.streams.delete(response));
+        // Like Marathon's. Without it the edge takes a quiet stream for a dead one.
+        const heartbeat = setInterval(() => response.write("\r\n"), 10_000);
+        response.on("close", () => {
+          clearInterval(heartbeat);
+          this.streams.delete(response);
+        });
         return undefined;
       });
     this.server = await listen(

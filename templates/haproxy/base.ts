@@ -28,15 +28,24 @@ export function timeoutLines(timeouts: Timeouts): string {
 }
 
 /**
+ * HAProxy starts a thread for each core of the machine, whatever the container may use. With 16 threads, every worker
+ * needs twice the memory that it needs with 2.
+ */
+function threadsLine(cpus: number | undefined): string {
+  return cpus === undefined ? "" : `\n  nbthread ${Math.min(Math.max(Math.ceil(cpus), 2), 64)}`;
+}
+
+/**
  * The `global` and `defaults` sections of a proxy beside an edge.
  *
  * Workers run as haproxy; the sockets belong to root, as whom both the master process and the edge run.
- * Old workers end at `hard-stop-after` at the latest, so that event streams do not keep a process for every reload.
+ * Old workers run until their connections close. The edge bounds their memory (services/edge/haproxy/old-workers.ts).
  * An old worker closes a kept connection only after one more answer on it, never while a request may be on its way.
  * Servers keep their health over a reload by the state file the edge saves before it.
  * @param logNormal false: only failed requests are logged
+ * @param cpus the CPU limit of the container; default: none
  */
-export function baseSections(paths: EdgePaths, timeouts: Timeouts, logNormal: boolean): string {
+export function baseSections(paths: EdgePaths, timeouts: Timeouts, logNormal: boolean, cpus?: number): string {
   return `global
   user haproxy
   group haproxy
@@ -44,9 +53,7 @@ export function baseSections(paths: EdgePaths, timeouts: Timeouts, logNormal: bo
   stats socket ${filePath(paths.socketDir, "socketDir")}/stats.sock mode 660 level admin expose-fd listeners
   server-state-file ${filePath(paths.routesDir, "routesDir")}/server-state
   setenv ${HAS_CLIENTS_TABLE} 1
-  maxconn ${mostConnections.proxy}
-  hard-stop-after 10m
-  mworker-max-reloads 20
+  maxconn ${mostConnections.proxy}${threadsLine(cpus)}
   ssl-default-bind-options ssl-min-ver TLSv1.2 no-tls-tickets
 
 defaults

@@ -18,6 +18,8 @@ import { frontProxyTimeouts, HEALTH_PATH, httpsClientTimeout, LEAVING_PATH, SERV
 import { base64Url, host, port } from "./syntax";
 
 export interface FrontProxyOptions extends EdgePaths {
+  /** The CPU limit of the container. Default: none. */
+  cpus?: number;
   /** The cluster's domain; aliases and apps are names below it. */
   domain: string;
   httpPort: number;
@@ -67,7 +69,7 @@ export function renderFrontProxy(options: FrontProxyOptions): string {
   const firstRules = COUNT_CLIENT + (clientLimits ? clientRules(clientLimits, health) : health);
   const publicPort = port(options.publicHttpsPort, "publicHttpsPort");
 
-  return `${baseSections(options, frontProxyTimeouts, true)}${auditScriptFile ? auditSections(options, auditScriptFile) : ""}
+  return `${baseSections(options, frontProxyTimeouts, true, options.cpus)}${auditScriptFile ? auditSections(options, auditScriptFile) : ""}
 frontend http
   bind :${port(options.httpPort, "httpPort")}
 ${firstRules}${servingRules(options)}${acmeRule(options.acmeThumbprint)}${ROUTE_VARIABLES}  http-request return status 400 content-type text/plain string "The Host header is missing.\\n" unless { var(txn.host) -m len gt 0 }

@@ -20,8 +20,11 @@ export const LEAVING_PATH = "/_drover/leaving";
  */
 export const mostConnections = { proxy: proxyConnections, frontDoor: 1_000 };
 
-/** Default memory limit of a proxy's container. */
-export const proxyMemoryMb = 256;
+/** Default memory limit of a proxy's container: one half for the current worker, and one for old workers. */
+export const proxyMemoryMb = 512;
+
+/** Default CPU limit of a proxy's container. */
+export const proxyCpus = 1;
 
 /** What one address may have of one front proxy. Generous, since a whole office may be behind it. */
 export const mostOfOneClient = { connections: mostConnections.proxy / 2, requestsPerSecond: 5_000 };

@@ -4,6 +4,8 @@ import { HEALTH_PATH, slaveProxyTimeouts } from "./settings";
 import { port } from "./syntax";
 
 export interface SlaveProxyOptions extends EdgePaths {
+  /** The CPU limit of the container. Default: none. */
+  cpus?: number;
   /** Port on which apps answer by host name, without TLS: this is for the apps of the cluster among themselves. */
   httpPort: number;
 }
@@ -13,7 +15,7 @@ export interface SlaveProxyOptions extends EdgePaths {
  * @throws Error that names the value which fails its grammar
  */
 export function renderSlaveProxy(options: SlaveProxyOptions): string {
-  return `${baseSections(options, slaveProxyTimeouts, false)}
+  return `${baseSections(options, slaveProxyTimeouts, false, options.cpus)}
 frontend http
   bind :${port(options.httpPort, "httpPort")}
 ${COUNT_CLIENT}  monitor-uri ${HEALTH_PATH}

@@ -13,6 +13,18 @@ export class MasterSocket {
     return this.send(commands.map((command) => `@1 ${command}`).join(";"));
   }
 
+  /** The workers that reloads have replaced, and that still run. */
+  async oldWorkers(): Promise<{ pid: number; reloads: number }[]> {
+    const [, section = ""] = (await this.send("show proc")).split("# old workers");
+    const lines = section.matchAll(/^(\d+)\s+worker\s+(\d+)\s/gm);
+    return [...lines].map(([, pid, reloads]) => ({ pid: Number(pid), reloads: Number(reloads) }));
+  }
+
+  /** Sends a command to one of {@link oldWorkers}, and returns the answer. */
+  oldWorker(pid: number, command: string): Promise<string> {
+    return this.send(`@!${pid} ${command}`);
+  }
+
   /**
    * Has the master read its files again and waits until the new worker is in place. Connections go on undisturbed.
    * @throws Error when the new configuration could not be loaded: the old worker goes on then

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { NO_ROUTES_YET } from "@drover/lib/haproxy-routes";
 import { render } from "../routes/render";
 import type { AppRoutes } from "../routes/types";
+import { WORKER_SCRIPT } from "./worker-script";
 
 const CURRENT = "current";
 const SERVER_STATE = "server-state";
@@ -62,8 +63,12 @@ export class RouteFiles {
 
   private async writeSet(routes: readonly Buffer[], hosts: string): Promise<string> {
     const set = `set-${Date.now()}-${this.written++}`;
+    const script = join(this.dir, set, "worker.lua");
+    // Loaded by the routes, not by haproxy.cfg, so that the workers always have the commands of the edge that runs.
+    const head = `global\n  lua-load ${script}\n\n`;
     await mkdir(join(this.dir, set), { recursive: true });
-    await writeFile(this.configPath(set), Buffer.concat(routes));
+    await writeFile(this.configPath(set), Buffer.concat([Buffer.from(head), ...routes]));
+    await writeFile(script, WORKER_SCRIPT);
     await writeFile(join(this.dir, set, "hosts.map"), hosts);
     return set;
   }

@@ -215,7 +215,8 @@ it("makes of any app a configuration that HAProxy accepts, or an error that name
     expect(message, `seed ${seed}`).toMatch(/^not served: (labels? HAPROXY_|the app's id: )/);
   }
   let served = table.apps.map((app) => render(app).sections);
-  const own = /^($|# \/| {2}|(userlist users_http|backend (http|tcp))_[a-z0-9_.-]+$|frontend port_\d+$)/;
+  const own =
+    /^($|# \/| {2}|\.if defined\(DROVER_HAS_CLIENTS_TABLE\)$|\.endif$|(userlist users_http|backend (http|tcp))_[a-z0-9_.-]+$|frontend port_\d+$)/;
   expect(served.flatMap((one) => one.split("\n")).filter((line) => !own.test(line))).toEqual([]);
   for (const app of table.apps) expect(render(app).hosts).toMatch(/^([a-z0-9.-]+\/\S* http_\S+\n)*$/);
   // What only HAProxy can tell is wrong, it tells with the line, and the line says whose it is.

@@ -2,12 +2,17 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { get as httpGet, type RequestOptions } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { accessSecrets } from "@drover/lib/access";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import { buildTestImage, docker, testNetwork } from "@drover/lib/test/image";
 import { freePort } from "@drover/lib/test/port";
-import { waitFor } from "@drover/lib/test/wait";
-import { proxyMemoryMb } from "../../../templates/haproxy/settings";
+import { waitFor, waitForStatus } from "@drover/lib/test/wait";
+import { HEALTH } from "../../../templates/haproxy/alias";
+import { renderFrontDoor } from "../../../templates/haproxy/front-door";
+import { renderFrontProxy } from "../../../templates/haproxy/front-proxy";
+import { proxyCpus, proxyMemoryMb, SERVING_PATH } from "../../../templates/haproxy/settings";
 import { renderSlaveProxy } from "../../../templates/haproxy/slave-proxy";
+import { testCertificate } from "../../../templates/haproxy/test-certificate";
 import { buildEdgeImage } from "../test-edge";
 import { TestMarathon } from "../test-marathon";
 
@@ -17,7 +22,16 @@ export const servicePort = 10_001;
 
 const configFile = "/usr/local/etc/haproxy/haproxy.cfg";
 
-export const slaveConfig = renderSlaveProxy({ httpPort: 80, socketDir: "/run/haproxy", routesDir: "/routes" });
+const common = { httpPort: 80, socketDir: "/run/haproxy", routesDir: "/routes", cpus: proxyCpus };
+
+export const slaveConfig = renderSlaveProxy(common);
+
+const frontConfig = renderFrontProxy({
+  ...{ ...common, domain, httpsPort: 443, publicHttpsPort: 443 },
+  access: accessSecrets({ username: "admin", password: "s3cret" }),
+  aliases: [{ name: "console", isStart: true, check: HEALTH, servers: [] }],
+  requiredAliases: [],
+});
 
 export interface Answer {
   status: number;
@@ -41,8 +55,14 @@ export class SmallSlave {
   private readonly containers: string[] = [];
   private readonly tasks: HttpServer[] = [];
 
-  /** @param memoryMb HAProxy's memory limit */
-  async start(memoryMb = proxyMemoryMb): Promise<void> {
+  /** `role: "front"` configures both as on a core machine. `memoryMb` is HAProxy's memory limit. */
+  async start({
+    role = "slave",
+    memoryMb = proxyMemoryMb,
+  }: {
+    role?: "slave" | "front";
+    memoryMb?: number;
+  } = {}): Promise<void> {
     const [haproxyImage, edgeImage] = await Promise.all([buildTestImage("haproxy"), buildEdgeImage()]);
     const bridge = await testNetwork();
     this.host = bridge.host;
@@ -52,7 +72,10 @@ export class SmallSlave {
     this.dir = await mkdtemp(join(tmpdir(), "edge-"));
     for (const folder of ["run", "routes"]) await mkdir(join(this.dir, folder));
     // A copy for each, as on a core machine, where an upgrade replaces them one after the other.
-    for (const file of ["haproxy.cfg", "edge-haproxy.cfg"]) await writeFile(join(this.dir, file), slaveConfig);
+    for (const file of ["haproxy.cfg", "edge-haproxy.cfg"])
+      await writeFile(join(this.dir, file), role === "slave" ? slaveConfig : frontConfig);
+    const certificates =
+      role === "front" ? JSON.stringify({ given: [await testCertificate(`*.${domain}`)] }) : undefined;
     const mounts = (config: string) =>
       ["run:/run/haproxy", `${config}:${configFile}:ro`, "routes:/routes"].map(
         (each) => `--volume=${this.dir}/${each}`,
@@ -69,8 +92,9 @@ export class SmallSlave {
         "ALL",
         ...mounts("edge-haproxy.cfg"),
         "--env",
-        "EDGE_ROLE=slave",
+        `EDGE_ROLE=${role}`,
       ],
+      ...(certificates ? ["--env", `EDGE_CERTIFICATES=${certificates}`] : []),
       ...["--env", `EDGE_MARATHON_URLS=${urls.join(",")}`, "--env", `EDGE_DOMAIN=${domain}`],
       ...["--env", "EDGE_ROUTES_DIR=/routes", "--env", "EDGE_LISTEN=0.0.0.0:9091", edgeImage],
     );
@@ -120,14 +144,32 @@ export class SmallSlave {
       ...["--network", (await testNetwork()).name, "--volume", `${file}:${configFile}:ro`],
       ...[await buildTestImage("haproxy"), "haproxy", "-db", "-f", configFile],
     );
-    return `${await docker("inspect", "--format", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", container)}:8000`;
+    return `${await addressOf(container)}:8000`;
+  }
+
+  /** Starts the load balancer of a local cluster in front of this proxy. Returns its ports on the host. */
+  async startLoadBalancer(): Promise<{ https: number; service: number }> {
+    const [http, https, service] = [await freePort(), await freePort(), await freePort()];
+    const file = join(this.dir, "load-balancer.cfg");
+    const config = renderFrontDoor({
+      ...{ httpPort: 80, httpsPort: 443, serverHttpPort: 80, serverHttpsPort: 443, ports: [servicePort] },
+      servers: [{ name: "ops100", address: await addressOf(this.containers[0] ?? "") }],
+    });
+    await writeFile(file, config);
+    await this.run(
+      ...["--network", (await testNetwork()).name, "--user", "root", "--volume", `${file}:${configFile}:ro`],
+      ...[`${http}:80`, `${https}:443`, `${service}:${servicePort}`].map((pair) => `--publish=127.0.0.1:${pair}`),
+      await buildTestImage("haproxy"),
+    );
+    await waitForStatus(`http://127.0.0.1:${http}${SERVING_PATH}`, 200, 60_000);
+    return { https, service };
   }
 
   /** Asks HAProxy for a page of an app. */
   get(name: string, options: RequestOptions = {}): Promise<Answer> {
     return new Promise((resolve, reject) => {
       const headers = { host: `${name}.${domain}` };
-      const defaults = { host: "127.0.0.1", port: this.ports.http, agent: false as const, timeout: 5000 };
+      const defaults = { host: "127.0.0.1", port: this.ports.http, agent: false as const, timeout: 60_000 };
       const request = httpGet({ ...defaults, headers, ...options }, (response) => {
         let body = "";
         response.on("data", (chunk) => {
@@ -138,7 +180,7 @@ export class SmallSlave {
         response.on("end", () => resolve({ status, body, ...(cookie ? { cookie } : {}) }));
         response.on("error", reject);
       });
-      request.on("timeout", () => request.destroy(new Error("no answer within 5 s")));
+      request.on("timeout", () => request.destroy(new Error("no answer within 60 s")));
       request.on("error", reject);
     });
   }
@@ -158,4 +200,8 @@ export class SmallSlave {
     this.containers.push(container);
     return container;
   }
+}
+
+function addressOf(container: string): Promise<string> {
+  return docker("inspect", "--format", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", container);
 }

@@ -239,7 +239,7 @@ write_files:
       [Service]
       ExecStartPre=-/usr/bin/docker rm -f haproxy
       ExecStartPre=/bin/sh -c "timeout 120 sh -c \"until [ -e /disk/ssd/data/edge/current ]; do sleep 0.2; done\""
-      ExecStart=/usr/bin/docker run --rm --name haproxy --memory 256m --cpus 1 --network=host --user=root --read-only=true --tmpfs=/tmp --security-opt=no-new-privileges --cap-drop=ALL --cap-add=KILL --cap-add=NET_BIND_SERVICE --cap-add=SETGID --cap-add=SETUID --volume=/etc/drover/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro --volume=/run/drover-haproxy:/run/haproxy --volume=/disk/ssd/data/edge:/var/lib/drover/routes drover/haproxy:1 haproxy -W -db -S /run/haproxy/master.sock,mode,660 -f /usr/local/etc/haproxy/haproxy.cfg -f /var/lib/drover/routes/current/routes.cfg
+      ExecStart=/usr/bin/docker run --rm --name haproxy --memory 512m --cpus 1 --network=host --user=root --read-only=true --tmpfs=/tmp --security-opt=no-new-privileges --cap-drop=ALL --cap-add=KILL --cap-add=NET_BIND_SERVICE --cap-add=SETGID --cap-add=SETUID --volume=/etc/drover/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro --volume=/run/drover-haproxy:/run/haproxy --volume=/disk/ssd/data/edge:/var/lib/drover/routes drover/haproxy:1 haproxy -W -db -S /run/haproxy/master.sock,mode,660 -f /usr/local/etc/haproxy/haproxy.cfg -f /var/lib/drover/routes/current/routes.cfg
       ExecStop=-/usr/bin/docker stop -t 10 haproxy
       Restart=always
       RestartSec=1
@@ -427,9 +427,9 @@ write_files:
         log stdout format raw local0 info
         stats socket /run/haproxy/stats.sock mode 660 level admin expose-fd listeners
         server-state-file /var/lib/drover/routes/server-state
+        setenv DROVER_HAS_CLIENTS_TABLE 1
         maxconn 2500
-        hard-stop-after 10m
-        mworker-max-reloads 20
+        nbthread 2
         ssl-default-bind-options ssl-min-ver TLSv1.2 no-tls-tickets
 
       defaults
