@@ -28,6 +28,12 @@ export interface Alias {
  */
 export const ELECTED_MASTER: CheckPath = "/weights";
 
+/** Serves paths that earlier releases had, and that Mesos 1.11 has dropped. */
+const FORMER_MASTER_PATHS = [
+  String.raw`http-request replace-path '^((?:/master)?/(?:state|state-summary|slaves|frameworks|tasks|roles|flags|maintenance/status))\.json$' '\1'`,
+  String.raw`http-request replace-path '^((?:/master)?/redirect)/$' '\1'`,
+];
+
 /** Marathon and Chronos: any instance will do, standbys pass requests on to the leader. */
 export const PING: CheckPath = "/ping";
 
@@ -49,6 +55,7 @@ export function aliasBackend(alias: Alias, domain: string): string {
   const lines = [
     `backend ${aliasBackendName(alias)}`,
     ...(login ? [`http-request set-header ${login}`] : []),
+    ...(alias.check === ELECTED_MASTER ? FORMER_MASTER_PATHS : []),
     "option httpchk",
     `http-check send meth GET uri ${urlPath(alias.check, "check path")} ver HTTP/1.1 hdr Host ${aliasHosts(alias, domain)[0]}${login ? ` hdr ${login}` : ""}`,
     "http-check expect status 200",
