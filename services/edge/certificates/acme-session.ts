@@ -13,6 +13,23 @@ interface Answer {
   body: string;
 }
 
+/** An error response of the CA. */
+export class AcmeError extends Error {
+  readonly retryAfterMs: number | undefined;
+
+  constructor(message: string, answer: Answer) {
+    super(message);
+    this.retryAfterMs = retryAfterMs(answer);
+  }
+}
+
+/** How long a response's `Retry-After` header asks to wait. It has seconds or an HTTP date. */
+export function retryAfterMs({ headers }: Answer): number | undefined {
+  const value = String(headers["retry-after"] ?? "").trim();
+  const ms = /^\d+$/.test(value) ? Number(value) * 1000 : Date.parse(value) - Date.now();
+  return ms > 0 ? ms : undefined;
+}
+
 /** Where an authority takes what; the rest of its directory is not needed. */
 interface Directory {
   newNonce: string;
@@ -38,7 +55,7 @@ export class AcmeSession {
   /** Opens the account, which is made where there is none with this key. */
   static async open({ directory, email, key, ca }: AcmeAccount): Promise<AcmeSession> {
     const found = await ask("GET", directory, ca);
-    if (found.status !== 200) throw new Error(`${directory} answers ${found.status}`);
+    if (found.status !== 200) throw new AcmeError(`${directory} answers ${found.status}`, found);
     const session = new AcmeSession(JSON.parse(found.body) as Directory, ca, key);
     const { headers } = await session.post(session.directory.newAccount, {
       termsOfServiceAgreed: true,
@@ -54,13 +71,19 @@ export class AcmeSession {
    */
   async post(url: string, content?: object): Promise<Answer> {
     for (let tries = 1; ; tries++) {
-      this.nonce ??= (await ask("HEAD", this.directory.newNonce, this.ca)).headers["replay-nonce"] as string;
+      this.nonce ??= await this.newNonce();
       const answer = await ask("POST", url, this.ca, this.signed(url, content));
       this.nonce = answer.headers["replay-nonce"] as string | undefined;
       if (answer.status < 400) return answer;
       const isStale = answer.body.includes("urn:ietf:params:acme:error:badNonce");
-      if (!isStale || tries === nonceTries) throw new Error(`the authority refuses: ${wordsOf(answer)}`);
+      if (!isStale || tries === nonceTries) throw new AcmeError(`the authority refuses: ${wordsOf(answer)}`, answer);
     }
+  }
+
+  private async newNonce(): Promise<string> {
+    const answer = await ask("HEAD", this.directory.newNonce, this.ca);
+    if (answer.status >= 400) throw new AcmeError(`${this.directory.newNonce} answers ${answer.status}`, answer);
+    return answer.headers["replay-nonce"] as string;
   }
 
   private signed(url: string, content?: object): string {

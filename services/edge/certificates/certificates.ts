@@ -5,7 +5,8 @@ import type { Logger } from "@drover/lib/log";
 import { changeCertificates } from "../haproxy/certificate-changes";
 import type { CertificateFiles } from "../haproxy/certificate-files";
 import type { MasterSocket } from "../haproxy/master-socket";
-import { type HostCertificate, isDue, isLoadable, isOld, validityOf } from "./host-certificate";
+import { AcmeError } from "./acme-session";
+import { type HostCertificate, isDue, isLoadable, isOld, validityOf, withFailure } from "./host-certificate";
 import { type HostCertificates, SharedCertificates } from "./shared-certificates";
 
 const roundMs = 30_000;
@@ -22,6 +23,8 @@ export interface CertificateState {
   /** ISO 8601; undefined where there is none yet. */
   ends?: string;
   problem?: string;
+  /** ISO 8601: when a failed order is repeated. */
+  retryAt?: string;
 }
 
 /** The certificates of a front proxy: the given ones, and those that one edge of the cluster orders for all. */
@@ -90,8 +93,13 @@ export class Certificates {
       ...(isOld(pem, Date.now()) && { problem: "drover:certificate.file needs the next one" }),
     }));
     const ordered = this.hosts().map((name) => {
-      const { pem, problem } = this.ordered.get(name) ?? {};
-      return { name, ...(pem && { ends: endOf(pem) }), ...(problem && { problem }) };
+      const { pem, problem, retryAt } = this.ordered.get(name) ?? {};
+      return {
+        name,
+        ...(pem && { ends: endOf(pem) }),
+        ...(problem && { problem }),
+        ...(retryAt && { retryAt: new Date(retryAt).toISOString() }),
+      };
     });
     return [...given, ...ordered];
   }
@@ -121,8 +129,10 @@ export class Certificates {
       return { pem, triedAt };
     } catch (error) {
       const problem = (error as Error).message;
-      this.log.warn({ host, reason: problem }, "gets no certificate, tries again in an hour");
-      return { ...this.ordered.get(host), triedAt, problem };
+      const retryAfterMs = error instanceof AcmeError ? error.retryAfterMs : undefined;
+      const failed = withFailure(this.ordered.get(host), problem, Date.now(), retryAfterMs);
+      this.log.warn({ host, reason: problem, retryAt: new Date(failed.retryAt) }, "could not order a certificate");
+      return failed;
     }
   }
 

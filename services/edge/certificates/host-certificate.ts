@@ -9,12 +9,39 @@ export interface HostCertificate {
   triedAt: number;
   /** Why that failed. */
   problem?: string;
+  /** Failed orders in a row. */
+  failures?: number;
+  /** When a failed order may be repeated, in milliseconds since 1970. */
+  retryAt?: number;
   /** An account before this one has ordered it: who has the key of that may know the key of this, too. */
   isInherited?: boolean;
 }
 
-/** Authorities count failures, and refuse a host name with five of them in an hour. */
-const retryMs = 3600_000;
+const minuteMs = 60_000;
+const dayMs = 24 * 60 * minuteMs;
+
+/** For failures that an earlier release recorded, which have no `retryAt`. */
+const legacyRetryMs = 60 * minuteMs;
+
+/** Let's Encrypt's longest rate limit lasts a week. A later `Retry-After` is taken for an error. */
+const longestRetryAfterMs = 8 * dayMs;
+
+/**
+ * Records a failed order. The delay grows fourfold from a minute to a day, which stays below Let's Encrypt's limit of five
+ * failures an hour for a host name.
+ * @param retryAfterMs how long the CA asked to wait
+ */
+export function withFailure(
+  known: HostCertificate | undefined,
+  problem: string,
+  now: number,
+  retryAfterMs = 0,
+): HostCertificate & { retryAt: number } {
+  const failures = (known?.failures ?? 0) + 1;
+  const backoffMs = Math.min(minuteMs * 4 ** (failures - 1), dayMs);
+  const retryAt = now + Math.max(backoffMs, Math.min(retryAfterMs, longestRetryAfterMs));
+  return { ...known, triedAt: now, problem, failures, retryAt };
+}
 
 export interface Validity {
   from: number;
@@ -49,7 +76,12 @@ export function isOld(pem: string, now: number): boolean {
  */
 export function isDue(known: HostCertificate | undefined, now: number, isRotating: boolean): boolean {
   if (!known) return true;
-  if (known.problem !== undefined && now < known.triedAt + retryMs) return false;
+  if (known.problem !== undefined && now < retryTime(known)) return false;
   if (known.isInherited && !isRotating) return true;
   return known.pem === undefined || isOld(known.pem, now);
+}
+
+/** During an upgrade, an earlier release may record a newer failure and leave `retryAt` as it was. */
+function retryTime({ triedAt, retryAt = 0 }: HostCertificate): number {
+  return retryAt > triedAt ? retryAt : triedAt + legacyRetryMs;
 }

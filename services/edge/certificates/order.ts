@@ -3,7 +3,7 @@ import { webcrypto } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { AcmeAccount } from "@drover/lib/front-door-certificates";
 import * as x509 from "@peculiar/x509";
-import { AcmeSession } from "./acme-session";
+import { AcmeError, AcmeSession, retryAfterMs } from "./acme-session";
 
 const lookMs = 1_000;
 const limitMs = 120_000;
@@ -58,14 +58,16 @@ async function progress(session: AcmeSession, url: string): Promise<Progress> {
 async function settled(session: AcmeSession, url: string, wanted: Progress["status"]): Promise<Progress> {
   const endMs = Date.now() + limitMs;
   for (;;) {
-    const now = await progress(session, url);
+    const answer = await session.post(url);
+    const now = JSON.parse(answer.body) as Progress;
     if (now.status === wanted) return now;
     if (now.status === "invalid") {
       const error = now.error ?? now.challenges?.find((challenge) => challenge.error)?.error;
       throw new Error(error?.detail ?? "the authority calls the order invalid");
     }
-    if (Date.now() > endMs) throw new Error(`the authority is not done after ${limitMs / 1000} s`);
-    await pause(lookMs);
+    const waitMs = retryAfterMs(answer) ?? lookMs;
+    if (Date.now() + waitMs > endMs) throw new AcmeError(`the CA will not finish within ${limitMs / 1000} s`, answer);
+    await pause(waitMs);
   }
 }
 
