@@ -11,6 +11,9 @@ const smallFiles = 200;
 /** How often; the best of each side is shown. */
 const rounds = 3;
 
+/** How long a write may hang when a server is lost: `network.ping-timeout` and a margin. */
+const stallLimitSeconds = 15;
+
 /** Where the two sides write, on the client's machine: to three bricks over the network, and to the disk itself. */
 const folders = { shared: "/mnt/gv0", local: "/disk/ssd" } as const;
 
@@ -34,11 +37,11 @@ const works = {
 } as const;
 
 async function seconds(machines: Machines, folder: string, script: string): Promise<number> {
-  const timed = `mkdir -p ${folder}; cd ${folder}; before=$(date +%s%N); ${script}; echo $((($(date +%s%N) - before) / 1000))`;
+  const timed = `before=$(date +%s%N); mkdir -p ${folder}; cd ${folder}; ${script}; echo $((($(date +%s%N) - before) / 1000))`;
   return Number(await machines.run(client, timed)) / 1e6;
 }
 
-/** The shared volume of three core machines, as a slave sees it, beside the slave's own disk. For the record: no limit. */
+/** The shared volume of three core machines, as a slave sees it, beside the slave's own disk. Only the stall has a limit. */
 export async function sharedVolume(): Promise<number> {
   const machines = await Machines.make("bench");
   try {
@@ -62,7 +65,14 @@ export async function sharedVolume(): Promise<number> {
           `local disk ${best.local.toFixed(0)} ${unit}, ratio ${(best.shared / best.local).toFixed(2)}\n`,
       );
     }
-    return 0;
+    await machines.lose(2, false);
+    const stall = await seconds(
+      machines,
+      `${folders.shared}/lost`,
+      "dd if=/dev/zero of=f bs=64k count=1 conv=fsync status=none",
+    );
+    process.stdout.write(`first write after losing a server: ${stall.toFixed(1)} s, limit ${stallLimitSeconds} s\n`);
+    return stall > stallLimitSeconds ? 1 : 0;
   } finally {
     await machines.remove();
   }
