@@ -1,14 +1,17 @@
 import { distance, nearest } from "@drover/lib/nearest";
+import { cloudFacts, cloudNames } from "../clouds";
 import { configuration } from "../schema";
 
 /** What Pulumi reads at the top level of a stack file. It ignores every other key, and erases it when it saves the file. */
 export const topLevelKeys = ["config", "encryptionsalt", "encryptedkey", "secretsprovider", "environment"];
 
+const cloudPlugins = cloudNames.flatMap((cloud) => cloudFacts({ cloud }).plugin?.name ?? []);
+
 /** The namespaces that this program uses. Others are allowed unless they look like a misspelling. */
-const namespaces = ["drover", "pulumi", "docker", "openstack", "azure-native"];
+const namespaces = ["drover", "pulumi", "docker", ...cloudPlugins];
 
 /** Real keys of other packages that share their name with one of Drover's settings. */
-const namesakes = ["pulumi:tags", "openstack:cloud"];
+const namesakes = ["pulumi:tags", ...cloudPlugins.map((plugin) => `${plugin}:cloud`)];
 
 const isSetting = (name: string) => Object.hasOwn(configuration.shape, name);
 
