@@ -104,7 +104,7 @@ it("a version whose Mesos is broken reaches one master and nothing else, however
       const { code, output } = await up();
       expect(code).not.toBe(0);
       expect(output).toContain("mesos-master on ops100 is not healthy");
-      await killedAt(/mesos-master on ops110 stays until the others do without it: .*ops100/, stack);
+      await killedAt(/waiting for mesos-master on ops100: not healthy/, stack);
       expect((await ids()).slice(1)).toEqual(services.slice(1));
       expect(await runningOf(stack)).toEqual(machines);
       writeFileSync(configFile(stack), before);
