@@ -57,3 +57,23 @@ it("what stays in a cloud counts as left, so that nobody is told that nothing is
   expect(fate("azure-test").stays).toBe(false);
   expect(fate("azure").stays).toBe(true);
 });
+
+it("follows the state when the file was edited after the last update", () => {
+  const file = (purpose: string) =>
+    environmentIn("ci", `${readFileSync("stacks/Pulumi.ci.yaml", "utf8").trimEnd()}\n  drover:purpose: ${purpose}\n`);
+  const state = (retainOnDelete: boolean) => [
+    { urn: "::core-size", type: "drover:index:CoreSize", inputs: { members: [{ hostname: "ops100" }] } },
+    { urn: "::ops100-data", type: "docker:index/volume:Volume", id: disk, retainOnDelete },
+    { urn: "::block-store", type: "docker:index/volume:Volume", id: store, retainOnDelete },
+    { urn: "::pgdata", type: "drover:index:BlockVolume", inputs: { sizeGb: 1 }, retainOnDelete },
+  ];
+  const there = new Set([disk, store]);
+  expect(dataRetention(file("test"), there, state(true)).kept).toEqual(there);
+  expect(dataRetention(file("production"), there, state(false))).toEqual({
+    kept: new Set(),
+    stays: false,
+    lines: [`the data goes too, for good: ${disk} (ZooKeeper, shared volume); ${store} (block volumes: pgdata)`],
+  });
+  // A first update that failed early has not yet adopted the volumes that an earlier stack retained.
+  expect(dataRetention(file("production"), there, state(true).slice(0, 1)).kept).toEqual(there);
+});

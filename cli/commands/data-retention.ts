@@ -2,6 +2,7 @@ import { blockStore, dataDisk } from "../../components/clouds/docker/names";
 import { keepsBlockVolumes, plannedVolumes } from "../../components/storage/declared-volumes";
 import type { Environment } from "../../stacks/environment";
 import { accountOf } from "../init/clouds";
+import { nameOf, type StateResource } from "../stack/deployment";
 
 /** What becomes of a cluster's data when the cluster goes. */
 export interface DataRetention {
@@ -16,6 +17,9 @@ export interface DataRetention {
 function listed(names: readonly string[]): string {
   return names.length > 0 ? `: ${names.join(", ")}` : "";
 }
+
+const staysLine = (volumes: readonly string[]): string =>
+  `the data stays: ${volumes.join(", ")}; \`docker volume rm\` removes it for good`;
 
 /** Machines on this computer: their disks, and the store that block volumes are in, are Docker volumes. */
 function onDocker(environment: Environment, there: ReadonlySet<string>): DataRetention {
@@ -34,13 +38,12 @@ function onDocker(environment: Environment, there: ReadonlySet<string>): DataRet
     stays: kept.length > 0,
     lines: [
       ...(gone.length > 0 ? [`the data goes too, for good: ${gone.join("; ")}`] : []),
-      ...(kept.length > 0 ? [`the data stays: ${kept.join(", ")}; \`docker volume rm\` removes it for good`] : []),
+      ...(kept.length > 0 ? [staysLine(kept)] : []),
     ],
   };
 }
 
-/** @param there names of the Docker volumes on this computer */
-export function dataRetention(environment: Environment, there: ReadonlySet<string>): DataRetention {
+function retentionOf(environment: Environment, there: ReadonlySet<string>): DataRetention {
   const account = accountOf(environment);
   if (!account) return onDocker(environment, there);
   const disks = "data disks of the core machines (ZooKeeper, shared volume)";
@@ -61,4 +64,40 @@ export function dataRetention(environment: Environment, there: ReadonlySet<strin
       ...(ofTasks ? [ofTasks.text] : []),
     ],
   };
+}
+
+/** `pulumi destroy` follows the state, which may differ from a file that was edited since the last update. */
+export function asRecorded(environment: Environment, resources: readonly StateResource[]): Environment {
+  const size = resources.find(({ type }) => type === "drover:index:CoreSize");
+  if (!size) return environment;
+  const core = (size.inputs?.members ?? environment.core) as Environment["core"];
+  const isKept = (resource: StateResource) =>
+    core.some(({ hostname }) => [hostname, `${hostname}-data`].includes(nameOf(resource))) &&
+    (resource.retainOnDelete || resource.inputs?.keepsData);
+  const volumes = resources
+    .filter(({ type }) => type === "drover:index:BlockVolume")
+    .map((volume) => [nameOf(volume), { ...volume.inputs, protect: volume.retainOnDelete === true }]);
+  const purpose = resources.some(isKept) ? "production" : "test";
+  return { ...environment, core, purpose, blockVolumes: Object.fromEntries(volumes) };
+}
+
+/**
+ * @param there names of the Docker volumes on this computer
+ * @param resources the stack's state; empty when there is none
+ */
+export function dataRetention(
+  environment: Environment,
+  there: ReadonlySet<string>,
+  resources: readonly StateResource[] = [],
+): DataRetention {
+  const recorded = retentionOf(asRecorded(environment, resources), there);
+  // What an earlier stack retained is in no state, and only the file tells that it is production's.
+  const unrecorded = [...there].filter((name) => !resources.some(({ id }) => id === name));
+  const earlier = retentionOf(environment, new Set(unrecorded)).kept;
+  if ([...earlier].every((name) => recorded.kept.has(name))) return recorded;
+  const rest = retentionOf(
+    asRecorded(environment, resources),
+    new Set([...there].filter((name) => !earlier.has(name))),
+  );
+  return { kept: new Set([...rest.kept, ...earlier]), stays: true, lines: [...rest.lines, staysLine([...earlier])] };
 }

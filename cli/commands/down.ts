@@ -9,15 +9,16 @@ import { exportState, protectedIn, resourcesIn, type State } from "../stack/depl
 import type { Thing } from "../stack/engines";
 import { removeStaleLocks } from "../stack/file-backend";
 import { withStackLock } from "../stack/lock";
-import { lookHere, removeLeft, repairBeforeDestroy } from "../stack/recovery";
+import { hasBegun, lookHere, removeLeft, repairBeforeDestroy } from "../stack/recovery";
 import { forgetReplacement } from "../stack/replacement";
 import { runUpdate } from "../stack/update";
 import { isConfirmed } from "../system/ask";
 import { root } from "../system/paths";
 import { say } from "../system/progress";
-import { dropEncryptionSalt, pulumi, stackEnvironment, stackExists } from "../system/stack";
-import { dataRetention } from "./data-retention";
+import { dropEncryptionSalt, outputs, pulumi, stackEnvironment, stackExists } from "../system/stack";
+import { asRecorded, dataRetention } from "./data-retention";
 import { removalList } from "./removal-list";
+import { findVolumes, volumeList } from "./volume-list";
 
 /** Flags before `--` never reach a script. Who types one of these means something else than to remove the default. */
 const keptByNpm = ["dry-run", "preview", "stack", "env", "environment"];
@@ -45,12 +46,15 @@ async function down(stack: string, isSure: boolean): Promise<number> {
   const state: State = exists ? await exportState(stack) : {};
   refuseProtected(stack, state);
   const { left, others, volumes } = await lookHere(stack, state);
-  const { kept, stays, lines } = dataRetention(stackEnvironment(stack), new Set(volumes));
+  const environment = stackEnvironment(stack);
+  const { kept, stays, lines } = dataRetention(environment, new Set(volumes), resourcesIn(state));
   const goes = (thing: Thing) => !kept.has(thing.name);
   const list = removalList(resourcesIn(state), left.filter(goes));
   if (others.length > 0) say(`${stack}: another clone has one, too, which stays as it is`);
   if (list.length > 0) {
-    for (const line of ["this goes:", ...list.map((what) => `  ${what}`), ...lines]) say(`${stack}: ${line}`);
+    const declared = Object.keys(asRecorded(environment, resourcesIn(state)).blockVolumes);
+    const found = hasBegun(state) ? volumeList(await findVolumes(stack, await outputs(stack)), declared) : [];
+    for (const line of ["this goes:", ...list.map((what) => `  ${what}`), ...found, ...lines]) say(`${stack}: ${line}`);
     if (!isSure && !(await isConfirmed(`Take ${stack} down?`))) {
       process.stderr.write("Nothing was removed.\n");
       return exitCodes.failed;
