@@ -5,6 +5,7 @@ import { declaredApps } from "./components/apps/declared-apps";
 import { cloudOf } from "./components/clouds";
 import { Cluster } from "./components/cluster";
 import { readLocalSetUp } from "./components/local-setup";
+import { protectData } from "./components/protect-data";
 import { readCertificateFiles } from "./components/proxy/certificate-files";
 import { finishRotationStep } from "./components/rotation";
 import { environmentOf } from "./stacks/environment";
@@ -15,8 +16,13 @@ const apps = declaredApps(environment);
 const local = readLocalSetUp();
 checkImages(apps, environment, local);
 const certificateFiles = readCertificateFiles(environment);
-const cloud = cloudOf(environment, local);
-const cluster = new Cluster(`drover-${environment.name}`, { environment, apps, certificateFiles, cloud, local });
+const afterCheck = protectData(environment, apps);
+const cloud = cloudOf(environment, local, afterCheck);
+const cluster = new Cluster(
+  `drover-${environment.name}`,
+  { environment, apps, certificateFiles, cloud, local },
+  afterCheck,
+);
 finishRotationStep(environment, cluster, cloud);
 
 export const endpoints = cluster.endpoints();

@@ -48,6 +48,18 @@ describe("a stack that keeps the rules", () => {
     expect(found({ ...listed, environment }).filter((line) => line.startsWith("pinned"))).toEqual([]);
   });
 
+  it("may delete or replace the data volumes that it names, and no others", () => {
+    const { environment } = openStack();
+    const changed = withInputs(without(openStack(), "ops120-data"), "ops110-data", { availabilityZone: "a" });
+    const rulesBroken = (...deleteData: `disk:${string}`[]) =>
+      found({ ...changed, environment: { ...environment, policy: { ...environment.policy, deleteData } } }).map(
+        (line) => line.split(":")[0],
+      );
+    expect(rulesBroken("disk:ops110", "disk:ops120")).toEqual([]);
+    expect(rulesBroken("disk:ops110")).toEqual(["removals"]);
+    expect(rulesBroken("disk:ops120")).toEqual(["replaced-data"]);
+  });
+
   it("may do what its environment lists, and what it confirms", () => {
     const policy = {
       openPorts: [22],

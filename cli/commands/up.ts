@@ -1,11 +1,14 @@
 import { readFileSync } from "node:fs";
-import type { Command } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import type * as Definitions from "../../components/apps/check-definitions";
 import { localPorts } from "../../components/clouds/docker/names";
+import { type DataName, dataNameForms, isDataName } from "../../stacks/delete-data";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
 import { checkAccount } from "../init/check-account";
 import { refuseEarlyStep } from "../rotation/refuse-step";
 import { setUpImages, setUpTools } from "../setup";
+import { confirmDeletion } from "../stack/confirm-deletion";
+import { dataAtRisk } from "../stack/data-at-risk";
 import { exportState, nameOf, type State } from "../stack/deployment";
 import { removeStaleLocks } from "../stack/file-backend";
 import { withStackLock } from "../stack/lock";
@@ -37,21 +40,39 @@ export function addUp(drover: Command): void {
     .description("Bring a cluster up, or change it to what its file says; set up what is missing for that.")
     .addArgument(environmentArgument())
     .option("--no-check", "do not look at a cloud's account before a first start")
-    .addHelpText("after", examples("up", "up ci"))
+    .option(
+      "--delete-data <name>",
+      "allow deleting this data, such as volume:pgdata or app:/db (repeatable)",
+      addDataName,
+    )
+    .addHelpText("after", examples("up", "up ci", "up prod --delete-data volume:pgdata"))
     .action(exitsWith(up));
 }
 
-interface UpOptions {
+function addDataName(text: string, names: readonly DataName[] = []): DataName[] {
+  if (isDataName(text)) return [...names, text];
+  throw new InvalidArgumentError(`it must be ${dataNameForms}`);
+}
+
+export interface UpOptions {
   /** Look at a cloud's account before a first start. */
   check: boolean;
+  /** Data that may be deleted without asking, in addition to drover:policy.deleteData. */
+  deleteData?: readonly DataName[];
+  /** Refuse to delete other data, instead of asking. */
+  neverAsk?: boolean;
+  /** Runs last before the update; an error stops it. */
+  beforeUpdate?: () => Promise<void>;
 }
+
+const replaceArgs = (machine?: { urn: string }): string[] => (machine ? ["--replace", machine.urn] : []);
 
 /** Brings a cluster to what its file says. @returns the exit code */
 export function up(stack: string, options: UpOptions): Promise<number> {
   return withStackLock(stack, () => update(stack, options));
 }
 
-async function update(stack: string, { check }: UpOptions): Promise<number> {
+async function update(stack: string, { check, deleteData = [], neverAsk, beforeUpdate }: UpOptions): Promise<number> {
   const environment = environmentIn(stack, readFileSync(configFile(stack), "utf8"));
   if (Object.keys(environment.apps).length > 0) {
     // Loaded only here: Marathon's rules would slow the start of every command.
@@ -78,16 +99,23 @@ async function update(stack: string, { check }: UpOptions): Promise<number> {
   checkFreeDisk(await dockerFolder());
 
   removeStaleLocks(stack);
+  const ordered = machineToReplace(stack, state);
+  const named = [...deleteData, ...(ordered ? [`slave:${nameOf(ordered)}` as const] : [])];
+  const permission = { ...environment.policy, deleteData: [...environment.policy.deleteData, ...named] };
+  const losses = await dataAtRisk(environment, state, replaceArgs(ordered));
+  const decision = await confirmDeletion(stack, losses, permission, !neverAsk);
+  if ("exitCode" in decision) return decision.exitCode;
+
   if (!exists) await initStack(stack);
-  const repaired = await repairBeforeUpdate(stack);
+  // A machine that was lost is no longer in the repaired state, and is recreated for that reason.
+  const replaced = machineToReplace(stack, await repairBeforeUpdate(stack));
+  await beforeUpdate?.();
 
   say(`${stack}: pulumi up`);
-  // One that was lost is no longer in the state, and is made again by that.
-  const urn = machineToReplace(stack, repaired)?.urn;
-  if (urn) say(`${stack}: ${nameOf({ urn })} is made again, as \`drover replace\` has asked`);
-  const args = [...updateArgs(environment), ...(urn ? ["--replace", urn] : [])];
-  const names = urn ? [`slave:${nameOf({ urn })}` as const] : [];
-  const code = await withDeleteData(configFile(stack), names, (more) => runUpdate(stack, [...args, ...more]));
+  if (replaced) say(`${stack}: ${nameOf(replaced)} is made again, as \`drover replace\` has asked`);
+  const code = await withDeleteData(configFile(stack), [...named, ...decision.names], (more) =>
+    runUpdate(stack, [...updateArgs(environment), ...replaceArgs(replaced), ...more]),
+  );
   if (code !== 0) {
     process.stderr.write(
       `\n${stack} is not complete. What was made stays; \`npm run up -- ${stack}\` goes on from here, \`npm run down -- ${stack}\` removes it.\n`,

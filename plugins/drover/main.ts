@@ -1,4 +1,5 @@
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
+import { type CheckDataArgs, checkData } from "./data/check-data";
 import { appImage } from "./resources/app-image";
 import { blockVolume } from "./resources/block-volume";
 import { certificate } from "./resources/certificate";
@@ -47,7 +48,10 @@ const handlers: Record<string, AnyHandler> = {
   "drover:index:GlusterVolume": glusterVolume,
 };
 
-const functions: Record<string, ProviderFunction> = { ...guards.functions };
+const functions: Record<string, ProviderFunction> = {
+  ...guards.functions,
+  "drover:index:checkData": (args, _progress, operation) => checkData(args as CheckDataArgs, operation),
+};
 
 exitWithEngine();
 // Exiting would interrupt every operation under way. Pulumi shows what a provider writes to standard error.

@@ -71,21 +71,21 @@ export const brokenWholes: Broken[] = [
     "a data volume that goes",
     without(openStack(), "ops120-data"),
     [
-      "removals: the data volume ops120-data would be removed with all that is on it; if that is meant, set drover:policy.confirmRemoval to true for this update",
+      "removals: the data volume ops120-data would be removed with all that is on it; if that is meant, add disk:ops120 to drover:policy.deleteData for this update",
     ],
   ],
   [
     "a data volume in another zone, and smaller",
     withInputs(openStack(), "ops120-data", { availabilityZone: "a", size: 64 }),
     [
-      "replaced-data: the data volume ops120-data would be made again without what is on it, because of another availabilityZone, size; if that is meant, set drover:policy.confirmRemoval to true for this update",
+      "replaced-data: the data volume ops120-data would be made again without what is on it, because of another availabilityZone, size; if that is meant, add disk:ops120 to drover:policy.deleteData for this update",
     ],
   ],
   [
     "a disk of another name",
     withInputs(azure(), "ops100-data", { diskName: "drover-prod-other", diskSizeGB: 256 }),
     [
-      "replaced-data: the data volume ops100-data would be made again without what is on it, because of another diskName; if that is meant, set drover:policy.confirmRemoval to true for this update",
+      "replaced-data: the data volume ops100-data would be made again without what is on it, because of another diskName; if that is meant, add disk:ops100 to drover:policy.deleteData for this update",
     ],
   ],
   [

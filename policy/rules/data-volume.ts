@@ -1,3 +1,4 @@
+import type { DataName } from "../../stacks/delete-data";
 import type { Environment } from "../../stacks/environment";
 import { kindFacts } from "../clouds";
 import { partOf } from "../model/machine";
@@ -12,4 +13,11 @@ export function isDataVolume(resource: Resource, environment: Environment): bool
     ({ hostname }) => part === "core" || part === hostname || part.startsWith(`${hostname}-`),
   );
   return ofCore && /data|ssd/.test(resource.name);
+}
+
+/** The name that permits deleting a data volume. */
+export function dataNameOf(resource: Resource): DataName {
+  const { name } = resource;
+  if (partOf(resource) === "block-volume") return `volume:${name.replace(/^volume-/, "")}`;
+  return `disk:${name.replace(/-data$/, "")}`;
 }

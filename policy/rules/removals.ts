@@ -1,10 +1,11 @@
+import { allowsDeleting } from "../../stacks/delete-data";
 import { machines } from "../model/machine";
 import type { Resource } from "../resource";
 import type { Facts, StackRule, Violation } from "../rule";
-import { isDataVolume } from "./data-volume";
+import { dataNameOf, isDataVolume } from "./data-volume";
 
 /** What lets one update through. */
-export const confirm = "if that is meant, set drover:policy.confirmRemoval to true for this update";
+const confirm = "if that is meant, set drover:policy.confirmRemoval to true for this update";
 
 /** Slaves that the recorded state has and the plan has not: by name, and in scale sets by number. */
 function removedSlaves(before: readonly Resource[], after: readonly Resource[], { environment }: Facts) {
@@ -32,10 +33,11 @@ export const removals: StackRule = {
     const kept = new Set(resources.map(({ urn }) => urn));
     const volumes = recorded
       .filter((resource) => isDataVolume(resource, environment) && !kept.has(resource.urn))
+      .filter((resource) => !allowsDeleting(environment.policy, dataNameOf(resource)))
       .map(
         (resource): Violation => ({
           urn: resource.urn,
-          message: `the data volume ${resource.name} would be removed with all that is on it; ${confirm}`,
+          message: `the data volume ${resource.name} would be removed with all that is on it; if that is meant, add ${dataNameOf(resource)} to drover:policy.deleteData for this update`,
         }),
       );
     const { removed, all } = removedSlaves(recorded, resources, facts);

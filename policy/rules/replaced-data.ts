@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
+import { allowsDeleting } from "../../stacks/delete-data";
 import { kindFacts } from "../clouds";
 import { type Resource, unknown } from "../resource";
 import type { ResourceRule } from "../rule";
-import { isDataVolume } from "./data-volume";
-import { confirm } from "./removals";
+import { dataNameOf, isDataVolume } from "./data-volume";
 
 /** Inputs for whose sake the recorded volume would give way to another one. */
 function replacing(before: Resource, after: Resource): string[] {
@@ -23,12 +23,12 @@ export const replacedData: ResourceRule = {
   description: "Making a data volume again, without what is on it, is confirmed.",
   level: "mandatory",
   resource(resource, { environment, recorded }) {
-    if (environment.policy.confirmRemoval || !isDataVolume(resource, environment)) return [];
+    if (!isDataVolume(resource, environment) || allowsDeleting(environment.policy, dataNameOf(resource))) return [];
     const before = recorded.find(({ urn }) => urn === resource.urn);
     const changed = before ? replacing(before, resource) : [];
     if (changed.length === 0) return [];
     return [
-      `the data volume ${resource.name} would be made again without what is on it, because of another ${changed.join(", ")}; ${confirm}`,
+      `the data volume ${resource.name} would be made again without what is on it, because of another ${changed.join(", ")}; if that is meant, add ${dataNameOf(resource)} to drover:policy.deleteData for this update`,
     ];
   },
 };

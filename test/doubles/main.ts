@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
 import { main, type Provider } from "@pulumi/pulumi/provider";
+import { type CheckDataArgs, checkData } from "../../plugins/drover/data/check-data";
 import { plain } from "../../plugins/drover/server/values";
 import { answerOf, computedOutputs, idOf, replacedBy } from "./cloud";
 import { type Fault, Store } from "./store";
@@ -61,6 +62,8 @@ const provider: Provider = {
     store.remove(id);
   },
   async invoke(token, inputs) {
+    // It needs only the state, so the real one runs.
+    if (token === "drover:index:checkData") return { outputs: await checkData(plain(inputs) as CheckDataArgs) };
     return { outputs: answerOf(token, plain(inputs) as Record<string, unknown>) };
   },
 };

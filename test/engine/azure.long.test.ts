@@ -37,9 +37,7 @@ describe("azure, by the real CLI and the pack", async () => {
     project.configure({ ...config, "drover:core": { ops100: { id: 1, zone: "2" } } });
     const refused = await project.run(...up);
     expect(refused.ok).toBe(false);
-    expect(refused.output).toContain(
-      "the data volume ops100-data would be made again without what is on it, because of another zones",
-    );
+    expect(refused.output).toMatch(/disk:ops100: the data disk of ops100.*replaced, because zones changed/);
     expect(project.store.all()).toEqual(before);
   });
 

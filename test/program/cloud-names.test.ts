@@ -9,7 +9,13 @@ const folders = ["components", "stacks", "templates", "plugins", "lib", "policy"
 const cloudName = /azure|openstack|cinder/i;
 
 /** Where the clouds are listed, one line each. */
-const lists = ["stacks/clouds/index.ts", "components/clouds/index.ts", "policy/clouds/index.ts", "cli/init/clouds.ts"];
+const lists = [
+  "stacks/clouds/index.ts",
+  "components/clouds/index.ts",
+  "policy/clouds/index.ts",
+  "cli/init/clouds.ts",
+  "plugins/drover/data/clouds/index.ts",
+];
 
 /** Names and texts of a file's code that speak of a cloud: imports, variables, keys, strings, but no comments. */
 function namesOfClouds(file: string): string[] {

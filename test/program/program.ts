@@ -57,6 +57,7 @@ const answers: Record<string, object> = {
       },
     ],
   },
+  "drover:index:checkData": { refusal: "" },
   "azure-native:containerregistry:listRegistryCredentials": {
     username: "registry",
     passwords: [{ name: "password", value: secrets.registryPassword }],

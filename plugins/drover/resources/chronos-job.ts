@@ -1,9 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { HttpError } from "@drover/lib/http/reply";
 import { readDependentJob, readScheduledJob } from "../../../services/chronos/model/job-request";
+import type { Operation } from "../server/operation";
 import type { Failure, ResourceHandler } from "../server/resource";
 import type { SshTarget } from "../ssh/connection";
 import { type AskChronos, type ChronosPlacement, withChronos } from "../workloads/chronos";
+import { declaredIn } from "../workloads/declared";
 import { sealed } from "../workloads/definition";
 import { type JobDefinition, type Variable, withJobVariables } from "../workloads/job-definition";
 import { areAllReplaced, notRemoved } from "../workloads/removal";
@@ -60,18 +62,24 @@ function drifted(definition: JobDefinition, found: JobDefinition): string[] {
 /** Chronos answers 400 for a job that it does not have. */
 const isUnknown = (status: number, body: string) => status === 404 || (status >= 400 && body.includes("not found"));
 
-async function remove(askChronos: AskChronos, { name }: JobDefinition): Promise<void> {
+/** Deletes a job, unless the update declares it under another key. */
+async function remove(askChronos: AskChronos, { name }: JobDefinition, operation?: Operation): Promise<void> {
+  if (declaredIn(operation).jobs.has(name)) return;
   const { status, body } = await askChronos("DELETE", `/v1/scheduler/job/${name}`);
   if (status >= 400 && !isUnknown(status, body)) throw new Error(`Chronos keeps the job ${name}: ${body}`);
 }
 
-async function post({ core, placement, ...inputs }: ChronosJobInputs, before?: JobDefinition): Promise<object> {
+async function post(
+  { core, placement, ...inputs }: ChronosJobInputs,
+  before?: JobDefinition,
+  operation?: Operation,
+): Promise<object> {
   const definition = whole({ core, placement, ...inputs });
   await withChronos(core, placement, async (askChronos) => {
     const path = `/v1/scheduler/${isDependent(definition) ? "dependency" : "iso8601"}`;
     const { status, body } = await askChronos("POST", path, definition);
     if (status >= 400) throw new Error(`Chronos refuses the job ${definition.name}: ${body}`);
-    if (before && before.name !== definition.name) await remove(askChronos, before);
+    if (before && before.name !== definition.name) await remove(askChronos, before, operation);
   });
   return {};
 }
@@ -84,9 +92,12 @@ export const chronosJob: ResourceHandler<ChronosJobInputs, object> = {
     olds.placement !== news.placement ||
     areAllReplaced(olds.core, news.core),
   create: (news) => post(news),
-  update: async (olds, news) => (isDeepStrictEqual(whole(olds), whole(news)) ? {} : post(news, olds.definition)),
-  remove: ({ core, placement, definition }) =>
-    withChronos(core, placement, (askChronos) => remove(askChronos, definition)).catch(notRemoved(definition.name)),
+  update: async (olds, news, _progress, operation) =>
+    isDeepStrictEqual(whole(olds), whole(news)) ? {} : post(news, olds.definition, operation),
+  remove: ({ core, placement, definition }, _progress, operation) =>
+    withChronos(core, placement, (askChronos) => remove(askChronos, definition, operation)).catch(
+      notRemoved(definition.name),
+    ),
   read: (olds) =>
     withChronos(olds.core, olds.placement, async (askChronos) => {
       const { status, body } = await askChronos("GET", `/v1/scheduler/job/${olds.definition.name}`);

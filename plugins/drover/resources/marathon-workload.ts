@@ -5,13 +5,24 @@ import { ApiError } from "../../../services/marathon/model/api-error";
 import { absoluteId } from "../../../services/marathon/model/path-id";
 import type { Root } from "../../../services/marathon/model/root";
 import { isPod } from "../../../services/marathon/model/run-spec";
+import type { Operation } from "../server/operation";
 import type { Failure, ResourceHandler } from "../server/resource";
 import type { SshTarget } from "../ssh/connection";
 import { awaitApp } from "../workloads/await-app";
+import { type Declared, declaredIn } from "../workloads/declared";
 import { type Definition, sealed, withoutVariables, withVariables } from "../workloads/definition";
+import { groupRequests } from "../workloads/group-requests";
 import { withMarathon } from "../workloads/marathon";
 import { empty, isSame, type Put, putApp, putGroup } from "../workloads/marathon-rules";
+import { appsIn } from "../workloads/members";
 import { areAllReplaced, notRemoved } from "../workloads/removal";
+import {
+  assertMayDelete,
+  lostByDeploying,
+  lostByRemoving,
+  obsoleteParts,
+  releaseVolumes,
+} from "../workloads/stateful-apps";
 
 export interface MarathonWorkloadInputs {
   core: SshTarget[];
@@ -78,17 +89,20 @@ async function takeBack(marathon: MarathonClient, path: string, former: Definiti
   else await marathon.call("DELETE", path, { query });
 }
 
-async function remove(marathon: MarathonClient, kind: Kind, definition: Definition): Promise<void> {
-  if (!(await find(marathon, kind, definition))) return;
-  await marathon.call("DELETE", pathOf(kind, definition), { query: { force: "true" } });
-}
-
-/** Removes what only the former definition has. Marathon itself keeps what is in a list that a group leaves out. */
-async function removeFormer(marathon: MarathonClient, kind: Kind, former: Definition, next: Definition): Promise<void> {
-  const { specs, groups } = kind.put(empty, next);
-  const stays = (id: string) => specs.has(id) || groups.has(id);
-  if (!stays(absoluteId(former.id))) return remove(marathon, kind, former);
-  for (const id of kind.put(empty, former).specs.keys()) if (!stays(id)) await marathon.deleteApp(id);
+/** Removes what a former definition has and the update no longer declares, under this key or another. */
+async function removeFormer(
+  marathon: MarathonClient,
+  kind: Kind,
+  former: Definition,
+  { declared, operation }: { declared: Declared; operation?: Operation },
+): Promise<void> {
+  const { ids, group } = obsoleteParts(former, declared);
+  if (group === undefined && ids.length === 0) return;
+  const found = await find(marathon, kind, former);
+  if (!found) return;
+  assertMayDelete(lostByRemoving(appsIn(found), former, declared), operation);
+  if (group) await marathon.call("DELETE", pathOf(kind, former), { query: { force: "true" } });
+  else for (const id of ids) await marathon.deleteApp(id);
 }
 
 /** The fields of an app that are not as wanted; of a group, all that it has. */
@@ -102,9 +116,11 @@ function drifted(declared: Definition, found: Definition, before: Root, after: R
 
 /** An app or group on the cluster's own Marathon: there when all its instances are healthy. */
 function workload(kind: Kind): Handler {
-  const deploy: Handler["create"] = async (news, progress) => {
+  const deploy: Handler["create"] = async (news, progress, operation) => {
     const { definition, core, timeoutSeconds, rollBack } = news;
     const ids = [...kind.put(empty, definition).specs.keys()];
+    // Drover's own apps are in no plan, and `--replace` deletes a resource after it has created it again.
+    const declared = declaredIn(operation).add(definition);
     await withMarathon(core, async (cluster) => {
       const { marathon } = cluster;
       const failures = ids.map(
@@ -113,14 +129,19 @@ function workload(kind: Kind): Handler {
       const before = await Promise.all(failures);
       const path = pathOf(kind, definition);
       const former = await find(marathon, kind, definition);
-      const change = { query: { force: "true", partialUpdate: "false" }, body: whole(news) };
-      await marathon.call("PUT", path, change);
+      const lost = former ? lostByDeploying(appsIn(former), definition, declared) : [];
+      assertMayDelete(lost, operation);
+      const { group: body, apps } = groupRequests(whole(news), declared);
+      const query = { force: "true", partialUpdate: "false" };
+      await marathon.call("PUT", path, { query, body });
+      if (apps.length > 0) await marathon.call("PUT", "/v2/apps", { query, body: apps });
       const up = ids.map((id, index) => awaitApp(cluster, id, { before: before[index], timeoutSeconds }, progress));
       await Promise.all(up).catch(async (error: Error) => {
         if (!rollBack) throw new Error(`${error.message}\nMarathon goes on trying.`);
         await takeBack(marathon, path, former);
         throw new Error(`${error.message}\nIt is taken back to what there was.`);
       });
+      await releaseVolumes(marathon, lost);
     });
     return {};
   };
@@ -130,14 +151,19 @@ function workload(kind: Kind): Handler {
     check: (_olds, news) => failures(kind, news),
     changed: (olds, news) => !isDeepStrictEqual(meaning(olds), meaning(news)) || areAllReplaced(olds.core, news.core),
     create: deploy,
-    async update(olds, news, progress) {
+    async update(olds, news, progress, operation) {
       if (isDeepStrictEqual(meaning(olds), meaning(news))) return {};
-      await deploy(news, progress);
-      await withMarathon(news.core, ({ marathon }) => removeFormer(marathon, kind, olds.definition, news.definition));
+      await deploy(news, progress, operation);
+      const run = { declared: declaredIn(operation).add(news.definition), operation };
+      await withMarathon(news.core, ({ marathon }) => removeFormer(marathon, kind, olds.definition, run));
       return {};
     },
-    remove: ({ core, definition }) =>
-      withMarathon(core, ({ marathon }) => remove(marathon, kind, definition)).catch(notRemoved(definition.id)),
+    async remove({ core, definition }, _progress, operation) {
+      const run = { declared: declaredIn(operation), operation };
+      await withMarathon(core, ({ marathon }) => removeFormer(marathon, kind, definition, run)).catch(
+        notRemoved(definition.id),
+      );
+    },
     read: (olds) =>
       withMarathon(olds.core, async ({ marathon }) => {
         const found = await find(marathon, kind, olds.definition);

@@ -6,6 +6,7 @@ import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/struct_pb";
 import { environmentOf } from "../../../stacks/environment";
 import { version } from "../version";
+import { Declared } from "../workloads/declared";
 import type { Operation } from "./operation";
 import { type Progress, progressTo } from "./progress";
 import type { ResourceHandler } from "./resource";
@@ -53,6 +54,8 @@ class Provider {
   private config: Record<string, string> = {};
   /** Pulumi checks only a configuration that a running program registers. Otherwise it comes from the state. */
   private isConfigCurrent = false;
+  /** Filled by the program's first call, before it registers any resource. */
+  private readonly declared = new Declared();
 
   constructor(
     private readonly implementation: Implementation,
@@ -142,7 +145,7 @@ class Provider {
 
   private operation(stack: string): Operation {
     if (!this.isConfigCurrent) return { kind: "destroy" };
-    return { kind: "update", environment: environmentOf(stack, this.config) };
+    return { kind: "update", environment: environmentOf(stack, this.config), declared: this.declared };
   }
 
   private handlerOf(urn: string): AnyHandler {

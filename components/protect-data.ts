@@ -1,0 +1,36 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { CheckDataArgs, CheckDataResult } from "../plugins/drover/data/check-data";
+import type { Environment } from "../stacks/environment";
+import type { DeclaredApps } from "./apps/declared-apps";
+import { dataPlan } from "./data-plan";
+
+/** Self-managed backends call every organization "organization", and their older layout rejects qualified names. */
+function qualifiedStack(): string {
+  const stack = pulumi.getStack();
+  try {
+    const organization = pulumi.getOrganization();
+    return organization === "organization" ? stack : `${organization}/${pulumi.getProject()}/${stack}`;
+  } catch {
+    // An older language host passes no organization.
+    return stack;
+  }
+}
+
+/**
+ * Asks the provider whether the update deletes data that the user has not named, and fails the program if so.
+ * @returns options that hold back a top-level component, and with it all its children, until the answer has come
+ */
+export function protectData(environment: Environment, apps: DeclaredApps): pulumi.ComponentResourceOptions {
+  const { deleteData, confirmRemoval } = environment.policy;
+  const args: CheckDataArgs = {
+    stack: environment.name,
+    qualifiedStack: qualifiedStack(),
+    plan: dataPlan(environment, apps),
+    permission: { deleteData, confirmRemoval },
+  };
+  const checked = pulumi.runtime.invoke("drover:index:checkData", args).then(({ refusal }: CheckDataResult) => {
+    if (refusal) throw new pulumi.RunError(refusal);
+    return [];
+  });
+  return { dependsOn: checked };
+}

@@ -1,0 +1,32 @@
+/** A Docker volume, a cloud's disk or an existing server that is to hold data. */
+export interface PlannedDisk {
+  /** The type and the name of its Pulumi resource. */
+  type: string;
+  name: string;
+  /** Inputs whose change replaces it with an empty one; lists are joined with commas. */
+  fixed: Record<string, string>;
+  /** A disk cannot shrink. */
+  size?: { input: string; gb: number };
+}
+
+/** Everything that holds data after an update, and what else it declares. It comes from the environment alone. */
+export interface DataPlan {
+  disks: PlannedDisk[];
+  sharedVolumes: string[];
+  /** Absolute ids, including those of the members of groups. */
+  apps: string[];
+  /** The apps that have persistent volumes. */
+  statefulApps: string[];
+  groups: string[];
+  jobs: string[];
+}
+
+/** A resource of `pulumi stack export`. No secret is needed. */
+export interface RecordedResource {
+  urn: string;
+  type: string;
+  protect?: boolean;
+  retainOnDelete?: boolean;
+  inputs?: Record<string, unknown>;
+  outputs?: Record<string, unknown>;
+}

@@ -1,0 +1,66 @@
+import type { MarathonClient } from "@drover/lib/marathon/client";
+import { MarathonError } from "@drover/lib/marathon/error";
+import { isWithin } from "../../../services/marathon/model/path-id";
+import { howToAllow } from "../../../stacks/delete-data";
+import { appLoss, describeLoss } from "../data/losses";
+import { mayDelete, type Operation } from "../server/operation";
+import type { Declared } from "./declared";
+import { groupRequests } from "./group-requests";
+import { appsIn, dropsApp, groupsIn, type Member, persistentPaths, type Tree } from "./members";
+
+const isStateful = (app: Member): boolean => persistentPaths(app).length > 0;
+
+/** The running apps that lose their persistent volumes when an app or a group is deployed. */
+export function lostByDeploying(running: readonly Member[], definition: Tree, declared: Declared): Member[] {
+  const wanted = new Map(appsIn(definition).map((app) => [app.id, app]));
+  const { group } = groupRequests(definition, declared);
+  return running.filter(isStateful).filter(({ id }) => {
+    const next = wanted.get(id);
+    return next ? !isStateful(next) : dropsApp(group, id);
+  });
+}
+
+/** What to delete of a former app or group: its apps that are no longer declared, or else the whole group. */
+export function obsoleteParts(former: Tree, { apps, groups }: Declared): { ids: string[]; group?: string } {
+  const ids = appsIn(former).flatMap(({ id }) => (apps.has(id) ? [] : id));
+  const group = groupsIn(former)[0]?.id;
+  return group === undefined || [...apps, ...groups].some((id) => isWithin(id, group)) ? { ids } : { ids, group };
+}
+
+/** The running apps that lose their persistent volumes with a former app or group, including those deployed by hand. */
+export function lostByRemoving(running: readonly Member[], former: Tree, declared: Declared): Member[] {
+  const { ids, group } = obsoleteParts(former, declared);
+  return running.filter(isStateful).filter(({ id }) => (group ? isWithin(id, group) : ids.includes(id)));
+}
+
+/** @throws Error unless the update names each of these stateful apps */
+export function assertMayDelete(apps: readonly Member[], operation: Operation | undefined): void {
+  const refused = apps
+    .map((app) => appLoss(app.id, persistentPaths(app)))
+    .filter(({ name }) => !mayDelete(operation, name));
+  if (refused.length === 0) return;
+  const names = refused.map(({ name }) => name);
+  const remedy =
+    operation?.kind === "update"
+      ? howToAllow(operation.environment.name, names)
+      : `Remove the entry from drover:apps instead. ${howToAllow("<environment>", names)}`;
+  throw new Error(["this would delete data:", ...refused.map(describeLoss), `${remedy}.`].join("\n"));
+}
+
+/** Marathon keeps the volumes of an app that a group merely omits. The user has asked for these to be deleted. */
+export async function releaseVolumes(marathon: MarathonClient, apps: readonly Member[]): Promise<void> {
+  if (apps.length === 0) return;
+  try {
+    const { volumes } = await marathon.call<{ volumes: { instanceId: string; appId: string; status: string }[] }>(
+      "GET",
+      "/v2/persistent-volumes",
+    );
+    for (const { instanceId, appId, status } of volumes) {
+      if (status === "releasing" || !apps.some(({ id }) => id === appId)) continue;
+      await marathon.call("DELETE", `/v2/persistent-volumes/${encodeURIComponent(instanceId)}`);
+    }
+  } catch (error) {
+    // Upstream Marathon has no such route, and has destroyed them already.
+    if (!(error instanceof MarathonError && error.status === 404)) throw error;
+  }
+}
