@@ -47,16 +47,22 @@ function failures({ definition, secrets }: ChronosJobInputs): Failure[] {
   }
 }
 
-/** `R5/2026-01-01T00:00:00Z/PT1H` → `PT1H`: how often it runs, which does not change by running. */
-const interval = ({ schedule }: JobDefinition) => String(schedule ?? "").split("/")[2];
+/** The part of a schedule that runs do not change: the period of `R5/2026-01-01T00:00:00Z/PT1H`, or a cron expression. */
+const interval = (schedule: unknown) => String(schedule ?? "").replace(/^R\d*\/[^/]*\//, "");
+
+/** As {@link complete}, but accepts any time zone: earlier releases stored jobs with unknown ones. */
+function comparable(job: JobDefinition): Record<string, unknown> {
+  const scheduleTimeZone = isDependent(job) ? "" : (job.scheduleTimeZone ?? "");
+  return { ...complete({ ...job, scheduleTimeZone: "" }), scheduleTimeZone };
+}
 
 /** The fields in which a job of the cluster is not what its definition makes of it. */
 function drifted(definition: JobDefinition, found: JobDefinition): string[] {
-  const [wanted, current] = [complete(definition), complete(found)];
+  const [wanted, current] = [comparable(definition), comparable(found)];
   const fields = Object.keys({ ...wanted, ...current }).filter(
     (key) => !itsOwn.includes(key) && !isDeepStrictEqual(wanted[key], current[key]),
   );
-  return interval(definition) === interval(found) ? fields : [...fields, "schedule"];
+  return interval(wanted.schedule) === interval(current.schedule) ? fields : [...fields, "schedule"];
 }
 
 /** Chronos answers 400 for a job that it does not have. */

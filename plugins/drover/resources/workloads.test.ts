@@ -86,3 +86,17 @@ it("a job drifts by a change, and not by its runs", async () => {
   chronosAnswers(200, JSON.stringify({ ...ran, command: "echo not found" }));
   expect((await chronosJob.read?.(job))?.definition).toEqual({ ...definition, command: "echo not found" });
 });
+
+it("a job drifts when its cron expression changes", async () => {
+  const nightly = { ...job, definition: { ...definition, schedule: "0 3 * * *" } };
+  chronosAnswers(200, JSON.stringify({ ...nightly.definition, environmentVariables: [] }));
+  expect(await chronosJob.read?.(nightly)).toEqual(nightly);
+  chronosAnswers(200, JSON.stringify({ ...definition, environmentVariables: [], schedule: "0 4 * * *" }));
+  expect((await chronosJob.read?.(nightly))?.definition.schedule).toBe("0 4 * * *");
+});
+
+it("a job stored with an unknown time zone can be refreshed", async () => {
+  const stored = { ...job, definition: { ...definition, scheduleTimeZone: "CEST" } };
+  chronosAnswers(200, JSON.stringify({ ...stored.definition, environmentVariables: [] }));
+  expect(await chronosJob.read?.(stored)).toEqual(stored);
+});
