@@ -6,6 +6,7 @@ import { electedMaster, marathonLeader } from "../../plugins/drover/ready/checks
 import { ClusterLink } from "../../plugins/drover/ready/link";
 import { SshConnection, type SshTarget } from "../../plugins/drover/ssh/connection";
 import { withZooKeeper } from "../../plugins/drover/zookeeper/access";
+import { withoutOverdueRuns } from "../../plugins/drover/zookeeper/restored-jobs";
 import { openBackup, volumeFile } from "../backup/folder";
 import { readSecretsKey } from "../backup/secrets";
 import { restoreSharedVolume } from "../backup/shared-volume";
@@ -135,7 +136,10 @@ async function restore(path: string, stack: string, isSure: boolean): Promise<nu
   let mayStart = true;
   try {
     await onEach(core, "stop", [...users].reverse());
-    await writeTrees(core, saved, (line) => say(`${stack}: ${line}`));
+    // Computed after Chronos has stopped, so that no run that it launched counts as pending.
+    const prepared = saved.map(({ path, nodes }) => ({ path, ...withoutOverdueRuns(nodes, Date.now()) }));
+    await writeTrees(core, prepared, (line) => say(`${stack}: ${line}`));
+    for (const line of prepared.flatMap(({ skipped }) => skipped)) say(`${stack}: ${line}`);
     if (hasVolume && core[0]) {
       say(`${stack}: filling the shared volume`);
       await restoreSharedVolume(core[0], volume);
