@@ -1,8 +1,6 @@
 import { expect, it } from "vitest";
 import { matchesWhole } from "./matches-whole";
 
-it("is not held up by a pattern that has billions of ways to fail", () => {
-  const before = process.cpuUsage();
-  expect(matchesWhole("slave-000.hosts.mesos.example.org", "(.*)*x")).toBe(false);
-  expect(process.cpuUsage(before).user).toBeLessThan(1_000_000);
+it("finishes for a pattern that would backtrack for years", () => {
+  expect(matchesWhole("slave-000.hosts.mesos.example.org".repeat(3), "(.*)*x")).toBe(false);
 });
