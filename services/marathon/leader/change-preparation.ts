@@ -10,6 +10,7 @@ import { appOf, type GroupInfo, type Root, withAncestors } from "../model/root";
 import { rootProblems } from "../model/root-validation";
 import { isPod, type RunSpec, type Unversioned } from "../model/run-spec";
 import { assignServicePorts, type PortRange } from "../model/service-ports";
+import { unworkableProblems } from "../model/unworkable";
 
 /** What somebody wants: apps and pods that carry no version get one if they differ from what is there. */
 export interface Draft {
@@ -22,6 +23,8 @@ export interface ChangeRules {
   /** `--mesos_role` */
   defaultRole: string;
   confinement?: Confinement;
+  /** Also rejects what can never work. Off for callers that replay definitions which an earlier release accepted. */
+  rejectsUnworkable?: boolean;
 }
 
 /**
@@ -36,24 +39,28 @@ export function prepareChange(root: Root, draft: Draft, version: string, rules: 
   const changed = specs.filter((spec) => root.specs.get(spec.id) !== spec);
   const groups = changed.reduce((all, spec) => withAncestors(all, spec.id, version), draft.groups);
   const after = { groups, specs: new Map(specs.map((spec) => [spec.id, spec])) };
-  const problems = changed.flatMap((spec) => problemsIn(spec, root, groups, changed.length > 1, rules));
+  const problems = changed.flatMap((spec) => {
+    // A rollback restores a stored version as it was.
+    const isStrict = rules.rejectsUnworkable && spec.version === version;
+    const found = [
+      ...problemsIn(spec, root, groups, rules),
+      ...(isStrict ? unworkableProblems(spec, root.specs.get(spec.id)) : []),
+    ];
+    return changed.length > 1 ? found.map((problem) => withId(problem, spec.id)) : found;
+  });
   refuseInvalid([...problems, ...rootProblems(after)]);
   return after;
 }
 
-/** With several apps in one request the paths would not tell which one is meant. */
-function problemsIn(
-  spec: RunSpec,
-  root: Root,
-  groups: Root["groups"],
-  isOneOfMany: boolean,
-  rules: ChangeRules,
-): ErrorDetail[] {
+function problemsIn(spec: RunSpec, root: Root, groups: Root["groups"], rules: ChangeRules): ErrorDetail[] {
   const { allowed } = rolesFor(spec.id, groups, rules.defaultRole);
-  const problems = [
+  return [
     ...(isPod(spec) ? podProblems(spec, allowed) : appProblems(spec, allowed, appOf(root, spec.id))),
     ...confinementProblems(spec, rules.confinement),
   ];
-  if (!isOneOfMany) return problems;
-  return problems.map(({ path, errors }) => ({ path, errors: errors.map((error) => `${spec.id}: ${error}`) }));
+}
+
+/** With several apps in one request the paths would not tell which one is meant. */
+function withId({ path, errors }: ErrorDetail, id: string): ErrorDetail {
+  return { path, errors: errors.map((error) => `${id}: ${error}`) };
 }

@@ -6,7 +6,7 @@ import { appPorts } from "./ports";
 import { residencyProblems } from "./residency";
 import type { UnversionedApp } from "./run-spec";
 import { undefinedSecrets } from "./secrets";
-import { blockVolumeProblems, volumeProblems } from "./volume-validation";
+import { volumeProblems } from "./volume-validation";
 
 type App = UnversionedApp | AppDefinition;
 
@@ -17,7 +17,6 @@ export function appProblems(app: App, allowedRoles: readonly string[], previous?
     ...whatToRun(app),
     ...networkProblems(app),
     ...volumeProblems(app),
-    ...blockVolumeProblems(app, previous),
     ...roleProblems(app, allowedRoles),
     ...healthCheckProblems(app),
     ...readinessCheckProblems(app),

@@ -1,6 +1,4 @@
 import type { AppDefinition, ErrorDetail, ExternalVolume } from "@drover/lib/marathon/types";
-import { blockVolumesOf } from "./block-volumes";
-import type { UnversionedApp } from "./run-spec";
 
 type WithVolumes = Pick<AppDefinition, "container" | "instances" | "upgradeStrategy">;
 
@@ -42,19 +40,6 @@ export function volumeProblems(app: WithVolumes): ErrorDetail[] {
   const names = external.map((volume) => volume.external.name);
   add(new Set(names).size < names.length, "/container/volumes", "a volume name may be used only once");
   return problems;
-}
-
-/** Rejects several instances on one block volume, unless the stored app already had them. */
-export function blockVolumeProblems(app: UnversionedApp, previous?: AppDefinition): ErrorDetail[] {
-  // volumeProblems reports this for external volumes.
-  if (app.instances <= 1 || app.container?.volumes.some((volume) => "external" in volume)) return [];
-  const stored = previous && previous.instances >= app.instances ? blockVolumesOf(previous) : [];
-  return blockVolumesOf(app)
-    .filter((name) => !stored.includes(name))
-    .map((name) => ({
-      path: "/instances",
-      errors: [`must be 0 or 1, because only one task at a time can mount the block volume ${name}`],
-    }));
 }
 
 /** Names of volumes that no other app may use. */
