@@ -7,6 +7,7 @@ import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { Commands } from "../../images/mesos/test/commands";
+import { fetchAgentResources } from "../../services/marathon/leader/agent-resources";
 import { environmentOf } from "../../stacks/environment";
 import { Logins, loginsFolder, type Role } from "./logins";
 import { slaveAuth, slaveFiles } from "./machines";
@@ -81,6 +82,31 @@ test("Marathon finds the secret that the master knows, and runs tasks as root; n
   const guest = logins.framework("guest");
   const asGuest = { Authorization: basicHeader({ user: guest.principal, password: guest.secret }) };
   expect((await master.post("/api/v1", call, asGuest)).status).toBe(403);
+});
+
+test("Marathon can list the agents' reservations, and other frameworks cannot", async () => {
+  const reservedRoles = async (name: string): Promise<string[]> => {
+    const { principal, secret } = logins.framework(name);
+    const rotating = { principal, secret: `${logins.framework(name, former).secret}\n${secret}` };
+    const agents = await fetchAgentResources(`http://127.0.0.1:${master.port}`, rotating);
+    return agents.flatMap(({ resources }) =>
+      resources.flatMap(({ reservations = [] }) => reservations.flatMap(({ role }) => role ?? [])),
+    );
+  };
+  const agentId = await waitFor(
+    "the agent",
+    async () => {
+      const { slaves } = (await (await master.get("/slaves", as("reader"))).json()) as { slaves: { id: string }[] };
+      return slaves[0]?.id;
+    },
+    60_000,
+  );
+  const reservations = [{ type: "DYNAMIC", role: "shop", principal: logins.of("core", former).user }];
+  const resources = [{ name: "mem", type: "SCALAR", scalar: { value: 1 }, reservations }];
+  const call = { type: "RESERVE_RESOURCES", reserve_resources: { agent_id: { value: agentId }, resources } };
+  expect((await master.post("/api/v1", call, as("core"))).status).toBe(202);
+  await waitFor("the reservation", async () => (await reservedRoles("marathon")).includes("shop"));
+  expect(await reservedRoles("guest")).toEqual([]);
 });
 
 test("an agent without credentials is not let in", async () => {

@@ -60,6 +60,8 @@ export function masterAcls(environment: Environment, logins: Logins): object {
     allow(itself, useRoles, limits?.roles);
     allow(itself, undo, itself);
   }
+  // Marathon lists persistent volumes from the agents' reservations.
+  allow([principalOf("marathon")], { view_roles: "roles" });
   return { permissive: false, ...acls };
 }
 

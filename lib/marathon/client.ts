@@ -1,6 +1,6 @@
 import { type Answer, type ConnectionOptions, exchange, type Request } from "./connection";
 import { MarathonError, MarathonUnreachable, parseErrorBody } from "./error";
-import type { App, AppRequest, Deployment, DeploymentResult, Info, QueueEntry, Task } from "./types";
+import type { App, AppRequest, Deployment, DeploymentResult, Info, InstanceVolumes, QueueEntry, Task } from "./types";
 
 export type AppEmbed =
   | "apps.tasks"
@@ -77,6 +77,17 @@ export class MarathonClient {
 
   async queue(): Promise<QueueEntry[]> {
     return (await this.call<{ queue: QueueEntry[] }>("GET", "/v2/queue")).queue;
+  }
+
+  /** All persistent volumes, including those that belong to no app. Undefined if Marathon is too old to list them. */
+  async persistentVolumes(): Promise<InstanceVolumes[] | undefined> {
+    return (await this.unlessAbsent(this.call<{ volumes: InstanceVolumes[] }>("GET", "/v2/persistent-volumes")))
+      ?.volumes;
+  }
+
+  /** Destroys persistent volumes that belong to no app, with their data. */
+  async releasePersistentVolume(instanceId: string): Promise<void> {
+    await this.call("DELETE", `/v2/persistent-volumes/${encodeURIComponent(instanceId)}`);
   }
 
   /** Replaces all tasks of an app by new ones, a few at a time. */

@@ -3,6 +3,7 @@
  * The new networking form (Marathon 1.5 and later) throughout. Sizes are in MB, times in seconds.
  */
 
+import type { Attribute } from "../mesos/types";
 import type { RejectReason } from "./reject-reasons";
 
 export type NetworkMode = "host" | "container" | "container/bridge" | "none";
@@ -247,6 +248,23 @@ export interface LocalVolume {
   /** `<app, / as #>#<path>#<uuid>` */
   persistenceId: string;
   uuid: string;
+}
+
+/** The persistent volumes of one instance, as `GET /v2/persistent-volumes` lists them. */
+export interface InstanceVolumes {
+  instanceId: string;
+  appId: string;
+  role: string;
+  agentId: string;
+  host: string;
+  /** Of the agent. */
+  attributes: Attribute[];
+  persistenceIds: string[];
+  /**
+   * `idle`: kept for the app's next task. `unknown`: belongs to no app, and is kept until it is released.
+   * `releasing`: will be destroyed when its agent offers it.
+   */
+  status: "in-use" | "idle" | "unknown" | "releasing";
 }
 
 export interface TaskFailure {

@@ -1,7 +1,9 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { MarathonProcess } from "./test/marathon-process";
 import { TestCluster, webServer } from "./test/test-cluster";
 
@@ -203,6 +205,40 @@ describe("one Marathon", () => {
     const told = [state, ...states, JSON.stringify(body), cluster.mesos.logs()].join();
     expect([told.includes(source), told.includes(value), told.includes(btoa(value))]).toEqual([true, false, false]);
     await remove("/secret");
+  });
+
+  test("a persistent volume whose app is left out of its group is kept until it is released", async () => {
+    const container = { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 8 } }] };
+    const [task] = await run({ id: "/shop/db", role: "shop", cmd: "exec sleep 1000", ...small, container });
+    const volumes = async () => (await marathon.get("/v2/persistent-volumes")).body.volumes;
+    expect(await volumes()).toMatchObject([{ appId: "/shop/db", host: task?.host, status: "in-use" }]);
+    await marathon.call("PUT", "/v2/groups/shop", { apps: [] });
+    await marathon.settled();
+    await run({ id: "/shop/web", role: "shop", cmd: "exec sleep 1000", ...small });
+    const [kept] = await volumes();
+    expect(kept).toMatchObject({ appId: "/shop/db", role: "shop", host: task?.host, status: "unknown" });
+    await remove("/shop/web");
+    expect((await marathon.call("DELETE", `/v2/persistent-volumes/${kept.instanceId}`)).status).toBe(202);
+    await waitFor("the volume to be destroyed", async () => (await volumes()).length === 0, 60_000);
+  });
+
+  test("a restart starts the next task only after a slow one has stopped using its volume", async () => {
+    const volume = `drover-test-${randomUUID()}`;
+    onTestFinished(() => void spawnSync("docker", ["volume", "rm", "--force", volume]));
+    const journal = join(cluster.mesos.directory, "journal");
+    mkdirSync(journal);
+    const container = {
+      docker: { image: "debian:bookworm-slim", parameters: [{ key: "volume", value: `${volume}:/data` }] },
+      volumes: [{ containerPath: "/journal", hostPath: journal }],
+    };
+    const cmd = "trap 'sleep 2; echo stop >> /journal/log; exit' TERM; echo start >> /journal/log; sleep 1000 & wait";
+    const log = () => readFileSync(join(journal, "log"), "utf8").trim().split("\n");
+    await run({ id: "/writer", cmd, ...small, container, taskKillGracePeriodSeconds: 60 });
+    await waitFor("the first task", () => log().length === 1, 60_000);
+    await marathon.call("POST", "/v2/apps/writer/restart");
+    await waitFor("the second task", () => log().length === 3, 60_000);
+    expect(log()).toEqual(["start", "stop", "start"]);
+    await remove("/writer");
   });
 
   test("readiness gates a deployment, not more", async () => {

@@ -3,12 +3,13 @@ import { listen } from "@drover/lib/http/server";
 import type { Logger } from "@drover/lib/log";
 import { createMasterDetector } from "@drover/lib/mesos/master-detector";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
+import { assertSupportedFormat } from "@drover/lib/zookeeper/format-version";
 import { LeaderLatch } from "@drover/lib/zookeeper/leader-latch";
 import { apiListener } from "./api/api-server";
 import { EventBus } from "./events/event-bus";
 import { Leader } from "./leader/leader";
 import type { Settings } from "./settings";
-import { Store } from "./state/store";
+import { dataFormat, Store } from "./state/store";
 
 export interface MarathonOptions {
   settings: Settings;
@@ -28,7 +29,7 @@ const abdicationMs = 500;
 
 /**
  * Starts one instance: serves HTTP, takes part in the election and leads when elected.
- * @throws Error when ZooKeeper cannot be reached or the port is taken
+ * @throws Error when ZooKeeper cannot be reached or holds a newer data format, or the port is taken
  */
 export async function startMarathon({ settings, log, onEnd }: MarathonOptions): Promise<Marathon> {
   const { servers, path, credentials } = settings.zk;
@@ -37,6 +38,12 @@ export async function startMarathon({ settings, log, onEnd }: MarathonOptions): 
     ...(credentials ? { credentials } : {}),
     sessionTimeoutMs: settings.zk_session_timeout,
     operationTimeoutMs: settings.zk_timeout,
+  });
+  const statePath = `${path === "/" ? "" : path}/state`;
+  // An instance that could not lead must not take part in the election.
+  await assertSupportedFormat(zookeeper, statePath, dataFormat).catch(async (error: unknown) => {
+    await zookeeper.close();
+    throw error;
   });
   const leadership: Leadership<Leader> = {};
   let hasEnded = false;
@@ -54,13 +61,14 @@ export async function startMarathon({ settings, log, onEnd }: MarathonOptions): 
 
   const lead = async () => {
     log.info("elected");
+    const limits = {
+      maxNodeBytes: settings.zk_max_node_size,
+      compressAboveBytes: settings.zk_compression ? settings.zk_compression_threshold : Number.POSITIVE_INFINITY,
+      maxVersions: settings.zk_max_versions,
+    };
     leadership.leader = await Leader.take({
       settings,
-      store: new Store(zookeeper, `${path === "/" ? "" : path}/state`, {
-        maxNodeBytes: settings.zk_max_node_size,
-        compressAboveBytes: settings.zk_compression ? settings.zk_compression_threshold : Number.POSITIVE_INFINITY,
-        maxVersions: settings.zk_max_versions,
-      }),
+      store: new Store(zookeeper, statePath, limits, log),
       detector: createMasterDetector(settings.master, settings.zk_session_timeout),
       events: new EventBus(),
       log,

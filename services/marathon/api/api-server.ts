@@ -15,6 +15,7 @@ import { addGroupRoutes } from "./group-routes";
 import { configView } from "./info-view";
 import { addLeavingAgentRoutes } from "./leaving-agent-routes";
 import { metrics } from "./metrics";
+import { addPersistentVolumeRoutes } from "./persistent-volume-routes";
 import { addPodRoutes } from "./pod-routes";
 import { addQueueRoutes } from "./queue-routes";
 import { addSecretRoutes } from "./secret-routes";
@@ -97,6 +98,7 @@ function leaderRouter({ settings, address, leadership, log, abdicate }: ApiOptio
   addPodRoutes(router, leaderOf, rules);
   addQueueRoutes(router, leaderOf);
   addLeavingAgentRoutes(router, leaderOf);
+  addPersistentVolumeRoutes(router, leaderOf);
   addSecretRoutes(router, rules);
   addSystemRoutes(router, { leaderOf, settings, address, abdicate });
   return router;

@@ -159,7 +159,9 @@ class AppApi {
     const id = pathAppId(context);
     const force = queryFlag(context.query, "force", true);
     findApp(leader, id);
-    return deploymentReply(await leader.deployments.deploy((root) => withoutSpec(root, id), { force }));
+    return deploymentReply(
+      await leader.deployments.deploy((root) => withoutSpec(root, id), { force, destroyVolumes: true }),
+    );
   }
 
   async restart(context: Context): Promise<Reply> {

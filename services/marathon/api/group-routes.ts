@@ -147,5 +147,7 @@ async function patch(leader: Leader, context: Context, rules: AppRequestRules): 
 async function remove(leader: Leader, context: Context): Promise<Reply> {
   const { id } = findGroup(leader, context);
   const force = queryFlag(context.query, "force", false);
-  return deploymentReply(await leader.deployments.deploy((root) => withoutGroup(root, id), { force }));
+  return deploymentReply(
+    await leader.deployments.deploy((root) => withoutGroup(root, id), { force, destroyVolumes: true }),
+  );
 }

@@ -166,7 +166,7 @@ export class AppController {
     for (const { id } of deployment.changes) readiness.forgetApp(id);
     const gone = deployment.changes.filter(({ id }) => !state.root.specs.has(id)).map(({ id }) => id);
     for (const id of gone) this.forget(id);
-    for (const { id } of deployment.changes) this.prune(id, state.root.specs.get(id));
+    for (const { id } of deployment.changes) this.prune(id);
     events.publish("deployment_success", { id: deployment.id, plan: deployment.plan() });
     watch(deployments.end(deployment));
   }
@@ -178,7 +178,9 @@ export class AppController {
     this.context.events.publish("app_terminated_event", { appId: id });
   }
 
-  private prune(id: string, current: RunSpec | undefined): void {
+  /** Forgets the app's old definitions and launch delays. */
+  prune(id: string): void {
+    const current = this.context.state.root.specs.get(id);
     this.context.definitions.prune(id, current, this.context.instances.ofApp(id));
     if (current) this.context.queue.rateLimiter.keepOnly(current);
   }

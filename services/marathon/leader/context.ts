@@ -14,7 +14,7 @@ import type { InstanceTracker } from "./instance-tracker";
 import type { KillService } from "./kill-service";
 import type { LaunchQueue } from "./launch-queue";
 import type { LeavingAgents } from "./leaving-agents";
-import type { ReleaseList } from "./reservations";
+import type { ReleaseList } from "./release-list";
 import type { VolumeLocks } from "./volume-locks";
 import type { WantedState } from "./wanted-state";
 

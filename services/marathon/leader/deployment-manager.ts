@@ -17,6 +17,8 @@ export interface DeployOptions {
   force?: boolean;
   /** Tasks that are to end with this deployment. */
   kill?: readonly Instance[];
+  /** Destroys the persistent volumes of the apps that the change removes. Only a request to delete them sets this. */
+  destroyVolumes?: boolean;
 }
 
 /** Makes what is wanted. Given the present state and the new version; throws ApiError to refuse. */
@@ -30,7 +32,7 @@ export class DeploymentManager {
 
   private get rules(): ChangeRules {
     const { local_port_min: first, local_port_max: last, mesos_role: defaultRole } = this.context.settings;
-    return { servicePorts: { first, last }, defaultRole, confinement: this.context.settings };
+    return { servicePorts: { first, last }, defaultRole, confinement: this.context.settings, rejectsUnworkable: true };
   }
 
   /** @throws ApiError 422 when a rule is broken, 409 when an app is locked, 403 with too many deployments */
@@ -50,7 +52,7 @@ export class DeploymentManager {
   rollBack(id: string): Promise<DeploymentResult> {
     return this.inOrder(() => {
       const { changes, version } = this.find(id);
-      const record = this.context.store.history.find((each) => each.version === version);
+      const record = this.context.store.recordAt(version);
       return this.start((root) => rolledBack(root, changes, record?.groups ?? []), { force: true });
     });
   }
@@ -79,6 +81,18 @@ export class DeploymentManager {
     }
   }
 
+  /** Withdraws the release requests of apps that exist again, and still have their instances. */
+  async keepVolumesOf(appIds: readonly string[]): Promise<void> {
+    const { instances, releases } = this.context;
+    await Promise.all(appIds.flatMap((id) => instances.ofApp(id)).map(({ id }) => releases.cancel(id)));
+  }
+
+  private async destroyVolumesOf(appIds: readonly string[]): Promise<void> {
+    const { instances, releases } = this.context;
+    const resident = appIds.flatMap((id) => instances.ofApp(id)).filter(({ volumes }) => volumes !== undefined);
+    await Promise.all(resident.map((instance) => releases.request(instance)));
+  }
+
   private async start(change: Change, options: DeployOptions): Promise<DeploymentResult> {
     const { state, events } = this.context;
     const version = state.clock.next();
@@ -93,7 +107,7 @@ export class DeploymentManager {
   private async startVersion(
     version: string,
     change: Change,
-    { force = false, kill = [] }: DeployOptions,
+    { force = false, kill = [], destroyVolumes = false }: DeployOptions,
   ): Promise<DeploymentResult> {
     const { state, store, framework, definitions, tracker, controller, events, watch } = this.context;
     const before = state.root;
@@ -102,7 +116,12 @@ export class DeploymentManager {
     const conflicts = this.conflictsWith(changes, force);
     const stored = { id: randomUUID(), version, changes };
     const cancelled = conflicts.map((each) => each.id);
-    await store.beginDeployment(stored, before, after, cancelled).catch((error: Error) => {
+    const persist = async (): Promise<void> => {
+      await store.beginDeployment(stored, before, after, cancelled);
+      await this.keepVolumesOf(changes.flatMap(({ id, from }) => (from ? [] : id)));
+      if (destroyVolumes) await this.destroyVolumesOf(changes.flatMap(({ id, to }) => (to ? [] : id)));
+    };
+    await persist().catch((error: Error) => {
       // Whether it is stored or not only a new leader can tell.
       if (!(error instanceof ApiError)) watch(Promise.reject(error));
       throw error;
@@ -111,6 +130,8 @@ export class DeploymentManager {
     framework.addRoles([...after.specs.values()].map(({ role }) => role));
     for (const conflict of conflicts) this.drop(conflict);
     for (const { to } of changes) if (to) definitions.add(to);
+    // A cancelled deployment never finishes, so nothing else drops its definitions.
+    if (conflicts.length > 0) for (const { id } of changes) controller.prune(id);
     for (const instance of kill) watch(tracker.retire(instance));
     const deployment = new RunningDeployment(stored, after);
     state.deployments.set(deployment.id, deployment);

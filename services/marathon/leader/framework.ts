@@ -6,6 +6,7 @@ import type { Event, FrameworkInfo, Offer, Operation } from "@drover/lib/mesos/t
 import type { EventBus } from "../events/event-bus";
 import { type Instance, liveTaskIdsOf } from "../model/instance";
 import { mesosCredentials, type Settings } from "../settings";
+import { type AgentResources, fetchAgentResources } from "./agent-resources";
 
 export interface FrameworkListener {
   /** After every (re-)subscription; `id` is new when the master gave one. */
@@ -120,6 +121,12 @@ export class Framework implements OfferFlow {
     return this.driver.reconcile(
       instances.flatMap((instance) => liveTaskIdsOf(instance).map((taskId) => ({ taskId, agentId: instance.agentId }))),
     );
+  }
+
+  /** @throws Error if there is no leading master or the query fails */
+  async agents(): Promise<AgentResources[]> {
+    if (this.masterUrl === undefined) throw new Error("Marathon is not connected to a master");
+    return fetchAgentResources(this.masterUrl, mesosCredentials(this.options.settings));
   }
 
   private onEvent(event: Event): void {

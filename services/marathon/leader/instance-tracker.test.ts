@@ -16,7 +16,7 @@ import { InstanceRegistry } from "./instance-registry";
 import { InstanceTracker } from "./instance-tracker";
 import { KillService } from "./kill-service";
 import { LaunchQueue } from "./launch-queue";
-import { ReleaseList } from "./reservations";
+import { ReleaseList } from "./release-list";
 import { WantedState } from "./wanted-state";
 
 const app = appOf({ id: "/prod/db", unreachableStrategy: "disabled" });
@@ -31,17 +31,14 @@ const resident: Instance = {
 /** A tracker that knows of the resident task; ZooKeeper and Mesos take note of what they are told only. */
 function trackerOf() {
   const log = createLogger("marathon", "silent");
-  const [instances, definitions, releases, events] = [
-    new InstanceRegistry(),
-    new Definitions(),
-    new ReleaseList(),
-    new EventBus(),
-  ];
+  const [instances, definitions, events] = [new InstanceRegistry(), new Definitions(), new EventBus()];
   const killed: string[] = [];
   const published: MarathonEvent[] = [];
   events.subscribe((event) => published.push(event));
   const kill = async (id: string) => void killed.push(id);
   const ignored = async () => {};
+  const store = { saveInstance: ignored, removeInstance: ignored, saveFailure: ignored, saveRelease: ignored };
+  const releases = new ReleaseList({ instances, store } as unknown as LeaderContext);
   const context = {
     ...{ instances, definitions, releases, events, log },
     state: new WantedState(withSpec(emptyRoot(app.version), app)),
@@ -49,7 +46,7 @@ function trackerOf() {
     killer: new KillService(kill, { chunkSize: 10, retryMs: 1_000 }, log),
     health: new HealthMonitor({ onFailed() {}, onChanged() {}, onHopeless() {} }),
     readiness: new ReadinessMonitor(() => {}),
-    store: { saveInstance: ignored, removeInstance: ignored, saveFailure: ignored },
+    store,
     volumeLocks: { noteStray() {} },
     controller: { advanceSoon() {} },
     interest: { refresh() {} },

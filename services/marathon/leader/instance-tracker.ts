@@ -13,7 +13,7 @@ import {
 import { isPod, type RunSpec } from "../model/run-spec";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
-import { reservedAfter } from "./reservations";
+import { hasEmptyVolumes, reservedAfter } from "./reservations";
 import { isToBeForgotten } from "./time-limits";
 
 /** Ends that say something about the app, kept as its last failure. */
@@ -69,7 +69,7 @@ export class InstanceTracker {
 
   /** Tells a task to end. @param wipe its volumes go, too. One on an agent that is not there is forgotten; should it come back, it is killed then. */
   async stop(instance: Instance, wipe = false): Promise<void> {
-    if (instance.state === "RESERVED") return wipe ? this.giveUp(instance) : undefined;
+    if (instance.state === "RESERVED") return wipe ? this.giveUp({ ...instance, wipe }) : undefined;
     const stopping: Instance = { ...instance, goal: "stop", ...(wipe ? { wipe } : {}) };
     if (instance.state === "TASK_UNREACHABLE") return this.expunge(stopping, "killed while unreachable");
     if (instance.goal === "stop" && (!wipe || instance.wipe)) return;
@@ -106,23 +106,37 @@ export class InstanceTracker {
     await this.end(instance, { task_id: { value: taskId }, agent_id: { value: agentId }, state: "TASK_LOST", message });
   }
 
-  /** Forgets an instance that only holds volumes; they are given back as soon as their agent offers them. */
+  /** Forgets an instance that only holds volumes. They are destroyed only if it has `wipe` or a release request. */
   async giveUp(instance: Instance): Promise<void> {
-    const { instances, releases, store } = this.context;
+    const { instances, store } = this.context;
     instances.remove(instance);
-    releases.add(instance.id);
+    const released = this.leaveVolumes(instance);
     this.roomIsFree();
-    await store.removeInstance(instance.id);
+    await Promise.all([released, store.removeInstance(instance.id)]);
+  }
+
+  /** Decides about the volumes of an instance that is being forgotten. */
+  private async leaveVolumes(instance: Instance, areEmpty = false): Promise<void> {
+    const { releases, state } = this.context;
+    const { id, appId, host, volumes, wipe } = instance;
+    if (volumes === undefined || releases.has(id)) return;
+    if (wipe || areEmpty) await releases.request(instance);
+    else if (!state.root.specs.has(appId))
+      releases.reportKept(
+        id,
+        host,
+        volumes.map(({ persistenceId }) => persistenceId),
+      );
   }
 
   private async end(instance: Instance, status: TaskStatus): Promise<void> {
-    const { instances, definitions, releases, killer, health, readiness, store } = this.context;
+    const { instances, definitions, killer, health, readiness, store } = this.context;
     const app = definitions.of(instance);
     const now = new Date();
     const reserved = reservedAfter(instance, status.state, this.context.state.root.specs.has(instance.appId));
     if (reserved) instances.put(reserved);
     else instances.remove(instance);
-    if (instance.volumes && !reserved) releases.add(instance.id);
+    const released = reserved ? undefined : this.leaveVolumes(instance, hasEmptyVolumes(instance, status.state));
     for (const taskId of taskIdsOf(instance)) killer.remove(taskId);
     health.forget(instance.id);
     readiness.forget(instance.id);
@@ -137,7 +151,7 @@ export class InstanceTracker {
     const failure = this.failureOf(instance, status, now);
     if (failure) this.failures.set(instance.appId, failure);
     const kept = reserved ? store.saveInstance(reserved) : store.removeInstance(instance.id);
-    await Promise.all([kept, failure ? store.saveFailure(failure) : undefined]);
+    await Promise.all([released, kept, failure ? store.saveFailure(failure) : undefined]);
   }
 
   /** An agent has room that it did not have before: what was declined may fit now. */

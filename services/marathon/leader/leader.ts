@@ -20,7 +20,7 @@ import { KillService } from "./kill-service";
 import { LaunchQueue } from "./launch-queue";
 import { LeavingAgents } from "./leaving-agents";
 import { OfferMatcher } from "./offer-matcher";
-import { ReleaseList } from "./reservations";
+import { ReleaseList } from "./release-list";
 import { VolumeLocks } from "./volume-locks";
 import { WantedState } from "./wanted-state";
 import { Watchdog } from "./watchdog";
@@ -47,7 +47,7 @@ export class Leader implements LeaderContext {
   readonly instances = new InstanceRegistry();
   readonly definitions = new Definitions();
   readonly queue = new LaunchQueue();
-  readonly releases = new ReleaseList();
+  readonly releases: ReleaseList = new ReleaseList(this);
   readonly leaving = new LeavingAgents();
   readonly volumeLocks: VolumeLocks = new VolumeLocks(this);
   readonly health: HealthMonitor = new HealthMonitor(new HealthReactions(this));
@@ -82,7 +82,7 @@ export class Leader implements LeaderContext {
     this.framework = new Framework({
       ...options,
       ...(stored.frameworkId ? { frameworkId: stored.frameworkId } : {}),
-      roles: [...stored.root.specs.values(), ...stored.instances].map(({ role }) => role),
+      roles: [...stored.root.specs.values(), ...stored.instances, ...stored.releases].map(({ role }) => role),
       listener: {
         onSubscribed: (id) => this.onSubscribed(id),
         onEvent: (event) => this.onEvent(event),
@@ -121,8 +121,10 @@ export class Leader implements LeaderContext {
 
   private begin(stored: StoredState): void {
     const { log } = this;
+    this.releases.restore(stored.releases);
     this.tracker.restore(stored.instances, stored.failures);
     this.deployments.resume(stored.deployments);
+    this.watch(this.deployments.keepVolumesOf([...stored.root.specs.keys()]));
     const { instances, deployments, lostDeployments } = stored;
     for (const id of lostDeployments) {
       log.warn({ deployment: id }, "a deployment is given up: what it changes is not in ZooKeeper any more");

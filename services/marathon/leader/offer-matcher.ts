@@ -181,13 +181,19 @@ export class OfferMatcher {
     return state.deployments.size > 0 ? busyRefuseMs : settings.decline_offer_duration;
   }
 
-  /** What is set aside for instances that are no more goes back. */
+  /** Releases the reservations of instances that no longer exist. Volumes are destroyed only on request. */
   private releasesIn(offer: Offer, frameworkId: string): Operation[] {
     const { instances, releases, log } = this.context;
-    const gone = [...reservationsIn(offer, frameworkId)].filter((id) => instances.get(id) === undefined);
-    for (const instance of gone) log.info({ instance, agent: offer.hostname }, "giving back what was reserved");
-    for (const id of gone) releases.done(id);
-    return gone.flatMap((id) => release(offer, id));
+    return reservationsIn(offer.resources, frameworkId).flatMap(({ instanceId, persistenceIds }) => {
+      if (instances.get(instanceId)) return [];
+      if (releases.has(instanceId)) releases.sent(instanceId);
+      else if (persistenceIds.length > 0) {
+        releases.reportKept(instanceId, offer.hostname, persistenceIds);
+        return [];
+      }
+      log.info({ instanceId, host: offer.hostname, persistenceIds }, "releasing a reservation");
+      return release(offer, instanceId);
+    });
   }
 }
 

@@ -14,29 +14,15 @@ export function reservedAfter(instance: Instance, state: TaskState, isAppWanted:
   if (instance.volumes === undefined || instance.wipe || !isAppWanted) return undefined;
   if (state === "TASK_GONE_BY_OPERATOR") return undefined;
   // The volumes are made together with the first launch; once a task has run they hold data.
-  const isFirst = launchOf(instance.taskId) === 1 && instance.startedAt === undefined;
-  if (isFirst && (!instance.isConfirmed || notLaunched.includes(state))) return undefined;
+  if (hasNeverRun(instance) && (!instance.isConfirmed || notLaunched.includes(state))) return undefined;
   return { ...instance, state: "RESERVED", goal: "run" };
 }
 
-/** A lost agent may never offer again what is set aside on it; after this time offers are not waited for any more. */
-const patienceMs = 60_000;
+/** True if Mesos rejected the launch that created the instance's volumes, so that they are certainly empty. */
+export function hasEmptyVolumes(instance: Instance, state: TaskState): boolean {
+  return hasNeverRun(instance) && (state === "TASK_ERROR" || state === "TASK_DROPPED");
+}
 
-/** Instances whose volumes are to be given back as soon as their agents offer them. */
-export class ReleaseList {
-  private readonly untilMs = new Map<string, number>();
-
-  add(instanceId: string, nowMs = Date.now()): void {
-    this.untilMs.set(instanceId, nowMs + patienceMs);
-  }
-
-  done(instanceId: string): void {
-    this.untilMs.delete(instanceId);
-  }
-
-  /** Those that offers are still waited for. */
-  pending(nowMs = Date.now()): string[] {
-    for (const [id, until] of this.untilMs) if (until < nowMs) this.untilMs.delete(id);
-    return [...this.untilMs.keys()];
-  }
+function hasNeverRun({ taskId, startedAt }: Instance): boolean {
+  return launchOf(taskId) === 1 && startedAt === undefined;
 }

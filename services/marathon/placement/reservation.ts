@@ -82,10 +82,24 @@ export function reservedFor(instance: Instance, resources: readonly Resource[]):
   return instance.volumes?.every(({ persistenceId }) => ids.has(persistenceId)) ? own : undefined;
 }
 
-/** Instances of this framework that something of an offer is set aside for. */
-export function reservationsIn(offer: Offer, frameworkId: string): Set<string> {
-  const own = offer.resources.filter((each) => labelOf(each, frameworkLabel) === frameworkId);
-  return new Set(own.flatMap((each) => labelOf(each, instanceLabel) ?? []));
+/** What is reserved for one instance. */
+export interface Reservation {
+  instanceId: string;
+  role: string;
+  persistenceIds: string[];
+}
+
+/** This framework's reservations among the resources of an offer or agent. */
+export function reservationsIn(resources: readonly Resource[], frameworkId: string): Reservation[] {
+  const found = new Map<string, Reservation>();
+  for (const resource of resources) {
+    const instanceId = labelOf(resource, instanceLabel);
+    if (instanceId === undefined || labelOf(resource, frameworkLabel) !== frameworkId) continue;
+    const role = resource.reservations?.at(-1)?.role ?? resource.role ?? "*";
+    const persistenceIds = [found.get(instanceId)?.persistenceIds ?? [], persistenceIdOf(resource) ?? []].flat();
+    found.set(instanceId, { instanceId, role, persistenceIds });
+  }
+  return [...found.values()];
 }
 
 /** Gives back what is set aside for an instance, with what its volumes hold. */

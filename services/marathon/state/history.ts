@@ -6,6 +6,8 @@ export interface HistoryRecord {
   version: string;
   specs: { id: string; from?: string; to?: string }[];
   groups: { id: string; from?: GroupInfo; to?: GroupInfo }[];
+  /** Kept only for its running deployment. Later records were dropped, so the state at this version is unknown. */
+  isDetached?: true;
 }
 
 export function recordOf(version: string, changes: readonly AppChange[], before: Root, after: Root): HistoryRecord {

@@ -7,7 +7,7 @@ export const bucketNames = Array.from({ length: buckets }, (_, index) => index.t
 
 /** Where everything lies below `<zk path>/state`. The layout is Marathon's own business. */
 export class StatePaths {
-  constructor(private readonly root: string) {}
+  constructor(readonly root: string) {}
 
   /** What has to be there before anything is stored: first these, one after the other, then the buckets. */
   parents = () => [
@@ -15,6 +15,7 @@ export class StatePaths {
     this.groups(),
     this.deployments(),
     this.history(),
+    this.releases(),
     ...["apps", "instances", "failures"].map((folder) => `${this.root}/${folder}`),
   ];
 
@@ -28,6 +29,8 @@ export class StatePaths {
   deployment = (id: string) => `${this.deployments()}/${id}`;
   history = () => `${this.root}/history`;
   historyRecord = (version: string) => `${this.history()}/${version}`;
+  releases = () => `${this.root}/releases`;
+  release = (instanceId: string) => `${this.releases()}/${instanceId}`;
   runtime = () => `${this.root}/runtime`;
   appsIn = (bucket: string) => `${this.root}/apps/${bucket}`;
   app = (id: string) => `${this.appsIn(bucketOf(id))}/${encodeURIComponent(id)}`;

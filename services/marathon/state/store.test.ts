@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
+import { claimFormat } from "@drover/lib/zookeeper/format-version";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { changesBetween } from "../deployments/plan";
 import { newGroup, type Root, withSpec } from "../model/root";
@@ -13,7 +14,7 @@ let client: ZookeeperClient;
 beforeAll(async () => {
   zookeeper = await startZookeeper("marathon");
   client = await zookeeper.client({ sessionTimeoutMs: 20_000 });
-}, 60_000);
+}, 180_000);
 afterAll(async () => {
   await client?.close();
   await zookeeper?.remove();
@@ -75,4 +76,13 @@ test("values are compressed above the threshold, and read either way", () => {
   expect(sizes[0]).toBe(111);
   expect(sizes[1]).toBeLessThan(60);
   expect([plain, packed].map((data) => data && decode(data))).toEqual([value, value]);
+});
+
+test("a newer data format is rejected by name, and nothing is written", async () => {
+  await claimFormat(client, "/newer", { service: "Marathon", version: 2 });
+  await expect(open("/newer").load(rootGroup)).rejects.toThrow(/Marathon's data .* format version 2, .* up to 1\./);
+  expect([String((await client.get("/newer")).data), await client.children("/newer")]).toEqual([
+    '{"formatVersion":2}',
+    [],
+  ]);
 });

@@ -1,7 +1,9 @@
 import { inChunks } from "@drover/lib/framework/in-chunks";
+import type { Logger } from "@drover/lib/log";
 import type { TaskFailure } from "@drover/lib/marathon/types";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
+import { claimFormat, type DataFormat } from "@drover/lib/zookeeper/format-version";
 import { NodeWriter } from "@drover/lib/zookeeper/node-writer";
 import type { AppChange } from "../deployments/plan";
 import type { Instance } from "../model/instance";
@@ -11,6 +13,17 @@ import { isVersion } from "../model/timestamp";
 import { decode, encode, type NodeLimits } from "./codec";
 import { type HistoryRecord, recordOf, stateAt } from "./history";
 import { bucketNames, StatePaths } from "./paths";
+
+/** Raise the version only for a change that earlier releases would misread; they ignore new nodes and fields. */
+export const dataFormat: DataFormat = { service: "Marathon", version: 1 };
+
+/** A user's request to destroy the persistent volumes of an instance. */
+export interface ReleaseRequest {
+  instanceId: string;
+  role: string;
+  /** ISO 8601. */
+  requestedAt: string;
+}
 
 /** A running deployment; what it changes is in the history, under its version. */
 interface SavedDeployment {
@@ -39,6 +52,7 @@ export interface StoredState {
   lostDeployments: string[];
   instances: Instance[];
   failures: TaskFailure[];
+  releases: ReleaseRequest[];
 }
 
 export interface StoreLimits extends NodeLimits {
@@ -54,18 +68,25 @@ export class Store {
   private records: HistoryRecord[] = [];
   /** Versions of the deployments that run, by their ids. */
   private readonly running = new Map<string, string>();
+  /** The versions that instances run, by instance id. A new leader needs those definitions. */
+  private readonly inUse = new Map<string, Pick<Instance, "appId" | "version">>();
 
   constructor(
     private readonly client: ZookeeperClient,
     path: string,
     private readonly limits: StoreLimits,
+    private readonly log?: Logger,
   ) {
     this.writer = new NodeWriter(client);
     this.paths = new StatePaths(path);
   }
 
-  /** @param rootGroup is stored where there is nothing yet */
+  /**
+   * @param rootGroup is stored where there is nothing yet
+   * @throws UnsupportedFormatError before any write, if a newer release wrote the data
+   */
   async load(rootGroup: GroupInfo): Promise<StoredState> {
+    await claimFormat(this.client, this.paths.root, dataFormat);
     for (const parent of this.paths.parents()) await this.client.mkdirp(parent);
     await Promise.all(this.paths.buckets().map((folder) => this.client.mkdirp(folder)));
     const rootPath = this.paths.group(rootGroup.id);
@@ -74,14 +95,16 @@ export class Store {
     const newest = this.records.at(-1);
     // A leader that died in the middle of it has left the rest to be done.
     if (newest) await this.apply(newest);
-    const [framework, groups, saved, specs, instances, failures] = await Promise.all([
+    const [framework, groups, saved, specs, instances, failures, releases] = await Promise.all([
       this.client.get(this.paths.framework()),
       this.readAll<GroupInfo>(this.paths.groups()),
       this.readAll<SavedDeployment>(this.paths.deployments()),
       this.loadSpecs(),
       this.readBuckets<Instance>(this.paths.instancesIn),
       this.readBuckets<TaskFailure>(this.paths.failuresIn),
+      this.readAll<ReleaseRequest>(this.paths.releases()),
     ]);
+    for (const { id, appId, version } of instances) this.inUse.set(id, { appId, version });
     const deployments = await Promise.all(saved.map((each) => this.loadDeployment(each)));
     const known = deployments.filter((each) => each !== undefined);
     for (const { id, version } of known) this.running.set(id, version);
@@ -91,7 +114,15 @@ export class Store {
       specs: new Map(specs.map((spec) => [spec.id, spec])),
       groups: new Map(groups.map((group) => [group.id, group])),
     };
-    return { ...(frameworkId ? { frameworkId } : {}), root, deployments: known, lostDeployments, instances, failures };
+    return {
+      ...(frameworkId ? { frameworkId } : {}),
+      root,
+      deployments: known,
+      lostDeployments,
+      instances,
+      failures,
+      releases,
+    };
   }
 
   saveFrameworkId(id: string): Promise<void> {
@@ -126,32 +157,33 @@ export class Store {
     for (const each of cancelled) this.running.delete(each);
     this.running.set(id, version);
     await this.apply(record);
+    await this.prune([]);
   }
 
   /** Forgets a deployment, and what is too old by now. */
   async endDeployment({ id, changes }: { id: string; changes: readonly AppChange[] }): Promise<void> {
     this.running.delete(id);
-    const outdated = this.records.splice(0, this.outdatedCount());
-    const ids = new Set([
-      ...changes.map((change) => change.id),
-      ...outdated.flatMap(({ specs }) => specs.map((spec) => spec.id)),
-    ]);
-    await inChunks([...ids], (each) => this.dropOldVersions(each));
-    await inChunks(outdated, ({ version }) => this.writer.remove(this.paths.historyRecord(version)));
+    await this.prune(changes.map((change) => change.id));
     await this.writer.remove(this.paths.deployment(id));
   }
 
+  /** The latest changes without gaps, oldest first. */
   get history(): readonly HistoryRecord[] {
-    return this.records;
+    return this.records.filter(({ isDetached }) => !isDetached);
+  }
+
+  /** The record of a change. That of a running deployment is always kept. */
+  recordAt(version: string): HistoryRecord | undefined {
+    return this.records.find((record) => record.version === version);
   }
 
   /** What was wanted after the change of a version; undefined when that is not known (any more). */
   async rootAt(version: string, now: Root): Promise<Root | undefined> {
-    const former = stateAt(this.records, version, now);
+    const former = stateAt(this.history, version, now);
     if (former === undefined) return undefined;
     const specs = new Map(now.specs);
     await inChunks([...former.specs], async ([id, wanted]) => {
-      const spec = wanted === undefined ? undefined : await this.definition(id, wanted);
+      const spec = wanted === undefined ? undefined : await this.definitionOrEarlier(id, wanted);
       if (spec) specs.set(id, spec);
       else specs.delete(id);
     });
@@ -176,15 +208,25 @@ export class Store {
   }
 
   saveInstance(instance: Instance): Promise<void> {
+    this.inUse.set(instance.id, { appId: instance.appId, version: instance.version });
     return this.writer.put(this.paths.instance(instance.id), this.encode(instance));
   }
 
   removeInstance(id: string): Promise<void> {
+    this.inUse.delete(id);
     return this.writer.remove(this.paths.instance(id));
   }
 
   saveFailure(failure: TaskFailure): Promise<void> {
     return this.writer.put(this.paths.failure(failure.appId), this.encode(failure));
+  }
+
+  saveRelease(request: ReleaseRequest): Promise<void> {
+    return this.writer.put(this.paths.release(request.instanceId), this.encode(request));
+  }
+
+  removeRelease(instanceId: string): Promise<void> {
+    return this.writer.remove(this.paths.release(instanceId));
   }
 
   private async saveVersion({ id, isNew, version, data }: EncodedDefinition): Promise<void> {
@@ -200,12 +242,29 @@ export class Store {
     );
   }
 
-  /** Keeps what the history names and the latest versions of what is still wanted. */
+  /** Keeps the latest records and those of running deployments, then drops the versions that nothing needs. */
+  private async prune(appIds: readonly string[]): Promise<void> {
+    const running = new Set(this.running.values());
+    const latest = new Set(this.history.slice(-Math.max(1, this.limits.maxVersions)));
+    const outdated = this.records.filter((record) => !latest.has(record) && !running.has(record.version));
+    const lastDropped = outdated.at(-1)?.version ?? "";
+    this.records = this.records.filter((record) => !outdated.includes(record));
+    for (const record of this.history.filter(({ version }) => version < lastDropped)) {
+      record.isDetached = true;
+      await this.writer.put(this.paths.historyRecord(record.version), this.encode(record));
+    }
+    const ids = new Set([...appIds, ...outdated.flatMap(({ specs }) => specs.map(({ id }) => id))]);
+    await inChunks([...ids], (id) => this.dropOldVersions(id));
+    await inChunks(outdated, ({ version }) => this.writer.remove(this.paths.historyRecord(version)));
+  }
+
+  /** Keeps what the history names, what instances run, and the latest versions of what is still wanted. */
   private async dropOldVersions(id: string): Promise<void> {
     const current = await this.currentVersion(id);
     const named = this.records.flatMap(({ specs }) => specs.filter((spec) => spec.id === id));
     if (current === undefined && named.length === 0) return this.removeApp(id);
-    const kept = new Set([current, ...named.flatMap(({ from, to }) => [from, to])]);
+    const inUse = [...this.inUse.values()].flatMap(({ appId, version }) => (appId === id ? version : []));
+    const kept = new Set([current, ...inUse, ...named.flatMap(({ from, to }) => [from, to])]);
     const newest = current === undefined ? 0 : this.limits.maxVersions;
     const outdated = (await this.versionsOf(id)).slice(newest).filter((each) => !kept.has(each));
     await Promise.all(outdated.map((version) => this.writer.remove(this.paths.appVersion(id, version))));
@@ -223,7 +282,35 @@ export class Store {
 
   private async loadSpec(id: string): Promise<RunSpec | undefined> {
     const version = await this.currentVersion(id);
-    return version === undefined ? undefined : this.definition(id, version);
+    if (version === undefined) return undefined;
+    const spec = await this.definitionOrNewest(id, version);
+    if (spec && spec.version !== version) await this.writer.put(this.paths.app(id), Buffer.from(spec.version));
+    return spec;
+  }
+
+  /** A version can be missing from a backup that was taken during a deployment. Its app must not disappear. */
+  private async definitionOrNewest(id: string, version: string): Promise<RunSpec | undefined> {
+    return (await this.definition(id, version)) ?? this.fallBack(id, version, (await this.versionsOf(id))[0]);
+  }
+
+  /** For going back: the newest stored version may be the one that the user wants to leave. */
+  private async definitionOrEarlier(id: string, version: string): Promise<RunSpec | undefined> {
+    const spec = await this.definition(id, version);
+    if (spec) return spec;
+    const stored = await this.versionsOf(id);
+    return this.fallBack(id, version, stored.find((each) => each < version) ?? stored.at(-1));
+  }
+
+  private async fallBack(app: string, missing: string, using: string | undefined): Promise<RunSpec | undefined> {
+    if (using === undefined) {
+      this.log?.error({ app, missing }, "no version of an app is stored in ZooKeeper; deploy the app again");
+      return undefined;
+    }
+    this.log?.warn(
+      { app, missing, using },
+      "a version of an app is missing from ZooKeeper; using another stored version",
+    );
+    return this.definition(app, using);
   }
 
   /** The node of an app holds its current version; it is empty once the app is gone. */
@@ -232,20 +319,12 @@ export class Store {
     return node?.data.toString("utf8") || undefined;
   }
 
-  /** A new leader needs the record of a deployment that runs, and going back needs every one after the one gone back to. */
-  private outdatedCount(): number {
-    const versions = new Set(this.running.values());
-    const firstNeeded = this.records.findIndex(({ version }) => versions.has(version));
-    const surplus = Math.max(0, this.records.length - this.limits.maxVersions);
-    return firstNeeded === -1 ? surplus : Math.min(surplus, firstNeeded);
-  }
-
   private async loadDeployment({ id, version }: SavedDeployment): Promise<StoredDeployment | undefined> {
-    const record = this.records.find((each) => each.version === version);
+    const record = this.recordAt(version);
     if (record === undefined) return undefined;
     const changes = await inChunks(record.specs, async (change): Promise<AppChange> => {
-      const from = change.from === undefined ? undefined : await this.definition(change.id, change.from);
-      const to = change.to === undefined ? undefined : await this.definition(change.id, change.to);
+      const from = change.from === undefined ? undefined : await this.definitionOrEarlier(change.id, change.from);
+      const to = change.to === undefined ? undefined : await this.definitionOrNewest(change.id, change.to);
       return { id: change.id, ...(from ? { from } : {}), ...(to ? { to } : {}) };
     });
     return { id, version, changes };

@@ -47,7 +47,7 @@ export class MarathonProcess extends ServerProcess {
   }
 
   /** Waits until no deployment is under way. */
-  async settled(limitMs = 20_000): Promise<void> {
+  async settled(limitMs = 60_000): Promise<void> {
     await waitFor(
       "all deployments to end",
       async () => {

@@ -12,7 +12,7 @@ import { Leader } from "../leader/leader";
 import { readSettings, type Settings } from "../settings";
 import { Store } from "../state/store";
 import { MemoryZookeeper } from "./memory-zookeeper";
-import { SimulatedMesos } from "./simulated-mesos";
+import { agentsOf, SimulatedMesos } from "./simulated-mesos";
 
 const address = "127.0.0.1:8080";
 
@@ -58,11 +58,12 @@ export class SimulatedMarathon {
     this.leadership.leader = await Leader.take({
       settings,
       log,
-      store: new Store(this.zookeeper.client, "/state", limits),
+      store: new Store(this.zookeeper.client, "/state", limits, log),
       detector: this.mesos as unknown as MasterDetector,
       events: new EventBus(),
       onFatal: (reason) => this.fatalErrors.push(reason),
     });
+    this.leader.framework.agents = async () => agentsOf(this.mesos);
   }
 
   call(method: string, path: string, body?: unknown): Promise<{ status: number; body: Json }> {

@@ -1,6 +1,7 @@
 import type { SchedulerOptions } from "@drover/lib/mesos/scheduler";
 import {
   type Event,
+  type FrameworkInfo,
   isTerminal,
   type Offer,
   type Operation,
@@ -10,6 +11,7 @@ import {
   type TaskStatus,
   type Value,
 } from "@drover/lib/mesos/types";
+import type { AgentResources } from "../leader/agent-resources";
 
 export interface SimulatedTask {
   id: string;
@@ -26,6 +28,12 @@ export class SimulatedMesos {
   /** Called before a task is added. */
   onLaunch: (task: SimulatedTask) => void = () => {};
   driver: SchedulerDriver | undefined;
+  /** What was reserved for the first task of each resident instance. */
+  reservations: { agentId: string; resources: Resource[] }[] = [];
+
+  get volumeIds(): string[] {
+    return this.reservations.flatMap(({ resources }) => volumeIdsIn(resources));
+  }
 
   /** Tasks whose containers are running on a reachable agent. */
   get live(): SimulatedTask[] {
@@ -44,7 +52,20 @@ export class SimulatedMesos {
   /** Offers every agent, unless the framework has suppressed offers. */
   offer(): void {
     if (this.driver === undefined || this.driver.isSuppressed) return;
-    this.send({ type: "OFFERS", offers: { offers: [...this.agents].map(offerOf) } });
+    const { roles } = this.driver;
+    const inUse = this.live.flatMap(({ info }) => volumeIdsIn(info.resources));
+    const free = this.reservations.filter(
+      ({ resources }) =>
+        roles.includes(resources[0]?.reservations?.[0]?.role ?? "") &&
+        !volumeIdsIn(resources).some((id) => inUse.includes(id)),
+    );
+    const offers = [...this.agents].map((id) =>
+      offerOf(
+        id,
+        free.flatMap(({ agentId, resources }) => (agentId === id ? resources : [])),
+      ),
+    );
+    if (offers.length > 0) this.send({ type: "OFFERS", offers: { offers } });
   }
 
   report(taskId: string, agentId: string, state: TaskState, more: Partial<TaskStatus> = {}): void {
@@ -62,10 +83,12 @@ export class SimulatedMesos {
 export class SchedulerDriver {
   readonly frameworkId = "framework";
   isSuppressed = true;
+  roles: string[];
   private readonly mesos: SimulatedMesos;
 
   constructor(readonly options: SchedulerOptions) {
     this.mesos = options.detector as unknown as SimulatedMesos;
+    this.roles = options.framework.roles ?? [];
   }
 
   start(): void {
@@ -78,10 +101,18 @@ export class SchedulerDriver {
   }
 
   async accept(_offers: Value[], operations: Operation[]): Promise<void> {
+    const { mesos } = this;
+    const destroyed = operations.flatMap((each) => (each.type === "DESTROY" ? volumeIdsIn(each.destroy.volumes) : []));
+    const created = operations.flatMap((each) => (each.type === "CREATE" ? volumeIdsIn(each.create.volumes) : []));
+    mesos.reservations = mesos.reservations.filter(
+      ({ resources }) => !destroyed.includes(volumeIdsIn(resources)[0] ?? ""),
+    );
     for (const info of operations.flatMap((each) => (each.type === "LAUNCH" ? each.launch.task_infos : []))) {
       const task: SimulatedTask = { id: info.task_id.value, agentId: info.agent_id.value, info, state: "TASK_STAGING" };
-      this.mesos.onLaunch(task);
-      this.mesos.tasks.push(task);
+      if (created.includes(volumeIdsIn(info.resources)[0] ?? ""))
+        mesos.reservations.push({ agentId: task.agentId, resources: info.resources ?? [] });
+      mesos.onLaunch(task);
+      mesos.tasks.push(task);
     }
   }
 
@@ -108,10 +139,22 @@ export class SchedulerDriver {
 
   async decline(): Promise<void> {}
   async acknowledge(): Promise<void> {}
-  async updateFramework(): Promise<void> {}
+
+  async updateFramework({ roles = [] }: FrameworkInfo): Promise<void> {
+    this.roles = roles;
+  }
 }
 
-function offerOf(agentId: string): Offer {
+/** What the operator API would list. */
+export function agentsOf({ reservations }: SimulatedMesos): AgentResources[] {
+  return reservations.map(({ agentId, resources }) => ({ agentId, host: agentId, attributes: [], resources }));
+}
+
+function volumeIdsIn(resources: readonly Resource[] = []): string[] {
+  return resources.flatMap(({ disk }) => disk?.persistence?.id ?? []);
+}
+
+function offerOf(agentId: string, reserved: Resource[]): Offer {
   const scalar = (name: string): Resource => ({ name, type: "SCALAR", scalar: { value: 100_000 } });
   const ports: Resource = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 1, end: 65_535 }] } };
   return {
@@ -119,6 +162,6 @@ function offerOf(agentId: string): Offer {
     framework_id: { value: "framework" },
     agent_id: { value: agentId },
     hostname: agentId,
-    resources: [...["cpus", "mem", "disk"].map(scalar), ports],
+    resources: [...["cpus", "mem", "disk"].map(scalar), ports, ...reserved],
   };
 }

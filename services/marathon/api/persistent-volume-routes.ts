@@ -1,0 +1,59 @@
+import { json } from "@drover/lib/http/reply";
+import type { Router } from "@drover/lib/http/router";
+import type { InstanceVolumes } from "@drover/lib/marathon/types";
+import type { Leader } from "../leader/leader";
+import { ApiError, unknown } from "../model/api-error";
+import { reservationsIn } from "../placement/reservation";
+import { ownerOf, taskIdOf } from "../placement/task-id";
+
+/** `/v2/persistent-volumes`: lists all persistent volumes, and destroys those that belong to no app on request. */
+export function addPersistentVolumeRoutes(router: Router, leaderOf: () => Leader): void {
+  router
+    .on("GET", "/v2/persistent-volumes", async () => json({ volumes: await listVolumes(leaderOf()) }))
+    .on("DELETE", "/v2/persistent-volumes/:id", async ({ params }) =>
+      json({ volume: await releaseVolumes(leaderOf(), params.id ?? "") }, 202),
+    );
+}
+
+/** The volumes of Marathon's instances, also on unreachable agents, and those that only Mesos knows. */
+async function listVolumes({ framework, instances, releases }: Leader): Promise<InstanceVolumes[]> {
+  const agents = await framework.agents().catch((error: Error) => {
+    throw new ApiError(503, `cannot list persistent volumes: the query to the Mesos master failed: ${error.message}`);
+  });
+  const known = instances
+    .all()
+    .flatMap(({ id, appId, role, agentId, host, attributes, volumes, state, wipe }): InstanceVolumes[] => {
+      if (volumes === undefined) return [];
+      const persistenceIds = volumes.map(({ persistenceId }) => persistenceId);
+      const status = wipe || releases.has(id) ? "releasing" : state === "RESERVED" ? "idle" : "in-use";
+      return [{ instanceId: id, appId, role, agentId, host, attributes, persistenceIds, status }];
+    });
+  const others = agents.flatMap(({ agentId, host, attributes, resources }) =>
+    reservationsIn(resources, framework.id ?? "")
+      .filter(({ instanceId, persistenceIds }) => persistenceIds.length > 0 && !instances.get(instanceId))
+      .map(({ instanceId, role, persistenceIds }): InstanceVolumes => {
+        const appId = ownerOf(taskIdOf(instanceId)).runSpecId;
+        const status = releases.has(instanceId) ? "releasing" : "unknown";
+        return { instanceId, appId, role, agentId, host, attributes, persistenceIds, status };
+      }),
+  );
+  return [...known, ...others].sort((a, b) => a.instanceId.localeCompare(b.instanceId));
+}
+
+/** @throws ApiError 404 if there is no such instance, 409 if it belongs to an app */
+async function releaseVolumes(leader: Leader, id: string): Promise<InstanceVolumes> {
+  const found = (await listVolumes(leader)).find(({ instanceId }) => instanceId === id);
+  if (found === undefined)
+    throw unknown(`No persistent volume has the instanceId '${id}'. List them with GET /v2/persistent-volumes.`);
+  if (found.status === "in-use" || found.status === "idle") {
+    throw new ApiError(
+      409,
+      `The volumes of ${id} belong to the app ${found.appId}. To destroy them, send DELETE /v2/apps${found.appId}/tasks/${id}?wipe=true.`,
+    );
+  }
+  await leader.releases.request({ id, role: found.role });
+  leader.framework.addRoles([found.role]);
+  leader.interest.refresh();
+  leader.controller.advanceSoon();
+  return { ...found, status: "releasing" };
+}
