@@ -54,7 +54,12 @@ export async function claimFormat(client: ZookeeperClient, path: string, format:
   return stored ?? unversioned;
 }
 
-function supportedVersion(data: Buffer, path: string, format: DataFormat): number | undefined {
+/**
+ * Reads the content of the node at `path`, for example from a backup.
+ * @returns undefined if the data carries no version
+ * @throws UnsupportedFormatError if the version is newer than `format.version` or unreadable
+ */
+export function supportedVersion(data: Buffer, path: string, format: DataFormat): number | undefined {
   if (data.length === 0) return undefined;
   const version = parseVersion(data);
   if (version === undefined) throw new UnsupportedFormatError(format, path, "an unreadable format version");
