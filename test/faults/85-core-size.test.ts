@@ -28,6 +28,9 @@ function configure(ids: number[], more: object = {}): void {
     "drover:limits": { zookeeper: { memoryMb: 256 } },
     "drover:appRegistry": "false",
     "drover:core": Object.fromEntries(ids.map((id) => [nameOf(id), { id }])),
+    "drover:policy": {
+      deleteData: [1, 2, 3, 4, 5].filter((id) => !ids.includes(id)).map((id) => `disk:${nameOf(id)}`),
+    },
     ...more,
   };
   writeFileSync(file, stringify({ ...(existsSync(file) && parse(readFileSync(file, "utf8"))), config }));
