@@ -59,6 +59,5 @@ export const deliberate: readonly Deliberate[] = [
   // Dependencies.
   { where: /^dependencies\/create-unknown-parent\.read status/, why: "shown, so that it can be mended or deleted" },
   { where: /^dependencies\/delete-[23]-.*-jobs \//, why: "keep all their fields" },
-  { where: /^dependencies\/delete-[23]-.*-(csv|dot) /, why: "has no parents in the graph either" },
   { where: /^dependencies\/delete-[23]-.*-summary \/jobs\/[02]\//, why: "a child keeps its other parents" },
 ];

@@ -44,7 +44,7 @@ until("a success of the parent", lambda: job(parent["name"])["successCount"] == 
 client.update(dict(parent, description="again", schedule="R/2030-01-01T00:00:00Z/P1D"))
 until("the update", lambda: job(parent["name"])["description"] == "again")
 client.run(parent["name"])
-until("a second success", lambda: job(parent["name"])["successCount"] == 1)
+until("a second success", lambda: job(parent["name"])["successCount"] == 2)
 until("the child's run", lambda: job(child["name"])["successCount"] >= 1)
 
 assert [each["name"] for each in client.search(name=named("par"))] == [parent["name"]]
