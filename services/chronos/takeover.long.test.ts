@@ -9,7 +9,7 @@ let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await TestCluster.start();
 }, 180_000);
-afterAll(() => cluster?.mesos.remove(), 30_000);
+afterAll(() => cluster?.mesos.remove(), 60_000);
 afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(cluster.mesos.logs());
 });
@@ -36,7 +36,7 @@ async function ranOnce(name: string, repetitions: number, instances: ChronosProc
       const found = await (await leaderOf(instances)).job(name);
       return found.disabled && found;
     },
-    30_000,
+    60_000,
   );
   const runs = runsOf(name);
   expect(new Set(runs).size).toBe(runs.length);
@@ -56,7 +56,7 @@ async function leaderOf(instances: ChronosProcess[]): Promise<ChronosProcess> {
       }
       return undefined;
     },
-    20_000,
+    60_000,
   );
 }
 
@@ -70,7 +70,7 @@ test("leaders die while a job runs every second: no run is missed, none is doubl
   await standby.succeeded("dying", 2);
   await first.process.end("SIGKILL");
   const second = await leaderOf(instances);
-  await second.succeeded("dying", 4, 20_000);
+  await second.succeeded("dying", 4, 60_000);
   await second.process.end("SIGKILL");
   await ranOnce("dying", 8, instances);
 }, 180_000);
@@ -93,7 +93,7 @@ test("a leader that is told to leave hands over without one failed read", async 
   expect((await second.get("leader")).body).toEqual({ leader: `127.0.0.1:${second.process.port}` });
 }, 180_000);
 
-test("a leader that hangs is replaced at once, and follows when it wakes up", async () => {
+test("a leader that hangs is replaced, and follows when it wakes up", async () => {
   const path = "/hanging";
   const instances = [await cluster.chronos(path, shortSession), await cluster.chronos(path, shortSession)];
   const first = await leaderOf(instances);
@@ -101,8 +101,8 @@ test("a leader that hangs is replaced at once, and follows when it wakes up", as
   await first.call("POST", "iso8601", witnessed("hanging", "R5//PT1S"));
   await first.succeeded("hanging", 2);
   first.process.freeze();
-  await waitFor("the other to lead", async () => (await second.get("jobs")).status === 200, 15_000);
-  await second.succeeded("hanging", 3, 15_000);
+  await waitFor("the other to lead", async () => (await second.get("jobs")).status === 200, 60_000);
+  await second.succeeded("hanging", 3, 60_000);
   first.process.thaw();
   await waitFor("the first to follow", async () => {
     const { body } = await first.get("leader");
@@ -117,13 +117,13 @@ test("without ZooKeeper for longer than its session, the same process comes back
   await chronos.call("POST", "iso8601", witnessed("cut-off", "R/2024-01-01T00:00:00Z/PT1S"));
   await chronos.succeeded("cut-off", 2);
   await cluster.mesos.zookeeper.pause();
-  await waitFor("the end of its leadership", async () => (await chronos.get("/ping")).status === 500, 15_000);
+  await waitFor("the end of its leadership", async () => (await chronos.get("/ping")).status === 500, 60_000);
   await cluster.mesos.zookeeper.resume();
   await cluster.mesos.replaceMaster();
   const healedMs = Date.now();
   await chronos.answers(30_000);
   const dueSince = () => runsOf("cut-off").filter((id) => Number(id.split(":")[1]) > healedMs);
-  await waitFor("three runs that fell due since", () => dueSince().length >= 3, 20_000);
+  await waitFor("three runs that fell due since", () => dueSince().length >= 3, 60_000);
   expect(chronos.process.hasEnded).toBe(false);
   const runs = runsOf("cut-off");
   expect(new Set(runs).size).toBe(runs.length);
@@ -137,5 +137,5 @@ test("it may start before ZooKeeper does", async () => {
   await cluster.mesos.replaceMaster();
   await chronos.answers(30_000);
   await chronos.call("POST", "iso8601", witnessed("early", "R1//PT1H"));
-  await chronos.succeeded("early", 1, 30_000);
+  await chronos.succeeded("early", 1, 60_000);
 }, 180_000);

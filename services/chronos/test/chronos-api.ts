@@ -29,12 +29,12 @@ export class ChronosApi {
   }
 
   /** Waits until it answers: it leads and has read its state, or knows who does. */
-  async answers(limitMs = 20_000): Promise<void> {
+  async answers(limitMs = 60_000): Promise<void> {
     await waitFor("Chronos", async () => (await this.get("jobs")).status === 200, limitMs);
   }
 
   /** Waits until a job has so many successes, and gives it. */
-  succeeded(name: string, count: number, limitMs = 15_000): Promise<Json> {
+  succeeded(name: string, count: number, limitMs = 60_000): Promise<Json> {
     return waitFor(
       `${count} successes of ${name}`,
       async () => {

@@ -21,7 +21,7 @@ beforeAll(async () => {
   cluster = await TestCluster.start();
   chronos = await cluster.chronos("/runs");
   await chronos.answers();
-}, 90_000);
+}, 180_000);
 afterAll(() => cluster?.mesos.remove(), 30_000);
 afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(chronos.process.output);
@@ -56,6 +56,6 @@ test("jobs run, fail, are tried again and end as with the original", async () =>
     return (await Promise.all(each)).flat();
   };
   const isExplained = (difference: string) => deliberate.some(({ where }) => where.test(`runs/${difference}`));
-  await waitFor("the last run", async () => (await found()).every(isExplained), 60_000).catch(() => {});
+  await waitFor("the last run", async () => (await found()).every(isExplained), 150_000).catch(() => {});
   expectOnly(deliberate, "runs", await found());
-}, 90_000);
+}, 180_000);

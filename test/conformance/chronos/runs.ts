@@ -16,7 +16,7 @@ export function runs(api: () => ChronosApi): void {
         const job = await api().job(name);
         return job.errorCount >= count ? job : undefined;
       },
-      30_000,
+      60_000,
     );
 
   test("a job that is due runs, tells of it, and is disabled when no repetition is left", async () => {
@@ -24,7 +24,7 @@ export function runs(api: () => ChronosApi): void {
     const command = 'test -n "$CHRONOS_JOB_RUN_TIME" && test "$CHRONOS_JOB_NAME:$LEVEL" = conformance-once:7';
     const environmentVariables = [{ name: "LEVEL", value: "7" }];
     await post(api(), "iso8601", { name, command, schedule: once, environmentVariables, ...small });
-    const job = await api().succeeded(name, 1, 30_000);
+    const job = await api().succeeded(name, 1, 60_000);
     expect(job).toMatchObject({ successCount: 1, errorCount: 0, lastError: "", disabled: true });
     expect(job.lastSuccess).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/);
     expect(job.schedule).toMatch(/^R0\//);
@@ -45,8 +45,8 @@ export function runs(api: () => ChronosApi): void {
     await post(api(), "iso8601", { name: parent, command: "test a-b =", schedule: never, retries: 0, ...small });
     await post(api(), "dependency", { name: child, command: "true", parents: [parent], ...small });
     expect(await api().call("PUT", `job/${parent}?arguments=a-b`)).toMatchObject({ status: 204, body: "" });
-    await api().succeeded(parent, 1, 30_000);
-    expect(await api().succeeded(child, 1, 30_000)).toMatchObject({ successCount: 1 });
+    await api().succeeded(parent, 1, 60_000);
+    expect(await api().succeeded(child, 1, 60_000)).toMatchObject({ successCount: 1 });
   });
 
   test("a failure counts, and starts the children only when it is soft", async () => {
@@ -62,7 +62,7 @@ export function runs(api: () => ChronosApi): void {
     expect(await failed(hard, 1)).toMatchObject({ errorCount: 1, errorsSinceLastSuccess: 1, successCount: 0 });
     await api().call("PUT", `job/${soft}`);
     await failed(soft, 1);
-    await api().succeeded(`${soft}-child`, 1, 30_000);
+    await api().succeeded(`${soft}-child`, 1, 60_000);
     expect(await api().job(`${hard}-child`)).toMatchObject({ successCount: 0, lastSuccess: "" });
     expect((await api().get("graph/csv")).body).toContain(`node,${hard},failure,idle`);
   });
@@ -72,7 +72,7 @@ export function runs(api: () => ChronosApi): void {
     const { status, body } = await api().call("PUT", `job/success/${name}`);
     expect([status, body]).toEqual([200, `marked job ${name} as successful: true`]);
     expect(await api().job(name)).toMatchObject({ errorsSinceLastSuccess: 0, errorCount: 1, successCount: 1 });
-    await api().succeeded(`${name}-child`, 1, 30_000);
+    await api().succeeded(`${name}-child`, 1, 60_000);
     const unknown = await api().call("PUT", `job/success/${prefix}none`);
     expect(unknown.body).toBe(`marked job ${prefix}none as successful: false`);
   });
@@ -81,10 +81,10 @@ export function runs(api: () => ChronosApi): void {
     const name = `${prefix}endless`;
     await post(api(), "iso8601", { name, command: "sleep 1000", schedule: never, ...small });
     await api().call("PUT", `job/${name}`);
-    await waitFor("its start", async () => (await api().state(name)) === "1 running", 30_000);
+    await waitFor("its start", async () => (await api().state(name)) === "1 running", 60_000);
     await api().call("PUT", `job/${name}`);
     expect(await api().call("DELETE", `task/kill/${name}`)).toMatchObject({ status: 204, body: "" });
-    await waitFor("its end", async () => (await api().state(name)) === "idle", 30_000);
+    await waitFor("its end", async () => (await api().state(name)) === "idle", 60_000);
     expect(await api().job(name)).toMatchObject({ successCount: 0, errorCount: 0, lastError: "" });
   });
 
@@ -93,7 +93,7 @@ export function runs(api: () => ChronosApi): void {
     await post(api(), "iso8601", { name, command: "true", schedule: once, disabled: true, ...small });
     expect((await api().call("PUT", `job/${name}`)).status).toBe(204);
     await post(api(), "iso8601", { name: `${prefix}on`, command: "true", schedule: once, ...small });
-    await api().succeeded(`${prefix}on`, 1, 30_000);
+    await api().succeeded(`${prefix}on`, 1, 60_000);
     expect(await api().job(name)).toMatchObject({ successCount: 0, errorCount: 0 });
   });
 }

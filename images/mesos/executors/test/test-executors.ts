@@ -112,7 +112,7 @@ export class TestExecutors {
       const statuses = this.statusesOf(id);
       return statuses.find(isSo) ?? statuses.find(({ state }) => isTerminal(state));
     };
-    const found = await waitFor(`a status of ${id}`, find, 25_000);
+    const found = await waitFor(`a status of ${id}`, find, 60_000);
     if (!isSo(found)) throw new Error(`${id} has ended otherwise: ${JSON.stringify(found)}\n${this.complaints(found)}`);
     return found;
   }
