@@ -23,7 +23,7 @@ export class FencedError extends Error {
 }
 
 /** Raise the version when an earlier release would misread the data. Optional fields that it ignores need no new one. */
-const format: DataFormat = { service: "Chronos", version: 1 };
+export const format: DataFormat = { service: "Chronos", version: 1 };
 
 /** ZooKeeper's default limit of a packet is 1 MiB; one change may touch several nodes. */
 const maxDefinitionBytes = 256 * 1024;
