@@ -131,6 +131,8 @@ function workload(kind: Kind): Handler {
       const former = await find(marathon, kind, definition);
       const lost = former ? lostByDeploying(appsIn(former), definition, declared) : [];
       assertMayDelete(lost, operation);
+      // Marathon would keep the volumes of an app that a group merely omits.
+      for (const { id } of lost) if (!ids.includes(id)) await marathon.deleteApp(id);
       const { group: body, apps } = groupRequests(whole(news), declared);
       const query = { force: "true", partialUpdate: "false" };
       await marathon.call("PUT", path, { query, body });

@@ -62,6 +62,7 @@ async function up(entries: Entries, deleteData: string[] = []): Promise<void> {
     const former = continued(key);
     if (former) await handlerOf(next).update(inputs(former), inputs(next), quiet, operation);
     else await handlerOf(next).create(inputs(next), quiet, operation);
+    await server.settle();
   }
   for (const [key, former] of Object.entries(recorded)) {
     if (!continued(key)) await handlerOf(former).remove?.(inputs(former), quiet, operation);
@@ -144,6 +145,7 @@ describe("apps with persistent volumes", () => {
     expect((await server.ok("GET", "/v2/apps/shop/db")).app.container.volumes).toHaveLength(1);
     await up(after, ["app:/shop/db"]);
     expect(await apps()).toEqual(left);
+    expect((await server.ok("GET", "/v2/persistent-volumes")).volumes).toEqual([]);
   });
 
   it("protects an app that was deployed into a declared group by hand", async () => {

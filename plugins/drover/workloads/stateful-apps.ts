@@ -1,5 +1,4 @@
 import type { MarathonClient } from "@drover/lib/marathon/client";
-import { MarathonError } from "@drover/lib/marathon/error";
 import { isWithin } from "../../../services/marathon/model/path-id";
 import { howToAllow } from "../../../stacks/delete-data";
 import { appLoss, describeLoss } from "../data/losses";
@@ -47,20 +46,12 @@ export function assertMayDelete(apps: readonly Member[], operation: Operation | 
   throw new Error(["this would delete data:", ...refused.map(describeLoss), `${remedy}.`].join("\n"));
 }
 
-/** Marathon keeps the volumes of an app that a group merely omits. The user has asked for these to be deleted. */
+/** Destroys the volumes that apps no longer mount. Marathon keeps them until it is asked, and the user has named them. */
 export async function releaseVolumes(marathon: MarathonClient, apps: readonly Member[]): Promise<void> {
   if (apps.length === 0) return;
-  try {
-    const { volumes } = await marathon.call<{ volumes: { instanceId: string; appId: string; status: string }[] }>(
-      "GET",
-      "/v2/persistent-volumes",
-    );
-    for (const { instanceId, appId, status } of volumes) {
-      if (status === "releasing" || !apps.some(({ id }) => id === appId)) continue;
-      await marathon.call("DELETE", `/v2/persistent-volumes/${encodeURIComponent(instanceId)}`);
-    }
-  } catch (error) {
-    // Upstream Marathon has no such route, and has destroyed them already.
-    if (!(error instanceof MarathonError && error.status === 404)) throw error;
+  for (const { instanceId, appId, status } of (await marathon.persistentVolumes()) ?? []) {
+    if (status === "releasing" || !apps.some(({ id }) => id === appId)) continue;
+    if (status === "unknown") await marathon.releasePersistentVolume(instanceId);
+    else await marathon.call("DELETE", `/v2/apps${appId}/tasks/${instanceId}`, { query: { wipe: "true" } });
   }
 }
