@@ -9,6 +9,7 @@ import { exportState, protectedIn, resourcesIn, type State } from "../stack/depl
 import type { Thing } from "../stack/engines";
 import { removeStaleLocks } from "../stack/file-backend";
 import { withStackLock } from "../stack/lock";
+import { forgetMachineSteps } from "../stack/machine-steps";
 import { hasBegun, lookHere, removeLeft, repairBeforeDestroy } from "../stack/recovery";
 import { forgetReplacement } from "../stack/replacement";
 import { runUpdate } from "../stack/update";
@@ -79,6 +80,7 @@ async function down(stack: string, isSure: boolean): Promise<number> {
   dropEncryptionSalt(stack);
   forgetReplacement(stack);
   forgetChange(stack);
+  forgetMachineSteps(stack);
   for (const file of [keyFile(stack), knownHosts(stack)]) rmSync(join(root, file), { force: true });
   say(
     `${stack}: nothing ${stays ? "else " : ""}of it is left; the cache (image store, images, toolchain) stays for the next time`,

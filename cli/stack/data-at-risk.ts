@@ -13,6 +13,7 @@ import { withDeleteData } from "../system/delete-data";
 import { say } from "../system/progress";
 import { configFile, outputs } from "../system/stack";
 import { nameOf, resourcesIn, type State } from "./deployment";
+import { machineSteps } from "./machine-steps";
 import { previewSteps } from "./preview";
 import { hasBegun } from "./recovery";
 
@@ -24,7 +25,7 @@ async function runningApps(stack: string): Promise<Member[]> {
 }
 
 /** Stateful apps that the state does not record, such as those deployed into a declared group, by the key that deletes them. */
-export function lostByKey(
+function lostByKey(
   running: readonly Member[],
   recorded: readonly { urn: string; definition: Tree }[],
   wanted: DeclaredApps,
@@ -52,15 +53,15 @@ export async function dataAtRisk(environment: Environment, state: State, args: r
   const known = deletedData(resources, plan);
   if (!hasBegun(state)) return known;
 
-  let preview: Promise<PreviewStep[]> | undefined;
-  const steps = (): Promise<PreviewStep[]> => {
+  let preview: Promise<PreviewStep[] | undefined> | undefined;
+  const steps = (): Promise<PreviewStep[] | undefined> => {
     if (preview) return preview;
     say(`${stack}: checking whether the update deletes persistent volumes`);
     // Without the permission, the provider would reject the preview.
     const names = known.map(({ name }) => name);
     preview = withDeleteData(configFile(stack), names, (more) => previewSteps(stack, [...args, ...more])).catch(() => {
       say(`${stack}: the preview failed, so persistent volumes are checked during the update instead`);
-      return [];
+      return undefined;
     });
     return preview;
   };
@@ -68,13 +69,15 @@ export async function dataAtRisk(environment: Environment, state: State, args: r
   const hasApps =
     plan.apps.length + plan.groups.length > 0 || recorded.some(({ urn }) => urn.includes("MarathonGroup"));
   const [onSlaves, running] = await Promise.all([
-    persistentVolumesAtRisk(stack, steps),
+    persistentVolumesAtRisk(stack, () => machineSteps(environment, state, args, steps)),
     hasApps ? runningApps(stack) : [],
   ]);
   const suspected = lostByKey(running, recorded, wanted, new Declared().addPlan(plan)).filter(
     ({ loss }) => !known.some(({ name }) => name === loss.name),
   );
-  const changed = (suspected.length > 0 ? await steps() : []).filter(({ urn }) => /:Marathon(App|Group)::/.test(urn));
+  const changed = ((suspected.length > 0 && (await steps())) || []).filter(({ urn }) =>
+    /:Marathon(App|Group)::/.test(urn),
+  );
   return distinct([
     ...known,
     ...suspected.filter(({ key }) => changed.some((step) => nameOf(step) === key)).map(({ loss }) => loss),

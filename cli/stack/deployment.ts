@@ -7,6 +7,8 @@ export interface StateResource {
   id?: string;
   /** `<urn>::<id>` of the provider that it was made with. */
   provider?: string;
+  /** When Pulumi last changed it. */
+  modified?: string;
   protect?: boolean;
   /** Stays where it is when the stack goes. */
   retainOnDelete?: boolean;
