@@ -1,10 +1,34 @@
 import { setFlagsFromString } from "node:v8";
+import { translateJavaPattern } from "./java-pattern";
 
 // A pattern such as `(.*)*x` would stop a leader for hours, and the next one too. V8 then goes on with an engine that takes
 // linear time; that knows neither back references nor look-arounds.
 setFlagsFromString("--enable-experimental-regexp-engine-on-excessive-backtracks");
 
-/** Whether all of a text fits the regular expression of a constraint. */
+/** Whether all of a text matches the regular expression of a constraint. An invalid pattern matches nothing. */
 export function matchesWhole(text: string, pattern = ""): boolean {
-  return new RegExp(`^(?:${pattern})$`).test(text);
+  try {
+    return compile(pattern, text).test(text);
+  } catch {
+    return false;
+  }
+}
+
+/** Why a constraint's regular expression is invalid; undefined if it is valid. */
+export function patternProblem(pattern: string): string | undefined {
+  try {
+    compile(pattern, "");
+    return undefined;
+  } catch {
+    return "is not a valid regular expression";
+  }
+}
+
+/** Reads Java's syntax, as upstream does. Stored definitions may have patterns that only JavaScript accepts. */
+function compile(pattern: string, text: string): RegExp {
+  try {
+    return new RegExp(`^(?:${translateJavaPattern(pattern, text)})$`);
+  } catch {
+    return new RegExp(`^(?:${new RegExp(pattern).source})$`);
+  }
 }
