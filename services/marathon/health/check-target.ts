@@ -1,6 +1,6 @@
 import type { AppDefinition, HealthCheck } from "@drover/lib/marathon/types";
 import type { Instance } from "../model/instance";
-import { appPorts } from "../model/ports";
+import { listeningPort } from "../model/ports";
 
 export interface Target {
   host: string;
@@ -14,9 +14,9 @@ export interface Target {
 export function portTarget(app: AppDefinition, instance: Instance, index: number): Target | undefined {
   const hostPort = instance.hostPorts[index];
   if (typeof hostPort === "number") return { host: instance.host, port: hostPort };
-  const containerPort = appPorts(app)[index]?.containerPort;
+  const containerPort = listeningPort(app, instance.hostPorts, index);
   const address = instance.ipAddresses[0]?.ipAddress;
-  return containerPort && address !== undefined ? { host: address, port: containerPort } : undefined;
+  return address === undefined ? undefined : { host: address, port: containerPort };
 }
 
 /** Where a health check of the leader goes. */

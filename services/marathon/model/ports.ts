@@ -37,6 +37,17 @@ export function appPorts(app: Ported): AppPort[] {
   }));
 }
 
+/** Where the search for a container port starts; above the ports that need root. */
+const firstGeneratedPort = 20_000;
+
+/** The port that the task listens on. One that has neither a container port nor a host port gets an unused number. */
+export function listeningPort(app: Ported, hostPorts: readonly (number | null)[], index: number): number {
+  const inside = appPorts(app).map(({ containerPort }, at) => containerPort || hostPorts[at] || 0);
+  let generated = firstGeneratedPort + index;
+  while (inside.includes(generated)) generated += inside.length;
+  return inside[index] || generated;
+}
+
 /** The app with other service ports, in the order of its ports. */
 export function withServicePorts<T extends Ported>(app: T, servicePorts: readonly number[]): T {
   if (isHostNetwork(app.networks)) {

@@ -1,7 +1,7 @@
-import type { AppDefinition, HealthCheck } from "@drover/lib/marathon/types";
+import type { AppDefinition } from "@drover/lib/marathon/types";
 import type { HealthCheck as MesosHealthCheck } from "@drover/lib/mesos/types";
 import { isMesosCheck } from "../model/health-check";
-import { appPorts } from "../model/ports";
+import { listeningPort } from "../model/ports";
 
 /** The health check that the executor does, if the app has one. */
 export function mesosHealthCheck(
@@ -17,7 +17,8 @@ export function mesosHealthCheck(
     consecutive_failures: check.maxConsecutiveFailures,
     grace_period_seconds: check.gracePeriodSeconds,
   };
-  const port = portInside(app, hostPorts, check);
+  // The executor checks from inside the task's network.
+  const port = check.port ?? listeningPort(app, hostPorts, check.portIndex ?? 0);
   const protocol = check.ipProtocol === "IPv6" ? "IPV6" : "IPV4";
   switch (check.protocol) {
     case "COMMAND":
@@ -29,11 +30,4 @@ export function mesosHealthCheck(
       return { type: "HTTP", ...times, http: { port, path: check.path ?? "/", scheme, protocol } };
     }
   }
-}
-
-/** The executor checks within the task's network, so it asks the port inside the container. */
-function portInside(app: AppDefinition, hostPorts: readonly (number | null)[], check: HealthCheck): number {
-  if (check.port !== undefined) return check.port;
-  const index = check.portIndex ?? 0;
-  return appPorts(app)[index]?.containerPort || (hostPorts[index] ?? 0);
 }

@@ -1,5 +1,5 @@
 import type { AppDefinition, ResourceLimits } from "@drover/lib/marathon/types";
-import { appPorts } from "../model/ports";
+import { appPorts, listeningPort } from "../model/ports";
 import { textsOf } from "../model/secrets";
 
 export interface TaskFacts {
@@ -61,20 +61,21 @@ export function launchLimits(
   );
 }
 
-/** In container networks a task sees the ports inside its container, in host networking those of the agent. */
+/** Each variable is the host port where there is one, as upstream has it, and otherwise the port in the container. */
 function portVariables({ app, hostPorts }: TaskFacts): Record<string, string> {
-  const ports = appPorts(app).map((port, index) => ({
-    ...port,
-    number: String(port.containerPort || (hostPorts[index] ?? 0)),
-    asked: port.containerPort ?? port.servicePort,
-  }));
-  const first = ports[0];
-  return {
-    ...Object.fromEntries(ports.map(({ number }, index) => [`PORT${index}`, number])),
-    ...Object.fromEntries(ports.filter(({ asked }) => asked > 0).map(({ asked, number }) => [`PORT_${asked}`, number])),
-    ...Object.fromEntries(ports.flatMap(({ name, number }) => (name ? [[`PORT_${variableName(name)}`, number]] : []))),
-    ...(first ? { PORT: first.number, PORTS: ports.map(({ number }) => number).join(",") } : {}),
-  };
+  const variables: Record<string, string> = {};
+  const numbers = appPorts(app).map(({ name, containerPort, servicePort }, index) => {
+    const number = hostPorts[index] ?? listeningPort(app, hostPorts, index);
+    // Upstream keeps the hyphens of a name, which a shell cannot read.
+    const names = name ? [name.toUpperCase(), variableName(name)] : [];
+    for (const suffix of [(containerPort ?? servicePort) || number, ...names])
+      variables[`PORT_${suffix}`] = String(number);
+    variables[`PORT${index}`] = String(number);
+    return number;
+  });
+  const onHost = hostPorts.filter((port) => port !== null);
+  const listed = onHost.length > 0 ? onHost : numbers;
+  return listed.length > 0 ? { ...variables, PORT: String(listed[0]), PORTS: listed.join(",") } : variables;
 }
 
 export function variableName(text: string): string {

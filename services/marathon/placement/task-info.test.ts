@@ -58,10 +58,10 @@ test("an image behind a port of the agent", () => {
   expect(info.health_check).toBeUndefined();
   expect(environment(info.command)).toEqual({
     HOST: "n1",
-    PORT: "80",
-    PORT0: "80",
-    PORTS: "80",
-    PORT_80: "80",
+    PORT: "31005",
+    PORT0: "31005",
+    PORTS: "31005",
+    PORT_80: "31005",
     MESOS_TASK_ID: "t1",
     MARATHON_APP_ID: "/demo-nginx",
     MARATHON_APP_VERSION: "2024-01-02T03:04:05.678Z",

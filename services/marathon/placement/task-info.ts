@@ -10,7 +10,7 @@ import type {
   TaskInfo,
 } from "@drover/lib/mesos/types";
 import { mesosName } from "../model/path-id";
-import { appPorts } from "../model/ports";
+import { appPorts, listeningPort } from "../model/ports";
 import { containerInfo } from "./container-info";
 import { mesosHealthCheck } from "./mesos-health-check";
 import { launchLimits, taskEnvironment } from "./task-environment";
@@ -92,7 +92,7 @@ function discoveryInfo(app: AppDefinition, hostPorts: readonly (number | null)[]
     const scope = hostPort === undefined ? "container" : "host";
     const labels = Object.entries({ ...port.labels, "network-scope": scope }).map(([key, value]) => ({ key, value }));
     return port.protocol.split(",").map((protocol) => ({
-      number: hostPort ?? port.containerPort ?? 0,
+      number: hostPort ?? listeningPort(app, hostPorts, index),
       ...(port.name === undefined ? {} : { name: port.name }),
       protocol,
       labels: { labels },
