@@ -14,10 +14,8 @@ import { isPod, type RunSpec } from "../model/run-spec";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
 import { hasEmptyVolumes, reservedAfter } from "./reservations";
+import { failureOf } from "./task-failure";
 import { isToBeForgotten } from "./time-limits";
-
-/** Ends that say something about the app, kept as its last failure. */
-const notableEnds = ["TASK_FAILED", "TASK_ERROR", "TASK_LOST", "TASK_DROPPED", "TASK_GONE", "TASK_GONE_BY_OPERATOR"];
 
 /** Time for the proxies to hear that a task is about to end, and to send it nothing more. */
 const drainMs = 1_000;
@@ -148,7 +146,7 @@ export class InstanceTracker {
     this.tellStatus({ ...instance, state: status.state }, status);
     this.tellChange({ ...instance, state: status.state }, conditionOf(status.state));
     this.roomIsFree();
-    const failure = this.failureOf(instance, status, now);
+    const failure = failureOf(instance, app, status, now);
     if (failure) this.failures.set(instance.appId, failure);
     const kept = reserved ? store.saveInstance(reserved) : store.removeInstance(instance.id);
     await Promise.all([released, kept, failure ? store.saveFailure(failure) : undefined]);
@@ -186,20 +184,6 @@ export class InstanceTracker {
     const { rateLimiter } = this.context.queue;
     if (isFailure(status.state) || status.healthy === false) rateLimiter.failed(app, now.getTime());
     else if (instance.startedAt) rateLimiter.succeeded(app, (now.getTime() - Date.parse(instance.startedAt)) / 1000);
-  }
-
-  private failureOf(instance: Instance, status: TaskStatus, now: Date): TaskFailure | undefined {
-    if (!notableEnds.includes(status.state)) return undefined;
-    return {
-      appId: instance.appId,
-      host: instance.host,
-      message: status.message ?? "",
-      slaveId: instance.agentId,
-      state: status.state,
-      taskId: status.task_id.value,
-      timestamp: now.toISOString(),
-      version: instance.version,
-    };
   }
 
   /** The last task of an instance that only holds volumes by now. */

@@ -1,0 +1,47 @@
+import type { TaskFailure } from "@drover/lib/marathon/types";
+import type { TaskStatus } from "@drover/lib/mesos/types";
+import type { Instance } from "../model/instance";
+import { isPod, type RunSpec } from "../model/run-spec";
+
+/** Ends that say something about the app, kept as its last failure. */
+const notableEnds = ["TASK_FAILED", "TASK_ERROR", "TASK_LOST", "TASK_DROPPED", "TASK_GONE", "TASK_GONE_BY_OPERATOR"];
+
+/**
+ * The app's `lastTaskFailure` after this status; undefined if the task did not fail.
+ * @param spec the definition that the task was started from
+ */
+export function failureOf(
+  instance: Instance,
+  spec: RunSpec | undefined,
+  status: TaskStatus,
+  now: Date,
+): TaskFailure | undefined {
+  if (!notableEnds.includes(status.state)) return undefined;
+  return {
+    appId: instance.appId,
+    host: instance.host,
+    message: messageOf(status, spec && memoryLimitOf(instance, spec, status.task_id.value)),
+    slaveId: instance.agentId,
+    state: status.state,
+    taskId: status.task_id.value,
+    timestamp: now.toISOString(),
+    version: instance.version,
+  };
+}
+
+/** Older executors, which keep running after an upgrade, report an out-of-memory kill only in the status's reason. */
+function messageOf({ message = "", reason }: TaskStatus, limitMb: number | undefined): string {
+  if (reason !== "REASON_CONTAINER_LIMITATION_MEMORY" || /memory limit/i.test(message)) return message;
+  const cause = limitMb === undefined ? "out of memory" : `out of memory (memory limit: ${limitMb} MB)`;
+  return message === "" ? cause : `${message}: ${cause}`;
+}
+
+function memoryLimitOf({ containers = [] }: Instance, spec: RunSpec, taskId: string): number | undefined {
+  const container = isPod(spec)
+    ? spec.pod.containers[containers.findIndex((each) => each.taskId === taskId)]
+    : undefined;
+  const limit = isPod(spec)
+    ? (container?.resourceLimits?.mem ?? container?.resources.mem)
+    : (spec.resourceLimits?.mem ?? spec.mem);
+  return limit === "unlimited" ? undefined : limit;
+}
