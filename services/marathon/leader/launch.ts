@@ -89,6 +89,8 @@ function relaunch(
   const instance: Instance = {
     ...kept,
     ...fresh(spec, offer),
+    // The reservation is offered only to the role that it was made for.
+    role: reserved.role,
     taskId: taskIdOf(reserved.id, "_app", launchOf(reserved.taskId) + 1),
   };
   const task = taskInfo({ app: spec, ...placementOf(instance, offer, resources) }, rules.taskInfo);

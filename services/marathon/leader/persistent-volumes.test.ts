@@ -12,7 +12,7 @@ let task: SimulatedTask;
 let volume: string;
 let instanceId: string;
 beforeEach(async () => {
-  marathon = await SimulatedMarathon.start();
+  marathon = await SimulatedMarathon.start({ MARATHON_MESOS_ROLE: "default" });
   await marathon.ok("POST", "/v2/apps", app);
   await marathon.settle();
   task = marathon.mesos.live[0] as SimulatedTask;
@@ -97,6 +97,15 @@ test("a deletion that was rolled back does not count as a request later", async 
   await marathon.ok("PUT", "/v2/groups/shop", { apps: [{ id: "web", cmd: "serve", role: "shop" }] });
   await marathon.settle();
   expect(await listed()).toMatchObject([{ persistenceIds: [volume], status: "unknown" }]);
+});
+
+test("a task finds its volume again after its app has changed its role", async () => {
+  await marathon.ok("PUT", "/v2/groups/shop", { apps: [{ ...app, role: "default" }] });
+  await marathon.settle();
+  await marathon.failOver();
+  await marathon.ok("DELETE", "/v2/apps/shop/db/tasks");
+  await marathon.settle();
+  expect(await listed()).toMatchObject([{ persistenceIds: [volume], role: "shop", status: "in-use" }]);
 });
 
 test("a volume that its app uses cannot be released", async () => {
