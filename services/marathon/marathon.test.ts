@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { waitFor } from "@drover/lib/test/wait";
+import { waitFor, waitForStatus } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { MarathonProcess } from "./test/marathon-process";
 import { TestCluster, webServer } from "./test/test-cluster";
@@ -103,6 +103,26 @@ describe("one Marathon", () => {
     const app = { id: "/universal", cmd: serverInImage, ...small, container, healthChecks: [httpCheck] };
     expect(await run({ ...app, networks: [{ mode: "container/bridge" }] })).toHaveLength(1);
     await remove("/universal");
+  });
+
+  test("in bridge mode, $PORT0 is the host port for the task and its health check", async () => {
+    const command = { value: "bash -c 'test $PORT0 != 80 && test $PORT_80 = $PORT0'" };
+    const container = {
+      type: "mesos",
+      docker: { image: "debian:bookworm-slim" },
+      portMappings: [{ containerPort: 80 }],
+    };
+    const seen = join(cluster.mesos.directory, "ports");
+    mkdirSync(seen);
+    const [task] = await run({
+      ...{ id: "/ports", ...small, tty: true, networks: [{ mode: "container/bridge" }] },
+      cmd: `test -t 1 && echo $PORT0 > /seen/port; ${serverInImage}`,
+      container: { ...container, volumes: [{ containerPath: "/seen", hostPath: seen }] },
+      healthChecks: [{ protocol: "command", command, delaySeconds: 0, intervalSeconds: 1 }, { protocol: "MESOS_TCP" }],
+    });
+    const port = readFileSync(join(seen, "port"), "utf8").trim();
+    await waitForStatus(`http://${task?.host}:${port}`, 200);
+    await remove("/ports");
   });
 
   test("a Docker image behind a bridge, as posted before Marathon 1.5", async () => {

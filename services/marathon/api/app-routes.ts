@@ -123,12 +123,12 @@ class AppApi {
     const leader = this.leaderOf();
     const id = pathAppId(context);
     const body = parseJsonBody(await context.body());
-    const wanted = versionIn(body);
-    const request = wanted === undefined ? readApp(body, "/", this.rules) : undefined;
     const existed = appOf(leader.state.root, id) !== undefined;
+    const isPartial = !mayCreate || queryFlag(context.query, "partialUpdate", true);
+    const wanted = versionIn(body, !(existed && isPartial));
+    const request = wanted === undefined ? readApp(body, "/", this.rules) : undefined;
     if (!existed && (!mayCreate || wanted !== undefined)) throw unknownApp(id);
     const former = wanted === undefined ? undefined : await this.definition(leader, id, wanted);
-    const isPartial = !mayCreate || queryFlag(context.query, "partialUpdate", true);
     const result = await leader.deployments.deploy(
       (root) => withApps(root, [former ?? updatedApp(root, id, request?.app ?? {}, isPartial, this.rules)]),
       { force: queryFlag(context.query, "force", false) },
@@ -225,11 +225,16 @@ function withApps(root: Root, apps: (UnversionedApp | AppDefinition)[]): Draft {
   return { specs, groups: root.groups };
 }
 
-/** `{"version":"…"}` asks for a former definition. @throws ApiError 422 when it is mixed with other fields */
-function versionIn(body: unknown): string | undefined {
+/**
+ * `{"version":"…"}` asks for a former definition.
+ * @param isWholeApp the body replaces or creates the app, so a version beside other fields is from an export and is ignored
+ * @throws ApiError 422 when a partial update mixes it with other fields
+ */
+function versionIn(body: unknown, isWholeApp: boolean): string | undefined {
   if (typeof body !== "object" || body === null || !("version" in body)) return undefined;
   const others = Object.keys(body).filter((key) => key !== "version" && key !== "id");
   if (others.length > 0) {
+    if (isWholeApp) return undefined;
     throw invalidObject([{ path: "/", errors: ["The 'version' field may only be combined with the 'id' field."] }]);
   }
   if (typeof body.version !== "string") throw invalidJson([{ path: "/version", errors: ["error.expected.jsstring"] }]);

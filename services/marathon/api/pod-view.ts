@@ -8,7 +8,8 @@ import { isPod, type PodSpec } from "../model/run-spec";
 export function podView(spec: PodSpec): object {
   const { gpus, ...executor } = spec.pod.executorResources;
   const executorResources = gpus > 0 ? { ...executor, gpus } : executor;
-  return withoutEmpty({ ...definitionOf(spec), executorResources }) as object;
+  // Networks are stored as they were sent. Without their empty labels, sending the view back would restart the pod.
+  return { ...(withoutEmpty({ ...definitionOf(spec), executorResources }) as object), networks: spec.pod.networks };
 }
 
 const leftOutWhenEmpty = [

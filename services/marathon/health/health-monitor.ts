@@ -1,5 +1,5 @@
 import type { HealthCheck } from "@drover/lib/marathon/types";
-import { isMesosCheck } from "../model/health-check";
+import { isMesosCheck, isUnusedCheck } from "../model/health-check";
 import type { Instance } from "../model/instance";
 import { isPod, type RunSpec } from "../model/run-spec";
 import { checkTarget, urlOf } from "./check-target";
@@ -66,7 +66,10 @@ export class HealthMonitor {
   /** True or false once known; undefined for an app without checks, too. */
   isHealthy(instanceId: string): boolean | undefined {
     const watched = this.watched.get(instanceId);
-    return watched && overallHealth(watched.app.healthChecks.map((_, index) => watched.health[index]));
+    if (watched === undefined) return undefined;
+    const { app, health } = watched;
+    const used = [...app.healthChecks.keys()].filter((index) => isPod(app) || !isUnusedCheck(app.healthChecks, index));
+    return overallHealth(used.map((index) => health[index]));
   }
 
   results(instanceId: string): Health[] {

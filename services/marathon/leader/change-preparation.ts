@@ -53,7 +53,9 @@ export function prepareChange(root: Root, draft: Draft, version: string, rules: 
 }
 
 function problemsIn(spec: RunSpec, root: Root, groups: Root["groups"], rules: ChangeRules): ErrorDetail[] {
-  const { allowed } = rolesFor(spec.id, groups, rules.defaultRole);
+  // An app keeps its role when its group starts to enforce another.
+  const storedRole = root.specs.get(spec.id)?.role ?? [];
+  const allowed = [...new Set(rolesFor(spec.id, groups, rules.defaultRole).allowed.concat(storedRole))];
   return [
     ...(isPod(spec) ? podProblems(spec, allowed) : appProblems(spec, allowed, appOf(root, spec.id))),
     ...confinementProblems(spec, rules.confinement),

@@ -24,14 +24,8 @@ export interface AppDefaults {
 export function mergeUpdate(current: AppDefinition, update: NetworkedApp): NetworkedApp {
   const { version: _version, versionInfo: _info, ...kept } = current;
   const merged: NetworkedApp = { ...kept, ...update };
-  if (update.networks === undefined) return merged;
-  // With the kind of network the place of the ports changes; the old place's are not the update's fault.
-  const toHost = isHostNetwork(merged.networks);
-  if (!toHost && update.portDefinitions === undefined) delete merged.portDefinitions;
-  if (toHost && update.container === undefined && merged.container) {
-    const { portMappings: _mappings, ...container } = merged.container;
-    merged.container = container;
-  }
+  // The port definitions of host mode must not become additional port mappings.
+  if (!isHostNetwork(merged.networks) && update.portDefinitions === undefined) delete merged.portDefinitions;
   return merged;
 }
 
@@ -43,15 +37,8 @@ export function completeApp(id: string, app: NetworkedApp, defaults: AppDefaults
   const isResident = container?.volumes.some((volume) => "persistent" in volume) ?? false;
   return {
     id,
-    ...pick(app, [
-      "cmd",
-      "args",
-      "user",
-      "acceptedResourceRoles",
-      "taskKillGracePeriodSeconds",
-      "resourceLimits",
-      "tty",
-    ]),
+    ...pick(app, ["cmd", "args", "acceptedResourceRoles", "taskKillGracePeriodSeconds", "resourceLimits", "tty"]),
+    ...(app.user ? { user: app.user } : {}),
     env: app.env ?? {},
     ...(Object.keys(app.secrets ?? {}).length > 0 ? { secrets: app.secrets } : {}),
     labels: app.labels ?? {},
@@ -70,7 +57,7 @@ export function completeApp(id: string, app: NetworkedApp, defaults: AppDefaults
     maxLaunchDelaySeconds: app.maxLaunchDelaySeconds ?? 300,
     ...(container ? { container } : {}),
     networks,
-    ...(isHost ? { portDefinitions: completePortDefinitions(app.portDefinitions) } : keepWrong(app.portDefinitions)),
+    ...(isHost ? { portDefinitions: completePortDefinitions(app.portDefinitions) } : {}),
     requirePorts: app.requirePorts ?? false,
     healthChecks: (app.healthChecks ?? []).map(completeHealthCheck),
     readinessChecks: app.readinessChecks ?? [],
@@ -89,7 +76,7 @@ function completeContainer(app: NetworkedApp, networks: Network[]): Container | 
   const raw = app.container;
   if (raw === undefined) {
     // A command task in a container network has port mappings, too.
-    return isHostNetwork(networks) ? undefined : { type: "MESOS", volumes: [], ...mappings(undefined, networks) };
+    return isHostNetwork(networks) ? undefined : { type: "MESOS", volumes: [], ...mappings(undefined, 0, networks) };
   }
   return {
     type: raw.type ?? "DOCKER",
@@ -104,7 +91,7 @@ function completeContainer(app: NetworkedApp, networks: Network[]): Container | 
         }
       : {}),
     volumes: (raw.volumes ?? []).map(completeVolume),
-    ...mappings(raw.portMappings, networks),
+    ...mappings(raw.portMappings, app.portDefinitions?.length ?? 0, networks),
   };
 }
 
@@ -123,12 +110,21 @@ function completeResidency(given: NetworkedApp["residency"]): Residency {
   };
 }
 
-function mappings(given: RawPortMapping[] | undefined, networks: Network[]): { portMappings?: PortMapping[] } {
-  const isHost = isHostNetwork(networks);
-  if (isHost && (given ?? []).length === 0) return {};
+/**
+ * As upstream does, drops the mappings in host mode.
+ * @param definedPorts in other modes the port definitions are dropped, but the app gets at least as many mappings
+ */
+function mappings(
+  given: RawPortMapping[] | undefined,
+  definedPorts: number,
+  networks: Network[],
+): { portMappings?: PortMapping[] } {
+  if (isHostNetwork(networks)) return {};
   const isBridge = networks.some((network) => network.mode === "container/bridge");
   const isNone = networks.some((network) => network.mode === "none");
-  const raw = given ?? (isNone ? [] : [{ containerPort: 0, name: "default" }]);
+  const declared: RawPortMapping[] = given ?? (isNone ? [] : [{ containerPort: 0, name: "default" }]);
+  const length = Math.max(declared.length, isNone ? 0 : definedPorts);
+  const raw = Array.from({ length }, (_, index) => declared[index] ?? {});
   const portMappings = raw.map((mapping) => ({
     containerPort: mapping.containerPort ?? 0,
     ...(isBridge || mapping.hostPort !== undefined ? { hostPort: mapping.hostPort ?? 0 } : {}),
@@ -148,11 +144,6 @@ function completePortDefinitions(given: NetworkedApp["portDefinitions"]): PortDe
     ...pick(each, ["name"]),
     labels: each.labels ?? {},
   }));
-}
-
-/** Port definitions beside a container network are kept for the validation to refuse. */
-function keepWrong(given: NetworkedApp["portDefinitions"]): { portDefinitions?: PortDefinition[] } {
-  return given?.length ? { portDefinitions: completePortDefinitions(given) } : {};
 }
 
 function completeHealthCheck(check: HealthCheck): HealthCheck {

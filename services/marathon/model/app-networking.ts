@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Network } from "@drover/lib/marathon/types";
+import type { Fetch, Network } from "@drover/lib/marathon/types";
 import { invalidObject } from "./api-error";
 import type { RawApp, RawContainer } from "./app-schema";
 
@@ -10,7 +10,10 @@ export type NetworkedApp = Omit<RawApp, "ports" | "uris" | "ipAddress" | "contai
   };
 };
 
-const archive = /\.(tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)$/;
+const archive = /\.(tar|gz|tgz|tbz2|tar\.bz2|txz|tar\.xz|zip)$/;
+
+/** Upstream's default `--mesos_bridge_name`, which `ipAddress.networkName` may use to ask for the bridge. */
+const upstreamBridgeName = "mesos-bridge";
 
 /**
  * Turns the networking of Marathon before 1.5 (`ports`, `ipAddress`, `container.docker.network` and
@@ -20,14 +23,15 @@ const archive = /\.(tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)$/;
  */
 export function toNewForm(app: RawApp, defaultNetworkName?: string): NetworkedApp {
   refuseMixture(app);
-  const { ports, uris, ipAddress, container, ...rest } = app;
-  const networks = app.networks?.length ? app.networks : oldNetworks(app, defaultNetworkName);
+  const { ports, uris, ipAddress: _ipAddress, container: _container, ...rest } = app;
+  const networks = app.networks?.length ? app.networks : oldNetworks(app);
   const portDefinitions = app.portDefinitions ?? ports?.map((port) => ({ port }));
+  const container = withDiscoveryPorts(app);
   return {
     ...rest,
     ...(networks ? { networks: networks.map((each) => namedNetwork(each, defaultNetworkName)) } : {}),
-    ...(portDefinitions ? { portDefinitions: withoutIdlePorts(portDefinitions, networks) } : {}),
-    ...(uris ? { fetch: uris.map(fetchOf) } : {}),
+    ...(portDefinitions ? { portDefinitions } : {}),
+    ...(uris?.length ? { fetch: uris.map(fetchOf) } : {}),
     ...(container ? { container: newContainer(container) } : {}),
   };
 }
@@ -41,8 +45,12 @@ function refuseMixture({ networks, ports, portDefinitions, uris, fetch, ipAddres
   refuse(hasNetworks && docker?.network !== undefined, "must not specify both networks and container.docker.network");
   refuse(hasNetworks && ipAddress !== undefined, "must not specify both networks and ipAddress");
   refuse(
-    docker?.portMappings !== undefined && container?.portMappings !== undefined,
+    (docker?.portMappings ?? []).length > 0 && container?.portMappings !== undefined,
     "cannot specify both container.portMappings and container.docker.portMappings",
+  );
+  refuse(
+    (ipAddress?.discovery?.ports ?? []).length > 0 && (container?.portMappings ?? docker?.portMappings) !== undefined,
+    "container.portMappings and ipAddress.discovery.ports must not both be set",
   );
   const defined = portDefinitions?.map(({ port = 0 }) => port) ?? [];
   const isTwofold = defined.length > 0 && (ports ?? []).length > 0 && !isDeepStrictEqual(ports, defined);
@@ -50,12 +58,10 @@ function refuseMixture({ networks, ports, portDefinitions, uris, fetch, ipAddres
   refuse((uris ?? []).length > 0 && (fetch ?? []).length > 0, "cannot specify both uris and fetch");
 }
 
-function oldNetworks({ container, ipAddress }: RawApp, defaultNetworkName?: string): Network[] | undefined {
-  const overlay: Network = {
-    mode: "container",
-    name: ipAddress?.networkName ?? defaultNetworkName,
-    ...(ipAddress?.labels ? { labels: ipAddress.labels } : {}),
-  };
+function oldNetworks({ container, ipAddress }: RawApp): Network[] | undefined {
+  const name = ipAddress?.networkName;
+  const labels = ipAddress?.labels ? { labels: ipAddress.labels } : {};
+  const overlay: Network = { mode: "container", name, ...labels };
   switch (container?.docker?.network) {
     case "HOST":
       return [{ mode: "host" }];
@@ -66,7 +72,7 @@ function oldNetworks({ container, ipAddress }: RawApp, defaultNetworkName?: stri
     case "USER":
       return [overlay];
     default:
-      return ipAddress ? [overlay] : undefined;
+      return ipAddress && [name === upstreamBridgeName ? { mode: "container/bridge", ...labels } : overlay];
   }
 }
 
@@ -81,10 +87,12 @@ export function namedNetwork(network: Network, defaultNetworkName?: string): Net
   return { ...network, name: defaultNetworkName };
 }
 
-/** Old clients send `"ports":[0]` along with container networks; dynamic ports say nothing there. */
-function withoutIdlePorts<T extends { port?: number }>(ports: T[], networks?: Network[]): T[] {
-  const isHost = networks === undefined || networks.some((network) => network.mode === "host");
-  return isHost || ports.some(({ port }) => port) ? ports : [];
+/** `ipAddress.discovery.ports` are port mappings without host ports. */
+function withDiscoveryPorts({ container, ipAddress }: RawApp): RawContainer | undefined {
+  const ports = ipAddress?.discovery?.ports ?? [];
+  if (ports.length === 0) return container;
+  const portMappings = ports.map(({ number, ...port }) => ({ ...port, containerPort: number }));
+  return { ...(container ?? { type: "MESOS" }), portMappings };
 }
 
 function newContainer(container: RawContainer): NetworkedApp["container"] {
@@ -95,6 +103,6 @@ function newContainer(container: RawContainer): NetworkedApp["container"] {
   return { ...rest, docker: newDocker, ...(portMappings ? { portMappings } : {}) };
 }
 
-function fetchOf(uri: string) {
-  return { uri, extract: archive.test(uri), executable: false, cache: false };
+function fetchOf(uri: string): Fetch {
+  return { uri, extract: archive.test(uri.replace(/[?#].*/s, "")), executable: false, cache: false };
 }

@@ -140,11 +140,6 @@ test.each([
   [{ role: "web" }, "/role: got web, expected one of: [*]"],
   [{ portDefinitions: [{ name: "a" }, { name: "a" }] }, "/portDefinitions: Port names must be unique."],
   [{ portDefinitions: [{ port: 80 }, { port: 80 }] }, "/portDefinitions: Ports must be unique."],
-  [{ container: { ...docker, portMappings: [{}] } }, "portMappings are not allowed with host-networking"],
-  [
-    { container: docker, networks: [{ mode: "container/bridge" }], portDefinitions: [{ port: 1 }] },
-    "portDefinitions are only allowed with host-networking",
-  ],
   [{ networks: [{ mode: "host" }, { mode: "container", name: "n" }] }, "/networks: May specify a single host network"],
   [{ secrets: { s: { source: "p" } } }, "/secrets: Feature secrets is not enabled"],
   [{ env: { A: { secret: "s" } } }, "/env: use of secret-references"],

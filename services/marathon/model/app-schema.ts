@@ -1,7 +1,7 @@
 import type { Constraint } from "@drover/lib/marathon/types";
 import * as z from "zod";
-import { constraintProblem, operators } from "./constraint-validation";
-import { largestInt } from "./json-shape";
+import { constraintOf, constraintProblem, operators } from "./constraint-validation";
+import { caselessEnum, largestInt } from "./json-shape";
 import { isPath } from "./path-id";
 
 /**
@@ -16,10 +16,10 @@ export const count = z.number().int().min(0).max(largestInt);
 export const path = z.string().min(1).refine(isPath, "error.pattern");
 export const seconds = z.number().min(0);
 export const portNumber = z.number().int().min(0).max(65535);
-const protocol = z
-  .enum(["tcp", "udp", "udp,tcp", "tcp,udp"])
-  .transform((given) => (given === "tcp,udp" ? "udp,tcp" : given));
-const volumeMode = z.enum(["RO", "RW"]);
+const protocol = caselessEnum(["tcp", "udp", "udp,tcp", "tcp,udp"]).transform((given) =>
+  given === "tcp,udp" ? "udp,tcp" : given,
+);
+const volumeMode = caselessEnum(["RO", "RW"]);
 export const share = z.number().min(0).max(1);
 
 export const portName = z
@@ -59,11 +59,11 @@ const volume = z.object({
     .optional(),
   persistent: z
     .object({
-      type: z.enum(["root", "path", "mount"]).default("root"),
+      type: caselessEnum(["root", "path", "mount"]).default("root"),
       size: z.number().int(),
       maxSize: z.number().int().optional(),
       profileName: z.string().min(1).optional(),
-      constraints: z.array(z.tuple([z.string(), z.enum(["LIKE", "UNLIKE"]), z.string()])).default([]),
+      constraints: z.array(z.tuple([z.string(), caselessEnum(["LIKE", "UNLIKE"]), z.string()])).default([]),
     })
     .optional(),
   secret: z.unknown().optional(),
@@ -75,12 +75,12 @@ const docker = z.object({
   forcePullImage: z.boolean().optional(),
   parameters: z.array(z.object({ key: z.string().min(1), value: z.string() })).optional(),
   pullConfig: z.unknown().optional(),
-  network: z.enum(["BRIDGE", "HOST", "USER", "NONE"]).optional(),
+  network: caselessEnum(["BRIDGE", "HOST", "USER", "NONE"]).optional(),
   portMappings: z.array(portMapping).optional(),
 });
 
 const container = z.object({
-  type: z.enum(["DOCKER", "MESOS"]).optional(),
+  type: caselessEnum(["DOCKER", "MESOS"]).optional(),
   docker: docker.optional(),
   volumes: z.array(volume).optional(),
   portMappings: z.array(portMapping).optional(),
@@ -88,36 +88,37 @@ const container = z.object({
 });
 
 export const network = z.object({
-  mode: z.enum(["host", "container", "container/bridge", "none"]).default("container"),
+  mode: caselessEnum(["host", "container", "container/bridge", "none"]).default("container"),
   name: z.string().min(1).optional(),
   labels: labels.optional(),
 });
 
+const discoveryPort = portDefinition.omit({ port: true }).extend({ number: portNumber.optional() });
+
 const ipAddress = z.object({
   networkName: z.string().min(1).optional(),
   labels: labels.optional(),
-  groups: z.array(z.string()).optional(),
-  discovery: z.object({ ports: z.array(z.unknown()).optional() }).optional(),
+  discovery: z.object({ ports: z.array(discoveryPort).optional() }).optional(),
 });
 
 const healthCheck = z.object({
-  protocol: z.enum(["HTTP", "HTTPS", "TCP", "COMMAND", "MESOS_HTTP", "MESOS_HTTPS", "MESOS_TCP"]).default("HTTP"),
+  protocol: caselessEnum(["HTTP", "HTTPS", "TCP", "COMMAND", "MESOS_HTTP", "MESOS_HTTPS", "MESOS_TCP"]).default("HTTP"),
   path: z.string().optional(),
   portIndex: count.optional(),
   port: portNumber.optional(),
-  command: z.object({ value: z.string().min(1) }).optional(),
+  command: z.object({ value: z.string() }).optional(),
   gracePeriodSeconds: seconds.default(300),
   intervalSeconds: seconds.default(60),
   timeoutSeconds: seconds.default(20),
   maxConsecutiveFailures: count.default(3),
   delaySeconds: seconds.optional(),
   ignoreHttp1xx: z.boolean().optional(),
-  ipProtocol: z.enum(["IPv4", "IPv6"]).optional(),
+  ipProtocol: caselessEnum(["IPv4", "IPv6"]).optional(),
 });
 
 const readinessCheck = z.object({
   name: z.string().min(1).default("readinessCheck"),
-  protocol: z.enum(["HTTP", "HTTPS"]).default("HTTP"),
+  protocol: caselessEnum(["HTTP", "HTTPS"]).default("HTTP"),
   path: z.string().default("/"),
   portName: z.string().default("http-api"),
   intervalSeconds: seconds.default(30),
@@ -135,15 +136,14 @@ export const fetch = z.object({
 });
 
 /** Operators as pods give them; apps give a list of texts, whose messages are of another kind. */
-export const constraintOperator = z.enum(operators);
+export const constraintOperator = caselessEnum(operators);
 
 const constraints = z.array(z.array(z.string())).transform((all, context) =>
   all.map((given): Constraint => {
     const problem = constraintProblem(given);
     if (problem !== undefined) context.addIssue({ code: "custom", message: problem, input: given });
     const [field = "", operator = "", value] = given;
-    const known = operator.toUpperCase() as Constraint[1];
-    return value ? [field, known, value] : [field, known];
+    return constraintOf(field, operator.toUpperCase() as Constraint[1], value);
   }),
 );
 
@@ -151,7 +151,7 @@ const resourceLimit = z.union([z.literal("unlimited"), z.number().min(0)]);
 export const resourceLimits = z.object({ cpus: resourceLimit.optional(), mem: resourceLimit.optional() });
 
 export const unreachableStrategy = z.union([
-  z.literal("disabled"),
+  caselessEnum(["disabled"]),
   z.object({ inactiveAfterSeconds: seconds.optional(), expungeAfterSeconds: seconds.optional() }),
 ]);
 
@@ -159,7 +159,7 @@ export const appSchema = z.object({
   id: path.optional(),
   cmd: z.string().min(1).optional(),
   args: z.array(z.string()).optional(),
-  user: z.string().min(1).optional(),
+  user: z.string().optional(),
   env: z.record(z.string().min(1), variable).optional(),
   secrets: secrets.optional(),
   labels: labels.optional(),
@@ -190,20 +190,18 @@ export const appSchema = z.object({
     .object({ minimumHealthCapacity: share.optional(), maximumOverCapacity: share.optional() })
     .optional(),
   unreachableStrategy: unreachableStrategy.optional(),
-  killSelection: z.enum(["YOUNGEST_FIRST", "OLDEST_FIRST"]).optional(),
+  killSelection: caselessEnum(["YOUNGEST_FIRST", "OLDEST_FIRST"]).optional(),
   taskKillGracePeriodSeconds: seconds.optional(),
   residency: z
     .object({
       relaunchEscalationTimeoutSeconds: count.optional(),
-      taskLostBehavior: z.enum(["WAIT_FOREVER", "RELAUNCH_AFTER_TIMEOUT"]).optional(),
+      taskLostBehavior: caselessEnum(["WAIT_FOREVER", "RELAUNCH_AFTER_TIMEOUT"]).optional(),
     })
     .optional(),
   resourceLimits: resourceLimits.optional(),
   tty: z.boolean().optional(),
-  // Known to upstream, refused here unless they say nothing (unsupported-fields.ts).
+  // Known to upstream, rejected here (unsupported-fields.ts).
   check: z.unknown().optional(),
-  executorResources: z.unknown().optional(),
-  storeUrls: z.array(z.unknown()).optional(),
 });
 
 /** A new app: it has to say where it belongs. */

@@ -1,5 +1,5 @@
 import type { AppDefinition, ErrorDetail } from "@drover/lib/marathon/types";
-import { isMesosCheck, usesPort } from "./health-check";
+import { usesPort } from "./health-check";
 import { networkProblems } from "./network-validation";
 import { problemsOfAppId } from "./path-id";
 import { appPorts } from "./ports";
@@ -24,9 +24,6 @@ export function appProblems(app: App, allowedRoles: readonly string[], previous?
     ...residencyProblems(app, previous),
     ...limitProblems(app),
     ...undefinedSecrets("/env", app.env, app.secrets),
-    ...(app.tty && app.container?.docker
-      ? details("/tty", ["a terminal needs the Mesos containerizer, and so an app without an image"])
-      : []),
     ...(app.gpus > 0 && app.container?.docker
       ? details("/", ["GPU resources only work with the Mesos containerizer, and so without an image"])
       : []),
@@ -43,7 +40,7 @@ function details(path: string, errors: string[]): ErrorDetail[] {
 function whatToRun({ cmd, args, container }: App): ErrorDetail[] {
   const hasImage = container?.docker !== undefined;
   const errors: string[] = [];
-  if (cmd === undefined ? args === undefined && !hasImage : args !== undefined) {
+  if (cmd === undefined ? args === undefined && !hasImage : (args ?? []).length > 0) {
     errors.push("AppDefinition must either contain one of 'cmd' or 'args', and/or a 'container'.");
   }
   return [
@@ -68,7 +65,10 @@ function roleProblems({ role, acceptedResourceRoles = [] }: App, allowedRoles: r
 
 function healthCheckProblems(app: App): ErrorDetail[] {
   const ports = appPorts(app).length;
-  const byMesos = app.healthChecks.filter((check) => isMesosCheck(check.protocol)).length;
+  // As upstream, counts neither COMMAND checks nor duplicates.
+  const byMesos = new Set(
+    app.healthChecks.filter(({ protocol }) => protocol.startsWith("MESOS_")).map((check) => JSON.stringify(check)),
+  ).size;
   return [
     ...(byMesos > 1 ? details("/", ["AppDefinition can contain at most one Mesos health check"]) : []),
     ...app.healthChecks.flatMap((check, index) => {
@@ -76,20 +76,19 @@ function healthCheckProblems(app: App): ErrorDetail[] {
       if (check.protocol === "COMMAND") {
         return check.command === undefined ? details(`${path}/command`, ["not defined"]) : [];
       }
-      const both = check.port !== undefined && check.portIndex !== undefined;
-      return [
-        ...(both ? details(path, ["HTTP, HTTPS and TCP health checks take either port or portIndex, not both"]) : []),
-        ...(usesPort(check) && !both && (check.portIndex ?? 0) >= ports
-          ? details(path, [
-              "Health check port indices must address an element of the ports array or container port mappings.",
-            ])
-          : []),
-      ];
+      const message =
+        "Health check port indices must address an element of the ports array or container port mappings.";
+      return usesPort(check) && (check.portIndex ?? 0) >= ports ? details(path, [message]) : [];
     }),
   ];
 }
 
-function limitProblems({ cpus, mem, resourceLimits = {} }: App): ErrorDetail[] {
+/** Of an app, or of a pod's container. */
+export function limitProblems({
+  cpus,
+  mem,
+  resourceLimits = {},
+}: Pick<App, "cpus" | "mem" | "resourceLimits">): ErrorDetail[] {
   const asked = { cpus, mem };
   return (["cpus", "mem"] as const).flatMap((name) => {
     const limit = resourceLimits[name];

@@ -1,3 +1,6 @@
+import { patternProblem } from "@drover/lib/framework/matches-whole";
+import type { Constraint } from "@drover/lib/marathon/types";
+
 /** Operators of constraints, in the order of upstream's message. */
 export const operators = ["UNIQUE", "CLUSTER", "GROUP_BY", "LIKE", "MAX_PER", "UNLIKE", "IS"] as const;
 
@@ -12,7 +15,13 @@ export function constraintProblem(given: readonly string[]): string | undefined 
   if (operator === undefined) {
     return "operator must be one of the following UNIQUE, CLUSTER, GROUP_BY, LIKE, MAX_PER, UNLIKE or IS";
   }
-  return valueProblem(operator, value === "" ? undefined : value);
+  return valueProblem(operator, constraintOf(field, operator, value)[2]);
+}
+
+/** An empty value means none, except as a pattern. */
+export function constraintOf(field: string, operator: Operator, value: string | undefined): Constraint {
+  const isPattern = operator === "LIKE" || operator === "UNLIKE";
+  return value === undefined || (value === "" && !isPattern) ? [field, operator] : [field, operator, value];
 }
 
 function valueProblem(operator: Operator, value: string | undefined): string | undefined {
@@ -30,7 +39,7 @@ function valueProblem(operator: Operator, value: string | undefined): string | u
     case "LIKE":
     case "UNLIKE":
       if (value === undefined) return "LIKE and UNLIKE require a non-empty, regular expression value";
-      return isPattern(value) ? undefined : "is not a valid regular expression";
+      return patternProblem(value);
     case "IS":
       return /^[a-zA-Z0-9_/.-]*$/.test(value ?? "")
         ? undefined
@@ -38,15 +47,7 @@ function valueProblem(operator: Operator, value: string | undefined): string | u
   }
 }
 
+/** What Java parses as an `int`. */
 function isWholeNumber(text: string): boolean {
-  return /^\d{1,9}$/.test(text);
-}
-
-function isPattern(text: string): boolean {
-  try {
-    new RegExp(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return /^[+-]?\d+$/.test(text) && (Number(text) | 0) === Number(text);
 }

@@ -24,13 +24,18 @@ export interface RawGroup {
   version?: string;
 }
 
+/** `GET /v2/groups` lists the status of each pod, with its definition under `spec`. */
+function podDefinition(pod: unknown): unknown {
+  return typeof pod === "object" && pod !== null && "spec" in pod ? pod.spec : pod;
+}
+
 export const groupSchema: z.ZodType<RawGroup> = z.lazy(() =>
   z.object({
     id: path.optional(),
     apps: z.array(newAppSchema).optional(),
     groups: z.array(groupSchema).optional(),
     dependencies: z.array(z.string().min(1)).optional(),
-    pods: z.array(podSchema).optional(),
+    pods: z.array(z.preprocess(podDefinition, podSchema)).optional(),
     enforceRole: z.boolean().optional(),
     scaleBy: z.number().min(0).optional(),
     version: z.string().optional(),
@@ -51,10 +56,12 @@ export function readGroup(body: unknown): RawGroup {
 }
 
 /**
- * A group that only names a version asks for what it was then.
+ * A group that only names a version asks for what it was then. The version of a whole exported group is ignored.
  * @throws ApiError 422 when a version or a factor comes with other things
  */
 export function versionAsked({ id: _id, version, scaleBy, ...others }: RawGroup): string | undefined {
+  const isExport = others.apps && others.groups && others.dependencies && scaleBy === undefined;
+  if (isExport) return undefined;
   const hasOthers = Object.values(others).some((value) => value !== undefined);
   const errors = ["not allowed in conjunction with other properties."];
   refuseInvalid([
@@ -160,7 +167,7 @@ function enforceRoleProblems(id: string, group: RawGroup, before: GroupInfo | un
   const { enforceRole } = group;
   const path = "/enforceRole";
   if (enforceRole === undefined) return [];
-  if (id === "/" || parentOf(id) !== "/") {
+  if (enforceRole && (id === "/" || parentOf(id) !== "/")) {
     return [{ path, errors: [`enforceRole can only be set for top-level groups, and ${id} is not top-level`] }];
   }
   const hasServices = (group.apps ?? group.groups ?? group.pods) !== undefined;

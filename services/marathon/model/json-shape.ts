@@ -1,5 +1,5 @@
 import type { ErrorDetail } from "@drover/lib/marathon/types";
-import type * as z from "zod";
+import * as z from "zod";
 import { ApiError, invalidJson, invalidObject } from "./api-error";
 
 type Issue = z.core.$ZodIssue;
@@ -24,6 +24,18 @@ export function checkShape<T>(schema: z.ZodType<T>, value: unknown): T {
   const issues = result.error.issues.flatMap(leaves);
   const shape = issues.filter(({ code, message }) => code !== "custom" || message.startsWith("error."));
   throw shape.length > 0 ? invalidJson(toDetails(shape, value)) : invalidObject(toDetails(issues, value));
+}
+
+/** An enum that accepts its words in any letter case, as upstream does. */
+export function caselessEnum<const Words extends readonly [string, ...string[]]>(words: Words) {
+  const canonical = (given: unknown): unknown =>
+    words.find((word) => typeof given === "string" && word.toLowerCase() === given.toLowerCase()) ?? given;
+  return z.preprocess(canonical, z.enum(words));
+}
+
+/** True if an optional object is absent or has no fields. */
+export function isEmpty(value: unknown): boolean {
+  return value === undefined || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
 }
 
 /** `["container", "portMappings", 0, "name"]` → `/container/portMappings(0)/name` */

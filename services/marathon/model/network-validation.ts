@@ -1,5 +1,5 @@
 import type { AppDefinition, ErrorDetail } from "@drover/lib/marathon/types";
-import { isHostNetwork } from "./app-definition";
+import { isEmpty } from "./json-shape";
 
 type Networked = Pick<AppDefinition, "networks" | "portDefinitions" | "container">;
 
@@ -8,7 +8,6 @@ export function networkProblems(app: Networked): ErrorDetail[] {
   const { networks, portDefinitions = [], container } = app;
   const mappings = container?.portMappings ?? [];
   const of = (mode: string) => networks.filter((network) => network.mode === mode).length;
-  const isHost = isHostNetwork(networks);
   const problems: [wrong: boolean, path: string, message: string][] = [
     [
       networks.length > 1 && networks.length !== of("container"),
@@ -16,7 +15,7 @@ export function networkProblems(app: Networked): ErrorDetail[] {
       "May specify a single host network, single bridge network, or else 1-to-n container networks",
     ],
     [
-      networks.some(({ mode, name, labels }) => mode === "host" && (name !== undefined || labels !== undefined)),
+      networks.some(({ mode, name, labels }) => mode === "host" && (name !== undefined || !isEmpty(labels))),
       "/networks",
       "Host networks may not have names or labels",
     ],
@@ -31,8 +30,6 @@ export function networkProblems(app: Networked): ErrorDetail[] {
       "/",
       "may only specify a single container network when using the Docker container engine",
     ],
-    [!isHost && portDefinitions.length > 0, "/", "portDefinitions are only allowed with host-networking"],
-    [isHost && mappings.length > 0, "/", "portMappings are not allowed with host-networking"],
     [of("none") > 0 && mappings.length > 0, "/container/portMappings", "portMappings need a network"],
   ];
   return [
@@ -40,21 +37,24 @@ export function networkProblems(app: Networked): ErrorDetail[] {
     ...portProblems(
       "/portDefinitions",
       portDefinitions,
-      portDefinitions.map(({ port }) => port),
+      portDefinitions.flatMap(({ port }) => port || []),
     ),
     ...portProblems(
       "/container/portMappings",
       mappings,
-      mappings.map(({ hostPort }) => hostPort ?? 0),
+      // One host port can be mapped once for TCP and once for UDP.
+      mappings.flatMap(({ hostPort, protocol }) =>
+        hostPort ? protocol.split(",").map((each) => `${hostPort}/${each}`) : [],
+      ),
     ),
     ...foreignNetworkNames(app),
   ];
 }
 
-function portProblems(path: string, ports: { name?: string }[], fixed: number[]): ErrorDetail[] {
+function portProblems(path: string, ports: { name?: string }[], fixed: (string | number)[]): ErrorDetail[] {
   const errors = [
     ...(hasRepeats(ports.flatMap(({ name }) => name ?? [])) ? ["Port names must be unique."] : []),
-    ...(hasRepeats(fixed.filter((port) => port !== 0)) ? ["Ports must be unique."] : []),
+    ...(hasRepeats(fixed) ? ["Ports must be unique."] : []),
   ];
   return errors.length > 0 ? [{ path, errors }] : [];
 }

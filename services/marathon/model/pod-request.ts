@@ -1,11 +1,12 @@
 import type { Endpoint, Pod, PodContainer, PodVolume, Resources } from "@drover/lib/marathon/pod-types";
-import type { Constraint, ErrorDetail, HealthCheck } from "@drover/lib/marathon/types";
+import type { ErrorDetail, HealthCheck, Network } from "@drover/lib/marathon/types";
 import { featureDisabled, refuseInvalid, unsupported } from "./api-error";
 import { completeUnreachable } from "./app-definition";
 import { namedNetwork } from "./app-networking";
 import type { AppRequestRules } from "./app-request";
+import { constraintOf } from "./constraint-validation";
 import { noSecretFile } from "./features";
-import { checkShape } from "./json-shape";
+import { checkShape, isEmpty } from "./json-shape";
 import { absoluteId } from "./path-id";
 import { podSchema, type RawPod } from "./pod-schema";
 import { rolesFor } from "./roles";
@@ -27,15 +28,15 @@ export function completePod(raw: RawPod, rules: AppRequestRules, groups: Root["g
   refuseInvalid(refusals(raw, rules));
   const { backoff = {}, upgrade = {}, placement, killSelection, unreachableStrategy } = raw.scheduling ?? {};
   const networks = raw.networks.map((each) => namedNetwork(each, rules.defaultNetworkName));
-  const containers = raw.containers.map(completeContainer);
+  const containers = raw.containers.map((container) => completeContainer(container, networks));
   const roles = placement?.acceptedResourceRoles ?? [];
   return {
     id,
     instances: raw.scaling?.instances ?? 1,
     role: raw.role ?? rolesFor(id, groups, rules.role).initial,
     dependencies: [],
-    constraints: (placement?.constraints ?? []).map(
-      ({ fieldName, operator, value }): Constraint => (value ? [fieldName, operator, value] : [fieldName, operator]),
+    constraints: (placement?.constraints ?? []).map(({ fieldName, operator, value }) =>
+      constraintOf(fieldName, operator, value),
     ),
     ...(roles.length > 0 ? { acceptedResourceRoles: roles } : {}),
     backoffSeconds: backoff.backoff ?? 1,
@@ -51,7 +52,7 @@ export function completePod(raw: RawPod, rules: AppRequestRules, groups: Root["g
     readinessChecks: [],
     pod: {
       labels: raw.labels,
-      ...(raw.user === undefined ? {} : { user: raw.user }),
+      ...(raw.user ? { user: raw.user } : {}),
       environment: raw.environment,
       ...(Object.keys(raw.secrets).length > 0 ? { secrets: raw.secrets } : {}),
       containers,
@@ -62,8 +63,12 @@ export function completePod(raw: RawPod, rules: AppRequestRules, groups: Root["g
   };
 }
 
-function completeContainer({ image, ...rest }: RawPod["containers"][number]): PodContainer {
-  const { linuxInfo: _linuxInfo, ...container } = rest;
+function completeContainer(raw: RawPod["containers"][number], networks: readonly Network[]): PodContainer {
+  const { image, user, linuxInfo: _linuxInfo, ...rest } = raw;
+  // In host and bridge mode an endpoint can only be reached through a host port.
+  const needsHostPorts = !networks.some(({ mode }) => mode === "container" || mode === "none");
+  const endpoints = raw.endpoints.map((endpoint) => (needsHostPorts ? { hostPort: 0, ...endpoint } : endpoint));
+  const container = { ...rest, endpoints, ...(user ? { user } : {}) };
   if (image === undefined) return container;
   const { pullConfig: _pullConfig, ...kept } = image;
   return { ...container, image: kept };
@@ -85,13 +90,13 @@ function refusals(raw: RawPod, rules: AppRequestRules): ErrorDetail[] {
   return [
     ...secretProblems(raw.secrets, { "/environment": raw.environment, ...Object.fromEntries(environments) }, rules),
     ...(asksForGpus && !features.has("gpu_resources") ? [featureDisabled("/containers", "gpu_resources")] : []),
-    ...(raw.linuxInfo === undefined ? [] : [unsupported("/linuxInfo", "Linux settings of a pod are")]),
+    ...(isEmpty(raw.linuxInfo) ? [] : [unsupported("/linuxInfo", "Linux settings of a pod are")]),
     ...(raw.legacySharedCgroups ? [unsupported("/legacySharedCgroups", "shared cgroups are")] : []),
     ...raw.containers.flatMap((container, index) => [
       ...(container.image?.pullConfig === undefined
         ? []
         : [noSecretFile(`/containers(${index})/image/pullConfig`, features)]),
-      ...(container.linuxInfo === undefined
+      ...(isEmpty(container.linuxInfo)
         ? []
         : [unsupported(`/containers(${index})/linuxInfo`, "Linux settings of a container are")]),
     ]),

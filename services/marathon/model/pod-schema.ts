@@ -12,6 +12,7 @@ import {
   unreachableStrategy,
   variable,
 } from "./app-schema";
+import { caselessEnum } from "./json-shape";
 
 /** The shape of a pod in a request. What may stand together is checked later. */
 
@@ -29,7 +30,7 @@ const endpoint = z.object({
   name,
   containerPort: portNumber.optional(),
   hostPort: portNumber.optional(),
-  protocol: z.array(z.enum(["tcp", "udp"])).default(["tcp"]),
+  protocol: z.array(name).default(["tcp"]),
   labels: labels.default({}),
   networkNames: z.array(z.string().min(1)).optional(),
 });
@@ -39,7 +40,7 @@ const healthCheck = z.object({
     .object({
       endpoint: name,
       path: z.string().min(1).max(1024).default("/"),
-      scheme: z.enum(["HTTP", "HTTPS"]).default("HTTP"),
+      scheme: caselessEnum(["HTTP", "HTTPS"]).default("HTTP"),
     })
     .optional(),
   tcp: z.object({ endpoint: name }).optional(),
@@ -52,11 +53,14 @@ const healthCheck = z.object({
 });
 
 const resources = z.object({
-  cpus: z.number().min(0.001),
-  mem: z.number().min(0.001),
+  cpus: z.number().min(0.001).default(1),
+  mem: z.number().min(0.001).default(128),
   disk: z.number().min(0).default(0),
   gpus: count.default(0),
 });
+
+/** Without `cpus` and `mem` of its own, because the executor has other defaults than a container. */
+const executorResources = resources.extend({ cpus: z.number().min(0.001), mem: z.number().min(0.001) }).partial();
 
 const container = z.object({
   name,
@@ -66,7 +70,7 @@ const container = z.object({
   endpoints: z.array(endpoint).default([]),
   image: z
     .object({
-      kind: z.enum(["DOCKER"]),
+      kind: caselessEnum(["DOCKER"]),
       id: z.string().min(1).max(1024),
       forcePull: z.boolean().default(false),
       labels: labels.default({}),
@@ -74,7 +78,7 @@ const container = z.object({
     })
     .optional(),
   environment: environment.default({}),
-  user: z.string().min(1).optional(),
+  user: z.string().optional(),
   labels: labels.default({}),
   healthCheck: healthCheck.optional(),
   volumeMounts: z
@@ -97,7 +101,7 @@ const scheduling = z.object({
   backoff: z
     .object({
       backoff: seconds.optional(),
-      backoffFactor: z.number().min(1).optional(),
+      backoffFactor: z.number().min(0).optional(),
       maxLaunchDelay: seconds.optional(),
     })
     .optional(),
@@ -110,22 +114,22 @@ const scheduling = z.object({
       acceptedResourceRoles: z.array(z.string().min(1)).default([]),
     })
     .optional(),
-  killSelection: z.enum(["YOUNGEST_FIRST", "OLDEST_FIRST"]).optional(),
+  killSelection: caselessEnum(["YOUNGEST_FIRST", "OLDEST_FIRST"]).optional(),
   unreachableStrategy: unreachableStrategy.optional(),
 });
 
 export const podSchema = z.object({
   id: z.string().min(1),
   labels: labels.default({}),
-  user: z.string().min(1).optional(),
+  user: z.string().optional(),
   environment: environment.default({}),
   secrets: secrets.default({}),
   containers: z.array(container).min(1),
   volumes: z.array(volume).default([]),
   networks: z.array(network).default([]),
-  scaling: z.object({ kind: z.literal("fixed"), instances: count.default(1) }).optional(),
+  scaling: z.object({ kind: caselessEnum(["fixed"]), instances: count.default(1) }).optional(),
   scheduling: scheduling.optional(),
-  executorResources: resources.partial().optional(),
+  executorResources: executorResources.optional(),
   role: z.string().min(1).optional(),
   version: z.string().optional(),
   // Known to upstream, refused here (pod-request.ts).

@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
+import { patternProblem } from "@drover/lib/framework/matches-whole";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
+import { limitProblems } from "./app-validation";
 import { blockVolumesOf } from "./block-volumes";
-import { isPod, type RunSpec, type UnversionedApp } from "./run-spec";
+import { persistentVolumes } from "./residency";
+import { isPod, type PodSpec, type RunSpec, type UnversionedApp } from "./run-spec";
 
 /**
  * Reasons why a definition can never work, although earlier releases accepted it. A fault that the stored definition
@@ -13,7 +16,37 @@ export function unworkableProblems(spec: RunSpec, stored: RunSpec | undefined): 
 }
 
 function problemsOf(spec: RunSpec): ErrorDetail[] {
-  return isPod(spec) ? [] : sharedBlockVolumes(spec);
+  return isPod(spec) ? podProblems(spec) : [...sharedBlockVolumes(spec), ...appProblems(spec)];
+}
+
+function appProblems(app: UnversionedApp): ErrorDetail[] {
+  const { cmd, args, container, acceptedResourceRoles = ["*"] } = app;
+  const problems: ErrorDetail[] = [];
+  const add = (path: string, message: string) => problems.push({ path, errors: [message] });
+  if (cmd === undefined && args?.length === 0 && container?.docker === undefined)
+    add("/args", "must not be empty without 'cmd' or an image");
+  if (persistentVolumes(app).length > 0 && !acceptedResourceRoles.includes("*"))
+    add("/acceptedResourceRoles", 'A resident app must have `acceptedResourceRoles = ["*"]`.');
+  for (const [index, volume] of (container?.volumes ?? []).entries()) {
+    for (const [, , pattern] of "persistent" in volume ? volume.persistent.constraints : []) {
+      const problem = patternProblem(pattern);
+      if (problem) add(`/container/volumes(${index})/persistent/constraints`, problem);
+    }
+  }
+  return problems;
+}
+
+function podProblems({ pod }: PodSpec): ErrorDetail[] {
+  const isKnown = (name: string): boolean => pod.networks.some((network) => network.name === name);
+  return pod.containers.flatMap(({ resources, resourceLimits, endpoints }, index) => {
+    const networks = endpoints.flatMap(({ networkNames = [] }, at) =>
+      networkNames.every(isKnown)
+        ? []
+        : { path: `/endpoints(${at})/networkNames`, errors: ["must name networks of the pod"] },
+    );
+    const problems = [...limitProblems({ ...resources, resourceLimits }), ...networks];
+    return problems.map(({ path, errors }) => ({ path: `/containers(${index})${path}`, errors }));
+  });
 }
 
 function sharedBlockVolumes(app: UnversionedApp): ErrorDetail[] {

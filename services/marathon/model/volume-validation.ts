@@ -2,8 +2,8 @@ import type { AppDefinition, ErrorDetail, ExternalVolume } from "@drover/lib/mar
 
 type WithVolumes = Pick<AppDefinition, "container" | "instances" | "upgradeStrategy">;
 
-/** Labels of the `dvdi/` options, as upstream restricts them. */
-const optionPattern = /^dvdi\/[a-z0-9]+$/i;
+/** `<namespace>/<name>`. Only options in the namespace `dvdi` reach the driver. */
+const optionPattern = /^[a-z0-9-]+\/[a-z0-9._:-]+$/i;
 const driverPattern = /^[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?$/;
 
 /** Volumes from the host and from a volume plugin (provider dvdi). */
@@ -24,19 +24,12 @@ export function volumeProblems(app: WithVolumes): ErrorDetail[] {
     }
   }
   if (external.length === 0) return problems;
-  const drivers = new Set(external.map((volume) => volume.external.options["dvdi/driver"]));
   add(instances > 1, "/instances", "must be less than or equal to 1 with an external volume");
-  add(
-    upgradeStrategy.minimumHealthCapacity > 0.5,
-    "/upgradeStrategy/minimumHealthCapacity",
-    "must be less than or equal to 0.5 with an external volume",
-  );
   add(
     upgradeStrategy.maximumOverCapacity > 0,
     "/upgradeStrategy/maximumOverCapacity",
     "must be 0 with an external volume",
   );
-  add(container?.type === "DOCKER" && drivers.size > 1, "/container/volumes", "only one volume driver is possible");
   const names = external.map((volume) => volume.external.name);
   add(new Set(names).size < names.length, "/container/volumes", "a volume name may be used only once");
   return problems;
@@ -60,7 +53,7 @@ function externalProblems(path: string, volume: ExternalVolume, isDocker: boolea
   add(driver !== undefined && !driverPattern.test(driver), '/external/options/"dvdi/driver"', "is not a driver's name");
   const others = Object.keys(options).filter((name) => name !== "dvdi/driver");
   for (const name of others) {
-    add(!optionPattern.test(name), `/external/options/"${name}"`, "options of the provider dvdi begin with dvdi/");
+    add(!optionPattern.test(name), `/external/options/"${name}"`, "must have a namespace, such as dvdi/");
     // Docker's containerizer has no way to hand them on.
     add(isDocker, `/external/options/"${name}"`, "is not possible with the Docker containerizer");
   }

@@ -18,11 +18,13 @@ export function containerInfo(facts: ContainerFacts): ContainerInfo | undefined 
   return container.docker ? dockerContainer(facts, container) : mesosContainer(facts, container);
 }
 
-function dockerContainer(facts: ContainerFacts, { docker, volumes }: Container): ContainerInfo {
+function dockerContainer(facts: ContainerFacts, { type, docker, volumes }: Container): ContainerInfo {
   const { app, taskId } = facts;
   const network = dockerNetwork(app.networks);
   const overlays = app.networks.filter(({ mode }) => mode === "container").map(networkInfo);
   const portMappings = mappedPorts(facts);
+  // Upstream's Docker containerizer ignores `tty`; its Mesos containerizer allocates a terminal.
+  const terminal = app.tty && type === "MESOS" ? [{ key: "tty", value: "true" }] : [];
   return {
     type: "DOCKER",
     volumes: mesosVolumes(volumes),
@@ -31,7 +33,7 @@ function dockerContainer(facts: ContainerFacts, { docker, volumes }: Container):
       network,
       privileged: docker?.privileged ?? false,
       force_pull_image: docker?.forcePullImage ?? false,
-      parameters: [...(docker?.parameters ?? []), { key: "label", value: `MESOS_TASK_ID=${taskId}` }],
+      parameters: [...terminal, ...(docker?.parameters ?? []), { key: "label", value: `MESOS_TASK_ID=${taskId}` }],
       ...(portMappings.length > 0 ? { port_mappings: portMappings } : {}),
     },
     ...(overlays.length > 0 ? { network_infos: overlays } : {}),
@@ -94,7 +96,9 @@ function mesosVolume(volume: HostVolume | ExternalVolume): MesosVolume {
   if ("hostPath" in volume) return { container_path: containerPath, host_path: volume.hostPath, mode };
   const { name, options, size } = volume.external;
   const { "dvdi/driver": driver, ...others } = options;
-  const given = Object.entries(others).map(([key, value]) => ({ key: key.slice("dvdi/".length), value }));
+  const given = Object.entries(others)
+    .filter(([key]) => /^dvdi\//i.test(key))
+    .map(([key, value]) => ({ key: key.slice("dvdi/".length), value }));
   const parameter = [...(size === undefined ? [] : [{ key: "size", value: String(size) }]), ...given];
   const driverOptions = parameter.length > 0 ? { driver_options: { parameter } } : {};
   return {

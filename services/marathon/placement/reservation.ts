@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { matchesWhole } from "@drover/lib/framework/matches-whole";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { AppDefinition, PersistentVolume } from "@drover/lib/marathon/types";
 import { takeScalar } from "@drover/lib/mesos/take-resources";
@@ -142,7 +143,7 @@ function fits(resource: Resource, wanted: PersistentVolume["persistent"], size: 
   const root = source?.path?.root ?? source?.mount?.root ?? "";
   const there = resource.scalar?.value ?? 0;
   const isAllowed = wanted.constraints.every(
-    ([, operator, pattern]) => new RegExp(`^(?:${pattern})$`).test(root) === (operator === "LIKE"),
+    ([, operator, pattern]) => matchesWhole(root, pattern) === (operator === "LIKE"),
   );
   const isWithin = wanted.type === "mount" ? there >= size && there <= maxSize : there >= size;
   return source?.type === wanted.type.toUpperCase() && isWithin && isAllowed;

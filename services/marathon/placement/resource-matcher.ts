@@ -66,11 +66,12 @@ export function take(demand: Demand, resources: readonly Resource[], random: () 
     taken.push(...step.taken);
     left = step.left;
   }
-  const wanted = demand.ports.filter((port) => port !== undefined);
-  const ports = takePorts(left, wanted, random);
+  const fixed = [...new Set(demand.ports.flatMap((port) => port || []))];
+  const dynamic = demand.ports.filter((port) => port === 0);
+  const ports = takePorts(left, [...fixed, ...dynamic], random);
   if (ports === undefined) return "InsufficientPorts";
-  const given = [...ports.ports];
-  const hostPorts = demand.ports.map((port) => (port === undefined ? null : (given.shift() ?? null)));
+  const given = ports.ports.slice(fixed.length);
+  const hostPorts = demand.ports.map((port) => (port === undefined ? null : port || (given.shift() ?? null)));
   return { resources: [...taken, ...ports.taken], hostPorts, left: ports.left };
 }
 

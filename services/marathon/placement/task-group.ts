@@ -108,7 +108,11 @@ function executorInfo(
         .flatMap(({ onHost, inside, protocol }) =>
           onHost === undefined
             ? []
-            : protocol.map((each) => ({ host_port: onHost, container_port: inside ?? onHost, protocol: each })),
+            : transportsOf(protocol).map((each) => ({
+                host_port: onHost,
+                container_port: inside ?? onHost,
+                protocol: each,
+              })),
         );
       // With a name of its own the agent would look for a network of CNI.
       const named = { ...labels, "docker.network": mode === "container" ? (name ?? "") : mesosBridgeName };
@@ -125,6 +129,11 @@ function executorInfo(
     ...(networks.length > 0 ? { container: { type: "MESOS" as const, network_infos: networks } } : {}),
     labels: { labels: Object.entries(pod.labels).map(([key, value]) => ({ key, value })) },
   };
+}
+
+/** An endpoint may name an application protocol such as `http`, which a port mapping carries over TCP. */
+function transportsOf(protocols: readonly string[]): string[] {
+  return [...new Set(protocols.map((each) => (each === "udp" ? "udp" : "tcp")))];
 }
 
 function containerInfo({ image, volumeMounts, tty }: PodContainer, { pod }: PodSpec): ContainerInfo | undefined {

@@ -106,18 +106,6 @@ export function errors(api: () => MarathonApi): void {
     ],
     ["equal ports", { portDefinitions: [{ port: 81 }, { port: 81 }] }, "/portDefinitions", /^Ports must be unique\.$/],
     [
-      "port definitions behind a bridge",
-      { ...bridge, container: docker, portDefinitions: [{ port: 80 }] },
-      "/",
-      /^portDefinitions are only allowed with host-networking$/,
-    ],
-    [
-      "port mappings on the host",
-      { networks: [{ mode: "host" }], container: { ...docker, portMappings: [{ containerPort: 80 }] } },
-      "/",
-      /^portMappings are not allowed with host-networking$/,
-    ],
-    [
       "host and bridge together",
       { networks: [{ mode: "host" }, ...bridge.networks], container: docker },
       "/networks",
