@@ -312,6 +312,11 @@ export const configuration = z.strictObject({
       enabled: z.boolean().default(true),
       /** The most that it holds, in GB. Default: what the data disks hold. */
       sizeGb: quotaGb.optional(),
+      /**
+       * Space in GB that the volume leaves free on each data disk, for ZooKeeper and the Mesos masters. Default: 5% of the
+       * disk, from 1 to 10 GB; 2 GB on Docker.
+       */
+      reserveGb: quotaGb.optional(),
       /** The most that single folders of it hold, in GB, by path from its root. They are made where missing. */
       quotasGb: z.record(volumeFolder, quotaGb).default({}),
       /**

@@ -1,6 +1,8 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
+import type { Reserve } from "../../plugins/drover/gluster/reserve";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { sharedCopies } from "../../stacks/zones";
+import { users } from "../confinement";
 import { dataFolder } from "../core/ports";
 
 /** Where each server keeps its copy: below the data disk, never its mount point itself. */
@@ -42,6 +44,17 @@ export function volumeOptions({ subnet, core, sharedVolume }: Environment): Reco
       "ssl.certificate-depth": "1",
     }),
   };
+}
+
+/** On Docker the bricks are on the host's own disk. A share of its size could be more than it has free. */
+const dockerReserveGb = 2;
+
+/** The space that tasks cannot take from ZooKeeper (by its user) and the Mesos masters' log (by their group). */
+export function diskReserve({ cloud, sharedVolume }: Environment): Reserve {
+  const gb = sharedVolume.reserveGb ?? (cloud === "docker" ? dockerReserveGb : undefined);
+  const [uid] = users.zookeeper.split(":");
+  const [, gid] = users.nobody.split(":");
+  return { ...(gb !== undefined && { gb }), uid: Number(uid), gid: Number(gid) };
 }
 
 /** Options of all volumes of the pool. 51 %: two of three, three of five. */

@@ -6,7 +6,15 @@ import { tlsFiles, tlsReaders } from "../../templates/storage/glusterd";
 import type { Resize } from "../core/resize";
 import type { CoreHost } from "../machines/core-host";
 import type { MachineSecret } from "../machines/secrets";
-import { brickFolder, folderQuotas, poolOptions, replicasOn, storageNames, volumeOptions } from "./gluster-options";
+import {
+  brickFolder,
+  diskReserve,
+  folderQuotas,
+  poolOptions,
+  replicasOn,
+  storageNames,
+  volumeOptions,
+} from "./gluster-options";
 
 /** Limit of a change of the volume, healing after the loss of a disk included. */
 const timeoutSeconds = 1800;
@@ -46,6 +54,7 @@ export function makeSharedVolume(
       options: volumeOptions(environment),
       poolOptions: poolOptions(environment.core),
       quotasGb: folderQuotas(environment.sharedVolume),
+      reserve: diskReserve(environment),
       retain: environment.purpose === "production",
       timeoutSeconds,
     },

@@ -3,6 +3,7 @@ import { parse } from "yaml";
 import * as z from "zod";
 import { removeSecrets } from "../../../templates/cloud-init/secret-files";
 import { sshdConfigFile, sshdLimits } from "../../../templates/cloud-init/user-data";
+import { removeInodeGuard } from "../../../templates/storage/inode-guard";
 import { shellCommand, shellWord } from "../ssh/shell";
 
 /**
@@ -123,6 +124,7 @@ awk '$2 ~ "^(/mnt/gv0|/var/lib/drover)(/|$)" { print $2 }' /proc/mounts | sort -
 pkill -KILL -u ${user}
 userdel --remove --force ${user} 2>/dev/null
 ${removeSecrets}
+${removeInodeGuard}
 rm -f ${words(paths)}
 [ ! -s $at/folders ] || xargs rm -rf <$at/folders
 if [ -L /var/lib/glusterd ]; then

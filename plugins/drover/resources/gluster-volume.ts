@@ -1,5 +1,7 @@
+import { removeInodeGuard } from "../../../templates/storage/inode-guard";
 import { replaceLostBricks, startAndHeal } from "../gluster/heal";
 import { formPool } from "../gluster/pool";
+import { type Reserve, reserveBlocks, reserveSpace } from "../gluster/reserve";
 import { detachOthers, setBricks } from "../gluster/resize";
 import { GlusterServer } from "../gluster/server";
 import { createVolume, healWholeFolders, setOptions, setQuotas, type WantedVolume } from "../gluster/volume";
@@ -18,6 +20,8 @@ export interface GlusterVolumeInputs extends WantedVolume {
   resizes?: number;
   /** Options of the whole pool. */
   poolOptions: Record<string, string>;
+  /** Space that stays free on the bricks' disks. Default: GlusterFS's own 1%. */
+  reserve?: Reserve;
   /** What a removal does: true leaves volume and files as they are. */
   retain: boolean;
   /** Limit of everything, healing included. */
@@ -41,15 +45,17 @@ async function withServers<T>(inputs: GlusterVolumeInputs, work: (servers: Glust
 
 /** Brings pool and volume to what is wanted, from whatever is there: safe to repeat after it was cut off anywhere. */
 function converge(inputs: GlusterVolumeInputs, before: Partial<GlusterVolumeInputs>, progress: Progress) {
-  const { name, brickFolder, timeoutSeconds, poolOptions } = inputs;
+  const { name, brickFolder, timeoutSeconds, poolOptions, reserve } = inputs;
   const until = Date.now() + timeoutSeconds * 1000;
   return withServers(inputs, async (servers) => {
-    const anchor = await formPool(servers, until, progress);
     const bricks = servers.slice(0, inputs.replicas);
+    if (reserve) await Promise.all(bricks.map((server) => reserveBlocks(server, brickFolder, reserve)));
+    const anchor = await formPool(servers, until, progress);
     const found = await createVolume(anchor, bricks, inputs);
     const info = await setBricks(anchor, bricks, inputs, found, until, progress);
     await detachOthers(anchor, servers, until);
     await setOptions(anchor, inputs, info, before.options ?? {});
+    if (reserve) await reserveSpace(anchor, bricks, inputs, reserve, info);
     for (const [option, value] of Object.entries(poolOptions)) {
       if (info.options[option] !== value) await anchor.gluster("volume", "set", "all", option, value);
     }
@@ -83,6 +89,7 @@ async function removeVolume(inputs: GlusterVolumeInputs, progress: Progress): Pr
     await withServers(inputs, async (servers) => {
       const [anchor] = servers;
       if (!anchor) return;
+      await Promise.all(servers.map((server) => server.root(removeInodeGuard)));
       const info = await anchor.volume(name);
       if (info?.started) await anchor.gluster("volume", "stop", name, "force");
       if (info) await anchor.gluster("volume", "delete", name);
@@ -130,6 +137,7 @@ function wanted({
   options,
   poolOptions,
   quotasGb,
+  reserve,
   retain,
 }: GlusterVolumeInputs) {
   const sorted = (record: Record<string, unknown>) => Object.entries(record).sort(([a], [b]) => a.localeCompare(b));
@@ -142,6 +150,7 @@ function wanted({
     sorted(options),
     sorted(poolOptions),
     sorted(quotasGb),
+    reserve && [reserve.gb, reserve.uid, reserve.gid],
     retain,
   ]);
 }

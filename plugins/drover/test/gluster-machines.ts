@@ -1,4 +1,4 @@
-import { brickFolder, poolOptions, volumeOptions } from "../../../components/storage/gluster-options";
+import { brickFolder, diskReserve, poolOptions, volumeOptions } from "../../../components/storage/gluster-options";
 import { environmentOf } from "../../../stacks/environment";
 import { glusterServer } from "../../../templates/storage/glusterd";
 import { sharedVolumeClient } from "../../../templates/storage/shared-volume";
@@ -32,6 +32,7 @@ export async function bootServersAndClient(machines: Machines): Promise<GlusterV
     options: volumeOptions(environment),
     poolOptions: poolOptions(environment.core),
     quotasGb: {},
+    reserve: diskReserve(environment),
     retain: false,
     timeoutSeconds: 120,
   };

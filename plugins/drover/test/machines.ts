@@ -10,7 +10,7 @@ import { makeKeyPair } from "../ssh/key-pair";
 const room = "drover.test=gluster";
 
 /** The network of each test file, and of the bench, by the third octet of its addresses. */
-const thirdOctets = { volume: 7, tls: 8, bench: 9, secrets: 10, own: 11, cluster: 12 } as const;
+const thirdOctets = { volume: 7, tls: 8, bench: 9, secrets: 10, own: 11, cluster: 12, reserve: 13 } as const;
 
 /** What a machine of the test is made from, beside its name and key. */
 export type Role = Pick<UserDataArgs, "packages" | "files" | "units">;
@@ -74,8 +74,8 @@ export class Machines {
   }
 
   /** Boots a machine as clouds do, on the disk that it had before if it was there. */
-  boot(number: number, role: Role): Promise<void> {
-    return this.start(number, this.userData(number, role));
+  boot(number: number, role: Role, dockerOptions: readonly string[] = []): Promise<void> {
+    return this.start(number, this.userData(number, role), dockerOptions);
   }
 
   /** What a cloud would start a machine with. */
@@ -113,7 +113,7 @@ cat /etc/passwd /etc/group /etc/resolv.conf`,
     return this.target(number, owner);
   }
 
-  private async start(number: number, userData: string): Promise<void> {
+  private async start(number: number, userData: string, dockerOptions: readonly string[] = []): Promise<void> {
     const hostname = `m${number}`;
     const seed = join(this.folder, hostname, "cloud", "seed", "nocloud");
     mkdirSync(seed, { recursive: true });
@@ -127,6 +127,7 @@ cat /etc/passwd /etc/group /etc/resolv.conf`,
       ...["seccomp", "apparmor"].map((profile) => `--security-opt=${profile}=unconfined`),
       ...["--cgroupns=host", "--volume=/sys/fs/cgroup:/sys/fs/cgroup", "--volume=/var/lib/docker"],
       ...[`--volume=${this.disk(number)}:/disk/ssd`, "--tmpfs=/run:exec", "--tmpfs=/run/lock", "--device=/dev/fuse"],
+      ...dockerOptions,
       this.image,
     );
     await docker("cp", join(this.folder, hostname, "cloud"), `${this.name(number)}:/var/lib/`);

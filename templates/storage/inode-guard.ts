@@ -1,0 +1,53 @@
+export const inodeGuardPath = "/usr/local/sbin/drover-inode-guard";
+
+export const inodeGuardUnitName = "drover-inode-guard.service";
+
+/** Shell commands that uninstall the guard, if it is installed. */
+export const removeInodeGuard = `systemctl disable --quiet --now ${inodeGuardUnitName} 2>/dev/null || true
+rm -f /etc/systemd/system/${inodeGuardUnitName} ${inodeGuardPath}`;
+
+/** A `storage.reserve` that no disk has free. */
+export const blockingReserve = "1PB";
+
+/**
+ * One check of a brick's free inodes, which GlusterFS itself ignores. While too few are left, it raises `storage.reserve`
+ * so that clients can create nothing; they can still read and delete. Only a server that blocked the volume unblocks it.
+ *
+ * Arguments: the volume, the brick directory, the normal `storage.reserve`, and glusterd's directory.
+ */
+export const inodeGuardScript = `#!/bin/sh
+set -eu
+volume=$1 brick=$2 normal=$3 state=$4
+marker=$state/drover-inodes-low
+total=$(stat -f -c %c "$brick") free=$(stat -f -c %d "$brick")
+# File systems that allocate inodes on demand report 0, and are never blocked.
+least=$((total / 10 < 200000 ? total / 10 : 200000))
+set_reserve() { gluster --mode=script volume set "$volume" storage.reserve "$1"; }
+
+if [ "$free" -lt "$least" ]; then
+  touch "$marker" || true
+  grep -qx 'storage.reserve=${blockingReserve}' "$state/vols/$volume/info" && exit 0
+  echo "only $free inodes are free on $brick: $volume rejects writes until files are deleted"
+  set_reserve ${blockingReserve}
+elif [ -e "$marker" ]; then
+  echo "$free inodes are free on $brick: $volume accepts writes again"
+  set_reserve "$normal"
+  rm "$marker"
+fi
+`;
+
+/** Runs {@link inodeGuardScript} as often as GlusterFS checks the free space. A timer would log every run. */
+export function inodeGuardUnit(volume: string, brickFolder: string, reserve: string): string {
+  return `[Unit]
+Description=Keep inodes free on the shared volume's disk
+After=glusterd.service
+PartOf=glusterd.service
+
+[Service]
+ExecStart=/bin/sh -c 'while sleep 5; do ${inodeGuardPath} ${volume} ${brickFolder} ${reserve} /var/lib/glusterd; done'
+Restart=always
+
+[Install]
+WantedBy=glusterd.service
+`;
+}
