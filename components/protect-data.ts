@@ -3,18 +3,7 @@ import type { CheckDataArgs, CheckDataResult } from "../plugins/drover/data/chec
 import type { Environment } from "../stacks/environment";
 import type { DeclaredApps } from "./apps/declared-apps";
 import { dataPlan } from "./data-plan";
-
-/** Self-managed backends call every organization "organization", and their older layout rejects qualified names. */
-function qualifiedStack(): string {
-  const stack = pulumi.getStack();
-  try {
-    const organization = pulumi.getOrganization();
-    return organization === "organization" ? stack : `${organization}/${pulumi.getProject()}/${stack}`;
-  } catch {
-    // An older language host passes no organization.
-    return stack;
-  }
-}
+import { qualifiedStack } from "./qualified-stack";
 
 /**
  * Asks the provider whether the update deletes data that the user has not named, and fails the program if so.

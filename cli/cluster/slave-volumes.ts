@@ -1,5 +1,5 @@
 import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
-import { deletesMembers } from "../../plugins/drover/drain/scale-set-change";
+import { deletesMembers, poolOf } from "../../plugins/drover/drain/scale-set-change";
 import {
   type PersistentVolume,
   readVolumeInventory,
@@ -47,9 +47,7 @@ export function volumesLostBy(
   const deleted = steps
     .filter((step) => isOfType(step, /:(Container|Instance|OwnMachine)$/) && deletes(step))
     .map(nameOf);
-  const pools = steps
-    .filter((step) => isOfType(step, /:VirtualMachineScaleSet$/) && deletesPoolMembers(step))
-    .map((step) => nameOf(step).replace(/^pool-/, ""));
+  const pools = steps.filter(deletesPoolMembers).flatMap(({ urn }) => poolOf(urn) ?? []);
   const all: SlaveVolumes[] = [
     ...machines
       .filter(({ role, hostname }) => role === "slave" && deleted.includes(hostname))

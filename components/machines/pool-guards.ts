@@ -1,6 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { ScaleSetInputs } from "../../plugins/drover/drain/scale-set-change";
+import type { CheckPoolsResult } from "../../plugins/drover/resources/pool-guard";
 import { PoolGuard } from "../../plugins/drover/sdk/resources";
+import { qualifiedStack } from "../qualified-stack";
 import type { Access, CoreHost } from "./core-host";
+
+const uncheckedRefusal =
+  "cannot check the persistent volumes of the scale sets, because this update leaves out a core machine that does not exist yet. No scale set was changed. Run the update without --target";
 
 /** Protects the persistent volumes in pools whose slaves the cloud deletes by itself, and that therefore have no `Drain`. */
 export class PoolGuards {
@@ -10,19 +16,34 @@ export class PoolGuards {
     private readonly opts: pulumi.CustomResourceOptions,
   ) {}
 
+  /**
+   * Fails the update when changing to these scale sets could lose volumes without permission. A preview is not checked,
+   * because `drover up` uses it to list those volumes.
+   * @param scaleSets their inputs, by pool
+   * @returns resolves once the check has passed
+   */
+  checkChanges(scaleSets: Record<string, Partial<Record<keyof ScaleSetInputs, unknown>>>): pulumi.Output<void> {
+    if (pulumi.runtime.isDryRun()) return pulumi.output(undefined);
+    return pulumi.output(scaleSets).apply(async (wanted): Promise<void> => {
+      const args = { ...this.cluster(), qualifiedStack: qualifiedStack(), scaleSets: wanted };
+      const result: Partial<CheckPoolsResult> | undefined = await pulumi.runtime.invoke(
+        "drover:index:checkPools",
+        args,
+      );
+      // The SDK skips the call when an argument is unknown.
+      const refusal = result?.refusal ?? uncheckedRefusal;
+      if (refusal) throw new pulumi.RunError(refusal);
+    });
+  }
+
   /** Has the volumes checked before the scale set is deleted or replaced, unless the whole cluster is deleted. */
   guardDeletion(pool: string, scaleSet: pulumi.CustomResource): void {
-    const inputs = { ...this.inputs(pool), scaleSetId: scaleSet.id };
+    const inputs = { ...this.cluster(), pool, scaleSetId: scaleSet.id };
     new PoolGuard(`pool-${pool}-guard`, inputs, { ...this.opts, deletedWith: this.access.identity });
   }
 
-  private inputs(pool: string) {
+  private cluster() {
     const { name, drainTimeoutSeconds } = this.access.environment;
-    return {
-      stack: name,
-      pool,
-      core: pulumi.all(this.hosts.map(({ ssh }) => ssh)),
-      timeoutSeconds: drainTimeoutSeconds,
-    };
+    return { stack: name, core: pulumi.all(this.hosts.map(({ ssh }) => ssh)), timeoutSeconds: drainTimeoutSeconds };
   }
 }

@@ -64,8 +64,8 @@ const replacing: Readonly<Record<string, readonly string[]>> = {
 
 /** What functions of the SDKs answer. */
 const functions: Readonly<Record<string, (args: Properties) => Record<string, unknown>>> = {
-  "drover:index:checkPoolVolumes": () => ({ checked: true }),
   "drover:index:checkData": () => ({ refusal: "" }),
+  "drover:index:checkPools": () => ({ refusal: "" }),
   "openstack:networking/getNetwork:getNetwork": ({ name }) => ({ id: `${String(name)}-id`, name }),
   "openstack:images/getImage:getImage": ({ name }) => ({ id: `${String(name)}-id`, name }),
   "openstack:identity/getAuthScope:getAuthScope": () => ({

@@ -58,6 +58,7 @@ const answers: Record<string, object> = {
     ],
   },
   "drover:index:checkData": { refusal: "" },
+  "drover:index:checkPools": { refusal: "" },
   "azure-native:containerregistry:listRegistryCredentials": {
     username: "registry",
     passwords: [{ name: "password", value: secrets.registryPassword }],

@@ -23,7 +23,7 @@ import { type FrontDoorBalancer, frontDoorBalancer, slaveBalancer } from "./bala
 import { managedDisk } from "./block-volume";
 import { azureResolver, bastionMachine, coreAvailabilitySet, coreMachine } from "./machines";
 import { type ClusterNetwork, clusterNetwork, longestPrefix, slaveRoom } from "./network";
-import { slavePool } from "./scale-set";
+import { slavePools } from "./scale-set";
 import type { Scope } from "./scope";
 import { awaitExtension } from "./secrets-extension";
 
@@ -132,7 +132,7 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
         volumesEnv: { VOLUMES_AZURE_CLIENT_ID: id },
       }),
     );
-    const sets = this.environment.pools.map((pool) => slavePool(this.slaveScope, pool, base, userData, parts));
+    const sets = slavePools(this.slaveScope, base, userData, parts);
     return { machines: [], number: this.environment.slaves.length, instances: sets.map(({ id }) => id) };
   }
 

@@ -83,74 +83,90 @@ function rootDisk(size: string, diskSizeGB: number) {
     : { createOption: "FromImage", diskSizeGB, managedDisk: { storageAccountType: "Premium_LRS" } };
 }
 
-/** A pool of slaves: as many machines as its capacity says, repaired and replaced by Azure. */
-export function slavePool(
+const partOf = (pool: PlannedPool): string => `pool-${pool.name}`;
+
+function scaleSetArgs(
   scope: Scope,
   pool: PlannedPool,
   base: PoolBase,
   userData: UserData,
   parts: pulumi.Output<MachineParts>,
-): compute.VirtualMachineScaleSet {
-  const { environment, settings, opts } = scope;
-  const part = `pool-${pool.name}`;
+): compute.VirtualMachineScaleSetArgs {
+  const { environment, settings } = scope;
+  const part = partOf(pool);
   const size = pool.size ?? environment.machines.slave.size ?? defaultSizes.slave;
   const secrets = userData.secrets.slave;
-  const scaleSet = new compute.VirtualMachineScaleSet(
-    part,
-    {
-      ...placed(scope, part),
-      vmScaleSetName: resourceName(environment, part),
-      orchestrationMode: "Uniform",
-      sku: { name: size, tier: "Standard", capacity: pool.slaves.length },
-      zones: pool.zones.length > 0 ? [...pool.zones] : undefined,
-      // In zones Azure spreads over as many racks as it can; without, over five.
-      platformFaultDomainCount: pool.zones.length > 0 ? 1 : 5,
-      singlePlacementGroup: false,
-      overprovision: false,
-      identity: { type: "UserAssigned", userAssignedIdentities: [base.identity] },
-      automaticRepairsPolicy: { enabled: true, gracePeriod: repairGrace, repairAction: "Replace" },
-      upgradePolicy: upgradePolicy(pool, environment.maxUnavailable),
-      virtualMachineProfile: {
-        ...(pool.spot && { priority: "Spot", evictionPolicy: "Delete", billingProfile: { maxPrice: -1 } }),
-        osProfile: {
-          computerNamePrefix: `${pool.name}-`,
-          adminUsername: adminUser,
-          customData: userData.slave(anyMember(pool), parts).apply(encodedUserData),
-          linuxConfiguration: linuxProfile(userData.sshPublicKey),
-        },
-        storageProfile: {
-          imageReference: settings.image,
-          osDisk: rootDisk(size, environment.machines.slave.diskGb),
-        },
-        networkProfile: {
-          healthProbe: { id: base.balancer.probeId },
-          networkInterfaceConfigurations: [
-            {
-              name: "primary",
-              primary: true,
-              ipConfigurations: [
-                {
-                  name: "primary",
-                  primary: true,
-                  subnet: { id: base.subnetId },
-                  loadBalancerBackendAddressPools: [{ id: base.balancer.poolId }],
-                },
-              ],
-            },
-          ],
-        },
-        // Spot machines are told half a minute before, and Azure refuses to be asked for more.
-        scheduledEventsProfile: pool.spot
-          ? undefined
-          : { terminateNotificationProfile: { enable: true, notBeforeTimeout: terminationNotice } },
-        extensionProfile: { extensions: secrets.length > 0 ? [secretsExtension(secrets)] : [] },
-        securityProfile,
-        diagnosticsProfile,
+  return {
+    ...placed(scope, part),
+    vmScaleSetName: resourceName(environment, part),
+    orchestrationMode: "Uniform",
+    sku: { name: size, tier: "Standard", capacity: pool.slaves.length },
+    zones: pool.zones.length > 0 ? [...pool.zones] : undefined,
+    // In zones Azure spreads over as many racks as it can; without, over five.
+    platformFaultDomainCount: pool.zones.length > 0 ? 1 : 5,
+    singlePlacementGroup: false,
+    overprovision: false,
+    identity: { type: "UserAssigned", userAssignedIdentities: [base.identity] },
+    automaticRepairsPolicy: { enabled: true, gracePeriod: repairGrace, repairAction: "Replace" },
+    upgradePolicy: upgradePolicy(pool, environment.maxUnavailable),
+    virtualMachineProfile: {
+      ...(pool.spot && { priority: "Spot", evictionPolicy: "Delete", billingProfile: { maxPrice: -1 } }),
+      osProfile: {
+        computerNamePrefix: `${pool.name}-`,
+        adminUsername: adminUser,
+        customData: userData.slave(anyMember(pool), parts).apply(encodedUserData),
+        linuxConfiguration: linuxProfile(userData.sshPublicKey),
       },
+      storageProfile: {
+        imageReference: settings.image,
+        osDisk: rootDisk(size, environment.machines.slave.diskGb),
+      },
+      networkProfile: {
+        healthProbe: { id: base.balancer.probeId },
+        networkInterfaceConfigurations: [
+          {
+            name: "primary",
+            primary: true,
+            ipConfigurations: [
+              {
+                name: "primary",
+                primary: true,
+                subnet: { id: base.subnetId },
+                loadBalancerBackendAddressPools: [{ id: base.balancer.poolId }],
+              },
+            ],
+          },
+        ],
+      },
+      // Spot machines are told half a minute before, and Azure refuses to be asked for more.
+      scheduledEventsProfile: pool.spot
+        ? undefined
+        : { terminateNotificationProfile: { enable: true, notBeforeTimeout: terminationNotice } },
+      extensionProfile: { extensions: secrets.length > 0 ? [secretsExtension(secrets)] : [] },
+      securityProfile,
+      diagnosticsProfile,
     },
-    // Its name is fixed, so a replacement that was created first would overwrite it, unchecked.
-    { ...opts, dependsOn: base.after, deleteBeforeReplace: true },
-  );
-  base.guards.guardDeletion(pool.name, scaleSet);
-  return scaleSet;
+  };
+}
+
+/** One scale set for each pool of slaves: as many machines as its capacity says, repaired and replaced by Azure. */
+export function slavePools(
+  scope: Scope,
+  base: PoolBase,
+  userData: UserData,
+  parts: pulumi.Output<MachineParts>,
+): compute.VirtualMachineScaleSet[] {
+  const planned = scope.environment.pools.map((pool) => ({
+    pool,
+    args: scaleSetArgs(scope, pool, base, userData, parts),
+  }));
+  const checked = base.guards.checkChanges(Object.fromEntries(planned.map(({ pool, args }) => [pool.name, args])));
+  const dependsOn = checked.apply(() => base.after);
+  return planned.map(({ pool, args }) => {
+    // Its name is fixed, so a replacement that was created first would overwrite it before its guard is asked.
+    const opts = { ...scope.opts, dependsOn, deleteBeforeReplace: true };
+    const scaleSet = new compute.VirtualMachineScaleSet(partOf(pool), args, opts);
+    base.guards.guardDeletion(pool.name, scaleSet);
+    return scaleSet;
+  });
 }

@@ -1,25 +1,38 @@
 import { isDeepStrictEqual } from "node:util";
-import { plain } from "../server/values";
 
 /** The inputs of a scale set that decide whether its members stay. */
-interface ScaleSetInputs {
+export interface ScaleSetInputs {
   sku?: { name?: string; capacity?: number };
   zones?: unknown;
   identity?: unknown;
   virtualMachineProfile?: unknown;
 }
 
-const modelOf = ({ sku, zones, identity, virtualMachineProfile }: ScaleSetInputs): unknown[] => [
-  sku?.name,
-  zones,
-  identity,
-  virtualMachineProfile,
-];
+/** The pool that a resource is the scale set of; undefined for any other resource. */
+export function poolOf(urn: string): string | undefined {
+  return /:VirtualMachineScaleSet::pool-(.+)$/.exec(urn)?.[1];
+}
 
-/** Whether an update makes Azure delete members: a lower capacity does, and so does the rolling upgrade to a new model. */
-export function deletesMembers(oldInputs: unknown, newInputs: unknown): boolean {
-  if (!oldInputs || !newInputs) return true;
-  const [before, after] = [plain(oldInputs), plain(newInputs)] as [ScaleSetInputs, ScaleSetInputs];
-  const keepsCapacity = Number(after.sku?.capacity) >= Number(before.sku?.capacity);
-  return !keepsCapacity || !isDeepStrictEqual(modelOf(before), modelOf(after));
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
+
+/** Whether all wanted values are recorded. The record may have more keys, because the cloud's provider adds defaults. */
+function isRecorded(recorded: unknown, wanted: unknown): boolean {
+  if (!isObject(recorded) || !isObject(wanted)) return recorded === wanted;
+  if (Array.isArray(wanted) && wanted.length !== recorded.length) return false;
+  return Object.entries(wanted).every(([key, value]) => isRecorded(recorded[key], value));
+}
+
+/**
+ * Whether the cloud deletes members: for a lower capacity, in the rolling upgrade to a new model, and with the scale set.
+ * @param wanted undefined when the pool is removed
+ */
+export function deletesMembers(recorded: ScaleSetInputs | undefined, wanted: ScaleSetInputs | undefined): boolean {
+  if (!recorded || !wanted) return true;
+  const keepsMembers =
+    Number(wanted.sku?.capacity) >= Number(recorded.sku?.capacity) &&
+    wanted.sku?.name === recorded.sku?.name &&
+    isDeepStrictEqual(recorded.zones, wanted.zones) &&
+    isRecorded(recorded.identity, wanted.identity) &&
+    isRecorded(recorded.virtualMachineProfile, wanted.virtualMachineProfile);
+  return !keepsMembers;
 }

@@ -2,7 +2,7 @@ import { CoreRoutes } from "../quorum/core-routes";
 import type { Implementation } from "../server/serve";
 import { drainBeforeRemoval } from "./drain";
 import { gate } from "./gate";
-import { checkPoolVolumes, type GuardedPool, poolGuard } from "./pool-guard";
+import { type CheckPoolsArgs, checkPools, poolGuard } from "./pool-guard";
 import { coreGuards } from "./quorum-guard";
 
 /** The guards of the quorum and of the slaves for one Pulumi run. */
@@ -18,10 +18,7 @@ export function createGuards(): Implementation {
       "drover:index:PoolGuard": poolGuard(routes),
     },
     functions: {
-      "drover:index:checkPoolVolumes": async (args, progress, operation) => {
-        await checkPoolVolumes(args as GuardedPool, routes, progress, operation);
-        return { checked: true };
-      },
+      "drover:index:checkPools": (args, progress, operation) => checkPools(args as CheckPoolsArgs, progress, operation),
     },
   };
 }

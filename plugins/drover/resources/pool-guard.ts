@@ -1,53 +1,93 @@
 import { isDeepStrictEqual } from "node:util";
 import { MesosOperator } from "../drain/mesos-operator";
+import { deletesMembers, poolOf, type ScaleSetInputs } from "../drain/scale-set-change";
 import { assertPoolHasNoVolumes } from "../drain/volume-guard";
 import type { CoreRoutes } from "../quorum/core-routes";
 import type { Operation } from "../server/operation";
 import type { Progress } from "../server/progress";
+import { recordedResources } from "../server/recorded-state";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 import type { SshTarget } from "../ssh/connection";
 import { withMarathon } from "../workloads/marathon";
 
-/** A pool whose slaves the cloud creates and deletes. */
-export interface GuardedPool {
+/** The cluster that is asked for its persistent volumes. */
+interface GuardedCluster {
   stack: string;
-  pool: string;
   core: SshTarget[];
   /** How long Mesos and Marathon may take to answer. */
   timeoutSeconds: number;
 }
 
-export interface PoolGuardInputs extends GuardedPool {
+export interface PoolGuardInputs extends GuardedCluster {
+  pool: string;
   scaleSetId: string;
 }
 
+export interface CheckPoolsArgs extends GuardedCluster {
+  /** The stack's name as the backend knows it. */
+  qualifiedStack: string;
+  /** The scale sets that the program wants, by pool. */
+  scaleSets: Record<string, ScaleSetInputs>;
+}
+
+export interface CheckPoolsResult {
+  /** Why no scale set may be changed; empty when they may. */
+  refusal: string;
+}
+
+interface RecordedScaleSet {
+  urn: string;
+  inputs?: ScaleSetInputs;
+  /** Already deleted by an interrupted replacement. */
+  pendingReplacement?: boolean;
+}
+
 /** @throws Error when deleting slaves of the pool could lose persistent volumes without permission */
-export function checkPoolVolumes(
-  inputs: GuardedPool,
-  routes: CoreRoutes,
+function checkPool(
+  { stack, core, timeoutSeconds }: GuardedCluster,
+  pool: string,
   progress: Progress,
   operation?: Operation,
 ): Promise<void> {
-  const core = routes.with(inputs.core);
   return withMarathon(core, ({ marathon, link }) => {
-    const sources = {
-      marathon,
-      mesos: new MesosOperator(link.dial, core),
-      timeoutSeconds: inputs.timeoutSeconds,
-      progress,
-    };
-    return assertPoolHasNoVolumes(sources, inputs, operation);
+    const sources = { marathon, mesos: new MesosOperator(link.dial, core), timeoutSeconds, progress };
+    return assertPoolHasNoVolumes(sources, { stack, pool }, operation);
   });
 }
 
-/** Depends on a scale set, so Pulumi deletes it before it deletes or replaces the scale set. */
+/**
+ * Checks every recorded scale set that would lose members. The program calls this before it registers its scale sets:
+ * `--target` would skip a guard resource, and older states have none.
+ */
+export async function checkPools(
+  args: CheckPoolsArgs,
+  progress: Progress,
+  operation: Operation,
+): Promise<CheckPoolsResult> {
+  const recorded = await recordedResources<RecordedScaleSet>(args.qualifiedStack, { showSecrets: true });
+  const refusals = await Promise.all(
+    recorded.map(async ({ urn, inputs, pendingReplacement }) => {
+      const pool = poolOf(urn);
+      if (!pool || pendingReplacement || inputs?.sku?.capacity === 0) return [];
+      if (!deletesMembers(inputs, args.scaleSets[pool])) return [];
+      return checkPool(args, pool, progress, operation).then(
+        () => [],
+        (error: Error) => [error.message],
+      );
+    }),
+  );
+  return { refusal: refusals.flat().join("\n") };
+}
+
+/** Depends on a scale set, so Pulumi deletes it first: also for `--replace` and a targeted destroy, which the program cannot see. */
 export function poolGuard(routes: CoreRoutes): ResourceHandler<PoolGuardInputs, object> {
   return {
     changed: (olds, news) => !isDeepStrictEqual(olds, news),
     replacedBy: ({ scaleSetId }) => (scaleSetId === unknown ? ["scaleSetId"] : []),
     create: async () => ({}),
     update: async () => ({}),
-    remove: (olds, progress, operation) => checkPoolVolumes(olds, routes, progress, operation),
+    remove: (olds, progress, operation) =>
+      checkPool({ ...olds, core: routes.with(olds.core) }, olds.pool, progress, operation),
   };
 }

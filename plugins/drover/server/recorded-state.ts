@@ -1,0 +1,33 @@
+import { execFile } from "node:child_process";
+import { readlink } from "node:fs/promises";
+import { basename } from "node:path";
+import { promisify } from "node:util";
+
+const exportTimeoutMs = 120_000;
+
+/** The CLI that started this provider, which need not be on PATH. */
+async function pulumiCli(): Promise<string> {
+  const parent = await readlink(`/proc/${process.ppid}/exe`).catch(() => "");
+  return basename(parent) === "pulumi" ? parent : "pulumi";
+}
+
+/** Replaces an exported secret, whose `plaintext` is JSON, by its value. */
+function revealSecret(_key: string, value: unknown): unknown {
+  const plaintext = (value as { plaintext?: unknown } | null)?.plaintext;
+  return typeof plaintext === "string" ? JSON.parse(plaintext, revealSecret) : value;
+}
+
+/**
+ * The resources in a stack's state. Pulumi tells neither programs nor providers what an update will change in another
+ * provider's resources, so the state is read with the CLI.
+ * @param stack its name as the backend knows it
+ */
+export async function recordedResources<Resource>(stack: string, { showSecrets = false } = {}): Promise<Resource[]> {
+  const args = ["stack", "export", "--stack", stack, "--non-interactive", ...(showSecrets ? ["--show-secrets"] : [])];
+  const options = { timeout: exportTimeoutMs, maxBuffer: 2 ** 30 };
+  const { stdout } = await promisify(execFile)(await pulumiCli(), args, options);
+  const state = JSON.parse(stdout, showSecrets ? revealSecret : undefined) as {
+    deployment?: { resources?: Resource[] };
+  };
+  return state.deployment?.resources ?? [];
+}
