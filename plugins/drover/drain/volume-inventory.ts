@@ -1,5 +1,4 @@
 import type { MarathonClient } from "@drover/lib/marathon/client";
-import { MarathonError } from "@drover/lib/marathon/error";
 import type { App, Task } from "@drover/lib/marathon/types";
 import type { Attribute } from "@drover/lib/mesos/types";
 import type { Member } from "../ready/checks";
@@ -27,14 +26,6 @@ export interface VolumeInventory {
   registered: ReadonlySet<string>;
   /** Set when Marathon could not be asked. Only Marathon knows the volumes of unreachable agents. */
   marathonError?: Error;
-}
-
-/** An entry of `GET /v2/persistent-volumes`. */
-interface ListedVolumes {
-  persistenceIds: string[];
-  host: string;
-  agentId: string;
-  attributes?: Attribute[];
 }
 
 const machineOf = (attributes: readonly Attribute[]): string | undefined =>
@@ -76,19 +67,21 @@ async function volumesByTasks(
   return [...located, ...apps.flatMap((app) => unlocatedVolumes(app, [...inMesos, ...located]))];
 }
 
-async function volumesInMarathon(
+/** Adds Marathon's volumes to those of Mesos, and leaves out the ones whose deletion was already requested. */
+async function mergeWithMarathon(
   marathon: MarathonClient,
   inMesos: readonly PersistentVolume[],
 ): Promise<PersistentVolume[]> {
-  try {
-    const { volumes } = await marathon.call<{ volumes: ListedVolumes[] }>("GET", "/v2/persistent-volumes");
-    return volumes.flatMap(({ persistenceIds, host, agentId, attributes = [] }) =>
+  const listed = await marathon.persistentVolumes();
+  const inMarathon =
+    listed?.flatMap(({ persistenceIds, host, agentId, attributes }) =>
       volumesAt({ id: agentId, address: host, attributes }, persistenceIds),
-    );
-  } catch (error) {
-    if (error instanceof MarathonError && error.status === 404) return volumesByTasks(marathon, inMesos);
-    throw error;
-  }
+    ) ?? (await volumesByTasks(marathon, inMesos));
+  const released = listed
+    ?.filter(({ status }) => status === "releasing")
+    .flatMap(({ persistenceIds }) => persistenceIds);
+  const more = inMarathon.filter(({ id }) => !inMesos.some((volume) => volume.id === id));
+  return [...inMesos, ...more].filter(({ id = "" }) => !released?.includes(id));
 }
 
 /** Lists the persistent volumes without contacting any slave. @throws Error when Mesos cannot be asked */
@@ -97,9 +90,7 @@ export async function readVolumeInventory(mesos: MesosOperator, marathon: Marath
   const registered = new Set(agents.map(({ address }) => address));
   const inMesos = agents.flatMap((agent) => volumesAt(agent, agent.volumes));
   try {
-    const inMarathon = await volumesInMarathon(marathon, inMesos);
-    const more = inMarathon.filter(({ id }) => !inMesos.some((volume) => volume.id === id));
-    return { volumes: [...inMesos, ...more], registered };
+    return { volumes: await mergeWithMarathon(marathon, inMesos), registered };
   } catch (error) {
     return { volumes: inMesos, registered, marathonError: error as Error };
   }

@@ -70,6 +70,11 @@ describe("a slave with a persistent volume", () => {
     expect(changes()).toEqual([expect.stringMatching(/MARK_AGENT_GONE.*slave-000-agent/)]);
   });
 
+  it("is deleted when the volume's deletion was already requested", async () => {
+    first.status = "releasing";
+    await expect(remove(first, update)).resolves.toBeUndefined();
+  });
+
   it("stops the slaves that wait their turn", async () => {
     second.isRegistered = true;
     const results = await Promise.allSettled([remove(first, update), remove(second, update)]);

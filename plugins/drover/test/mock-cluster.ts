@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage } from "node:http";
 import { type Duplex, duplexPair } from "node:stream";
 import { text } from "node:stream/consumers";
+import type { InstanceVolumes } from "@drover/lib/marathon/types";
 import { marathonPort, mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
 import type { SshConnection } from "../ssh/connection";
 
@@ -10,6 +11,8 @@ export interface MockSlave {
   address: string;
   /** Persistence ids. */
   volumes: string[];
+  /** What Marathon says of them. Default: `in-use`. */
+  status?: InstanceVolumes["status"];
   /** False once Mesos has marked the agent unreachable. No agent ever answers itself. */
   isRegistered: boolean;
 }
@@ -55,6 +58,7 @@ function marathonReply({ slaves, upstreamMarathon }: MockState, path: string): R
       agentId: `${slave.hostname}-agent`,
       attributes: attributesOf(slave),
       persistenceIds: slave.volumes,
+      status: slave.status ?? "in-use",
     }));
   return [200, { volumes }];
 }
