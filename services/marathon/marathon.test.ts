@@ -3,15 +3,21 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor, waitForStatus } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { MarathonProcess } from "./test/marathon-process";
 import { TestCluster, webServer } from "./test/test-cluster";
+
+const volume = `drover-test-${randomUUID()}`;
 
 let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await TestCluster.start();
 }, 180_000);
-afterAll(() => cluster?.mesos.remove(), 30_000);
+afterAll(async () => {
+  await cluster?.mesos.remove();
+  // Docker keeps a volume as long as an exited container refers to it.
+  spawnSync("docker", ["volume", "rm", "--force", volume]);
+}, 120_000);
 afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(cluster.mesos.logs());
 });
@@ -243,8 +249,6 @@ describe("one Marathon", () => {
   });
 
   test("a restart starts the next task only after a slow one has stopped using its volume", async () => {
-    const volume = `drover-test-${randomUUID()}`;
-    onTestFinished(() => void spawnSync("docker", ["volume", "rm", "--force", volume]));
     const journal = join(cluster.mesos.directory, "journal");
     mkdirSync(journal);
     const container = {

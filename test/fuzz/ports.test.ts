@@ -66,6 +66,8 @@ it("Marathon", async ({ task }) => {
       [/tasks\/delete/, bodies(z.object({ ids: z.array(z.string()) }), { ids: [taskId] })],
       [/secrets/, bodies(z.object({ value: z.string() }), { value: "a" })],
     ],
+    // This Marathon has no Mesos master.
+    meant: /^503 .*cannot list persistent volumes/,
   };
   // All but the one that is meant to end the process.
   await fuzz(task.name, {
