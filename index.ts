@@ -5,13 +5,13 @@ import { declaredApps } from "./components/apps/declared-apps";
 import { cloudOf } from "./components/clouds";
 import { Cluster } from "./components/cluster";
 import { readLocalSetUp } from "./components/local-setup";
+import { programEnvironment } from "./components/program-environment";
 import { protectData } from "./components/protect-data";
 import { readCertificateFiles } from "./components/proxy/certificate-files";
 import { finishRotationStep } from "./components/rotation";
-import { environmentOf } from "./stacks/environment";
 import { adminUser } from "./templates/cloud-init/user-data";
 
-const environment = environmentOf(pulumi.getStack(), pulumi.runtime.allConfig());
+const environment = programEnvironment();
 const apps = declaredApps(environment);
 const local = readLocalSetUp();
 checkImages(apps, environment, local);

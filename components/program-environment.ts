@@ -1,0 +1,76 @@
+import { existsSync, readFileSync, readlinkSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import * as pulumi from "@pulumi/pulumi";
+import { ConfigurationError, located, stackFile } from "../stacks/configuration-error";
+import { decoded, type Environment, environmentOf } from "../stacks/environment";
+import { readStackFile, type StackFile } from "../stacks/file/read";
+
+type Config = Readonly<Record<string, string>>;
+
+/** The CLI starts the language host, which starts this process. Wrappers may add a level or two. */
+const maxAncestors = 4;
+
+/** The `--config-file` of the Pulumi CLI that runs this program. Pulumi does not pass it on, so it is read from /proc. */
+function configFileFlag(): string | undefined {
+  try {
+    let pid = String(process.ppid);
+    for (let level = 0; level < maxAncestors; level++) {
+      const [command = "", ...args] = readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
+      if (basename(command) === "pulumi") {
+        const words = args.flatMap((arg) => /^(--config-file)=(.*)$/s.exec(arg)?.slice(1) ?? arg);
+        const at = words.lastIndexOf("--config-file");
+        return at < 0 ? undefined : resolve(readlinkSync(`/proc/${pid}/cwd`), words[at + 1] ?? "");
+      }
+      pid = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? "";
+    }
+  } catch {
+    // Without /proc the default file is checked, and its comparison with Pulumi's settings rejects any other.
+  }
+  return undefined;
+}
+
+/** Whether Pulumi has passed a value of the file on. Pulumi ESC and Pulumi.yaml may add keys to a map. */
+function isPassedOn(inFile: unknown, given: unknown): boolean {
+  const isMap = (value: unknown): value is Record<string, unknown> =>
+    typeof value === "object" && value !== null && !Array.isArray(value);
+  if (!isMap(inFile) || !isMap(given)) return isDeepStrictEqual(inFile, given);
+  return Object.entries(inFile).every(([key, value]) => isPassedOn(value, given[key]));
+}
+
+/** @throws ConfigurationError when the settings that Pulumi has passed are not those of the file */
+function compare(stack: string, source: StackFile, config: Config): void {
+  const problems: string[] = [];
+  for (const key of new Set([...Object.keys(source.config), ...Object.keys(config)])) {
+    if (!key.startsWith("drover:")) continue;
+    const [inFile, given] = [source.config[key], config[key]].map((text) => text && decoded(text));
+    if (isDeepStrictEqual(inFile, given) || (source.secretKeys.has(key) && given !== undefined)) continue;
+    if (inFile === undefined || isPassedOn(inFile, given)) {
+      pulumi.log.warn(`${key} has settings from outside ${source.file}, which drover commands do not see`);
+    } else {
+      const problem = `${key}: Pulumi has read another value; if the file was edited just now, run the command again, otherwise put the settings in this file and leave out --config-file`;
+      problems.push(located(problem, source));
+    }
+  }
+  if (problems.length > 0) throw new ConfigurationError(stack, problems, source.file);
+}
+
+/**
+ * The environment of the running Pulumi program. It checks the file too, because Pulumi drops what it does not
+ * understand and the program would take the defaults instead.
+ * @throws ConfigurationError
+ */
+export function programEnvironment(): Environment {
+  const stack = pulumi.getStack();
+  const config = pulumi.runtime.allConfig();
+  // Under mocks there is no engine, and the configuration comes from no file.
+  if (!pulumi.runtime.getEngine()) return environmentOf(stack, config);
+  const file = configFileFlag() ?? stackFile(stack);
+  if (!existsSync(file)) {
+    const problem = "the file does not exist; restore it from version control, or create one with `drover init`";
+    throw new ConfigurationError(stack, [problem], file);
+  }
+  const source = readStackFile(stack, readFileSync(file, "utf8"), file);
+  compare(stack, source, config);
+  return environmentOf(stack, config, { source, warn: (warning) => void pulumi.log.warn(warning) });
+}
