@@ -1,20 +1,38 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Member } from "../../plugins/drover/ready/checks";
 import { stateDir } from "../system/paths";
+import type { Step } from "./plan";
 
 // A smaller number in an environment's file may be an edit that is not meant yet, and a stack's outputs have the new
 // number before slaves go. So only a file tells that autoscale's own change is not finished.
 
-const fileOf = (stack: string) => join(stateDir, `autoscale-${stack}`);
-
-/** Before the number is written into the environment's file. */
-export function noteChange(stack: string, slaves: number): void {
-  writeFileSync(fileOf(stack), String(slaves));
+/** A change of the number of slaves that autoscale has begun. */
+export interface OwnChange {
+  to: number;
+  /** The slaves that a scale-in removes. They may be out of service. */
+  leaving: Member[];
+  /** What the update may change, from a preview taken while nothing else was pending. None once abandoned. */
+  plan?: Step[];
+  /** When the slaves could not be emptied and the change was given up. The cool-down counts from then. */
+  abandonedMs?: number;
 }
 
-/** True when autoscale has set this number, and has not seen the update to it succeed. */
-export function isOwnChange(stack: string, slaves: number): boolean {
-  return existsSync(fileOf(stack)) && readFileSync(fileOf(stack), "utf8") === String(slaves);
+const fileOf = (stack: string) => join(stateDir, `autoscale-${stack}`);
+
+/** Call it before a slave is taken out of service, and before the number is written into the environment's file. */
+export function noteChange(stack: string, change: OwnChange): void {
+  writeFileSync(`${fileOf(stack)}.new`, JSON.stringify(change));
+  renameSync(`${fileOf(stack)}.new`, fileOf(stack));
+}
+
+/** The change that autoscale has begun and has not seen succeed. */
+export function notedChange(stack: string): OwnChange | undefined {
+  const text = existsSync(fileOf(stack)) ? readFileSync(fileOf(stack), "utf8") : "";
+  if (text === "") return undefined;
+  const noted = JSON.parse(text) as OwnChange | number;
+  // Earlier releases noted only the number. With an empty plan, `drover up` has to finish that change.
+  return typeof noted === "number" ? { to: noted, leaving: [], plan: [] } : noted;
 }
 
 /** When the change is done, somebody has written another number, or the cluster has gone. */

@@ -13,8 +13,3 @@ export async function secondsSinceUpdate(stack: string): Promise<number> {
   const last = (await (await workspace()).listStacks()).find(({ name }) => name === stack)?.lastUpdate;
   return last ? (Date.now() - Date.parse(last)) / 1000 : Number.POSITIVE_INFINITY;
 }
-
-/** Writes the number into the environment's file. */
-export async function setSlaves(stack: string, slaves: number): Promise<void> {
-  await (await workspace()).setConfig(stack, "drover:slaves", { value: String(slaves) });
-}

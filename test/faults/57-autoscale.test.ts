@@ -1,13 +1,16 @@
-import { expect, it } from "vitest";
-import { outputs } from "../../cli/system/stack";
+import { readFileSync, writeFileSync } from "node:fs";
+import type { App } from "@drover/lib/marathon/types";
+import { expect, it, onTestFinished } from "vitest";
+import { parseDocument } from "yaml";
+import { configFile, outputs } from "../../cli/system/stack";
 import { run, succeeded } from "../cluster/support/cli";
 import { expected, until } from "../cluster/support/until";
-import { stack } from "./support/cluster";
+import { Cluster, stack } from "./support/cluster";
 import { underFault } from "./support/under-fault";
 
 async function autoscale(...options: string[]): Promise<string> {
   return (
-    await succeeded(run("./drover", ["autoscale", stack, "--min=2", "--max=3", ...options], { limitSeconds: 300 }))
+    await succeeded(run("./drover", ["autoscale", stack, "--min=2", "--max=3", ...options], { limitSeconds: 900 }))
   ).output;
 }
 
@@ -34,3 +37,64 @@ it("`autoscale` adds a slave for what waits, and takes it away when that has gon
     },
     keepsTasks: true,
   }));
+
+const tryAutoscale = (...options: string[]) =>
+  run("./drover", ["autoscale", stack, "--cool-down=0", ...options], { limitSeconds: 900 });
+
+/** Deploys an app for the length of a test, and waits until it is up. @returns a function that lists its tasks' ids */
+async function deploy({ door }: Cluster, id: string, definition: object): Promise<() => Promise<string[]>> {
+  const path = `/v2/apps/${id}?force=true`;
+  const current = async () => (await door.marathon<{ app: App }>(path)).app;
+  await door.marathon(path, { method: "PUT", body: { cmd: "sleep 3600", cpus: 0.1, mem: 32, ...definition } });
+  onTestFinished(async () => void (await door.marathon(path, { method: "DELETE" })));
+  await expect.poll(async () => (await current()).deployments, { timeout: 180_000, interval: 1_000 }).toEqual([]);
+  return async () => ((await current()).tasks ?? []).map((task) => task.id).sort();
+}
+
+it("`autoscale` applies nothing while the environment's file has another edit", async () => {
+  const { slaves } = (await Cluster.running()).outputs;
+  const original = readFileSync(configFile(stack), "utf8");
+  onTestFinished(() => writeFileSync(configFile(stack), original));
+  const edited = parseDocument(original);
+  edited.setIn(["config", "drover:blockVolumes", "pending", "sizeGb"], 1);
+  writeFileSync(configFile(stack), String(edited));
+  const { code, output } = await tryAutoscale(`--min=${slaves + 1}`, `--max=${slaves + 1}`);
+  expect(output).toMatch(/other changes are pending \(.*create pending/);
+  expect(code).toBe(1);
+  expect(readFileSync(configFile(stack), "utf8")).toBe(String(edited));
+  expect((await outputs(stack)).slaves).toBe(slaves);
+});
+
+it("`autoscale` keeps a slave that a constraint needs", async () => {
+  const cluster = await Cluster.running();
+  const { slaves } = cluster.outputs;
+  const tasks = await deploy(cluster, "everywhere", { instances: slaves, constraints: [["hostname", "UNIQUE"]] });
+  const before = await tasks();
+  const { code, output } = await tryAutoscale("--min=1", `--max=${slaves}`);
+  expect(output).toContain("/everywhere cannot move: no other slave meets its constraints");
+  expect(code).toBe(0);
+  expect(await tasks()).toEqual(before);
+  expect((await outputs(stack)).slaves).toBe(slaves);
+});
+
+it("`autoscale` cancels a scale-in when an app is not healthy elsewhere, and its task lives on", async () => {
+  const cluster = await Cluster.running();
+  const { slaves } = cluster.outputs;
+  const last = cluster.names("slave").at(-1) ?? "";
+  const command = { value: `test "$HOST" = ${cluster.address(last)}` };
+  const healthChecks = [
+    { protocol: "COMMAND", command, intervalSeconds: 6, timeoutSeconds: 5, maxConsecutiveFailures: 0 },
+  ];
+  const others = cluster.names("slave").slice(0, -1);
+  for (const slave of others) await succeeded(run("./drover", ["drain", slave, "-e", stack], { limitSeconds: 600 }));
+  const tasks = await deploy(cluster, "homebound", { healthChecks });
+  for (const slave of others) await succeeded(run("./drover", ["undrain", slave, "-e", stack]));
+  const before = await tasks();
+
+  const { code, output } = await tryAutoscale("--min=1", `--max=${slaves}`);
+  expect(output).toMatch(new RegExp(`cannot remove ${last}: still waiting for .*homebound`));
+  expect(code).toBe(1);
+  await expect.poll(tasks, { timeout: 120_000, interval: 1_000 }).toEqual(before);
+  expect((await outputs(stack)).slaves).toBe(slaves);
+  expect((await tryAutoscale("--dry-run", `--max=${slaves}`)).output).not.toContain("no slave is taken away");
+});

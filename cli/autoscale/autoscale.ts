@@ -1,0 +1,80 @@
+import type { Member } from "../../plugins/drover/ready/checks";
+import { firstPool } from "../../stacks/pools";
+import { type Cluster, withCluster } from "../cluster/cluster";
+import { runningOutputs } from "../cluster/outputs";
+import { withStackLock } from "../stack/lock";
+import { say } from "../system/progress";
+import { stackEnvironment } from "../system/stack";
+import { demandOf } from "./demand";
+import { Evacuation } from "./evacuation";
+import { notedChange } from "./own-change";
+import { pendingChanges } from "./plan";
+import { reactivate, resize, resume } from "./resize";
+import { wantedSlaves } from "./wanted-slaves";
+import { secondsSinceUpdate } from "./workspace";
+
+export interface AutoscaleOptions {
+  min: number;
+  max: number;
+  /** Seconds. */
+  coolDown: number;
+  dryRun?: boolean;
+}
+
+/** The smallest number from `wanted` upwards at which the tasks of all removed slaves can move. */
+async function fewestPossible(cluster: Cluster, slaves: readonly Member[], wanted: number): Promise<number> {
+  for (let number = slaves.length; number > wanted; number--) {
+    const obstacles = await new Evacuation(cluster, slaves.slice(number - 1)).obstacles();
+    if (obstacles.length === 0) continue;
+    say(`${cluster.name}: keeping ${slaves[number - 1]?.hostname}: ${obstacles.join("; ")}`);
+    return number;
+  }
+  return wanted;
+}
+
+async function adjust(stack: string, { min, max, coolDown, dryRun }: AutoscaleOptions): Promise<number> {
+  const environment = stackEnvironment(stack);
+  const other = environment.pools.find(({ name, slaves }) => name !== firstPool && slaves.length > 0);
+  if (other) {
+    throw new Error(
+      `${stack} also has the pool ${other.name}, and Marathon's queue does not tell which pool is waited for. Set the numbers in the environment's file yourself`,
+    );
+  }
+  const slaves = environment.slaves.length;
+  const applied = (await runningOutputs(stack)).slaves;
+  const noted = notedChange(stack);
+  const own = noted?.to === slaves && noted.plan ? noted : undefined;
+  // A run was killed while it emptied slaves, or somebody has written another number since.
+  if (noted && !own && !dryRun) await reactivate(stack);
+  if (own || applied < slaves) {
+    // Or what waits would be counted again at every run, and a slave that was to go would stay.
+    say(`${stack}: the update to ${slaves} slaves has to be finished first`);
+    if (dryRun) return 0;
+    return own ? resume(stack, own) : resize(stack, applied, slaves);
+  }
+  if (applied > slaves) throw pendingChanges(stack, [`drover:slaves from ${applied} to ${slaves}`]);
+  const { demand, wanted } = await withCluster(stack, async (cluster) => {
+    const demand = await demandOf(cluster, environment.slaves);
+    return { demand, wanted: await fewestPossible(cluster, environment.slaves, wantedSlaves(demand, { min, max })) };
+  });
+  const { waiting, used } = demand;
+  say(
+    `${stack}: ${slaves} slaves, ${used.cpus.toFixed(1)} cpus and ${used.mem} MB used, ${waiting.cpus.toFixed(1)} cpus and ${waiting.mem} MB waited for: ${wanted === slaves ? "that is right" : `to be ${wanted}`}`,
+  );
+  if (wanted === slaves || dryRun) return 0;
+  // Retrying a cancelled scale-in at every run would keep moving tasks.
+  const abandonedMs = wanted < slaves ? (noted?.abandonedMs ?? 0) : 0;
+  const quietSeconds = Math.min(await secondsSinceUpdate(stack), (Date.now() - abandonedMs) / 1000);
+  if (quietSeconds < coolDown) {
+    say(
+      `${stack}: nothing is done, since the last update was ${quietSeconds.toFixed(0)} s ago (--cool-down ${coolDown})`,
+    );
+    return 0;
+  }
+  return resize(stack, slaves, wanted);
+}
+
+/** Adjusts the number of slaves to the load, once. @returns the exit code */
+export function autoscale(stack: string, options: AutoscaleOptions): Promise<number> {
+  return options.dryRun ? adjust(stack, options) : withStackLock(stack, () => adjust(stack, options));
+}

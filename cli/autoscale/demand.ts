@@ -1,0 +1,46 @@
+import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
+import type { Member } from "../../plugins/drover/ready/checks";
+import type { Cluster } from "../cluster/cluster";
+import { coreTargets } from "../cluster/ssh-targets";
+import { say } from "../system/progress";
+import { type Demand, type Resources, waitingFor } from "./wanted-slaves";
+
+interface MesosState {
+  slaves: { active: boolean; resources: Resources; used_resources: Resources }[];
+}
+
+/**
+ * Slaves go from the end, and an update would refuse to remove one with persistent volumes. While one is drained or away
+ * none goes: the rest may be all that works, and nobody can tell what is on its disk.
+ */
+async function heldOf({ name, outputs, link }: Cluster, slaves: readonly Member[]): Promise<number> {
+  const mesos = new MesosOperator(link.dial, coreTargets(name, outputs));
+  const active = await mesos.activeAgents();
+  const out = slaves.filter(({ address }) => !active.has(address)).map(({ hostname }) => hostname);
+  if (out.length > 0) {
+    say(`${name}: no slave is taken away while Mesos can give no tasks to ${out.join(", ")}`);
+    return slaves.length;
+  }
+  const withVolumes = await mesos.withVolumes();
+  return slaves.findLastIndex(({ address }) => withVolumes.has(address)) + 1;
+}
+
+/** Measures what the slaves offer, what tasks use and what Marathon waits for. */
+export async function demandOf(cluster: Cluster, slaves: readonly Member[]): Promise<Demand> {
+  const [queue, state, held] = await Promise.all([
+    cluster.marathon.queue(),
+    cluster.ask<MesosState>("mesos", "/state-summary"),
+    heldOf(cluster, slaves),
+  ]);
+  const active = state.slaves.filter((slave) => slave.active);
+  const [first] = active;
+  if (!first) throw new Error("no slave is alive, so nobody can tell what one offers: see `drover status`");
+  const used = (of: keyof Resources) => active.reduce((sum, slave) => sum + slave.used_resources[of], 0);
+  return {
+    slaves: slaves.length,
+    held,
+    slave: first.resources,
+    used: { cpus: used("cpus"), mem: used("mem") },
+    waiting: waitingFor(queue, first.resources),
+  };
+}

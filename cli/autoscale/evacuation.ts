@@ -1,0 +1,133 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { PodStatus } from "@drover/lib/marathon/pod-types";
+import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
+import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
+import { moveApps, tasksOn } from "../../plugins/drover/drain/tasks";
+import {
+  type AgentEntry,
+  strandedWorkloads,
+  type Workload,
+  workloadsOf,
+} from "../../plugins/drover/placement/relocation";
+import type { Member } from "../../plugins/drover/ready/checks";
+import type { Cluster } from "../cluster/cluster";
+import { coreTargets } from "../cluster/ssh-targets";
+import { say } from "../system/progress";
+
+const pollMs = 1_000;
+
+/** Completes "no other slave …". */
+const lacking: Partial<Record<RejectReason, string>> = {
+  UnfulfilledRole: "offers resources to its role",
+  UnfulfilledConstraint: "meets its constraints",
+  InsufficientCpus: "has enough free CPUs",
+  InsufficientMemory: "has enough free memory",
+  InsufficientDisk: "has enough free disk",
+  InsufficientGpus: "has enough free GPUs",
+  InsufficientPorts: "has its ports free",
+};
+
+/** Empties slaves before a scale-in. Unlike a drain it never kills a task, and it can be undone. */
+export class Evacuation {
+  private readonly mesos: MesosOperator;
+  private readonly addresses: ReadonlySet<string>;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly slaves: readonly Member[],
+  ) {
+    this.mesos = new MesosOperator(cluster.link.dial, coreTargets(cluster.name, cluster.outputs));
+    this.addresses = new Set(slaves.map(({ address }) => address));
+  }
+
+  /** Why the slaves cannot be emptied now. Changes nothing. */
+  async obstacles(): Promise<string[]> {
+    const request = { method: "POST", body: { type: "GET_AGENTS" } };
+    const [{ get_agents }, workloads, { frameworkId }, present] = await Promise.all([
+      this.cluster.ask<{ get_agents: { agents?: AgentEntry[] } }>("mesos", "/api/v1", request),
+      this.workloads(),
+      this.cluster.marathon.info(),
+      this.present(),
+    ]);
+    const pinned = await Promise.all(
+      present.map(async ({ slave, agent }) => {
+        const others = (await tasksOn(this.cluster.link.dial, slave)).filter((t) => t.frameworkId !== frameworkId);
+        return [
+          ...(agent.volumes.length > 0 ? [`${slave.hostname} has persistent volumes`] : []),
+          ...others.map(({ name }) => `${name} is running on ${slave.hostname}, and only Marathon's tasks can move`),
+        ];
+      }),
+    );
+    const stranded = strandedWorkloads(get_agents.agents ?? [], workloads, this.addresses).map(({ id, reasons }) => {
+      const why = reasons.map((reason) => lacking[reason] ?? `accepts it (${reason})`).join(" and ");
+      return `${id} cannot move: no other slave ${why || "is in service"}`;
+    });
+    return [...pinned.flat(), ...stranded];
+  }
+
+  /**
+   * Moves all tasks to other slaves. The slaves stay out of service, also after an error, until {@link undo}.
+   * @throws Error when a task cannot move, or is not up elsewhere in time
+   */
+  async run(timeoutSeconds: number): Promise<void> {
+    const present = await this.present();
+    if (present.length === 0) return;
+    for (const { agent } of present) await this.mesos.deactivate(agent.id);
+    // Checked again now that no further task can arrive.
+    const obstacles = await this.obstacles();
+    if (obstacles.length > 0) throw new Error(obstacles.join("; "));
+    const moving = (await this.workloads()).filter(({ instances }) =>
+      instances.some(({ host }) => this.addresses.has(host)),
+    );
+    const deadline = Date.now() + timeoutSeconds * 1000;
+    let reported = "";
+    for (;;) {
+      const tasks = await Promise.all(
+        present.map(async ({ slave, agent }) => {
+          await moveApps(this.cluster.marathon, agent.id);
+          return (await tasksOn(this.cluster.link.dial, slave)).map(({ name }) => `${name} to leave ${slave.hostname}`);
+        }),
+      );
+      const waiting = [...new Set(tasks.flat()), ...this.notRecovered(moving, await this.workloads())].join(", ");
+      if (waiting === "") return;
+      if (Date.now() >= deadline) {
+        throw new Error(`still waiting for ${waiting} after ${timeoutSeconds} s (drover:drainTimeoutSeconds)`);
+      }
+      if (waiting !== reported) say(`${this.cluster.name}: waiting for ${waiting}`);
+      reported = waiting;
+      await delay(pollMs);
+    }
+  }
+
+  /** Puts the slaves that Mesos still has back into service. */
+  async undo(): Promise<void> {
+    for (const { agent } of await this.present()) if (agent.isDeactivated) await this.mesos.reactivate(agent.id);
+  }
+
+  /** An empty slave is not enough: an upgrade strategy may stop the old task before the new one works. */
+  private notRecovered(before: readonly Workload[], now: readonly Workload[]): string[] {
+    return before.flatMap(({ spec: { id }, instances }) => {
+      const current = now.find(({ spec }) => spec.id === id);
+      const needed = Math.min(instances.filter(({ isUp }) => isUp).length, current?.spec.instances ?? 0);
+      const up = current?.instances.filter(({ isUp, host }) => isUp && !this.addresses.has(host)).length ?? 0;
+      return up < needed ? [`${id} to be healthy on other slaves`] : [];
+    });
+  }
+
+  private async workloads(): Promise<Workload[]> {
+    const { marathon } = this.cluster;
+    const [apps, pods] = await Promise.all([
+      marathon.apps(["apps.tasks"]),
+      marathon.call<PodStatus[]>("GET", "/v2/pods/::status"),
+    ]);
+    return workloadsOf(apps, pods);
+  }
+
+  /** An interrupted scale-in may have removed some already. */
+  private async present() {
+    const all = await Promise.all(
+      this.slaves.map(async (slave) => ({ slave, agent: await this.mesos.agentOf(slave) })),
+    );
+    return all.flatMap(({ slave, agent }) => (agent ? [{ slave, agent }] : []));
+  }
+}

@@ -1,0 +1,77 @@
+import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { nameOf } from "../stack/deployment";
+import { previewSteps } from "../stack/preview";
+import { some } from "../stack/recovery";
+import { ExecError } from "../system/exec";
+import { configFile, pulumi } from "../system/stack";
+
+/** One change of `pulumi preview --json`. */
+export interface Step {
+  op: string;
+  urn: string;
+  /** The inputs that an update changes. */
+  diffReasons?: string[];
+}
+
+/** Writes the number into the environment's file, or into a copy of it. */
+export async function setSlaves(stack: string, slaves: number, file = configFile(stack)): Promise<void> {
+  await pulumi(["config", "set", "drover:slaves", String(slaves), "--stack", stack, "--config-file", file]);
+}
+
+/** The errors in the output of a failed preview, which otherwise ends with a list of steps. */
+function errorsIn(output: string): string {
+  try {
+    const json = output.slice(output.search(/^\{$/m), output.search(/^\}$/m) + 1);
+    const { diagnostics } = JSON.parse(json) as { diagnostics: { severity: string; message: string }[] };
+    return diagnostics.flatMap(({ severity, message }) => (severity === "error" ? [message.trim()] : [])).join("\n");
+  } catch {
+    return "";
+  }
+}
+
+/** What an update would change if the environment's file had this number of slaves. The file is not touched. */
+export async function previewWith(stack: string, slaves: number): Promise<Step[]> {
+  const folder = mkdtempSync(join(tmpdir(), "drover-autoscale-"));
+  try {
+    const copy = join(folder, `Pulumi.${stack}.yaml`);
+    copyFileSync(configFile(stack), copy);
+    await setSlaves(stack, slaves, copy);
+    const steps: Step[] = await previewSteps(stack, ["--config-file", copy]);
+    // Without the resources' inputs, which do not belong in the note of a change.
+    return steps.map(({ op, urn, diffReasons }) => ({ op, urn, diffReasons }));
+  } catch (error) {
+    const errors = error instanceof ExecError ? errorsIn(error.output) : "";
+    throw errors ? new Error(`cannot autoscale ${stack}: the preview of its environment fails\n${errors}`) : error;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/**
+ * The steps that go beyond a plan. A resource that the plan creates or deletes may need any step, since an interrupted
+ * update can leave it half done. One that the plan updates may change only the planned inputs.
+ */
+export function unplanned(steps: readonly Step[], plan: readonly Step[]): Step[] {
+  return steps.filter(({ op, urn, diffReasons = [] }) => {
+    const planned = plan.find((step) => step.urn === urn);
+    if (planned?.op !== "update") return !planned;
+    return op !== "update" || diffReasons.some((input) => !planned.diffReasons?.includes(input));
+  });
+}
+
+/** The refusal for changes that somebody else has prepared. */
+export function pendingChanges(stack: string, changes: readonly string[]): Error {
+  return new Error(
+    `cannot autoscale ${stack}: other changes are pending (${some(changes)})\n` +
+      `Autoscale changes only the number of slaves, and applied nothing. Revert those changes, or apply them with: drover up ${stack}`,
+  );
+}
+
+/** @throws Error that names the steps, when there are any */
+export function assertNoSteps(stack: string, steps: readonly Step[]): void {
+  // A replacement is three steps.
+  const changes = steps.map(({ op, urn }) => `${op.includes("replace") ? "replace" : op} ${nameOf({ urn })}`);
+  if (changes.length > 0) throw pendingChanges(stack, [...new Set(changes)]);
+}
