@@ -112,14 +112,15 @@ async function restore(path: string, stack: string, isSure: boolean): Promise<nu
   const manifest = await openBackup(folder);
   const values = await runningOutputs(stack);
   const core = coreTargets(stack, values);
+  const environment = stackEnvironment(stack);
   const volume = join(folder, volumeFile);
   const hasVolume = existsSync(volume);
-  if (hasVolume && !stackEnvironment(stack).sharedVolume.enabled) {
+  if (hasVolume && !environment.sharedVolume.enabled) {
     throw new Error(
       `the backup has a shared volume and ${stack} has none: set drover:sharedVolume.enabled, run up again`,
     );
   }
-  if (stackEnvironment(stack).chronos.placement === "marathon") {
+  if (environment.chronos.placement === "marathon") {
     throw new Error(
       `on ${stack} Chronos is an app, which would go on writing what is to be restored: set drover:chronos.placement to core, run up, restore, and set it back`,
     );
@@ -153,5 +154,11 @@ async function restore(path: string, stack: string, isSure: boolean): Promise<nu
   await leadersAgain(core);
   const files = hasVolume ? "; the shared volume's files of other names stay as they are" : "";
   say(`${stack}: restored what ${manifest.environment} was at ${manifest.createdAt}${files}`);
+  const { apps, appRegistry } = environment;
+  if (appRegistry || Object.keys(apps).length > 0) {
+    // Pulumi's state does not know that they have changed, so a plain `up` would leave them.
+    say(`${stack}: the image registry and drover:apps are now as in the backup, too.`);
+    say(`${stack}: to match the environment file again, run: pulumi up --refresh --stack ${stack}`);
+  }
   return 0;
 }
