@@ -1,0 +1,147 @@
+import { existsSync } from "node:fs";
+import { cp, mkdir, mkdtemp, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, dirname, join } from "node:path";
+import { exec } from "../../../cli/system/exec";
+import { cacheDir, root } from "../../../cli/system/paths";
+
+const minuteMs = 60_000;
+
+/** Encrypts the state of test clusters only. It also opens the secret in the recorded environment file. */
+export const passphrase = "throwaway passphrase of the upgrade tests";
+
+/** Variables that would point a checkout at the state or the default environment of this one. */
+const inherited = /^(PULUMI_|npm_config_(local_)?prefix$|DROVER_(STATE_DIR|ENV)$)/;
+
+/** What `git pull` leaves as it is, in addition to the user's own files. */
+const ignoredByGit = ["node_modules", ".drover"];
+
+/** A folder with one version of Drover and its state, operated through its npm scripts like a user's. */
+export class Checkout {
+  private readonly userFiles = new Set<string>();
+
+  private constructor(readonly folder: string) {}
+
+  /**
+   * The cached copy of a release, with its dependencies and images. No cluster is created from it, so it stays
+   * unchanged.
+   */
+  static async cached(commit: string): Promise<Checkout> {
+    const checkout = new Checkout(join(cacheDir, "releases", commit));
+    if (!existsSync(checkout.folder)) {
+      const partial = `${checkout.folder}.partial`;
+      await rm(partial, { recursive: true, force: true });
+      await exportCommit(commit, partial);
+      await rename(partial, checkout.folder);
+    }
+    await checkout.npm("setup", [], { showsProgress: true });
+    return checkout;
+  }
+
+  /** A release in a new temporary folder, with an empty state. */
+  static async temporary(commit: string): Promise<Checkout> {
+    const cached = await Checkout.cached(commit);
+    const checkout = new Checkout(await mkdtemp(join(tmpdir(), "drover-upgrade-")));
+    await exportCommit(commit, checkout.folder);
+    await checkout.copyNodeModules(cached.folder);
+    await mkdir(checkout.path(".drover"), { mode: 0o700 });
+    await writeFile(checkout.path(".drover", "passphrase"), passphrase, { mode: 0o600 });
+    return checkout;
+  }
+
+  path(...parts: string[]): string {
+    return join(this.folder, ...parts);
+  }
+
+  /** Adds a file of the user's own, which an upgrade keeps. */
+  async write(file: string, text: string): Promise<void> {
+    await mkdir(dirname(this.path(file)), { recursive: true });
+    await writeFile(this.path(file), text);
+    this.userFiles.add(file);
+  }
+
+  /** Paths of the files that were added with {@link write}. */
+  ownFiles(): string[] {
+    return [...this.userFiles];
+  }
+
+  /** Does what `git pull` does: replaces the code with this working tree's, and keeps the state and the user's files. */
+  async pull(): Promise<void> {
+    await this.removeCode("");
+    const listed = await exec("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
+      cwd: root,
+      limitMs: minuteMs,
+    });
+    for (const file of listed.split("\0")) {
+      if (file === "" || this.userFiles.has(file) || !existsSync(join(root, file))) continue;
+      await cp(join(root, file), this.path(file), { verbatimSymlinks: true });
+    }
+    await this.copyNodeModules(root);
+  }
+
+  /** Saves the `npm ci` that the first command would run. It still runs if the copy does not match the lock file. */
+  private async copyNodeModules(from: string): Promise<void> {
+    const copy = async (flags: string) => {
+      await rm(this.path("node_modules"), { recursive: true, force: true });
+      await exec("cp", [flags, join(from, "node_modules"), this.folder], { limitMs: 10 * minuteMs });
+    };
+    // Hard links work only within one file system.
+    await copy("-al").catch(() => copy("-a"));
+  }
+
+  private async removeCode(directory: string): Promise<void> {
+    for (const name of await readdir(this.path(directory))) {
+      const file = join(directory, name);
+      if (ignoredByGit.includes(file) || this.userFiles.has(file)) continue;
+      if (this.ownFiles().some((own) => own.startsWith(`${file}/`))) await this.removeCode(file);
+      else await rm(this.path(file), { recursive: true });
+    }
+  }
+
+  /** `npm run <script> -- <args>`. @returns its standard output @throws ExecError when it fails */
+  npm(script: string, args: readonly string[] = [], options: RunOptions = {}): Promise<string> {
+    return this.run("npm", ["run", "--silent", script, "--", ...args], options);
+  }
+
+  /** The Pulumi CLI, in a shell prepared as the README says. */
+  pulumi(...args: string[]): Promise<string> {
+    return this.run("sh", ["-c", 'eval "$(npm run -s env)" && exec pulumi --non-interactive "$@"', "sh", ...args]);
+  }
+
+  run(command: string, args: readonly string[], { showsProgress = false }: RunOptions = {}): Promise<string> {
+    const unset = Object.keys(process.env).flatMap((name) => (inherited.test(name) ? ["-u", name] : []));
+    return exec("env", [...unset, command, ...args], {
+      cwd: this.folder,
+      limitMs: 40 * minuteMs,
+      onLine: (line) => showsProgress && process.stderr.write(`${basename(this.folder)}: ${line}\n`),
+    });
+  }
+
+  /** Deletes the folder and the image stores that were created for it. */
+  async remove(): Promise<void> {
+    const filters = ["label=drover.cache", `label=drover.clone=${this.path(".drover")}`];
+    const list = ["volume", "ls", "--quiet", ...filters.flatMap((filter) => ["--filter", filter])];
+    const stores = (await exec("docker", list, { limitMs: minuteMs })).split("\n").filter(Boolean);
+    if (stores.length > 0) await exec("docker", ["volume", "rm", ...stores], { limitMs: 5 * minuteMs });
+    await rm(this.folder, { recursive: true, force: true });
+  }
+}
+
+interface RunOptions {
+  /** Prints the command's output as it arrives. */
+  showsProgress?: boolean;
+}
+
+async function exportCommit(commit: string, folder: string): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  const archive = join(folder, "source.tar");
+  await exec("git", ["archive", "--output", archive, commit], { cwd: root, limitMs: minuteMs }).catch(
+    (error: Error) => {
+      throw new Error(
+        `cannot export release ${commit}: ${error.message}\nIn a shallow clone, run: git fetch --unshallow`,
+      );
+    },
+  );
+  await exec("tar", ["-xf", archive, "-C", folder], { limitMs: minuteMs });
+  await rm(archive);
+}

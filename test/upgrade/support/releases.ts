@@ -1,0 +1,34 @@
+/** A version of Drover that users may run, and what it offers. */
+export interface Release {
+  commit: string;
+  /** Settings of the test cluster that are specific to this release, without the `drover:` prefix. */
+  settings: Readonly<Record<string, unknown>>;
+  /** Whether it has sealed secrets and `drover:apps`. */
+  hasDeclaredApps: boolean;
+  /** Whether an upgrade from it must not fail a single request. */
+  upgradesUnderLoad: boolean;
+  /** Whether its Marathon returned fields that upstream omits: empty ones, `ports`, and `gpus: 0` in pods. */
+  returnsSurplusFields: boolean;
+  /** Its commands that accept `--json`. */
+  jsonCommands: readonly string[];
+}
+
+/** Oldest first. After adding one, run test/compatibility/record.ts for it. */
+export const releases: readonly Release[] = [
+  {
+    commit: "425fc64",
+    settings: { engine: "emulator", slaves: "1", core: { ops100: { id: 1 } } },
+    hasDeclaredApps: false,
+    upgradesUnderLoad: false,
+    returnsSurplusFields: true,
+    jsonCommands: ["status"],
+  },
+  {
+    commit: "f103d6d",
+    settings: { internalAuth: "true", slaves: "2" },
+    hasDeclaredApps: true,
+    upgradesUnderLoad: true,
+    returnsSurplusFields: false,
+    jsonCommands: ["status", "apps", "jobs", "audit", "verify"],
+  },
+];

@@ -1,0 +1,32 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { FrontDoor } from "../../cluster/support/front-door";
+
+const pauseMs = 250;
+
+/** Inserts rows through the ledger app until it is stopped, and remembers those that were acknowledged. */
+export class Writer {
+  readonly acknowledged: string[] = [];
+  /** The database has one instance, so inserts fail while it moves to another slave. */
+  rejected = 0;
+  private isStopped = false;
+  private readonly running: Promise<void>;
+
+  constructor(door: FrontDoor) {
+    this.running = this.run(door);
+  }
+
+  private async run(door: FrontDoor): Promise<void> {
+    for (let number = 0; !this.isStopped; number++) {
+      const id = `row-${number}`;
+      const answer = await door.ask("ledger", `/rows/${id}`).catch(() => undefined);
+      if (answer?.status === 200) this.acknowledged.push(id);
+      else this.rejected++;
+      await delay(pauseMs);
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await this.running;
+  }
+}

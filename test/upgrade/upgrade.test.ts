@@ -1,0 +1,153 @@
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { everythingOf, runningOf } from "../cluster/support/engine";
+import { Load } from "../cluster/support/load";
+import { until } from "../cluster/support/until";
+import { missing } from "../compatibility/support/fields";
+import { fixtureJson } from "../compatibility/support/fixture";
+import type { Interface } from "../compatibility/support/interface";
+import { stack, UpgradeCluster } from "./support/cluster";
+import { releases } from "./support/releases";
+import { type Definitions, expectedToday, fieldsOfCluster, userDefinitions } from "./support/snapshot";
+import {
+  chronos,
+  createWithData,
+  declaredSecret,
+  inTask,
+  runJob,
+  sharedFile,
+  sql,
+  waitForApps,
+  writeRow,
+} from "./support/workloads";
+import { Writer } from "./support/writer";
+
+const upgradeLimitSeconds = 2_400;
+
+describe.each(releases)("a cluster created by $commit", (release) => {
+  let cluster: UpgradeCluster;
+  let before: Definitions;
+  let isUpgraded = false;
+  const loads: Load[] = [];
+  let writer: Writer | undefined;
+
+  beforeAll(async () => {
+    cluster = await UpgradeCluster.prepare(release);
+    await createWithData(cluster);
+    before = await userDefinitions(cluster);
+  });
+  afterAll(() => cluster?.remove());
+
+  it("is upgraded by `up` with the new code", async () => {
+    const { credentials, caCertificate, endpoints } = cluster.outputs;
+    await cluster.checkout.pull();
+    await cluster.checkout.npm("setup", [], { showsProgress: true });
+    if (release.upgradesUnderLoad) {
+      loads.push(...["demo-nginx", "ledger"].map((app) => new Load(cluster.door, app, upgradeLimitSeconds)));
+      writer = new Writer(cluster.door);
+    }
+    try {
+      await cluster.up();
+      await waitForApps(cluster);
+    } finally {
+      await Promise.all([...loads.map((load) => load.stop()), writer?.stop()]);
+    }
+    isUpgraded = true;
+    expect(cluster.outputs).toMatchObject({ credentials, caCertificate, endpoints });
+  });
+
+  describe("after the upgrade", () => {
+    beforeAll(() => {
+      if (!isUpgraded) throw new Error("the upgrade failed");
+    });
+
+    if (release.upgradesUnderLoad) {
+      it("has failed no request", () => {
+        console.log(`${loads.map(({ asked }) => asked).join(" + ")} requests during the upgrade`);
+        expect(loads.flatMap(({ failures }) => failures)).toEqual([]);
+        for (const { asked } of loads) expect(asked).toBeGreaterThan(0);
+      });
+
+      it("has every row that was acknowledged during the upgrade", async () => {
+        const { acknowledged = [], rejected = 0 } = writer ?? {};
+        console.log(`${acknowledged.length} rows acknowledged, ${rejected} rejected while the database moved`);
+        expect(acknowledged).not.toEqual([]);
+        expect(missing(acknowledged, (await sql(cluster, "SELECT id FROM rows")).split("\n"))).toEqual([]);
+      });
+    }
+
+    it("has the same apps, pods, groups, versions and jobs", async () => {
+      expect(await userDefinitions(cluster)).toMatchObject(expectedToday(before, release));
+    });
+
+    it("keeps the data of the block volume, and writes to it with the same password", async () => {
+      await writeRow(cluster, "after-upgrade");
+      const rows = await sql(cluster, "SELECT DISTINCT id FROM rows WHERE id LIKE '%-upgrade' ORDER BY id");
+      expect(rows.split("\n")).toEqual(["after-upgrade", "before-upgrade"]);
+    });
+
+    it("keeps the files of the shared volume", async () => {
+      expect(await cluster.on("slave-000", `cat ${sharedFile.path}`)).toBe(sharedFile.text);
+    });
+
+    if (release.hasDeclaredApps) {
+      it("gives the declared app its secret", async () => {
+        const token = await until("the declared app", 120, () => inTask(cluster, "declared", "root", "printenv TOKEN"));
+        expect(token).toBe(declaredSecret);
+      });
+    }
+
+    it("runs a stored job and its child", async () => {
+      const runs = async () => Number(await sql(cluster, "SELECT count(*) FROM runs"));
+      const earlier = await runs();
+      await runJob(cluster);
+      expect(await runs()).toBe(earlier + 1);
+    });
+
+    it("prints all outputs and JSON fields of the release", async () => {
+      const present = await fieldsOfCluster(cluster);
+      for (const [source, fields] of Object.entries(fixtureJson<typeof present>(release.commit, "fields.json"))) {
+        expect.soft(missing(fields, present[source] ?? []), source).toEqual([]);
+      }
+    });
+
+    const mesosRoutes = fixtureJson<Interface>(release.commit, "interface.json").routes["mesos-master"];
+    if (mesosRoutes) {
+      it("serves the routes of the release's Mesos master", async () => {
+        // Without /api/v1/agent, which only the emulated agents used.
+        const paths = mesosRoutes.map((route) => route.split(" ")[1] ?? "").filter((path) => !/:|\/agent/.test(path));
+        const absent: string[] = [];
+        for (const path of paths) {
+          if ((await cluster.door.ask("mesos", path, { password: true })).status === 404) absent.push(path);
+        }
+        expect(absent).toEqual([]);
+      });
+    }
+
+    it("is not changed by a second `up`", async () => {
+      const containers = await runningOf(stack);
+      const printed = await cluster.up();
+      expect(printed).toMatch(/Resources:\s+\d+ unchanged\s+Duration/);
+      expect(await runningOf(stack)).toEqual(containers);
+    });
+
+    it("restores the backup that the release made", async () => {
+      await cluster.door.marathon("/v2/apps/shop/idle?force=true", { method: "DELETE" });
+      await chronos(cluster, "DELETE", "job/paused");
+      await cluster.on("slave-000", `rm ${sharedFile.path}`);
+
+      await cluster.checkout.npm("restore", [cluster.backupFolder, stack, "--yes"], { showsProgress: true });
+
+      await waitForApps(cluster);
+      expect(await until("Marathon and Chronos", 120, () => userDefinitions(cluster))).toMatchObject(
+        expectedToday(before, release),
+      );
+      expect(await cluster.on("slave-000", `cat ${sharedFile.path}`)).toBe(sharedFile.text);
+      await writeRow(cluster, "after-restore");
+    });
+
+    it("is removed completely by `down`", async () => {
+      await cluster.checkout.npm("down", [stack, "--yes"], { showsProgress: true });
+      expect(await everythingOf(stack)).toEqual([]);
+    });
+  });
+});
