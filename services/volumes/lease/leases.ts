@@ -157,7 +157,7 @@ export class Leases {
       if ((JSON.parse(data.toString()) as Holder).process !== this.process) return;
       await client.remove(this.path(name), version);
     } catch (error) {
-      if (!isZookeeperError(error, "NO_NODE")) {
+      if (!isZookeeperError(error, "NO_NODE") && !isZookeeperError(error, "SESSION_EXPIRED")) {
         this.args.log.warn({ volume: name, error: (error as Error).message }, "cannot release the lease; retrying");
         this.unreleased.add(name);
       }
