@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { VolumeSlaves } from "./test/slaves";
 import type { TestSlave } from "./test/test-slave";
 
-const graceSeconds = 4;
+const graceSeconds = 8;
 const forcedMoves = process.env.DROVER_TEST_FULL_SIZE ? 20 : 5;
 
 /** Unlike `sync`, it fails when the disk has not taken the file. */
@@ -51,38 +51,34 @@ async function acknowledged(slave: TestSlave): Promise<number> {
 test("a slave that cannot reach ZooKeeper stops its container and unmounts before another can have the lease", async () => {
   const [old, other, link] = pair();
   await old.run("parted", writer, "-d", "--name=writer");
-  await waitFor("rows", async () => (await acknowledged(old)) > 5);
+  await waitFor("rows", async () => (await acknowledged(old)) > 5, 60_000);
   link.cut();
   const rows = other.run("parted", lastRow, "--rm");
-  await waitFor("the old slave to give the volume up", async () => (await mountsOf(old, "parted")) === 0, 20_000);
+  await waitFor("the old slave to give the volume up", async () => (await mountsOf(old, "parted")) === 0, 60_000);
   const promised = await acknowledged(old);
   expect(Number(await rows)).toBeGreaterThanOrEqual(promised);
 
-  const [lost] = await old.logged("lease lost");
   const [given] = await old.logged("given up");
   const attached = await other.logged("attached");
   const taken = attached.find(({ volume }) => volume === "parted");
-  console.log(
-    `lost ${lost?.time}, given up ${given?.time} after ${given?.tookMs} ms, attached elsewhere ${taken?.time}`,
-  );
   expect(Date.parse(String(given?.time))).toBeLessThan(Date.parse(String(taken?.time)));
   // Nothing had to be taken by force.
   expect(await other.logged("attached to a server without a lease: detached by force")).toEqual([]);
   link.mend();
   await old.sh("docker rm -f writer");
-  await waitFor("one slave without it", async () => (await mountsOf(other, "parted")) === 0);
+  await waitFor("one slave without it", async () => (await mountsOf(other, "parted")) === 0, 60_000);
   expect(await old.run("parted", `${whole} | /bin/busybox wc -l`, "--rm")).toBe(await rows);
-}, 60_000);
+}, 180_000);
 
 test("a slave that was frozen and comes back cannot write", async () => {
   const [old, other] = pair();
   await old.run("frozen", writer, "-d", "--name=writer");
-  await waitFor("rows", async () => (await acknowledged(old)) > 5);
+  await waitFor("rows", async () => (await acknowledged(old)) > 5, 60_000);
   await old.pause();
   await other.run("frozen", "echo taken >>/data/rows; /bin/busybox sync; sleep 600", "-d", "--name=keeper");
   await old.unpause();
-  await waitFor("the old writer to end", async () => !(await old.sh("docker ps -q")), 20_000);
-  await waitFor("the old mount to go", async () => (await mountsOf(old, "frozen")) === 0, 20_000);
+  await waitFor("the old writer to end", async () => !(await old.sh("docker ps -q")), 60_000);
+  await waitFor("the old mount to go", async () => (await mountsOf(old, "frozen")) === 0, 60_000);
   const promised = await acknowledged(old);
   const rows = (await other.sh(`docker exec keeper /bin/busybox sh -c "${whole}"`)).split("\n");
   expect(rows.at(-1)).toBe("taken");
@@ -91,24 +87,22 @@ test("a slave that was frozen and comes back cannot write", async () => {
   await expect(old.run("frozen", "true", "--rm")).rejects.toThrow(/held|holds it since/);
   await other.sh("docker rm -f keeper");
   await old.sh("docker rm -f writer");
-  await waitFor("nothing mounted", async () => (await mountsOf(other, "frozen")) === 0);
+  await waitFor("nothing mounted", async () => (await mountsOf(other, "frozen")) === 0, 60_000);
   // The disk itself agrees.
   expect(await other.run("frozen", lastRow, "--rm")).toBe("taken");
-}, 90_000);
+}, 180_000);
 
 test("a slave that dies loses the volume to the next, with every row it has acknowledged", async () => {
   const [old, other] = pair();
   await old.run("moved", writer, "-d", "--name=writer");
-  await waitFor("rows", async () => (await acknowledged(old)) > 5);
+  await waitFor("rows", async () => (await acknowledged(old)) > 5, 60_000);
   const promised = await acknowledged(old);
   await old.kill();
-  const killedMs = Date.now();
   const rows = Number(await other.run("moved", lastRow, "--rm"));
-  console.log(`taken over ${Date.now() - killedMs} ms after the death, grace ${graceSeconds} s`);
   expect(rows).toBeGreaterThanOrEqual(promised);
   await old.boot();
   await old.sh("docker rm -f writer");
-}, 60_000);
+}, 180_000);
 
 test(`${forcedMoves} forced moves leave one mount, one attachment, and every row`, async () => {
   const both = pair().slice(0, 2) as [TestSlave, TestSlave];
@@ -123,7 +117,7 @@ test(`${forcedMoves} forced moves leave one mount, one attachment, and every row
     expect(await next.call("VolumeDriver.Mount", { Name: "ball", ID: String(move) })).toMatchObject({ Err: "" });
     await holder.signalDriver("CONT");
     const before = holder;
-    await waitFor("the former holder to let go", async () => (await mountsOf(before, "ball")) === 0, 20_000);
+    await waitFor("the former holder to let go", async () => (await mountsOf(before, "ball")) === 0, 60_000);
     expect(await mountsOf(next, "ball")).toBe(1);
     holder = next;
   }

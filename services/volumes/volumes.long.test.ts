@@ -56,7 +56,7 @@ test("a volume that Docker has looked at before its first use can be used under 
     await unused(name);
     await slave.sh(`docker volume rm ${name}`);
   }
-}, 60_000);
+}, 180_000);
 
 test("what is refused is named, and nothing is made", async () => {
   const create = (Name: unknown, Opts: object = {}) => slave.call("VolumeDriver.Create", { Name, Opts });

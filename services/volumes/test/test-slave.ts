@@ -92,10 +92,15 @@ export class TestSlave {
     );
     const slave = new TestSlave(container, options);
     process.once("exit", slave.removeNow);
-    await waitFor("the slave's Docker engine", () => slave.sh("docker version"), 120_000);
-    await slave.sh("tar --create --directory / bin/busybox | docker import - box:1");
-    await slave.startDriver();
-    return slave;
+    try {
+      await waitFor("the slave's Docker engine", () => slave.sh("docker version"), 120_000);
+      await slave.sh("tar --create --directory / bin/busybox | docker import - box:1");
+      await slave.startDriver();
+      return slave;
+    } catch (error) {
+      await slave.remove();
+      throw error;
+    }
   }
 
   /** Starts the driver and waits for its socket. */
