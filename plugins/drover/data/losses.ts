@@ -44,7 +44,11 @@ function contentOf(resource: RecordedResource, core: ReadonlySet<string>): DataL
 /** The inputs whose change replaces a recorded disk. Outputs give the values that the cloud chose. */
 function replacingInputs({ inputs = {}, outputs = {} }: RecordedResource, { fixed, size }: PlannedDisk): string[] {
   const recorded = (key: string) => inputs[key] ?? outputs[key];
-  const changed = Object.keys(fixed).filter((key) => String(recorded(key) ?? "") !== fixed[key]);
+  const changed = Object.entries(fixed).flatMap(([key, planned]) => {
+    // A missing list is empty. Any other missing value is no sign of a change.
+    const before = recorded(key) ?? (Array.isArray(planned) ? [] : planned);
+    return String(before) === String(planned) ? [] : key;
+  });
   return size && size.gb < Number(recorded(size.input)) ? [...changed, "size"] : changed;
 }
 

@@ -3,8 +3,8 @@ export interface PlannedDisk {
   /** The type and the name of its Pulumi resource. */
   type: string;
   name: string;
-  /** Inputs whose change replaces it with an empty one; lists are joined with commas. */
-  fixed: Record<string, string>;
+  /** Inputs whose change replaces it with an empty one. */
+  fixed: Record<string, string | string[]>;
   /** A disk cannot shrink. */
   size?: { input: string; gb: number };
 }

@@ -11,7 +11,7 @@ export const azureDisks: CloudDisks = {
       ...core.map(({ hostname, zone }) => ({
         type,
         name: `${hostname}-data`,
-        fixed: { location, resourceGroupName: groups.main, zones: azure?.zones.includes(zone) ? zone : "" },
+        fixed: { location, resourceGroupName: groups.main, zones: azure?.zones.includes(zone) ? [zone] : [] },
         size: { input: "diskSizeGB", gb: machines.core.diskGb },
       })),
       // The declaration itself rejects a smaller size, and another type or zone.
