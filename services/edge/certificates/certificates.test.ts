@@ -41,7 +41,8 @@ beforeAll(async () => {
   await writeFile(join(dir, "server-state"), "1\n");
   const httpPort = await freePort();
   httpsPort = await freePort();
-  [zookeeper, pebble] = await Promise.all([startZookeeper("edge"), Pebble.start(dir, httpPort, ["lost.example"])]);
+  zookeeper = await startZookeeper("edge");
+  pebble = await Pebble.start(dir, httpPort, ["lost.example"]);
   const given = [await testCertificate(`*.${domain}`), await testCertificate("*.given.example")];
   const acme = {
     ...{ directory: pebble.directory, ca: pebble.ca, email: "ops@cluster.example", key, hosts: [domain] },
@@ -74,12 +75,13 @@ beforeAll(async () => {
     ...["--volume", `${dir}:${dir}`, await buildTestImage("haproxy")],
     ...["haproxy", "-W", "-db", "-S", `${dir}/master.sock,mode,660`, "-f", `${dir}/haproxy.cfg`],
   );
-  await waitFor("HAProxy", () => shown("any.example"));
+  await waitFor("HAProxy", () => shown("any.example"), 60_000);
 }, 900_000);
 
 afterEach(() => void vi.useRealTimers());
 afterAll(async () => {
-  await Promise.all([docker("rm", "--force", "--volumes", proxy), zookeeper.remove(), pebble.stop()]);
+  // Some of them are missing when the setup has failed.
+  await Promise.all([proxy && docker("rm", "--force", "--volumes", proxy), zookeeper?.remove(), pebble?.stop()]);
   await rm(dir, { recursive: true });
 });
 

@@ -72,7 +72,7 @@ export class Pebble {
           resolve(false),
         );
       });
-    await waitFor("Pebble", answers);
+    await waitFor("Pebble", answers, 60_000);
     return new Pebble(directory, pem, server, names);
   }
 
