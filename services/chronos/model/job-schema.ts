@@ -1,4 +1,5 @@
 import type { Confinement } from "@drover/lib/framework/confinement";
+import { patternProblem } from "@drover/lib/framework/matches-whole";
 import * as z from "zod";
 
 /** Readers as lenient as upstream's: numbers and booleans may be written as text, text as numbers. */
@@ -68,7 +69,7 @@ const container = z.object({
 
 const constraint = z
   .tuple([text, upper(["EQUALS", "LIKE", "UNLIKE"]), text], "must be [attribute, operator, value]")
-  .refine(([, operator, value]) => operator === "EQUALS" || isRegularExpression(value), "must be a regular expression");
+  .refine(([, operator, value]) => operator === "EQUALS" || !patternProblem(value), "must be a regular expression");
 
 /** What a job is when nothing but its name is said; the server's flags say the rest. */
 export interface JobDefaults {
@@ -127,12 +128,3 @@ export function jobSchema(defaults: JobDefaults) {
 }
 
 export type PostedJob = z.output<ReturnType<typeof jobSchema>>;
-
-function isRegularExpression(source: string): boolean {
-  try {
-    new RegExp(source);
-    return true;
-  } catch {
-    return false;
-  }
-}
