@@ -1,5 +1,5 @@
 import type { Environment } from "../stacks/environment";
-import { type ImageName, imageNames } from "../stacks/schema";
+import { type ImageName, imageNames } from "../stacks/settings/services";
 import type { LocalSetUp } from "./local-setup";
 
 /**

@@ -2,24 +2,26 @@ import * as z from "zod";
 
 const text = z.string().min(1, "a text");
 
-/** A provider of OpenID Connect, at which people log in to the console and the command: docs/users.md. */
+/** An OpenID Connect provider for the console and the CLI. */
 export const oidc = z
   .strictObject({
+    /** The provider's issuer URL. */
     issuer: z.url({ protocol: /^https$/, error: "a URL that begins with https://" }),
+    /** Client id. */
     clientId: text,
-    /** `pulumi config set --secret --path drover:oidc.clientSecret`. None for a public client. */
+    /** Client secret, unless the client is public. Set it with `pulumi config set --secret --path`. */
     clientSecret: z.string().optional(),
-    /** PEM file: who has signed the provider's certificate, where that is no public authority. */
+    /** PEM file with the provider's CA, if it is private. */
     caFile: text.optional(),
-    /** What is asked for beside `openid`. Some providers tell groups only for a scope `groups`; others refuse it. */
+    /** Scopes to request in addition to `openid`. Some providers need `groups`, and others reject it. */
     scopes: z.array(text).default(["profile", "email"]),
-    /** The claim that names a user in the audit log; `sub` for who has none. Take none that users can change. */
+    /** Claim that names the user in the audit log; `sub` if it is missing. Choose one that users cannot change. */
     nameClaim: text.default("email"),
-    /** The claim whose values `admins` and `readers` are. */
+    /** Claim that `admins` and `readers` are matched against. */
     roleClaim: text.default("groups"),
-    /** Who has one of these may do everything. */
+    /** Values that grant full access. */
     admins: z.array(text).default([]),
-    /** Who has one of these may look. Everybody else is refused. */
+    /** Values that grant read-only access. */
     readers: z.array(text).default([]),
   })
   .refine(({ admins, readers }) => admins.length + readers.length > 0, {

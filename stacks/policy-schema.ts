@@ -36,44 +36,38 @@ const name = z.string().regex(/^[A-Za-z0-9._-]{1,64}$/, "letters, digits, dots, 
 /** What the policy pack holds an environment to: levels of its rules, and their parameters. */
 export const policy = z
   .strictObject({
-    /**
-     * True makes `npm run up` preview with the pack, and change nothing when a mandatory rule is broken. Default: true on
-     * Azure and OpenStack, false for machines in Docker.
-     */
+    /** Preview with the policy pack before `drover up` changes anything. Default: true except on Docker. */
     previewFirst: z.boolean("true or false").optional(),
-    /** What a broken rule does: `mandatory` stops the update, `advisory` tells. Default: the rule's own level. */
+    /** Overrides of the rules' levels. `mandatory` stops the update, and `advisory` warns. */
     levels: z.partialRecord(z.enum(ruleNames), z.enum(["advisory", "mandatory", "disabled"])).default({}),
-    /** The most slaves there may be. */
+    /** Largest permitted number of slaves. */
     maximumSlaves: z.int("a whole number").min(1, "at least 1").max(10_000, "at most 10000").default(100),
-    /** The largest share of the slaves that one update may remove without being confirmed. */
+    /** Largest share of the slaves that one update may remove without `confirmRemoval`. */
     maximumRemovedShare: z.number().min(0, "0 to 1").max(1, "0 to 1").default(0.5),
-    /**
-     * True lets one update remove more slaves than that, remove or replace data volumes, or slaves that have persistent
-     * volumes. Set it for that update only.
-     */
+    /** Permit removing more slaves, and deleting any data except apps. Set it for one update only. */
     confirmRemoval: z.boolean().default(false),
     /**
-     * Data that an update may delete, by name: `volume:postgis`, `app:/db`, `slave:slave-001` (its persistent volumes) or
-     * `pool:batch` (those of a scale set). `drover up --delete-data <name>` adds a name for one run.
+     * Data that an update may delete, such as `volume:postgis`, `app:/db` or `slave:slave-001`. `drover up
+     * --delete-data <name>` adds a name for one run.
      */
     deleteData: z.array(z.string().refine((text): boolean => isDataName(text), dataNameForms)).default([]),
-    /** Estimated cost that must not be passed, in US dollars a month. Default: no limit. */
+    /** Limit for the estimated cost, in US dollars a month. Default: none. */
     monthlyBudget: z.number().min(1, "at least 1").optional(),
-    /** US dollars a month by what is billed, for instance a size of machines; wins over policy/cost/prices.ts. */
+    /** US dollars a month by billed item, such as a machine size. Overrides the built-in estimates. */
     prices: z.record(z.string().min(1), z.number().min(0, "0 or more")).default({}),
-    /** Ports that may be open to the world. */
+    /** Ports that may be open to the internet. */
     openPorts: z.array(z.int("a whole number").min(1, "1 to 65535").max(65535, "1 to 65535")).default([80, 443]),
-    /** Containers that may use the machine's Docker engine. */
+    /** Containers that may use the machine's Docker socket. */
     dockerSocket: z.array(name).default(["mesos-agent"]),
     /** Containers that may be privileged. */
     privileged: z.array(name).default([]),
     /** Containers that may run as root. */
     root: z.array(name).default(["bind", "kea", "haproxy", "edge", "volumes"]),
-    /** Images, with their tag, that production may have without a digest. */
+    /** Images that production may reference by tag instead of digest. */
     imagesByTag: z.array(z.string().min(1)).default([]),
-    /** True lets slaves have a credential without access rules, and so all rights of whoever made it. */
+    /** Permit a credential without access rules on slaves, which has all of its creator's rights. */
     credentialWithoutRules: z.boolean("true or false").default(false),
-    /** Cinder's volume types that encrypt what they hold. */
+    /** Cinder volume types that encrypt their data. */
     encryptedVolumeTypes: z.array(name).default([]),
   })
   .prefault({});

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { Argument, type Command } from "commander";
 import type { LocalSetUp } from "../../components/local-setup";
-import { imageNames } from "../../stacks/schema";
+import { imageNames } from "../../stacks/settings/services";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { pinImages } from "../images/pin";
 import { imagesFile } from "../system/paths";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { imageNames } from "../../stacks/schema";
+import { imageNames } from "../../stacks/settings/services";
 import { root } from "../system/paths";
 import type { FetchedFile } from "./fetched-file";
 import { mesosLibrary } from "./mesos-library";

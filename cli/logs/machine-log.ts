@@ -3,7 +3,7 @@ import { NamedLines } from "@drover/lib/named-lines";
 import { SshConnection, type SshTarget } from "../../plugins/drover/ssh/connection";
 import { shellCommand } from "../../plugins/drover/ssh/shell";
 import type { Environment } from "../../stacks/environment";
-import { serviceNames } from "../../stacks/schema";
+import { serviceNames } from "../../stacks/settings/services";
 
 /** Limit of reading what there is, and the longest that a timer can be, for following. */
 const readLimitMs = 30_000;

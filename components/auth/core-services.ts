@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Environment } from "../../stacks/environment";
-import type { ServiceName } from "../../stacks/schema";
+import type { ServiceName } from "../../stacks/settings/services";
 import type { ServiceSpec } from "../core/core-service";
 import { circleOf } from "./circle";
 import { type Logins, loginLines, loginSetting, loginsFolder, principalOf } from "./logins";

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Environment, PlannedCore } from "../../stacks/environment";
-import type { ServiceName } from "../../stacks/schema";
+import type { ServiceName } from "../../stacks/settings/services";
 import { withLogins } from "../auth/core-services";
 import { bind } from "../dns/bind";
 import { configServer } from "../dns/config-server";

@@ -1,6 +1,6 @@
 import { mesosAgentPort } from "@drover/lib/ports";
 import type { Environment, PlannedSlave } from "../../stacks/environment";
-import type { ImageName, ServiceName } from "../../stacks/schema";
+import type { ImageName, ServiceName } from "../../stacks/settings/services";
 import { appRegistryClient } from "../../templates/cloud-init/app-registry";
 import { renderEnvFile } from "../../templates/cloud-init/env-file";
 import { mesosAgent, mesosPrograms } from "../../templates/cloud-init/mesos-agent";

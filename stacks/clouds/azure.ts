@@ -6,17 +6,24 @@ import { type CloudFacts, comingDisks, type VolumeProblem, type WantedVolume, zo
 
 /** What only Azure needs to know. */
 export const azure = z.strictObject({
-  /** Region: westeurope, northeurope, … */
+  /** Region, such as `westeurope`. */
   location: plainWord,
-  /** Default: drover-<environment>. Slaves and block volumes are in a second one, with -slaves after this name. */
+  /**
+   * Resource group. Slaves and block volumes are in a second one that ends in `-slaves`. Default:
+   * `drover-<environment>`.
+   */
   resourceGroup: plainWord.max(90, "at most 90 characters").optional(),
-  /** Zones of the region that machines are spread over; none where the region has none. */
+  /** Availability zones. Leave it empty in a region without zones. */
   zones: zones.default(["1", "2", "3"]),
-  /** The machines' image by its exact version. */
+  /** The machines' image. */
   image: z.strictObject({
+    /** Image publisher. */
     publisher: plainWord.default("Debian"),
+    /** Image offer. */
     offer: plainWord.default("debian-12"),
+    /** Image SKU. */
     sku: plainWord.default("12-gen2"),
+    /** An exact version, not `latest`. */
     version: plainWord.refine((version) => version !== "latest", "an exact version, not latest"),
   }),
 });

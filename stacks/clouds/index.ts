@@ -9,8 +9,11 @@ export const cloudNames = ["docker", "machines", "azure", "openstack"] as const;
 
 /** The sections of an environment that only one cloud reads. */
 export const sections = {
+  /** Existing servers (`cloud: machines`). */
   ownMachines: ownMachines.optional(),
+  /** Azure. */
   azure: azure.optional(),
+  /** OpenStack. */
   openstack: openstack.optional(),
 };
 

@@ -6,11 +6,11 @@ import type { CloudFacts } from "./cloud";
 
 /** What machines that are there already are reached by. */
 export const ownMachines = z.strictObject({
-  /** Where each machine is, by its name: core machines as `core` names them, slaves as slave-000, slave-001, … */
+  /** IPv4 address of each machine, by name: the keys of `core`, and `slave-000` onwards. */
   addresses: z.record(label, z.ipv4("an IPv4 address")),
-  /** Who logs in to set them up: root, or somebody who may use sudo without a password. */
+  /** Account for set-up: root, or a user with passwordless sudo. */
   user: plainWord.refine((name) => name !== "drover", "another one: that account is made by set-up").default("root"),
-  /** File on this computer with that user's private key, which has no passphrase; `~` is the home folder. */
+  /** File with that user's private key, without a passphrase. */
   key: z.string().min(1, "a file's path").default("~/.ssh/id_ed25519"),
 });
 

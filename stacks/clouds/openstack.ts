@@ -5,30 +5,30 @@ import { type CloudFacts, comingDisks, zoneProblem } from "./cloud";
 
 /** What only OpenStack needs to know. */
 export const openstack = z.strictObject({
-  /** Name of the cloud in clouds.yaml. Default: what the OS_… variables say. */
+  /** Name of the cloud in `clouds.yaml`. Default: the `OS_…` variables. */
   cloud: plainWord.optional(),
+  /** Region name. */
   region: plainWord.optional(),
-  /** File with the certificate of the authority that signed the cloud's endpoints, when it is not a public one. */
+  /** PEM file with the CA of the cloud's endpoints, if it is private. */
   caFile: z.string().min(1, "a file's path").optional(),
-  /** Availability zones that machines are spread over. Default: the scheduler's choice. */
+  /** Availability zones to spread machines over. Default: the scheduler's choice. */
   zones: zones.default([]),
-  /** Those of them that Cinder has, too: its zones are a list of its own. Default: all. */
+  /** The zones that Cinder has too. Default: `zones`. */
   volumeZones: zones.optional(),
-  /** The network that floating addresses come from. */
+  /** Network for floating addresses. */
   externalNetwork: plainWord,
   /** Name of a Debian 12 image. */
   image: z.string().min(1, "an image's name"),
-  /** Size of the root volume in GB when machines boot from a volume. Default: they boot from the image. */
+  /** Boot from a volume of this size. Default: boot from the image. */
   bootVolumeGb: z.int("a whole number of GB").min(10, "at least 10 GB").optional(),
-  /** Type of all volumes; choose one that encrypts. Default: the cloud's. */
+  /** Type of all volumes. Choose one that encrypts. Default: the cloud's. */
   volumeType: plainWord.optional(),
   /**
-   * False leaves out the access rules of the credential that slaves handle volumes with, for clouds whose Cinder refuses
-   * all that has some: `npm run init` finds out. The credential may then do what whoever made it may, which
-   * `policy.credentialWithoutRules` has to allow.
+   * Restrict the slaves' credential with access rules. Turn it off only if Cinder rejects them; see
+   * `policy.credentialWithoutRules`.
    */
   accessRules: z.boolean("true or false").default(true),
-  /** Octavia, or an address that keepalived holds on the core machines where a cloud has no Octavia. */
+  /** Octavia, or a virtual address that keepalived holds on the core machines. */
   loadBalancer: z.enum(["octavia", "keepalived"]).default("octavia"),
 });
 

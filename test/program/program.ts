@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { afterAll, vi } from "vitest";
 import { parse } from "yaml";
 import type { LocalSetUp } from "../../components/local-setup";
-import { imageNames } from "../../stacks/schema";
+import { imageNames } from "../../stacks/settings/services";
 
 /** What the program asked Pulumi to make. */
 export interface Registered {

@@ -5,7 +5,7 @@ import { parse, stringify } from "yaml";
 import { bundle } from "../../../cli/images/bundle";
 import { ExecError, exec } from "../../../cli/system/exec";
 import { binDir, root } from "../../../cli/system/paths";
-import { imageNames } from "../../../stacks/schema";
+import { imageNames } from "../../../stacks/settings/services";
 import { Store } from "../../doubles/store";
 
 /** Packages that no engine test may reach for real. */

@@ -1,0 +1,93 @@
+import * as z from "zod";
+import { label } from "../patterns";
+import { wholeSeconds } from "./values";
+
+const image = z
+  .string()
+  .regex(/^[a-z0-9][a-z0-9._/:-]*(@sha256:[0-9a-f]{64})?$/, "an image reference, name:tag or name@sha256:…");
+
+/** Images of the cluster's services. Each is a folder in images/ or services/. */
+export const imageNames = [
+  "zookeeper",
+  "mesos",
+  "marathon",
+  "chronos",
+  "mesos-dns",
+  "console",
+  "config-server",
+  "bind",
+  "haproxy",
+  "edge",
+  "volumes",
+  "registry",
+] as const;
+
+export type ImageName = (typeof imageNames)[number];
+
+/** Services that run in containers. The agent runs directly on its slave. */
+export const serviceNames = [...imageNames.filter((name) => name !== "mesos"), "mesos-master", "kea"] as const;
+
+export type ServiceName = (typeof serviceNames)[number];
+
+const limits = z.strictObject({
+  /** Memory limit. */
+  memoryMb: z.int("a whole number of MB").min(32, "at least 32 MB").optional(),
+  /** CPU limit in cores. */
+  cpus: z.number().min(0.1, "at least 0.1 cores").max(64, "at most 64 cores").optional(),
+});
+
+const app = z.strictObject({
+  /** JSON file of an app, a group or a job, relative to the repository's root. */
+  definition: z.string().regex(/^[^/].*\.json$/, "the path of a .json file from the repository's root"),
+  /** Environment variables, which override the file's. */
+  variables: z.record(z.string(), z.string()).default({}),
+  /** Secret variables. Set them with `pulumi config set --secret --path`. */
+  secrets: z.record(z.string(), z.string()).default({}),
+  /** Time that `up` waits for it to become healthy. */
+  timeoutSeconds: wholeSeconds.min(10, "at least 10").max(3600, "at most 3600").default(300),
+  /** Undo a change that is not healthy by then. */
+  rollBack: z.boolean("true or false").default(false),
+});
+
+/** Settings for what the cluster runs. */
+export const serviceSettings = {
+  /** Apps, groups and jobs that Pulumi manages. */
+  apps: z.record(label, app).default({}),
+
+  /** Run the registry for `drover push`. Default: true if there is a shared volume. */
+  appRegistry: z.boolean("true or false").optional(),
+
+  /** Chronos. */
+  chronos: z
+    .strictObject({
+      /** Run it on the core machines, or as three instances of a Marathon app. */
+      placement: z.enum(["core", "marathon"]).default("core"),
+    })
+    .prefault({}),
+
+  /** Docker restart policy of core services. `on-failure` does not start them after a reboot. */
+  restart: z.enum(["always", "unless-stopped", "on-failure:10"]).default("always"),
+
+  /** Container limits by service. The defaults are in `components/core`. */
+  limits: z.partialRecord(z.enum(serviceNames), limits).default({}),
+
+  /** Images to use instead of Drover's, by name. They get the same settings. */
+  images: z.partialRecord(z.enum(imageNames), image).default({}),
+
+  /** Registry for Drover's own images. Azure creates one by default. */
+  registry: z
+    .strictObject({
+      /** Host, with an optional port and path. */
+      server: z
+        .string()
+        .regex(/^[a-z0-9.-]+(:\d{1,5})?(\/[a-z0-9._-]+)*$/, "a registry's host, port and path, without a scheme"),
+      /** User for pushing. */
+      username: z.string().optional(),
+      /** Password for pushing. Set it with `pulumi config set --secret --path`. */
+      password: z.string().optional(),
+    })
+    .optional(),
+
+  /** Time that `up` waits for the cluster to become ready. */
+  readyTimeoutSeconds: wholeSeconds.min(10, "at least 10").max(3600, "at most 3600").default(300),
+};
