@@ -25,7 +25,9 @@ const cluster = new Cluster(
 );
 finishRotationStep(environment, cluster, cloud);
 
+/** URLs of the load balancer (`frontDoor`), Mesos, Marathon and Chronos. */
 export const endpoints = cluster.endpoints();
+/** Each machine with `hostname`, `role`, `address`, `zone` and `instance`. Members of scale sets are not listed. */
 export const machines = [...cluster.core, ...cluster.slaves.machines].map(
   ({ hostname, role, address, zone, instance }) => ({
     hostname,
@@ -35,21 +37,27 @@ export const machines = [...cluster.core, ...cluster.slaves.machines].map(
     instance,
   }),
 );
+/** Configured number of slaves in all pools. */
 export const slaves = cluster.slaves.number;
-/** Pulumi warns of undefined ones. */
+/** The SSH bastion, or null if there is none. */
 export const bastion = cluster.bastion ?? null;
+/** The load balancer's IP address, for your DNS records. */
 export const frontDoorAddress = pulumi.output(cluster.door.address);
+/** ZooKeeper's connection string. */
 export const zookeeper = cluster.zooKeeper();
+/** Addresses of the cluster's DNS servers. */
 export const dnsServers = cluster.core.map(({ address }) => address);
 const owner = pulumi.output({ username: cluster.identity.username, password: cluster.identity.password });
+/** Secret: `username` and `password` of the admin, and of the read-only `viewer`. */
 export const credentials = pulumi.secret(owner.apply((login) => ({ ...login, viewer: viewerOf(login) })));
-/** What the frameworks of `drover:frameworks` show to Mesos, by name. */
+/** Secret: `principal` and `secret` of each of `drover:frameworks`, or null without internal authentication. */
 export const frameworks =
   cluster.logins?.apply((logins) =>
     Object.fromEntries(Object.keys(environment.frameworks).map((name) => [name, logins.framework(name)])),
   ) ?? null;
-/** During a rotation there are two. */
+/** The cluster's CA certificate in PEM. During a rotation there are two. */
 export const caCertificate = cluster.identity.authorities;
+/** Secret: `user`, `privateKey` and `bastion` for logging in to machines. */
 export const ssh = pulumi.secret({
   user: adminUser,
   privateKey: cluster.identity.sshPrivateKey,

@@ -13,7 +13,7 @@ export class EnvironmentFile {
   ) {
     this.document = parseDocument(shipped);
     if (this.document.errors[0]) throw this.document.errors[0];
-    this.document.commentBefore = ` The environment ${name}, made by \`npm run init\`. Every key is described in stacks/schema.ts.`;
+    this.document.commentBefore = ` The environment ${name}, created by \`drover init\`. docs/configuration.md describes every key.`;
     // The first comment of a file belongs to its first key.
     if (isMap(this.document.contents)) this.document.contents.commentBefore = undefined;
   }

@@ -24,7 +24,7 @@ export const containerLimits = containerRule(
 
 /** Docker does not start an on-failure container again after the machine has. */
 export const containerRestart = containerRule(
-  { name: "container-restart", description: "Every container comes back after a reboot.", level: "mandatory" },
+  { name: "container-restart", description: "Every container restarts after a reboot.", level: "mandatory" },
   ({ name, once, survivesReboot }) =>
     once || survivesReboot
       ? undefined
@@ -71,7 +71,7 @@ export const privileged = containerRule(
 export const confined = containerRule(
   {
     name: "confined",
-    description: "Services have a read-only root, named capabilities and no way to more; only listed ones are root.",
+    description: "Services have a read-only root and listed capabilities. Only listed services run as root.",
     level: "mandatory",
   },
   ({ name, standsForCloud, user, readOnly, dropped, securityOptions }, { environment }) => {

@@ -9,7 +9,7 @@ function variable(variables: readonly string[], name: string): string | undefine
 /** An even ensemble survives no more failures than the odd one below it; less than a majority lets two leaders be. */
 export const coreQuorum: StackRule = {
   name: "core-quorum",
-  description: "ZooKeeper and the masters have an odd number of members, and a majority decides.",
+  description: "ZooKeeper and the masters have an odd number of members and a majority quorum.",
   level: "mandatory",
   stack(resources: readonly Resource[], { environment }: Facts): Violation[] {
     const found: Violation[] = [];

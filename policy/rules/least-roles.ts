@@ -5,7 +5,7 @@ import type { StackRule } from "../rule";
 /** What a cloud allows a slave, it allows whoever becomes root there. */
 export const leastRoles: StackRule = {
   name: "least-roles",
-  description: "Machines may ask their cloud for images and the tasks' volumes, and for no more than that takes.",
+  description: "Machines have only the cloud permissions that they need for images and block volumes.",
   level: "mandatory",
   stack(resources, { environment }) {
     const core = machines(resources, environment).flatMap(({ role, resource }) => (role === "core" ? [resource] : []));

@@ -17,7 +17,7 @@ function isWorld(source: string): boolean {
 /** Everything else is reached through the front door, or through the bastion from listed networks. */
 export const openPorts: ResourceRule = {
   name: "open-ports",
-  description: "Nothing but the front door's ports is open to the world.",
+  description: "Only the load balancer's ports are open to the internet.",
   level: "mandatory",
   resource(resource, { environment }) {
     const allowed = [...environment.policy.openPorts, ...environment.frontDoor.ports];

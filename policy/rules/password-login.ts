@@ -5,7 +5,7 @@ import type { ResourceRule } from "../rule";
 /** Passwords can be guessed, and who may log in is decided by keys. */
 export const passwordLogin: ResourceRule = {
   name: "password-login",
-  description: "Nobody logs in to a machine by password.",
+  description: "SSH password login is disabled.",
   level: "mandatory",
   resource(resource, { environment }) {
     const machine = machineOf(resource, environment);

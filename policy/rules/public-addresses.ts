@@ -11,7 +11,7 @@ const isAllowed = (part: string) =>
 /** Who has no public address cannot be attacked from outside, whatever a firewall rule says. */
 export const publicAddresses: ResourceRule = {
   name: "public-addresses",
-  description: "Only the front door, the bastion and the way out have public addresses.",
+  description: "Only the load balancer, the bastion and the NAT gateway have public addresses.",
   level: "mandatory",
   resource(resource) {
     const part = partOf(resource) ?? resource.name;

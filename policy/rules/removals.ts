@@ -24,7 +24,7 @@ function removedSlaves(before: readonly Resource[], after: readonly Resource[], 
 /** What an update takes away is gone: a number that lost a digit must not empty a cluster. */
 export const removals: StackRule = {
   name: "removals",
-  description: "Removing many slaves at once, or any data volume, is confirmed.",
+  description: "Removing many slaves at once, or any data volume, needs confirmation.",
   level: "mandatory",
   stack(resources, facts) {
     const { recorded, environment } = facts;

@@ -20,7 +20,7 @@ function replacing(before: Resource, after: Resource): string[] {
 /** A volume under the same name may be another one. */
 export const replacedData: ResourceRule = {
   name: "replaced-data",
-  description: "Making a data volume again, without what is on it, is confirmed.",
+  description: "Replacing a data volume with an empty one needs confirmation.",
   level: "mandatory",
   resource(resource, { environment, recorded }) {
     if (!isDataVolume(resource, environment) || allowsDeleting(environment.policy, dataNameOf(resource))) return [];

@@ -7,7 +7,7 @@ const key = "drover.stack";
 /** What a sweep finds, a bill names, and an operator can tell apart. */
 export const tags: ResourceRule = {
   name: "tags",
-  description: "Everything that can be tagged says which stack it belongs to.",
+  description: "Every taggable resource is tagged with its stack.",
   level: "mandatory",
   resource(resource, { environment }) {
     const { name, inputs } = resource;
