@@ -16,7 +16,7 @@ function helpOf(command: Command): string {
   return `\`\`\`\n${text.trim()}\n\`\`\`\n`;
 }
 
-it("docs/commands.md is the program's own help; `npx vitest run --project fast cli/program -u` writes it", async () => {
+it("docs/commands.md is the program's own help; `npx vitest run --project unit cli/program -u` writes it", async () => {
   const drover = program();
   const parts = drover.commands.map((command) => `## drover ${command.name()}\n\n${helpOf(command)}`);
   const page = `# Commands\n\nMade from the program's own help, which a test compares.\n\n${helpOf(drover)}\n${parts.join("\n")}`;

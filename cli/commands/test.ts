@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Command } from "commander";
 import { examples, exitsWith } from "../command-line";
@@ -55,36 +55,54 @@ async function vitest(project: string, args: readonly string[]): Promise<Result>
   return { passed: report.numPassedTests, failures };
 }
 
+/** The projects of vitest.config.mts in each tier. */
+const standardTier = ["unit", "integration", "browser", "engine", "cluster"];
+const longFiles = ["long", "cluster-long"];
+const longTier = [...longFiles, "upgrade", "workloads", "faults", "openstack"];
+
+interface TestOptions {
+  only?: string;
+  all?: boolean;
+  long?: boolean;
+}
+
+function projectsOf({ only, all, long }: TestOptions): string[] {
+  // Release 0.1.0 had these three in one project.
+  if (only === "fast") return ["unit", "integration", "long"];
+  if (only) return [only];
+  return long ? longTier : [...standardTier, ...(all ? longFiles : [])];
+}
+
 export function addTest(drover: Command): void {
   drover
     .command("test")
-    .description("Check format, lint and types, then run the tests.")
-    .argument("[options...]", "for vitest")
-    .option("--all", "also the files *.long.test.ts")
-    .option("--only <project>", "of vitest.config.mts, with all its files; some run only this way")
+    .description("Lint, type-check and run the tests")
+    .argument("[options...]", "passed to vitest")
+    .option("--all", "also run the *.long.test.ts files")
+    .option("--long", "run the long tier instead: everything that `npm test` omits")
+    .option("--only <project>", "run one project of vitest.config.mts")
     .allowUnknownOption()
-    .addHelpText("after", examples("test", "test --all", "test --only workloads"))
+    .addHelpText("after", examples("test", "test --only unit", "test --long"))
     .action(exitsWith(test));
 }
 
-async function test(options: readonly string[], { only, all }: { only?: string; all?: boolean }): Promise<number> {
-  await setUp();
-  // Read by vitest.config.mts: projects do not heed the option --exclude.
-  if (!only && !all) process.env.DROVER_TEST_WITHOUT_LONG = "yes";
+async function test(options: readonly string[], selection: TestOptions): Promise<number> {
+  const { only, long } = selection;
+  // Unit tests need neither Docker nor Pulumi.
+  if (only === "unit") mkdirSync(stateDir, { recursive: true });
+  else await setUp();
   const results: Result[] = [];
   const check = async (name: string, command: string, args: readonly string[]) => {
     say(`check: ${name}`);
     const isPassed = (await runInTerminal(join(binaries, command), args)) === 0;
     results.push(isPassed ? { passed: 1, failures: [] } : { passed: 0, failures: [`check: ${name}`] });
   };
-  if (!only) {
+  if (!only && !long) {
     await check("format and lint", "biome", ["check", "--error-on-warnings", "."]);
     await check("types", "tsc", ["--noEmit"]);
     await check("types of the console's page", "tsc", ["--noEmit", "-p", "services/console/page"]);
   }
-  for (const project of only ? [only] : ["fast", "browser", "engine", "cluster", ...(all ? ["cluster-long"] : [])]) {
-    results.push(await vitest(project, options));
-  }
+  for (const project of projectsOf(selection)) results.push(await vitest(project, options));
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failures = results.flatMap((result) => result.failures);
   process.stdout.write(

@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import { edited, editsOf, environmentWithData, seed } from "./support/edits";
 import { testProject } from "./support/test-project";
 
-// test/program/environment-edits.test.ts tries every edit against mocks. This samples them through the real CLI.
+// test/program/environment-edits.integration.test.ts tries every edit against mocks. This samples them through the real CLI.
 
 const holdsData = /:(Volume|BlockVolume|GlusterVolume|MarathonApp)::/;
 

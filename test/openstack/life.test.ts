@@ -83,7 +83,7 @@ describe("the whole program, by Pulumi's own plugin", { timeout: 900_000 }, asyn
     expect([named(made), named(gone)]).toEqual([["drover-life-ops110"], ["drover-life-ops110"]]);
   });
 
-  it("a lost core machine comes back with its services, as docs/decisions/interruption.md says", async () => {
+  it("a lost core machine comes back with its services, as docs/operations.md says", async () => {
     const lost = (await inventory(owner)).find(({ kind, name }) => kind === "servers" && name.endsWith("ops120"));
     await asOperator(`server = cloud.compute.get_server('${lost?.id}')
 cloud.compute.delete_server(server)

@@ -14,6 +14,7 @@ const lists = [
   "components/clouds/index.ts",
   "policy/clouds/index.ts",
   "cli/init/clouds.ts",
+  "cli/commands/test.ts",
   "plugins/drover/data/clouds/index.ts",
 ];
 

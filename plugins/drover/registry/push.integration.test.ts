@@ -43,7 +43,7 @@ async function frontDoor(): Promise<{ url: string; door: Parameters<typeof openR
 it("an image gets to the registry by the front door, with the password only, and keeps its names here", async () => {
   const image = "example.org/drover-test/pushed:2";
   const archive = join(mkdtempSync(join(tmpdir(), "drover-push-")), "small.tar");
-  execFileSync("tar", ["-cf", archive, "-C", __dirname, "push.test.ts"]);
+  execFileSync("tar", ["-cf", archive, "-C", __dirname, "push.integration.test.ts"]);
   await docker("import", archive, image);
   rmSync(dirname(archive), { recursive: true });
   onTestFinished(async () => void (await docker("rmi", image)));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { quorum } from "../../stacks/environment";
-import { serviceNames } from "../../stacks/schema";
+import { serviceNames } from "../../stacks/settings/services";
 import { build, type ContainerInputs, containers, isMachine, ofType, shipped } from "./program";
 
 /** "NAME=value" lines as a map. */

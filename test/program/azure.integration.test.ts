@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { imageNames } from "../../stacks/schema";
+import { imageNames } from "../../stacks/settings/services";
 import { type Built, build, secrets, shipped } from "./program";
 
 /** The inputs of one resource, as loosely as JSON is. */

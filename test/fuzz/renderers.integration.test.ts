@@ -25,7 +25,7 @@ import { writeTestCertificate } from "../../templates/haproxy/test-certificate";
 import { fuzz, limitMs } from "./support/fuzz";
 
 // Whatever the schema of environments takes becomes files that their readers take. What apps bring to HAProxy is tried in
-// services/edge/labels/labels.test.ts.
+// services/edge/labels/labels.integration.test.ts.
 
 const directory = mkdtempSync(join(tmpdir(), "fuzz-renderers-"));
 const round = join(directory, "round");
