@@ -7,7 +7,7 @@ import { program } from "./program";
 /** What a page has of `drover …` and `npm run …`, in blocks and between backticks, up to where the shell takes over. */
 function commandsIn(page: string): string[] {
   const text = readFileSync(page, "utf8").replace(/<[\w -]+>|…/g, "some");
-  const found = text.matchAll(/(?:^ {4,}|`|\(|&& |\$ )(?:\.\/|npx )?((?:drover|npm run) [^`#|&;>)\n]+)/gm);
+  const found = text.matchAll(/(?:^|`|\(|&& |\$ )(?:\.\/|npx )?((?:drover|npm run) [^`#|&;>)\n]+)/gm);
   return [...found].map(([, line = ""]) => line.trim());
 }
 

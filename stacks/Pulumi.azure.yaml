@@ -4,7 +4,7 @@ config:
   drover:cloud: azure
   # Data disks are protected, and kept when the stack is destroyed. `test` would let them go.
   drover:purpose: production
-  # The cluster's DNS domain. It and every name below it must lead to the front door's address (docs/azure.md, step 5).
+  # The cluster's DNS domain. It and every name below it must lead to the front door's address (docs/azure.md).
   drover:domain: mesos.example.org
   # How many slaves: the capacity of the scale set `slave`.
   drover:slaves: "3"

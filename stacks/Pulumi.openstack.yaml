@@ -4,7 +4,7 @@ config:
   drover:cloud: openstack
   # Data volumes are protected, and kept when the stack is destroyed. `test` would let them go.
   drover:purpose: production
-  # The cluster's DNS domain. It and every name below it must lead to the front door's address (docs/openstack.md, step 5).
+  # The cluster's DNS domain. It and every name below it must lead to the front door's address (docs/openstack.md).
   drover:domain: mesos.example.org
   # How many slaves: instances slave-000, slave-001, …
   drover:slaves: "3"

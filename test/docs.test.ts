@@ -37,14 +37,24 @@ it("every page of docs/ is in the README's table, or in a page that is", () => {
     [...readFileSync(page, "utf8").matchAll(/\]\(([^)#:\s]+\.md)/g)].map(([, path = ""]) => join(dirname(page), path));
   const found = new Set(["README.md"]);
   for (const page of found) if (existsSync(page)) for (const next of linked(page)) found.add(next);
-  expect(files("docs/*.md", "docs/decisions/*.md").filter((page) => !found.has(page))).toEqual([]);
+  expect(files("docs/*.md", "docs/design/*.md").filter((page) => !found.has(page))).toEqual([]);
 });
 
 it("the messages in docs/troubleshooting.md are the program's own", () => {
-  const [ours = ""] = readFileSync("docs/troubleshooting.md", "utf8").split("## Pulumi by hand");
-  const messages = [...ours.matchAll(/^\| (?!message |what you see |---|\d{3} |a warning|the name is)(.+?) \|/gm)];
+  const [ours = ""] = readFileSync("docs/troubleshooting.md", "utf8").split("## Plain Pulumi");
+  const messages = [
+    ...ours.matchAll(/^\| (?!Message |Symptom |---|\d{3} |A certificate warning|The name does)(.+?) \|/gm),
+  ];
   expect(messages.length).toBeGreaterThan(30);
-  const program = files("cli/*.ts", "components/*.ts", "plugins/*.ts", "stacks/*.ts", "lib/*.ts", "templates/*.ts")
+  const program = files(
+    "cli/*.ts",
+    "services/volumes/*.ts",
+    "components/*.ts",
+    "plugins/*.ts",
+    "stacks/*.ts",
+    "lib/*.ts",
+    "templates/*.ts",
+  )
     .map((file) => readFileSync(file, "utf8"))
     .join("\n");
   const parts = messages.flatMap(([, message = ""]) => message.split("…").map((part) => part.trim()));

@@ -7,7 +7,7 @@ import { type Outputs, outputs, stackExists } from "../system/stack";
 export async function runningOutputs(stack: string): Promise<Outputs> {
   // Who has logged in must not be told to make a cluster that is there.
   if (savedLogin(stack) && !(existsSync(binDir) && (await stackExists(stack)))) {
-    throw new Error(`this needs the state of ${stack}, which is not here; docs/users.md says what a login can do`);
+    throw new Error(`this needs the state of ${stack}, which is not here; docs/security.md says what a login can do`);
   }
   if (!existsSync(binDir)) {
     throw new Error(`nothing is set up in this clone yet: \`npm run up -- ${stack}\` does it, and brings ${stack} up`);

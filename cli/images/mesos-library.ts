@@ -20,7 +20,7 @@ export async function checkArchitecture(): Promise<void> {
   const architecture = (await exec("docker", ["version", "-f", "{{.Server.Arch}}"], { limitMs: 10_000 })).trim();
   if (architecture === "amd64") return;
   throw new Error(
-    `Apache Mesos is published for x86-64 only, and this Docker engine runs on ${architecture}. Clone Drover on an x86-64 computer, virtual machine or remote Docker host, and run it there: docs/computers.md`,
+    `Apache Mesos is published for x86-64 only, and this Docker engine runs on ${architecture}. Clone Drover on an x86-64 computer, virtual machine or remote Docker host, and run it there: docs/docker.md`,
   );
 }
 

@@ -23,6 +23,10 @@ export function licenceProblems({ packages, parts }: Pick<Contents, "packages" |
     ...packages
       .filter(({ section }) => section.includes("/"))
       .map(({ name, section }) => `${name} is from ${section}, not from Debian's main archive: do without it`),
-    ...(bare.length > 0 ? [`${docFolder} lacks the licences of ${some(bare)}: see docs/decisions/supply.md`] : []),
+    ...(bare.length > 0
+      ? [
+          `${docFolder} lacks the licences of ${some(bare)}: run \`docker rmi debian:bookworm-slim\`, then \`drover sbom\` to rebuild the images`,
+        ]
+      : []),
   ];
 }

@@ -11,7 +11,7 @@ export interface EngineInfo {
 const defaultSocket = "unix:///var/run/docker.sock";
 
 const useLocal =
-  "Use a Docker engine of this computer's own (`sudo apt-get install docker.io`, then `docker context use default`), or a Linux virtual machine: docs/computers.md.";
+  "Use a Docker engine of this computer's own (`sudo apt-get install docker.io`, then `docker context use default`), or a Linux virtual machine: docs/docker.md.";
 
 /**
  * Why machines cannot run as containers of a Docker engine: their addresses must be reached from this computer.
@@ -47,7 +47,7 @@ export async function checkEngine(): Promise<void> {
 export function platformProblem(platform: string): string | undefined {
   if (platform === "linux") return undefined;
   const name = platform === "darwin" ? "macOS" : platform;
-  return `Drover runs on Linux, and this is ${name}: use a Linux virtual machine with 8 GB of memory or more, and clone the repository in there: docs/computers.md.`;
+  return `Drover runs on Linux, and this is ${name}: use a Linux virtual machine with 8 GB of memory or more, and clone the repository in there: docs/docker.md.`;
 }
 
 /**

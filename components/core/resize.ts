@@ -23,7 +23,7 @@ export function coreVersion(
   return new CoreVersion("core-version", { images }, opts);
 }
 
-/** The order in which a cluster gets more core machines or fewer (docs/decisions/core-size.md), or another version. */
+/** The order in which a cluster gets more core machines or fewer (docs/design/updates.md), or another version. */
 export interface Resize {
   /** How often that has happened. */
   resizes: pulumi.Output<number>;

@@ -1,4 +1,4 @@
-# Apache Mesos 1.11.0 out of the library that its project published; docs/decisions/mesos.md tells how and why.
+# Apache Mesos 1.11.0 out of the library that its project published; docs/design/mesos.md tells how and why.
 #
 # Run contract
 #   command  mesos-master or mesos-agent, with upstream's flags as MESOS_NAME or --name=value; --help lists them

@@ -3,7 +3,7 @@ import type { EdgePaths } from "./base";
 import { filePath } from "./syntax";
 
 /**
- * The converter `lua.audit`, which adds its input to the audit log; docs/decisions/audit.md says why it is not `log`.
+ * The converter `lua.audit`, which adds its input to the audit log; docs/design/authentication.md says why it is not `log`.
  * A line begins with its break, so that one which was cut off does not spoil the next.
  */
 export function auditScript({ routesDir }: EdgePaths): string {

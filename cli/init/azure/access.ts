@@ -60,7 +60,7 @@ async function groupFinding(subscription: Subscription, group: string): Promise<
   const ok = status === 404;
   const text = ok
     ? `${group} is free`
-    : `${group} is there already: name another in azure.resourceGroup, take it in (docs/azure.md, step 8), or remove it with all its disks: az group delete --name ${group}`;
+    : `${group} is there already: name another in azure.resourceGroup, take it in (docs/azure.md), or remove it with all its disks: az group delete --name ${group}`;
   return { what: "resource group", ok, text };
 }
 

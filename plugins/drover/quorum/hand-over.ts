@@ -45,7 +45,7 @@ async function freeze(store: Store, { core, timeoutSeconds }: Ensemble, tell: Pr
 }
 
 /**
- * Leaves all former members stopped, and everything they knew on each of the next ones (docs/decisions/core-size.md).
+ * Leaves all former members stopped, and everything they knew on each of the next ones (docs/design/updates.md).
  * Until it has ended the former members may go on as if nothing had happened, and that is how it begins again.
  */
 export async function handOver(former: Ensemble, next: readonly SshTarget[], tell: Progress): Promise<void> {

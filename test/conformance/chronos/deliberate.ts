@@ -1,6 +1,6 @@
 import type { Deliberate } from "../recorded";
 
-/** What the original drops or reads as something else, and is refused here. */
+/** Definitions that upstream drops or misreads, and Drover rejects. */
 const refused = [
   ...["bools-words", "constraint-unknown", "constraint-unknown-3", "docker-no-image", "fetch-no-uri", "gpus"],
   ...["last-success-nonsense", "max-completion-negative", "name-null", "owner-list", "resources-negative"],
@@ -14,50 +14,53 @@ const refused = [
   ],
 ].join("|");
 
-/** Where answers differ from the original's; docs/chronos.md tells readers the same. */
+/** Deliberate differences from upstream. Each `why` is a cell in docs/chronos.md. */
 export const deliberate: readonly Deliberate[] = [
   // All folders.
-  { where: /: "" \| \{"status":/, why: "errors say what is wrong, in JSON" },
-  { where: / status: 500 \| "400 /, why: "a mistake in a request is no fault of the server" },
-  { where: / status: 406 \| "20/, why: "who cannot name what it gets gets it all the same" },
-  { where: /\(wtf bro\)/, why: "without the remark" },
-  { where: /Job '\w+' not found/, why: "one wording for all calls" },
+  { where: /: "" \| \{"status":/, why: "A JSON message" },
+  { where: / status: 500 \| "400 /, why: "400 with the cause" },
+  { where: / status: 406 \| "20/, why: "The header is ignored" },
+  { where: /\(wtf bro\)/, why: "The message alone" },
+  { where: /Job '\w+' not found/, why: "One message" },
   // Requests.
-  { where: /^empty\/(info|leader-old|unprefixed-jobs) status: 404/, why: "the paths of 2.x are served as well" },
-  { where: /^bodies\/old-path-post status: 404/, why: "the paths of 2.x are served as well" },
-  { where: /^empty\/scheduler-slash status: 405 \| "404/, why: "nothing is there" },
-  { where: /^bodies\/iso8601-(trailing|twice) status: 204/, why: "nothing behind the job is overlooked" },
-  { where: /^bodies\/iso8601-type-text-json status: 415/, why: "JSON for both kinds of jobs" },
-  { where: /^empty\/root status: 404/, why: "there is a page; the recorded one had none" },
-  { where: /^empty\/logging status: 200/, why: "there are no Java loggers to set" },
-  { where: /^progress\/data(-empty)? status: 204 .*has no task/, why: "counted only for tasks in the job's history" },
+  { where: /^empty\/(info|leader-old|unprefixed-jobs) status: 404/, why: "Served" },
+  { where: /^bodies\/old-path-post status: 404/, why: "Served" },
+  { where: /^empty\/scheduler-slash status: 405 \| "404/, why: "404: no such path" },
+  { where: /^bodies\/iso8601-(trailing|twice) status: 204/, why: "Trailing text is rejected" },
+  { where: /^bodies\/iso8601-type-text-json status: 415/, why: "Accepted for all jobs" },
+  { where: /^empty\/root status: 404/, why: "A web page" },
+  { where: /^empty\/logging status: 200/, why: "404: no loggers" },
+  { where: /^progress\/data(-empty)? status: 204 .*has no task/, why: "The unknown task is rejected" },
   // Definitions.
-  { where: /^definitions\/name-dot(\.read)? /, why: "clients could not name it in a URL, to remove it" },
-  { where: /^ending\/(self-parent|cycle-of-two) status: 204/, why: "refused; there it ends the server" },
-  { where: /^ending\/(empty|negative)-period.* status: 204/, why: "the job would do something else than it says" },
+  { where: /^definitions\/name-dot(\.read)? /, why: "Rejected, since no URL could delete it" },
+  { where: /^ending\/(self-parent|cycle-of-two) status: 204/, why: "The cycle is rejected" },
+  { where: /^ending\/(empty|negative)-period.* status: 204/, why: "Rejected with the field's name" },
   {
     where: new RegExp(`^definitions/(${refused})(\\.read)? status: 20`),
-    why: "refused by name: the job would do something else than it says",
+    why: "Rejected with the field's name",
   },
-  { where: /^definitions\/(docker-lower|schedule-compact) status: [45]00/, why: "read as they are meant" },
-  { where: /^definitions\/constraint-lower\.read /, why: "read as they are meant" },
-  { where: /^definitions\/empty-start-disabled\.read \/schedule/, why: "the time that it means is written down" },
-  { where: /^definitions\/docker-networks\.read .*Port: "/, why: "numbers, as they were sent" },
-  { where: /^definitions\/(nulls|zone-null)\.read \/\w+: "null"/, why: "means that the field is left out" },
-  { where: /^definitions\/schedule-null status: 400/, why: "means that the field is left out" },
-  { where: /^definitions\/async\.read \/async/, why: "a field of 2.x that counts here" },
-  { where: /^definitions\/schedule-cron status: 400/, why: "cron expressions are accepted" },
-  { where: /^definitions\/zone-(nonsense|offset)(\.read)? status: 20/, why: "unknown time zones are rejected" },
-  { where: /^ending\/update-to-nonsense-zone status: 204/, why: "unknown time zones are rejected" },
+  { where: /^definitions\/(docker-lower|schedule-compact) status: [45]00/, why: "Accepted as intended" },
+  { where: /^definitions\/constraint-lower\.read /, why: "Accepted as intended" },
+  { where: /^definitions\/empty-start-disabled\.read \/schedule/, why: "The start time is filled in" },
+  { where: /^definitions\/docker-networks\.read .*Port: "/, why: "Returned as numbers" },
+  { where: /^definitions\/(nulls|zone-null)\.read \/\w+: "null"/, why: "Treated as omitted" },
+  { where: /^definitions\/schedule-null status: 400/, why: "Treated as omitted" },
+  { where: /^definitions\/async\.read \/async/, why: "Supported, as in Chronos 2" },
+  { where: /^definitions\/schedule-cron status: 400/, why: "Cron is supported" },
+  {
+    where: /^definitions\/zone-(nonsense|offset)(\.read)? status: 20/,
+    why: "Rejected; stored jobs keep running in UTC",
+  },
+  { where: /^ending\/update-to-nonsense-zone status: 204/, why: "Rejected; stored jobs keep running in UTC" },
   // Updates.
-  { where: /^updates\/(3|4)-/, why: "checked as a new job is" },
-  { where: /^updates\/8-unknown-parent \/message/, why: "names the parents" },
-  { where: /^updates\/(9-no-parents|b-self) \/message/, why: "the same as for a new job" },
-  { where: /^updates\/a-cycle\.csv /, why: "changes nothing" },
+  { where: /^updates\/(3|4)-/, why: "Validated like a new job" },
+  { where: /^updates\/8-unknown-parent \/message/, why: "The message names them" },
+  { where: /^updates\/(9-no-parents|b-self) \/message/, why: "The messages of a new job" },
+  { where: /^updates\/a-cycle\.csv /, why: "Rejected without a change" },
   // Runs.
-  { where: /^runs\/fail-then-good \/disabled: false/, why: "has no repetition left; there it becomes endless" },
+  { where: /^runs\/fail-then-good \/disabled: false/, why: "Finishes" },
   // Dependencies.
-  { where: /^dependencies\/create-unknown-parent\.read status/, why: "shown, so that it can be mended or deleted" },
-  { where: /^dependencies\/delete-[23]-.*-jobs \//, why: "keep all their fields" },
-  { where: /^dependencies\/delete-[23]-.*-summary \/jobs\/[02]\//, why: "a child keeps its other parents" },
+  { where: /^dependencies\/create-unknown-parent\.read status/, why: "Listed, so it can be fixed or deleted" },
+  { where: /^dependencies\/delete-[23]-.*-jobs \//, why: "Keep all fields" },
+  { where: /^dependencies\/delete-[23]-.*-summary \/jobs\/[02]\//, why: "The child keeps its other parents" },
 ];

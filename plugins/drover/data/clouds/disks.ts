@@ -4,7 +4,7 @@ import type { PlannedDisk, RecordedResource } from "../plan";
 /** A core machine's data, or a declared block volume. */
 export type Content = { host: string } | { volume: string };
 
-/** The resources in which a cloud keeps data. test/program/data-plan.test.ts compares this with what it creates. */
+/** The resources in which a cloud keeps data. test/program/data-plan.integration.test.ts compares this with what it creates. */
 export interface CloudDisks {
   planned(environment: Environment): PlannedDisk[];
   /**
