@@ -55,9 +55,14 @@ async function expectDataKept(project: Project, state: State): Promise<string[]>
 
   const { ok, output } = await project.run("preview", "--json", "--show-sames", "--show-replacement-steps");
   expect(ok, output.slice(-6000)).toBe(true);
-  const steps = (JSON.parse(output) as { steps: { op: string; urn: string }[] }).steps.filter(holdsData);
+  const allSteps = (JSON.parse(output) as { steps: { op: string; urn: string }[] }).steps;
+  const steps = allSteps.filter(holdsData);
   const losses = steps.filter(({ op }) => !["same", "update", "create"].includes(op));
   expect(losses.map(({ op, urn }) => `${op} ${urn}`)).toEqual([]);
+
+  // Users pass resource names to --target and --replace. Only a slave's image disk is named after its content.
+  const gone = allSteps.filter(({ op }) => op === "delete").map(nameOf);
+  expect(gone.filter((name) => !/^slave-\d+-images-/.test(name))).toEqual([]);
 
   const names = resourcesIn(state).filter(holdsData).map(nameOf);
   expect(missing(names, steps.filter(({ op }) => op !== "create").map(nameOf))).toEqual([]);
