@@ -1,3 +1,4 @@
+import { howToAllow } from "../../../stacks/delete-data";
 import { removeInodeGuard } from "../../../templates/storage/inode-guard";
 import { replaceLostBricks, startAndHeal } from "../gluster/heal";
 import { formPool } from "../gluster/pool";
@@ -5,6 +6,7 @@ import { type Reserve, reserveBlocks, reserveSpace } from "../gluster/reserve";
 import { detachOthers, setBricks } from "../gluster/resize";
 import { GlusterServer } from "../gluster/server";
 import { createVolume, healWholeFolders, setOptions, setQuotas, type WantedVolume } from "../gluster/volume";
+import { mayDelete } from "../server/operation";
 import type { Progress } from "../server/progress";
 import type { Failure, ResourceHandler } from "../server/resource";
 import type { SshTarget } from "../ssh/connection";
@@ -122,8 +124,17 @@ export const glusterVolume: ResourceHandler<GlusterVolumeInputs, Record<string, 
     const options = Object.keys(olds.options).map((option) => [option, info.options[option] ?? ""]);
     return { ...olds, options: Object.fromEntries(options) } as Known;
   },
-  async remove(olds, progress) {
-    if (!olds.retain) await removeVolume(olds, progress);
+  async remove(olds, progress, operation) {
+    if (olds.retain) return;
+    if (operation?.kind === "update") {
+      // `--replace` deletes a resource after creating it again, and both are the same volume.
+      if (operation.environment.sharedVolume.enabled) return;
+      const name = `shared-volume:${olds.name}` as const;
+      if (!mayDelete(operation, name)) {
+        throw new Error(`the shared volume ${olds.name} was kept. ${howToAllow(operation.environment.name, [name])}`);
+      }
+    }
+    await removeVolume(olds, progress);
   },
 };
 
