@@ -65,3 +65,11 @@ test("a mount whose Unmount never comes blocks neither the next container nor ot
   await slave.sh("docker kill next");
   await slave.released("orphan");
 });
+
+test("a volume that is grown from outside the slave grows under its running container", async () => {
+  await slave.control("store make growing size=1 fs=xfs");
+  await slave.run("growing", "sleep 600", "-d", "--name=user");
+  await slave.control("store make growing size=3 fs=xfs");
+  const sizeMb = async () => Number(await slave.sh("docker exec user busybox df -m /data | awk 'END { print $2 }'"));
+  await waitFor("the larger file system", async () => (await sizeMb()) > 2900, 60_000, 500);
+});

@@ -110,17 +110,6 @@ test.each(["ext4", "xfs"])("a damaged %s volume is not formatted again, and fsck
   await slave.sh(`docker volume rm ${name}`);
 });
 
-test("a volume that is grown from outside the slave grows under its running container", async () => {
-  await slave.control("store make growing size=1 fs=xfs");
-  await slave.run("growing", "sleep 600", "-d", "--name=user");
-  await slave.control("store make growing size=3 fs=xfs");
-  const sizeMb = async () => Number(await slave.sh("docker exec user busybox df -m /data | awk 'END { print $2 }'"));
-  await waitFor("the larger file system", async () => (await sizeMb()) > 2900, 60_000, 500);
-  await slave.sh("docker rm -f user");
-  await unused("growing");
-  await slave.sh("docker volume rm growing");
-});
-
 test("an interrupted mkfs.xfs is repeated although it has written its signature", async () => {
   await slave.sh("docker volume create -d rexray -o fs=xfs unfinished");
   await slave.sh(`cd ${slave.folderOf("unfinished")}
