@@ -14,6 +14,7 @@ const world = vi.hoisted(() => ({
   existing: 0,
   /** Changes that somebody else has prepared. */
   pending: [] as Step[],
+  policy: { deleteData: [] as string[], confirmRemoval: false },
   isOverloaded: false,
   obstacles: [] as string[],
   duringEvacuation: () => {},
@@ -31,7 +32,11 @@ vi.mock("../system/paths", async (original) => ({
 vi.mock("../system/progress");
 vi.mock("../system/stack", () => ({
   environments: () => ["ci"],
-  stackEnvironment: () => ({ pools: [], slaves: Array.from({ length: world.inFile }, (_, n) => slave(n)) }),
+  stackEnvironment: () => ({
+    pools: [],
+    policy: world.policy,
+    slaves: Array.from({ length: world.inFile }, (_, n) => slave(n)),
+  }),
 }));
 vi.mock("../stack/lock", () => ({ withStackLock: (_stack: string, work: () => unknown) => work() }));
 vi.mock("../stack/deployment", async (original) => ({ ...(await original<object>()), exportState: async () => ({}) }));
@@ -84,7 +89,7 @@ const volumeDeletion = { op: "delete", urn: "urn::pgdata" };
 
 beforeEach(() => {
   Object.assign(world, untouched, { inOutputs: 3, pending: [], obstacles: [], duringEvacuation: () => {} });
-  Object.assign(world, { isOverloaded: false, updateFails: false });
+  Object.assign(world, { isOverloaded: false, updateFails: false, policy: { deleteData: [], confirmRemoval: false } });
   forgetChange("ci");
 });
 afterAll(() => rmSync(stateDir, { recursive: true }));
@@ -102,6 +107,18 @@ it.each([
   await autoscale();
   expect(world).toMatchObject({ inFile: wanted, existing: wanted, updates: 1 });
 });
+
+it.each([{ confirmRemoval: true }, { deleteData: ["slave:slave-002"] }, { deleteData: ["pool:slave"] }])(
+  "removes no slave while the file permits data loss with %j, but adds one",
+  async (permission) => {
+    Object.assign(world.policy, permission);
+    await expect(autoscale()).rejects.toThrow(/permits deleting persistent volumes/);
+    expect(world).toMatchObject(untouched);
+    world.isOverloaded = true;
+    await autoscale();
+    expect(world.existing).toBe(4);
+  },
+);
 
 it("keeps a slave whose tasks cannot move", async () => {
   world.obstacles = ["/web cannot move"];

@@ -3,6 +3,7 @@ import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
 import { moveApps, tasksOn } from "../../plugins/drover/drain/tasks";
+import { describeVolume, readVolumeInventory, volumesOnSlave } from "../../plugins/drover/drain/volume-inventory";
 import {
   type AgentEntry,
   strandedWorkloads,
@@ -43,26 +44,30 @@ export class Evacuation {
   /** Why the slaves cannot be emptied now. Changes nothing. */
   async obstacles(): Promise<string[]> {
     const request = { method: "POST", body: { type: "GET_AGENTS" } };
-    const [{ get_agents }, workloads, { frameworkId }, present] = await Promise.all([
+    const [{ get_agents }, workloads, { frameworkId }, present, inventory] = await Promise.all([
       this.cluster.ask<{ get_agents: { agents?: AgentEntry[] } }>("mesos", "/api/v1", request),
       this.workloads(),
       this.cluster.marathon.info(),
       this.present(),
+      readVolumeInventory(this.mesos, this.cluster.marathon),
     ]);
+    // Of all slaves: one that is switched off is not present, and still has its volumes.
+    const volumes = this.slaves.flatMap((slave) =>
+      volumesOnSlave(inventory, slave).map(
+        (volume) => `${slave.hostname} has the persistent volume ${describeVolume(volume)}`,
+      ),
+    );
     const pinned = await Promise.all(
-      present.map(async ({ slave, agent }) => {
+      present.map(async ({ slave }) => {
         const others = (await tasksOn(this.cluster.link.dial, slave)).filter((t) => t.frameworkId !== frameworkId);
-        return [
-          ...(agent.volumes.length > 0 ? [`${slave.hostname} has persistent volumes`] : []),
-          ...others.map(({ name }) => `${name} is running on ${slave.hostname}, and only Marathon's tasks can move`),
-        ];
+        return others.map(({ name }) => `${name} is running on ${slave.hostname}, and only Marathon's tasks can move`);
       }),
     );
     const stranded = strandedWorkloads(get_agents.agents ?? [], workloads, this.addresses).map(({ id, reasons }) => {
       const why = reasons.map((reason) => lacking[reason] ?? `accepts it (${reason})`).join(" and ");
       return `${id} cannot move: no other slave ${why || "is in service"}`;
     });
-    return [...pinned.flat(), ...stranded];
+    return [...volumes, ...pinned.flat(), ...stranded];
   }
 
   /**
@@ -71,7 +76,6 @@ export class Evacuation {
    */
   async run(timeoutSeconds: number): Promise<void> {
     const present = await this.present();
-    if (present.length === 0) return;
     for (const { agent } of present) await this.mesos.deactivate(agent.id);
     // Checked again now that no further task can arrive.
     const obstacles = await this.obstacles();

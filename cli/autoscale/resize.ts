@@ -20,6 +20,16 @@ export async function reactivate(stack: string): Promise<void> {
   else noteChange(stack, { to, leaving: [], abandonedMs });
 }
 
+/** A permission left in the file would switch off the provider's own check of a slave's volumes, with nobody watching. */
+function assertNoDataLossPermitted(stack: string): void {
+  const { confirmRemoval, deleteData } = stackEnvironment(stack).policy;
+  if (!confirmRemoval && !deleteData.some((name) => /^(slave|pool):/.test(name))) return;
+  const setting = `drover:policy.${confirmRemoval ? "confirmRemoval" : "deleteData"}`;
+  throw new Error(
+    `cannot remove a slave of ${stack}: ${setting} permits deleting persistent volumes\nAutoscale never deletes data. Remove that setting from the environment's file.`,
+  );
+}
+
 /** @throws Error when the slaves cannot be emptied; the file then has the former number */
 async function evacuate(stack: string, change: OwnChange): Promise<void> {
   const { to, leaving } = change;
@@ -57,8 +67,9 @@ async function update(stack: string, prepare: () => Promise<void>): Promise<numb
   }
 }
 
-async function assertAsPlanned(stack: string, { to, plan = [] }: OwnChange): Promise<void> {
+async function assertAsPlanned(stack: string, { to, leaving, plan = [] }: OwnChange): Promise<void> {
   assertNoSteps(stack, unplanned(await previewWith(stack, to), plan));
+  if (leaving.length > 0) assertNoDataLossPermitted(stack);
 }
 
 /**
@@ -66,8 +77,9 @@ async function assertAsPlanned(stack: string, { to, plan = [] }: OwnChange): Pro
  * @param from the number that the cluster has
  * @returns the exit code
  */
-export function resize(stack: string, from: number, to: number): Promise<number> {
+export async function resize(stack: string, from: number, to: number): Promise<number> {
   const { slaves } = stackEnvironment(stack);
+  if (to < from) assertNoDataLossPermitted(stack);
   return update(stack, async () => {
     say(`${stack}: checking that no other change is pending`);
     // In this order, an edit made between the two previews cannot get into the plan unnoticed.

@@ -1,0 +1,38 @@
+import { expect, it, vi } from "vitest";
+import type { Cluster } from "../cluster/cluster";
+import { Evacuation } from "./evacuation";
+
+vi.mock("../cluster/ssh-targets");
+// As Mesos answers once it has dropped a slave that is switched off.
+vi.mock("../../plugins/drover/drain/mesos-operator", () => ({
+  MesosOperator: class {
+    agentOf = async () => undefined;
+    registeredAgents = async () => [];
+  },
+}));
+
+const slave = { hostname: "slave-001", address: "10.0.0.21" };
+
+function evacuationWith(persistentVolumes: () => Promise<object[]>): Evacuation {
+  const marathon = { apps: async () => [], call: async () => [], info: async () => ({}), persistentVolumes };
+  const cluster = { link: {}, marathon, ask: async () => ({ get_agents: {} }) };
+  return new Evacuation(cluster as unknown as Cluster, [slave]);
+}
+
+const volumeOn = (host: string) => async () => [{ persistenceIds: ["db#data#1"], host, agentId: "a", attributes: [] }];
+
+it("keeps a slave that is switched off and has a suspended app's volume", async () => {
+  const evacuation = evacuationWith(volumeOn(slave.address));
+  const obstacle = 'slave-001 has the persistent volume "data" of app /db (db#data#1)';
+  expect(await evacuation.obstacles()).toEqual([obstacle]);
+  await expect(evacuation.run(0)).rejects.toThrow(obstacle);
+});
+
+it("keeps such a slave while its volumes cannot be listed", async () => {
+  const evacuation = evacuationWith(() => Promise.reject(new Error("no leader")));
+  await expect(evacuation.run(0)).rejects.toThrow("Marathon does not answer (no leader)");
+});
+
+it("lets such a slave go when the volumes are on other slaves", async () => {
+  await expect(evacuationWith(volumeOn("10.0.0.20")).run(0)).resolves.toBeUndefined();
+});
