@@ -44,3 +44,12 @@ it("accepts an Azure resource group of 90 characters and keeps the slaves' group
   const { azure } = read(`azure: { location: x, resourceGroup: ${name}, image: { version: v1 } }`).environment;
   expect(resourceGroups("shop", azure?.resourceGroup)).toEqual({ main: name, slaves: `${"g".repeat(83)}-slaves` });
 });
+
+it("warns of policy.confirmRemoval while it is on, and keeps its effect", () => {
+  for (const spelling of ["true", "yes"]) {
+    const { environment, warnings } = read(`policy: { confirmRemoval: ${spelling} }`);
+    expect(environment.policy.confirmRemoval).toBe(true);
+    expect(warnings).toEqual([expect.stringMatching(/line 3: drover:policy.confirmRemoval is deprecated.*deleteData/)]);
+  }
+  expect(read("policy: { confirmRemoval: false }").warnings).toEqual([]);
+});

@@ -1,4 +1,4 @@
-import { valueAt } from "./spellings";
+import { converted, valueAt } from "./spellings";
 
 /** Settings of earlier releases that have no effect any more. `values` lists those that were valid, if it was a choice. */
 const removed: readonly { setting: string; values?: readonly string[]; why: string }[] = [
@@ -38,6 +38,15 @@ function renameLookFirst(raw: Settings): string[] {
   return ["drover:policy.lookFirst is deprecated; use drover:policy.previewFirst"];
 }
 
+/** It keeps its effect. */
+function warnOfConfirmRemoval(raw: Settings): string[] {
+  const { confirmRemoval } = mapAt(raw, "policy");
+  if (confirmRemoval !== true && converted(confirmRemoval, "boolean") !== true) return [];
+  return [
+    "drover:policy.confirmRemoval is deprecated, because it permits deleting any disk or volume without naming it; use drover:policy.deleteData, and drover:policy.maximumRemovedShare to remove many slaves",
+  ];
+}
+
 function raiseCpuLimits(raw: Settings): string[] {
   const { former, current } = minimumCpus;
   return Object.keys(mapAt(raw, "limits")).flatMap((service) => {
@@ -69,5 +78,7 @@ function escapeUrls(raw: Settings): string[] {
  * @returns a one-line warning for each
  */
 export function upgradeSettings(raw: Settings): string[] {
-  return [dropRemoved, renameLookFirst, raiseCpuLimits, escapeUrls].flatMap((upgrade) => upgrade(raw));
+  return [dropRemoved, renameLookFirst, warnOfConfirmRemoval, raiseCpuLimits, escapeUrls].flatMap((upgrade) =>
+    upgrade(raw),
+  );
 }

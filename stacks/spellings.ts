@@ -6,7 +6,8 @@ import type { Source } from "./configuration-error";
 
 const decimal = /^-?(0|[1-9]\d*)(\.\d+)?$/;
 
-function converted(value: unknown, expected: string): unknown {
+/** A value as the expected type; undefined when it is no spelling of that type. */
+export function converted(value: unknown, expected: string): unknown {
   if (expected === "string" && (typeof value === "number" || typeof value === "boolean")) return String(value);
   if (typeof value !== "string") return undefined;
   if (expected === "number") return decimal.test(value) ? Number(value) : undefined;
