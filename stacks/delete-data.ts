@@ -16,9 +16,9 @@ export interface DeletePermission {
   readonly confirmRemoval: boolean;
 }
 
-/** Whether the policy permits deleting the named data. `confirmRemoval` covers everything except apps. */
+/** Whether the policy permits deleting the named data. `confirmRemoval` covers neither apps nor the shared volume. */
 export function allowsDeleting({ deleteData, confirmRemoval }: DeletePermission, name: DataName): boolean {
-  return deleteData.includes(name) || (confirmRemoval && !name.startsWith("app:"));
+  return deleteData.includes(name) || (confirmRemoval && /^(volume|disk|slave|pool):/.test(name));
 }
 
 /** The last sentence of a refusal: the exact flag and setting that permit the deletion. */

@@ -41,10 +41,10 @@ it.each(["postgis", "volume:*", "app:db", "slave:", "tape:a"])("rejects %s in dr
   expect(() => environmentIn("ci", addDeleteData(yaml, [name as never]))).toThrow(/deleteData.*volume:<name>/);
 });
 
-it("permits only the named data, and with confirmRemoval everything except apps", () => {
+it("permits only the named data, and with confirmRemoval everything except apps and the shared volume", () => {
   const named = { deleteData: ["volume:a"], confirmRemoval: false };
   const confirmed = { deleteData: [], confirmRemoval: true };
-  const names = ["volume:a", "volume:b", "slave:a", "pool:a", "app:/a"] as const;
+  const names = ["volume:a", "volume:b", "slave:a", "pool:a", "disk:a", "app:/a", "shared-volume:a"] as const;
   expect(names.filter((name) => allowsDeleting(named, name))).toEqual(["volume:a"]);
-  expect(names.filter((name) => !allowsDeleting(confirmed, name))).toEqual(["app:/a"]);
+  expect(names.filter((name) => !allowsDeleting(confirmed, name))).toEqual(["app:/a", "shared-volume:a"]);
 });
