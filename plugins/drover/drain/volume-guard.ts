@@ -46,8 +46,10 @@ async function findVolumes(
     } catch (error) {
       const { message } = error as Error;
       if (Date.now() >= deadline) {
+        // Naming a slave would not help: its drain needs the same services.
+        const override = name.startsWith("pool:") ? `. ${howToAllow(stack, [name])}` : "";
         throw new Error(
-          `cannot ${action}, because its persistent volumes are unknown: ${message}. It was not changed. Check the cluster with \`drover status ${stack}\` and retry. ${howToAllow(stack, [name])}`,
+          `cannot ${action}, because its persistent volumes are unknown: ${message}. It was not changed. Check the cluster with \`drover status ${stack}\` and retry${override}`,
         );
       }
       progress(`checking the persistent volumes of ${name}: ${message}`);

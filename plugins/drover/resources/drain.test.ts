@@ -94,9 +94,7 @@ it("deletes an unreachable slave that has no volume", async () => {
 
 it("keeps a slave when neither Mesos nor Marathon knows its volumes", async () => {
   cluster.down = [marathonPort];
-  await expect(remove(second, update)).rejects.toThrow(
-    /volumes are unknown.*Marathon does not answer.*slave:slave-001/,
-  );
+  await expect(remove(second, update)).rejects.toThrow(/volumes are unknown.*Marathon does not answer.*and retry$/);
 });
 
 it("keeps a slave that receives a volume while it waits its turn", async () => {
@@ -164,6 +162,6 @@ describe("a scale set", () => {
 
   it("is kept while Marathon does not answer", async () => {
     cluster.down = [marathonPort];
-    await expect(removePool("big", update)).rejects.toThrow("volumes are unknown");
+    await expect(removePool("big", update)).rejects.toThrow(/volumes are unknown.*--delete-data pool:big/);
   });
 });
