@@ -8,9 +8,16 @@ const losses = [
   { name: "app:/db", what: "the persistent volumes of the app /db (data)" },
 ];
 
+interface Situation {
+  answer?: string;
+  named?: string[];
+  mayAsk?: boolean;
+  confirmRemoval?: boolean;
+}
+
 /** Runs the confirmation in its own process: in a pseudo-terminal when there is an answer to type at the prompt. */
-async function confirm({ answer, named = [], mayAsk = true }: { answer?: string; named?: string[]; mayAsk?: boolean }) {
-  const args = JSON.stringify(["prod", losses, { deleteData: named, confirmRemoval: false }, mayAsk]);
+async function confirm({ answer, named = [], mayAsk = true, confirmRemoval = false }: Situation) {
+  const args = JSON.stringify(["prod", losses, { deleteData: named, confirmRemoval }, mayAsk]);
   const code = `require("./cli/stack/confirm-deletion.ts").confirmDeletion(...${args})
     .then((decision) => console.log("decision", JSON.stringify(decision)))`;
   const node = [process.execPath, "--require", "tsx/cjs", "--eval", code];
@@ -53,4 +60,10 @@ it("does not ask about data that is named", async () => {
 
 it("refuses in a terminal when it must not ask", async () => {
   expect((await confirm({ answer: "yes\n", mayAsk: false })).decision).toEqual({ exitCode: 2 });
+});
+
+it("accepts confirmRemoval without a terminal, and still asks in one", async () => {
+  const blanket = { named: ["app:/db"], confirmRemoval: true };
+  expect((await confirm(blanket)).decision).toEqual({ names: [] });
+  expect((await confirm({ ...blanket, answer: "no\n" })).decision).toEqual({ exitCode: 1 });
 });

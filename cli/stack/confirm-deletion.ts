@@ -17,8 +17,11 @@ export async function confirmDeletion(
   mayAsk = true,
 ): Promise<Decision> {
   const print = (...lines: string[]) => process.stderr.write(`${lines.join("\n")}\n`);
-  const unnamed = losses.filter(({ name }) => !allowsDeleting(permission, name));
-  if (unnamed.length > 0 && !(mayAsk && process.stdin.isTTY)) {
+  const canAsk = mayAsk && process.stdin.isTTY;
+  // `confirmRemoval` names nothing, so it stands in for the answer only when nobody can be asked.
+  const given = canAsk ? { ...permission, confirmRemoval: false } : permission;
+  const unnamed = losses.filter(({ name }) => !allowsDeleting(given, name));
+  if (unnamed.length > 0 && !canAsk) {
     // The suggested command has to repeat the names that were given.
     print("", refusal(stack, losses));
     return { exitCode: exitCodes.refused };

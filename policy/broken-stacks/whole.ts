@@ -57,35 +57,35 @@ export const brokenWholes: Broken[] = [
     without(openStack(), "slave-000", "slave-001", "slave-002"),
     [
       "slave-count: there would be 0 slaves; allowed are 1 to 10 (drover:policy.maximumSlaves)",
-      "removals: 3 of 3 slaves would be removed, more than 50 % (drover:policy.maximumRemovedShare); if that is meant, set drover:policy.confirmRemoval to true for this update",
+      "removals: 3 of 3 slaves would be removed, more than 50 % (drover:policy.maximumRemovedShare); if that is meant, raise that setting for this update",
     ],
   ],
   [
     "a scale set that lost a digit",
     withInputs(azure(), "pool-slave", { sku: { name: "Standard_D2s_v5", capacity: 1 } }),
     [
-      "removals: 3 of 4 slaves would be removed, more than 50 % (drover:policy.maximumRemovedShare); if that is meant, set drover:policy.confirmRemoval to true for this update",
+      "removals: 3 of 4 slaves would be removed, more than 50 % (drover:policy.maximumRemovedShare); if that is meant, raise that setting for this update",
     ],
   ],
   [
     "a data volume that goes",
     without(openStack(), "ops120-data"),
     [
-      "removals: the data volume ops120-data would be removed with all that is on it; if that is meant, add disk:ops120 to drover:policy.deleteData for this update",
+      "removals: the data volume ops120-data would be removed with all that is on it; if that is meant, run drover up with --delete-data disk:ops120",
     ],
   ],
   [
     "a data volume in another zone, and smaller",
     withInputs(openStack(), "ops120-data", { availabilityZone: "a", size: 64 }),
     [
-      "replaced-data: the data volume ops120-data would be made again without what is on it, because of another availabilityZone, size; if that is meant, add disk:ops120 to drover:policy.deleteData for this update",
+      "replaced-data: the data volume ops120-data would be made again without what is on it, because of another availabilityZone, size; if that is meant, run drover up with --delete-data disk:ops120",
     ],
   ],
   [
     "a disk of another name",
     withInputs(azure(), "ops100-data", { diskName: "drover-prod-other", diskSizeGB: 256 }),
     [
-      "replaced-data: the data volume ops100-data would be made again without what is on it, because of another diskName; if that is meant, add disk:ops100 to drover:policy.deleteData for this update",
+      "replaced-data: the data volume ops100-data would be made again without what is on it, because of another diskName; if that is meant, run drover up with --delete-data disk:ops100",
     ],
   ],
   [

@@ -4,9 +4,6 @@ import type { Resource } from "../resource";
 import type { Facts, StackRule, Violation } from "../rule";
 import { dataNameOf, isDataVolume } from "./data-volume";
 
-/** What lets one update through. */
-const confirm = "if that is meant, set drover:policy.confirmRemoval to true for this update";
-
 /** Slaves that the recorded state has and the plan has not: by name, and in scale sets by number. */
 function removedSlaves(before: readonly Resource[], after: readonly Resource[], { environment }: Facts) {
   const count = (resources: readonly Resource[]) =>
@@ -37,7 +34,7 @@ export const removals: StackRule = {
       .map(
         (resource): Violation => ({
           urn: resource.urn,
-          message: `the data volume ${resource.name} would be removed with all that is on it; if that is meant, add ${dataNameOf(resource)} to drover:policy.deleteData for this update`,
+          message: `the data volume ${resource.name} would be removed with all that is on it; if that is meant, run drover up with --delete-data ${dataNameOf(resource)}`,
         }),
       );
     const { removed, all } = removedSlaves(recorded, resources, facts);
@@ -47,7 +44,7 @@ export const removals: StackRule = {
       ...volumes,
       {
         urn: "",
-        message: `${removed} of ${all} slaves would be removed, more than ${percent} % (drover:policy.maximumRemovedShare); ${confirm}`,
+        message: `${removed} of ${all} slaves would be removed, more than ${percent} % (drover:policy.maximumRemovedShare); if that is meant, raise that setting for this update`,
       },
     ];
   },
