@@ -65,12 +65,17 @@ export function protectedIn(state: State): string[] {
 /** The state without some of its resources, by URN, without what refers to them, and without half-done operations. */
 export function withoutResources(state: State, gone: ReadonlySet<string>): State {
   const stay = (urns: readonly string[] = []) => urns.filter((urn) => !gone.has(urn));
+  // Dependencies pass through a removed resource: a lost slave's Drain must still be deleted before the slave's disk.
+  const dependenciesOf = new Map(resourcesIn(state).map(({ urn, dependencies }) => [urn, dependencies]));
+  const inherited = (urns: readonly string[] = []): string[] => [
+    ...new Set(urns.flatMap((urn) => (gone.has(urn) ? inherited(dependenciesOf.get(urn)) : urn))),
+  ];
   const { pending_operations: _, ...deployment } = state.deployment ?? {};
   const resources = resourcesIn(state)
     .filter(({ urn }) => !gone.has(urn))
     .map(({ deletedWith, ...resource }) => ({
       ...resource,
-      ...(resource.dependencies && { dependencies: stay(resource.dependencies) }),
+      ...(resource.dependencies && { dependencies: inherited(resource.dependencies) }),
       ...(resource.propertyDependencies && {
         propertyDependencies: Object.fromEntries(
           Object.entries(resource.propertyDependencies).map(([property, urns]) => [property, stay(urns)]),

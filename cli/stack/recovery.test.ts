@@ -109,6 +109,14 @@ it("takes a lost machine out of the state with all that refers to it, and knows 
   expect(withoutMachine(without)).toEqual([urn(containerType, "zookeeper-ops100")]);
 });
 
+it("keeps a lost slave's Drain dependent on the slave's disk", () => {
+  const disk = { urn: "disk", type: "docker:index/volume:Volume" };
+  const slave = { urn: "slave", type: containerType, dependencies: ["disk"] };
+  const drain = { urn: "drain", type: "drover:index:Drain", dependencies: ["slave"] };
+  const without = withoutResources({ deployment: { resources: [disk, slave, drain] } }, new Set(["slave"]));
+  expect(resourcesIn(without)).toEqual([disk, { ...drain, dependencies: ["disk"] }]);
+});
+
 it("another clone's cluster of that name is named, with whose it is and what to do", () => {
   const nothing = { left: [], others: [], lost: [], volumes: [] };
   const others = [thing("container", "drover-local-ops100", "/home/bob/drover/.drover")];
