@@ -18,7 +18,7 @@ export async function setup({ config }: TestProject): Promise<() => Promise<void
   const keep = Boolean(process.env.DROVER_TEST_KEEP ?? process.env.DROVER_TEST_ENV);
   // An interrupted run may have left one in any state.
   if (!keep) await removeCluster();
-  const internalAuth = config.env.DROVER_TEST_INTERNAL_AUTH === "true";
+  const internalAuth = config.env?.DROVER_TEST_INTERNAL_AUTH === "true";
   if (!existsSync(configFile(stack))) writeFileSync(configFile(stack), environmentFile(internalAuth));
   return async () => {
     if (!keep) await removeCluster();
