@@ -44,7 +44,10 @@ export const policy = z
     maximumSlaves: z.int("a whole number").min(1, "at least 1").max(10_000, "at most 10000").default(100),
     /** Largest share of the slaves that one update may remove without `confirmRemoval`. */
     maximumRemovedShare: z.number().min(0, "0 to 1").max(1, "0 to 1").default(0.5),
-    /** Permit removing more slaves, and deleting any data except apps. Set it for one update only. */
+    /**
+     * Deprecated: use `deleteData` and `maximumRemovedShare`. Permits removing more slaves, and deleting any data except apps
+     * and the shared volume.
+     */
     confirmRemoval: z.boolean().default(false),
     /**
      * Data that an update may delete, such as `volume:postgis`, `app:/db` or `slave:slave-001`. `drover up

@@ -112,7 +112,7 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   await beforeUpdate?.();
 
   say(`${stack}: pulumi up`);
-  if (replaced) say(`${stack}: ${nameOf(replaced)} is made again, as \`drover replace\` has asked`);
+  if (replaced) say(`${stack}: ${nameOf(replaced)} is recreated, as \`drover replace\` requested`);
   const code = await withDeleteData(configFile(stack), [...named, ...decision.names], (more) =>
     runUpdate(stack, [...updateArgs(environment), ...replaceArgs(replaced), ...more]),
   );
