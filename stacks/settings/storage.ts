@@ -24,7 +24,10 @@ const blockVolume = z.strictObject({
   type: plainWord.optional(),
   /** Availability zone. It cannot change. Default: all zones on Azure, otherwise the cloud's choice. */
   zone: plainWord.optional(),
-  /** Refuse to delete the volume, and retain it when the stack is destroyed. Default: true in production. */
+  /**
+   * Refuse to delete the volume, and retain it when the stack is destroyed. On Azure and Docker, volumes that tasks created
+   * are then retained too. Default: true in production.
+   */
   protect: z.boolean("true or false").optional(),
 });
 
