@@ -26,7 +26,7 @@ export function noteChange(stack: string, change: OwnChange): void {
   renameSync(`${fileOf(stack)}.new`, fileOf(stack));
 }
 
-/** The change that autoscale has begun and has not seen succeed. */
+/** A change that autoscale started and that has not succeeded yet. */
 export function notedChange(stack: string): OwnChange | undefined {
   const text = existsSync(fileOf(stack)) ? readFileSync(fileOf(stack), "utf8") : "";
   if (text === "") return undefined;

@@ -141,7 +141,7 @@ export const brokenMachines: Broken[] = [
     withInputs(openStack(), "ops100-data", { volumeType: "fast" }),
     [
       "encrypted-disks: ops100-data has the volume type fast, which is not listed as encrypting in drover:policy.encryptedVolumeTypes (luks)",
-      "replaced-data: the data volume ops100-data would be made again without what is on it, because of another volumeType; if that is meant, run drover up with --delete-data disk:ops100",
+      "replaced-data: the data volume ops100-data would be replaced with an empty one, because of another volumeType; if that is meant, run drover up with --delete-data disk:ops100",
     ],
   ],
   [

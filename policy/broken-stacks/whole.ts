@@ -78,14 +78,14 @@ export const brokenWholes: Broken[] = [
     "a data volume in another zone, and smaller",
     withInputs(openStack(), "ops120-data", { availabilityZone: "a", size: 64 }),
     [
-      "replaced-data: the data volume ops120-data would be made again without what is on it, because of another availabilityZone, size; if that is meant, run drover up with --delete-data disk:ops120",
+      "replaced-data: the data volume ops120-data would be replaced with an empty one, because of another availabilityZone, size; if that is meant, run drover up with --delete-data disk:ops120",
     ],
   ],
   [
     "a disk of another name",
     withInputs(azure(), "ops100-data", { diskName: "drover-prod-other", diskSizeGB: 256 }),
     [
-      "replaced-data: the data volume ops100-data would be made again without what is on it, because of another diskName; if that is meant, run drover up with --delete-data disk:ops100",
+      "replaced-data: the data volume ops100-data would be replaced with an empty one, because of another diskName; if that is meant, run drover up with --delete-data disk:ops100",
     ],
   ],
   [

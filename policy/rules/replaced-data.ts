@@ -28,7 +28,7 @@ export const replacedData: ResourceRule = {
     const changed = before ? replacing(before, resource) : [];
     if (changed.length === 0) return [];
     return [
-      `the data volume ${resource.name} would be made again without what is on it, because of another ${changed.join(", ")}; if that is meant, run drover up with --delete-data ${dataNameOf(resource)}`,
+      `the data volume ${resource.name} would be replaced with an empty one, because of another ${changed.join(", ")}; if that is meant, run drover up with --delete-data ${dataNameOf(resource)}`,
     ];
   },
 };

@@ -30,7 +30,7 @@ const offer: Offer = {
   resources: ["cpus", "mem", "disk"].map((name) => ({ name, type: "SCALAR", scalar: { value: 10_000 } })),
 };
 
-/** The leader's parts with the test in the place of Mesos: it sends the offers and the status updates. */
+/** The leader's parts with the test acting as Mesos: it sends the offers and the status updates. */
 export class SimulatedChronos {
   readonly actions: JobActions;
   readonly tracker: TaskTracker;
