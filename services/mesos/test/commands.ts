@@ -41,6 +41,9 @@ export class Commands {
             this.driver.acknowledge(event.update.status).catch(() => {});
           }
         },
+        onDisconnected: () => {
+          this.offers = [];
+        },
         onFatal: (message) => {
           this.refusal = message;
         },
@@ -64,8 +67,9 @@ export class Commands {
     return waitFor(`${id} to be ${state}`, () => this.updates.find(isIt), 30_000);
   }
 
-  kill(id: string): Promise<void> {
-    return this.driver.kill(id);
+  async kill(id: string): Promise<void> {
+    await waitFor("the subscription", () => this.driver.isSubscribed, 30_000);
+    await this.driver.kill(id);
   }
 
   /** Ends the framework with its tasks. */
