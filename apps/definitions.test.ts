@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { confinementProblems } from "@drover/lib/marathon/model/confinement";
 import { expect, test } from "vitest";
-import { stackEnvironment } from "../cli/system/stack";
+import { stackEnvironment } from "../cli/pulumi/stack";
 import { testApp, testName } from "../cli/verify/test-app";
 import { checkDefinitions } from "../components/apps/check-definitions";
-import { empty, putApp, putGroup } from "../plugins/drover/workloads/marathon-rules";
+import { empty, putApp, putGroup } from "../operations/workloads/marathon-rules";
 import { readDependentJob, readScheduledJob } from "../services/chronos/model/job-request";
-import { confinementProblems } from "../services/marathon/model/confinement";
 
 const pod = "apps/rabbitworker/pod.json";
 

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { exec, tryExec } from "../cli/host/exec";
+import { root } from "../cli/host/paths";
 import { catalogue } from "../cli/images/catalogue";
 import { storeLabel } from "../cli/images/store";
-import { exec, tryExec } from "../cli/system/exec";
-import { root } from "../cli/system/paths";
-import { say } from "../cli/system/progress";
+import { say } from "../cli/terminal/progress";
 import { computer } from "./computer";
 import { isBroken, type Measured, renderTable } from "./table";
 

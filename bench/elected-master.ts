@@ -1,7 +1,7 @@
 import { mesosMasterPort } from "@drover/lib/ports";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { coreTargets } from "../cli/cluster/ssh-targets";
-import { SshConnection } from "../plugins/drover/ssh/connection";
+import { SshConnection } from "../operations/ssh/connection";
 import { ELECTED_MASTER } from "../templates/haproxy/alias";
 import { computer } from "./computer";
 import { isBroken, type Measured, renderTable } from "./table";

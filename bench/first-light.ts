@@ -1,11 +1,11 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { exec, tryExec } from "../cli/host/exec";
+import { root } from "../cli/host/paths";
+import { configFile, outputs, pulumi, stackExists } from "../cli/pulumi/stack";
 import { setUp } from "../cli/setup";
-import { exec, tryExec } from "../cli/system/exec";
-import { root } from "../cli/system/paths";
-import { say } from "../cli/system/progress";
-import { configFile, outputs, pulumi, stackExists } from "../cli/system/stack";
+import { say } from "../cli/terminal/progress";
 import { computer } from "./computer";
 import { totalMb } from "./memory";
 import { type StateResource, writePlainInputs } from "./plain-inputs";

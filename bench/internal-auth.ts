@@ -1,8 +1,8 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { parseDocument } from "yaml";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
-import { configFile, stackExists } from "../cli/system/stack";
-import { renderTable } from "../cli/system/table";
+import { configFile, stackExists } from "../cli/pulumi/stack";
+import { renderTable } from "../cli/terminal/table";
 import { run, succeeded } from "../test/cluster/support/cli";
 import { demoNginxFile } from "../test/cluster/support/local";
 import { startMs } from "./app-start";

@@ -1,7 +1,7 @@
 import { mesosMasterPort } from "@drover/lib/ports";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { coreTargets } from "../cli/cluster/ssh-targets";
-import { SshConnection, type SshTarget } from "../plugins/drover/ssh/connection";
+import { SshConnection, type SshTarget } from "../operations/ssh/connection";
 import { computer } from "./computer";
 import { isBroken, type Measured, renderTable } from "./table";
 import { until } from "./until";

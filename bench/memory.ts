@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { exec } from "../cli/system/exec";
+import { exec } from "../cli/host/exec";
 
 const cgroups = "/sys/fs/cgroup";
 

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { exec, tryExec } from "../cli/host/exec";
+import { root } from "../cli/host/paths";
 import { buildImages } from "../cli/images/build";
 import { appImage } from "../cli/images/catalogue";
 import { baseImage } from "../cli/steps/base-image";
-import { exec, tryExec } from "../cli/system/exec";
-import { root } from "../cli/system/paths";
 import { computer } from "./computer";
 import { renderPlot, type Series } from "./plot";
 

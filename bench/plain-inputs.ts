@@ -1,6 +1,6 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { Outputs } from "../cli/system/stack";
+import type { Outputs } from "../cli/pulumi/stack";
 import type { GlusterVolumeInputs } from "../plugins/drover/resources/gluster-volume";
 import { type Mounted, placingScript } from "../plugins/drover/resources/service-files";
 

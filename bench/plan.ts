@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
+import { configFile } from "../cli/pulumi/stack";
 import { setUpTools } from "../cli/setup";
-import { say } from "../cli/system/progress";
-import { configFile } from "../cli/system/stack";
+import { say } from "../cli/terminal/progress";
 import { Project, type Run } from "../test/engine/support/project";
 import { computer } from "./computer";
 

@@ -9,8 +9,8 @@ import { RouteFiles } from "../services/edge/haproxy/route-files";
 import { runtimeChanges } from "../services/edge/haproxy/runtime-changes";
 import { readApp } from "../services/edge/routes/read-app";
 import { routeTable } from "../services/edge/routes/route-table";
+import { testApp } from "../services/edge/test/marathon";
 import { SmallSlave } from "../services/edge/test/small-slave";
-import { testApp } from "../services/edge/test-marathon";
 import { computer } from "./computer";
 import { isBroken, type Measured, renderTable } from "./table";
 

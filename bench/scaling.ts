@@ -1,5 +1,5 @@
 import { withCluster } from "../cli/cluster/cluster";
-import { pulumi, stackEnvironment } from "../cli/system/stack";
+import { pulumi, stackEnvironment } from "../cli/pulumi/stack";
 import { slaveName } from "../stacks/addresses";
 import { startMs } from "./app-start";
 import { computer } from "./computer";

@@ -1,6 +1,6 @@
 import { nearest } from "@drover/lib/nearest";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
-import { environments } from "./system/stack";
+import { environments } from "./pulumi/stack";
 
 /** What a script may conclude from `drover`'s exit code. 0: done, and all is well. */
 export const exitCodes = {

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { shellWord } from "../plugins/drover/ssh/shell";
+import { shellWord } from "../operations/ssh/shell";
 
 /** What may follow a command: its options, what its arguments are chosen from, and `$environments` where it takes one. */
 function wordsAfter(command: Command): string {

@@ -18,7 +18,7 @@ vi.mock("./cluster/outputs", () => {
   };
   return { runningOutputs: async () => outputs };
 });
-vi.mock("./stack/deployment", async (original) => ({
+vi.mock("./pulumi/deployment", async (original) => ({
   ...(await original<object>()),
   exportState: async () => ({ deployment: { resources: [] } }),
 }));

@@ -1,3 +1,4 @@
+import { checkEngine, platformProblem } from "./host/computer";
 import { checkArchitecture } from "./images/mesos-library";
 import { baseImageStep } from "./steps/base-image";
 import { dockerEngine } from "./steps/docker-engine";
@@ -7,7 +8,6 @@ import { pulumiToolchain } from "./steps/pulumi";
 import { state } from "./steps/state";
 import { runStep } from "./steps/step";
 import { systemTools } from "./steps/system-tools";
-import { checkEngine, platformProblem } from "./system/computer";
 
 /**
  * What it takes to work with stacks that are there: state, Docker, Pulumi. What is there already is left as it is.

@@ -1,7 +1,7 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
-import { disksByCloud } from "../plugins/drover/data/clouds";
-import type { DataPlan } from "../plugins/drover/data/plan";
-import { appsIn, groupsIn, persistentPaths } from "../plugins/drover/workloads/members";
+import { disksByCloud } from "../operations/data/clouds";
+import type { DataPlan } from "../operations/data/plan";
+import { appsIn, groupsIn, persistentPaths } from "../operations/workloads/members";
 import type { Environment } from "../stacks/environment";
 import type { DeclaredApps } from "./apps/declared-apps";
 

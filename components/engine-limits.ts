@@ -1,4 +1,4 @@
-import { cpusText } from "../plugins/docker/container/cpus";
+import { cpusText } from "../operations/docker/cpus";
 
 /**
  * Limits of a container in the words in which the docker plugin reads them back; others would be a change at every

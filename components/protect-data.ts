@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { CheckDataArgs, CheckDataResult } from "../plugins/drover/data/check-data";
+import type { CheckDataArgs, CheckDataResult } from "../plugins/drover/server/check-data";
 import type { Environment } from "../stacks/environment";
 import type { DeclaredApps } from "./apps/declared-apps";
 import { dataPlan } from "./data-plan";

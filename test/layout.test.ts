@@ -3,13 +3,15 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
 
-/** What each room may import from besides itself: data flows one way. */
-const rooms: Record<string, readonly string[]> = {
+/** The top-level folders that each one may import. */
+const allowedImports: Record<string, readonly string[]> = {
   "index.ts": ["components", "stacks", "templates", "lib"],
-  cli: ["components", "plugins", "policy", "stacks", "templates", "lib"],
-  components: ["plugins", "stacks", "templates", "lib"],
+  cli: ["components", "operations", "offline", "policy", "stacks", "templates", "lib"],
+  components: ["plugins", "operations", "stacks", "templates", "lib"],
   policy: ["stacks", "lib"],
-  plugins: ["stacks", "templates", "services", "lib"],
+  plugins: ["operations", "stacks", "templates", "services", "lib"],
+  offline: ["operations", "lib"],
+  operations: ["stacks", "templates", "services", "lib"],
   templates: ["lib"],
   stacks: ["lib"],
   services: ["lib"],
@@ -17,12 +19,12 @@ const rooms: Record<string, readonly string[]> = {
   lib: [],
 };
 
-/** Sources without tests and what only tests use. */
-const sources = execFileSync("git", ["ls-files", "--", ...Object.keys(rooms)], { encoding: "utf8" })
+/** Source files, without tests and test helpers. */
+const sources = execFileSync("git", ["ls-files", "--", ...Object.keys(allowedImports)], { encoding: "utf8" })
   .split("\n")
   .filter((file) => /\.tsx?$/.test(file) && !/\.test\.ts$|\/test\//.test(file) && existsSync(file));
 
-/** "room/file" for each of the project's own files that a source imports; `types`: also what is gone once it is compiled. */
+/** The project's files that a source file imports. Type-only imports count if `types` is set. */
 function imports(file: string, types: boolean): string[] {
   const text = readFileSync(file, "utf8");
   const code = types ? text : text.replace(/^(import|export) type [^;]*;$/gm, "");
@@ -31,31 +33,44 @@ function imports(file: string, types: boolean): string[] {
     .filter((target) => !target.startsWith("node_modules/") && target !== "package.json");
 }
 
-const room = (path: string) => path.split("/")[0] ?? "";
+const topFolder = (path: string) => path.split("/")[0] ?? "";
+const serviceOf = (path: string) => /^services\/([^/]+)\//.exec(path)?.[1];
 
-it("imports run one way, from what decides to what it is made of", () => {
-  expect(sources.length).toBeGreaterThan(300);
-  const wrong = sources.flatMap((file) =>
+/** "file -> target" for every import that matches. */
+function importsWhere(matches: (file: string, target: string) => boolean): string[] {
+  return sources.flatMap((file) =>
     imports(file, true)
-      .filter((target) => room(target) !== room(file) && !rooms[room(file)]?.includes(room(target)))
+      .filter((target) => matches(file, target))
       .map((target) => `${file} -> ${target}`),
   );
-  expect(wrong).toEqual([]);
+}
+
+it("imports between top-level folders run one way", () => {
+  expect(sources.length).toBeGreaterThan(300);
+  const isForbidden = (file: string, target: string) =>
+    topFolder(target) !== topFolder(file) && !allowedImports[topFolder(file)]?.includes(topFolder(target));
+  expect(importsWhere(isForbidden)).toEqual([]);
 });
 
-it("no file imports itself by way of others", () => {
+it("no service imports another service", () => {
+  const crossesServices = (file: string, target: string) =>
+    serviceOf(file) !== undefined && serviceOf(target) !== undefined && serviceOf(file) !== serviceOf(target);
+  expect(importsWhere(crossesServices)).toEqual([]);
+});
+
+it("there are no import cycles", () => {
   const files = new Set(sources);
   const known = (target: string) =>
     [target, `${target}.ts`, `${target}.tsx`, `${target}/index.ts`].find((candidate) => files.has(candidate));
   const edges = new Map(sources.map((file) => [file, imports(file, false).flatMap((target) => known(target) ?? [])]));
   const done = new Set<string>();
-  const circles: string[] = [];
-  const visit = (file: string, way: readonly string[]) => {
-    if (way.includes(file)) circles.push([...way.slice(way.indexOf(file)), file].join(" -> "));
-    if (done.has(file) || way.includes(file)) return;
-    for (const next of edges.get(file) ?? []) visit(next, [...way, file]);
+  const cycles: string[] = [];
+  const visit = (file: string, path: readonly string[]) => {
+    if (path.includes(file)) cycles.push([...path.slice(path.indexOf(file)), file].join(" -> "));
+    if (done.has(file) || path.includes(file)) return;
+    for (const next of edges.get(file) ?? []) visit(next, [...path, file]);
     done.add(file);
   };
   for (const file of sources) visit(file, []);
-  expect(circles).toEqual([]);
+  expect(cycles).toEqual([]);
 });

@@ -1,8 +1,8 @@
 import { changeApp } from "@drover/lib/marathon/change-app";
 import { stateOf } from "@drover/lib/marathon/trouble";
-import { awaitApp } from "../../plugins/drover/workloads/await-app";
+import { awaitApp } from "../../operations/workloads/await-app";
 import type { Door } from "../cluster/door";
-import { say } from "../system/progress";
+import { say } from "../terminal/progress";
 import { awaitAddress } from "./await-address";
 
 /**

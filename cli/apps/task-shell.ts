@@ -1,6 +1,6 @@
 import { anyShell, findContainer } from "@drover/lib/mesos/task-shell";
 import { agentFolder } from "../../components/core/ports";
-import { shellCommand } from "../../plugins/drover/ssh/shell";
+import { shellCommand } from "../../operations/ssh/shell";
 
 /** Runs "$@" where a task runs: in its container. A task without one runs on the slave itself, in its sandbox. */
 const script = `task=$1 terminal=$2; shift 2

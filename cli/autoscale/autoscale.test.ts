@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
 import type { UpOptions } from "../commands/up";
-import { stateDir } from "../system/paths";
+import { stateDir } from "../host/paths";
 import { autoscale as run } from "./autoscale";
 import { forgetChange, noteChange } from "./own-change";
 import type { Step } from "./plan";
@@ -25,12 +25,12 @@ const world = vi.hoisted(() => ({
 
 const slave = vi.hoisted(() => (n: number) => ({ hostname: `slave-00${n}`, address: `10.0.0.${n}` }));
 
-vi.mock("../system/paths", async (original) => ({
+vi.mock("../host/paths", async (original) => ({
   ...(await original<object>()),
   stateDir: (await import("node:fs")).mkdtempSync(`${(await import("node:os")).tmpdir()}/autoscale-`),
 }));
-vi.mock("../system/progress");
-vi.mock("../system/stack", () => ({
+vi.mock("../terminal/progress");
+vi.mock("../pulumi/stack", () => ({
   environments: () => ["ci"],
   stackEnvironment: () => ({
     pools: [],
@@ -38,8 +38,8 @@ vi.mock("../system/stack", () => ({
     slaves: Array.from({ length: world.inFile }, (_, n) => slave(n)),
   }),
 }));
-vi.mock("../stack/lock", () => ({ withStackLock: (_stack: string, work: () => unknown) => work() }));
-vi.mock("../stack/deployment", async (original) => ({ ...(await original<object>()), exportState: async () => ({}) }));
+vi.mock("../pulumi/lock", () => ({ withStackLock: (_stack: string, work: () => unknown) => work() }));
+vi.mock("../pulumi/deployment", async (original) => ({ ...(await original<object>()), exportState: async () => ({}) }));
 vi.mock("./workspace", () => ({ secondsSinceUpdate: async () => 1_000 }));
 vi.mock("../cluster/outputs", () => ({ runningOutputs: async () => ({ slaves: world.inOutputs }) }));
 vi.mock("../cluster/cluster", () => ({ withCluster: (name: string, work: (at: object) => unknown) => work({ name }) }));

@@ -1,10 +1,10 @@
-import type { Member } from "../../plugins/drover/ready/checks";
+import type { Member } from "../../operations/ready/checks";
 import { firstPool } from "../../stacks/pools";
 import { type Cluster, withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
-import { withStackLock } from "../stack/lock";
-import { say } from "../system/progress";
-import { stackEnvironment } from "../system/stack";
+import { withStackLock } from "../pulumi/lock";
+import { stackEnvironment } from "../pulumi/stack";
+import { say } from "../terminal/progress";
 import { demandOf } from "./demand";
 import { Evacuation } from "./evacuation";
 import { notedChange } from "./own-change";

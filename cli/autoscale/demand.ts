@@ -1,8 +1,8 @@
-import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
-import type { Member } from "../../plugins/drover/ready/checks";
+import { MesosOperator } from "../../operations/drain/mesos-operator";
+import type { Member } from "../../operations/ready/checks";
 import type { Cluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
-import { say } from "../system/progress";
+import { say } from "../terminal/progress";
 import { type Demand, type Resources, waitingFor } from "./wanted-slaves";
 
 interface MesosState {

@@ -1,19 +1,14 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
-import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
-import { moveApps, tasksOn } from "../../plugins/drover/drain/tasks";
-import { describeVolume, readVolumeInventory, volumesOnSlave } from "../../plugins/drover/drain/volume-inventory";
-import {
-  type AgentEntry,
-  strandedWorkloads,
-  type Workload,
-  workloadsOf,
-} from "../../plugins/drover/placement/relocation";
-import type { Member } from "../../plugins/drover/ready/checks";
+import { MesosOperator } from "../../operations/drain/mesos-operator";
+import { moveApps, tasksOn } from "../../operations/drain/tasks";
+import { describeVolume, readVolumeInventory, volumesOnSlave } from "../../operations/drain/volume-inventory";
+import { type AgentEntry, strandedWorkloads, type Workload, workloadsOf } from "../../operations/placement/relocation";
+import type { Member } from "../../operations/ready/checks";
 import type { Cluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
-import { say } from "../system/progress";
+import { say } from "../terminal/progress";
 
 const pollMs = 1_000;
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Member } from "../../plugins/drover/ready/checks";
-import { stateDir } from "../system/paths";
+import type { Member } from "../../operations/ready/checks";
+import { stateDir } from "../host/paths";
 import type { Step } from "./plan";
 
 // A smaller number in an environment's file may be an edit that is not meant yet, and a stack's outputs have the new

@@ -1,11 +1,11 @@
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { nameOf } from "../stack/deployment";
-import { previewSteps } from "../stack/preview";
-import { some } from "../stack/recovery";
-import { ExecError } from "../system/exec";
-import { configFile, pulumi } from "../system/stack";
+import { ExecError } from "../host/exec";
+import { nameOf } from "../pulumi/deployment";
+import { previewSteps } from "../pulumi/preview";
+import { some } from "../pulumi/recovery";
+import { configFile, pulumi } from "../pulumi/stack";
 
 /** One change of `pulumi preview --json`. */
 export interface Step {

@@ -1,9 +1,9 @@
 import { withCluster } from "../cluster/cluster";
 import { up } from "../commands/up";
-import { exportState, nameOf } from "../stack/deployment";
-import { machineToReplace } from "../stack/replacement";
-import { say } from "../system/progress";
-import { stackEnvironment } from "../system/stack";
+import { exportState, nameOf } from "../pulumi/deployment";
+import { machineToReplace } from "../pulumi/replacement";
+import { stackEnvironment } from "../pulumi/stack";
+import { say } from "../terminal/progress";
 import { Evacuation } from "./evacuation";
 import { forgetChange, noteChange, notedChange, type OwnChange } from "./own-change";
 import { assertNoSteps, pendingChanges, previewWith, setSlaves, unplanned } from "./plan";

@@ -1,6 +1,6 @@
 import { LocalWorkspace, PulumiCommand } from "@pulumi/pulumi/automation";
-import { root, stateDir } from "../system/paths";
-import { pulumiEnv } from "../system/pulumi-env";
+import { root, stateDir } from "../host/paths";
+import { pulumiEnv } from "../pulumi/pulumi-env";
 
 /** The clone, by Pulumi's Automation API. No stack is selected in it: that would change the one that its user works on. */
 async function workspace(): Promise<LocalWorkspace> {

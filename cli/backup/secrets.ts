@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { seal, sealedText, secretsKeyFile, unseal } from "@drover/lib/sealed-secret";
-import { SshConnection, type SshTarget } from "../../plugins/drover/ssh/connection";
+import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
 import type { StoredNode } from "./zookeeper-trees";
 
 /** What the cluster's secrets are sealed with; undefined where neither Marathon nor Chronos is Drover's own. */

@@ -1,8 +1,8 @@
 import { createReadStream, createWriteStream } from "node:fs";
 import { finished } from "node:stream/promises";
 import { sharedVolume } from "@drover/lib/shared-volume";
-import { SshConnection, type SshTarget } from "../../plugins/drover/ssh/connection";
-import { shellCommand } from "../../plugins/drover/ssh/shell";
+import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
+import { shellCommand } from "../../operations/ssh/shell";
 
 /** Limit of copying the whole volume, in milliseconds: 12 hours. */
 const copyLimitMs = 12 * 3600_000;

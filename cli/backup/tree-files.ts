@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { finished } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
-import { assertReadable } from "../../plugins/drover/zookeeper/saved-formats";
+import { assertReadable } from "../../operations/zookeeper/saved-formats";
 import { secretsFile, treeFile } from "./folder";
 import { resealed } from "./secrets";
 import { type StoredNode, trees } from "./zookeeper-trees";

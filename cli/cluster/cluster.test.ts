@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { issueServerCertificate, makeAuthority } from "../../plugins/drover/pki/certificates";
-import type { Outputs } from "../system/stack";
+import { issueServerCertificate, makeAuthority } from "../../operations/pki/certificates";
+import type { Outputs } from "../pulumi/stack";
 import { Cluster } from "./cluster";
 
 it("asks by the cluster's own names, certificate and password, which no resolver and no store needs to know", async () => {

@@ -1,7 +1,7 @@
 import { isPassing } from "@drover/lib/marathon/error";
-import { ClusterLink } from "../../plugins/drover/ready/link";
+import { ClusterLink } from "../../operations/ready/link";
 import { savedLogin, wayTo } from "../login/saved-login";
-import type { Outputs } from "../system/stack";
+import type { Outputs } from "../pulumi/stack";
 import { Door, ServiceAway } from "./door";
 import { runningOutputs } from "./outputs";
 import { coreTargets } from "./ssh-targets";

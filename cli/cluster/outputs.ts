@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
+import { binDir } from "../host/paths";
 import { savedLogin } from "../login/saved-login";
-import { binDir } from "../system/paths";
-import { type Outputs, outputs, stackExists } from "../system/stack";
+import { type Outputs, outputs, stackExists } from "../pulumi/stack";
 
 /** The outputs of a cluster that is up. @throws Error that names the command which helps when there is none */
 export async function runningOutputs(stack: string): Promise<Outputs> {

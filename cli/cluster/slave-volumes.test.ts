@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Outputs } from "../system/stack";
+import type { Outputs } from "../pulumi/stack";
 import { type PreviewStep, volumesLostBy } from "./slave-volumes";
 
 const machines = [1, 2].map((n) => ({ hostname: `slave-00${n}`, role: "slave", address: `10.0.0.${n}` }));

@@ -1,16 +1,16 @@
-import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
-import { deletesMembers, poolOf } from "../../plugins/drover/drain/scale-set-change";
+import { MesosOperator } from "../../operations/drain/mesos-operator";
+import { deletesMembers, poolOf } from "../../operations/drain/scale-set-change";
 import {
   type PersistentVolume,
   readVolumeInventory,
   type VolumeInventory,
   volumesInPool,
   volumesOnSlave,
-} from "../../plugins/drover/drain/volume-inventory";
-import { withMarathon } from "../../plugins/drover/workloads/marathon";
+} from "../../operations/drain/volume-inventory";
+import { withMarathon } from "../../operations/workloads/marathon";
 import type { DataName } from "../../stacks/delete-data";
-import { nameOf } from "../stack/deployment";
-import { type Outputs, outputs } from "../system/stack";
+import { nameOf } from "../pulumi/deployment";
+import { type Outputs, outputs } from "../pulumi/stack";
 import { coreTargets } from "./ssh-targets";
 
 /** A step of `pulumi preview --json`. */

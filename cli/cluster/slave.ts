@@ -1,4 +1,4 @@
-import type { SshTarget } from "../../plugins/drover/ssh/connection";
+import type { SshTarget } from "../../operations/ssh/connection";
 import type { Cluster } from "./cluster";
 import { type Login, sshTarget } from "./ssh-targets";
 

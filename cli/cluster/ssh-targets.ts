@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { hostKeyAlias, knownHosts } from "../../components/machines/ssh-options";
-import type { SshTarget } from "../../plugins/drover/ssh/connection";
-import { root } from "../system/paths";
-import type { Outputs } from "../system/stack";
+import type { SshTarget } from "../../operations/ssh/connection";
+import { root } from "../host/paths";
+import type { Outputs } from "../pulumi/stack";
 
 /** What SSH needs to know of a machine. */
 export interface Login {

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { keyFile, sshArgs, sshFolder } from "../../components/machines/ssh-options";
-import { root } from "../system/paths";
-import type { Outputs } from "../system/stack";
-import { runInTerminal } from "../system/terminal";
+import { root } from "../host/paths";
+import type { Outputs } from "../pulumi/stack";
+import { runInTerminal } from "../terminal/run";
 import type { Login } from "./ssh-targets";
 
 export interface TerminalCommand {

@@ -4,7 +4,7 @@ import type { App, QueueEntry } from "@drover/lib/marathon/types";
 import type { Command } from "commander";
 import { withDoor } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
-import { renderTable } from "../system/table";
+import { renderTable } from "../terminal/table";
 
 export function addApps(drover: Command): void {
   drover

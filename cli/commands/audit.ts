@@ -2,7 +2,7 @@ import { type AuditEntry, auditPath } from "@drover/lib/door";
 import type { Command } from "commander";
 import { withDoor } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, wholeNumber } from "../command-line";
-import { renderTable } from "../system/table";
+import { renderTable } from "../terminal/table";
 
 export function addAudit(drover: Command): void {
   drover

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Command } from "commander";
-import { withZooKeeper } from "../../plugins/drover/zookeeper/access";
+import { withZooKeeper } from "../../operations/zookeeper/access";
 import { finishBackup, makeBackupFolder, secretsFile, treeFile, volumeFile } from "../backup/folder";
 import { readSecretsKey } from "../backup/secrets";
 import { saveSharedVolume } from "../backup/shared-volume";
@@ -10,8 +10,8 @@ import { readTree, trees } from "../backup/zookeeper-trees";
 import { runningOutputs } from "../cluster/outputs";
 import { coreTargets } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitsWith } from "../command-line";
-import { say } from "../system/progress";
-import { stackEnvironment } from "../system/stack";
+import { stackEnvironment } from "../pulumi/stack";
+import { say } from "../terminal/progress";
 
 export function addBackup(drover: Command): void {
   drover

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { Command } from "commander";
 import { examples, exitsWith } from "../command-line";
-import { root } from "../system/paths";
-import { runInTerminal } from "../system/terminal";
+import { root } from "../host/paths";
+import { runInTerminal } from "../terminal/run";
 
 export function addBench(drover: Command): void {
   drover

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { Argument, type Command } from "commander";
 import { completionScript } from "../completion";
-import { root } from "../system/paths";
+import { root } from "../host/paths";
 
 export function addCompletion(drover: Command): void {
   drover

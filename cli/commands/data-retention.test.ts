@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { environmentIn } from "../system/preflight";
+import { environmentIn } from "../host/preflight";
 import { dataRetention } from "./data-retention";
 
 /** The fate of a shipped environment's data, with other settings. */

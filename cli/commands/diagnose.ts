@@ -5,8 +5,8 @@ import { environmentArgument, examples, exitsWith } from "../command-line";
 import { limitMs, lookAtCluster, lookHere } from "../diagnose/look";
 import { Notes } from "../diagnose/notes";
 import { secretsIn, withoutSecrets } from "../diagnose/secrets";
-import { exportState } from "../stack/deployment";
-import { say } from "../system/progress";
+import { exportState } from "../pulumi/deployment";
+import { say } from "../terminal/progress";
 
 export function addDiagnose(drover: Command): void {
   drover

@@ -1,11 +1,11 @@
 import type { Command } from "commander";
-import { drain } from "../../plugins/drover/drain/drain";
+import { drain } from "../../operations/drain/drain";
 import { withCluster } from "../cluster/cluster";
 import { findSlave } from "../cluster/slave";
 import { coreTargets } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
-import { say } from "../system/progress";
-import { stackEnvironment } from "../system/stack";
+import { stackEnvironment } from "../pulumi/stack";
+import { say } from "../terminal/progress";
 
 export function addDrain(drover: Command): void {
   drover

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
-import { shellWord } from "../../plugins/drover/ssh/shell";
-import { binDir, shellDir } from "../system/paths";
-import { pulumiEnv } from "../system/pulumi-env";
+import { shellWord } from "../../operations/ssh/shell";
+import { binDir, shellDir } from "../host/paths";
+import { pulumiEnv } from "../pulumi/pulumi-env";
 
 export function addEnv(drover: Command): void {
   drover

@@ -3,10 +3,10 @@ import { Argument, type Command } from "commander";
 import type { LocalSetUp } from "../../components/local-setup";
 import { imageNames } from "../../stacks/settings/services";
 import { environmentOption, examples, exitsWith } from "../command-line";
+import { imagesFile } from "../host/paths";
 import { pinImages } from "../images/pin";
-import { imagesFile } from "../system/paths";
-import { configFile, stackEnvironment } from "../system/stack";
-import { renderTable } from "../system/table";
+import { configFile, stackEnvironment } from "../pulumi/stack";
+import { renderTable } from "../terminal/table";
 
 export function addImages(drover: Command): void {
   drover

@@ -1,13 +1,13 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
+import { root } from "../host/paths";
 import { main } from "../main";
-import { root } from "../system/paths";
-import { stackEnvironment } from "../system/stack";
+import { stackEnvironment } from "../pulumi/stack";
 
 /** A clone of its own: other tests read stacks/ meanwhile. */
 const clone = vi.hoisted(() => `${process.env.TMPDIR ?? "/tmp"}/drover-init-${process.pid}`);
-vi.mock("../system/paths", async (original) => ({ ...(await original<object>()), root: clone }));
+vi.mock("../host/paths", async (original) => ({ ...(await original<object>()), root: clone }));
 
 afterAll(() => {
   rmSync(clone, { recursive: true, force: true });

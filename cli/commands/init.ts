@@ -1,14 +1,14 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { examples } from "../command-line";
+import { environmentIn } from "../host/preflight";
 import { checkAccount } from "../init/check-account";
 import { accounts } from "../init/clouds";
 import { EnvironmentFile } from "../init/environment-file";
 import { environmentHere } from "../init/environment-here";
 import { type Asked, askRest, clouds, here, questions, readArgs } from "../init/questions";
 import { renderCost } from "../init/report";
-import { environmentIn } from "../system/preflight";
-import { configFile, withoutEncryptionSalt } from "../system/stack";
+import { configFile, withoutEncryptionSalt } from "../pulumi/stack";
 
 const answers = questions.map(
   ({ flag, text, cloud }) => `  --${`${flag} <value>`.padEnd(25)}${text}${cloud ? ` (${cloud})` : ""}`,

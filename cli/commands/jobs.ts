@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { withDoor } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { allJobs, lastRun } from "../jobs/jobs";
-import { renderTable } from "../system/table";
+import { renderTable } from "../terminal/table";
 
 export function addJobs(drover: Command): void {
   drover

@@ -5,8 +5,8 @@ import { publicUrl } from "../../components/core/ports";
 import { environmentArgument, examples, exitsWith } from "../command-line";
 import { logInByBrowser } from "../login/browser-login";
 import { savedLogin, saveLogin, wayTo } from "../login/saved-login";
-import { openBrowser } from "../system/browser";
-import { stackEnvironment } from "../system/stack";
+import { stackEnvironment } from "../pulumi/stack";
+import { openBrowser } from "../terminal/browser";
 
 export function addLogin(drover: Command): void {
   drover

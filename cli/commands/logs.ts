@@ -7,7 +7,7 @@ import { environmentOption, examples, exitCodes, exitsWith, wholeNumber } from "
 import { savedLogin } from "../login/saved-login";
 import { printFromConsole } from "../logs/console-log";
 import { machineLog, printFromMachines, serviceLog } from "../logs/machine-log";
-import { stackEnvironment } from "../system/stack";
+import { stackEnvironment } from "../pulumi/stack";
 
 export function addLogs(drover: Command): void {
   drover

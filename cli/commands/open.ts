@@ -6,7 +6,7 @@ import { findApp } from "../apps/find";
 import { Cluster, withDoor } from "../cluster/cluster";
 import type { Door } from "../cluster/door";
 import { environmentOption, examples, exitsWith } from "../command-line";
-import { openBrowser, writePageTo } from "../system/browser";
+import { openBrowser, writePageTo } from "../terminal/browser";
 
 /** How soon the browser has to be there. */
 const ticketSeconds = 60;

@@ -2,18 +2,18 @@ import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { pusherOf } from "@drover/lib/access";
 import type { Command } from "commander";
-import { openRegistryDoor } from "../../plugins/drover/registry/door";
-import { pushImage } from "../../plugins/drover/registry/push-image";
-import { awaitApp } from "../../plugins/drover/workloads/await-app";
+import { openRegistryDoor } from "../../operations/registry/door";
+import { pushImage } from "../../operations/registry/push-image";
+import { awaitApp } from "../../operations/workloads/await-app";
 import { appRegistry } from "../../templates/cloud-init/app-registry";
 import { awaitAddress } from "../apps/await-address";
 import { type Cluster, withCluster } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
+import { exec } from "../host/exec";
 import { buildFolder, buildImages } from "../images/build";
 import { appImage, appsFolder } from "../images/catalogue";
 import { baseImage } from "../steps/base-image";
-import { exec } from "../system/exec";
-import { say } from "../system/progress";
+import { say } from "../terminal/progress";
 
 /** What the registry's address is for definitions. */
 const registry = `${appRegistry.host}:${appRegistry.port}`;

@@ -1,6 +1,6 @@
-import { nameOf, type StateResource } from "../stack/deployment";
-import type { Thing } from "../stack/engines";
-import { some } from "../stack/recovery";
+import { nameOf, type StateResource } from "../pulumi/deployment";
+import type { Thing } from "../pulumi/engines";
+import { some } from "../pulumi/recovery";
 
 /** Resources that are only in the state: providers, waits, the stack itself. */
 const onlyInState = /^(pulumi:|drover:)/;

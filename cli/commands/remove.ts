@@ -3,8 +3,8 @@ import { findApp } from "../apps/find";
 import { removeApp } from "../apps/remove";
 import { withDoor } from "../cluster/cluster";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
-import { isConfirmed } from "../system/ask";
-import { say } from "../system/progress";
+import { isConfirmed } from "../terminal/ask";
+import { say } from "../terminal/progress";
 
 export function addRemove(drover: Command): void {
   const command = drover.command("remove");

@@ -1,27 +1,27 @@
 import { rmSync } from "node:fs";
 import { Command } from "commander";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
-import { SshConnection } from "../../plugins/drover/ssh/connection";
-import { exportState, type State, type StateResource } from "../stack/deployment";
-import { forgetReplacement, machineToReplace } from "../stack/replacement";
-import { stateDir } from "../system/paths";
+import { SshConnection } from "../../operations/ssh/connection";
+import { stateDir } from "../host/paths";
+import { exportState, type State, type StateResource } from "../pulumi/deployment";
+import { forgetReplacement, machineToReplace } from "../pulumi/replacement";
 import { addReplace } from "./replace";
 import { up } from "./up";
 
-vi.mock("../system/paths", async (original) => ({
+vi.mock("../host/paths", async (original) => ({
   ...(await original<object>()),
   stateDir: (await import("node:fs")).mkdtempSync(`${(await import("node:os")).tmpdir()}/replace-`),
 }));
 vi.mock("./up");
-vi.mock("../system/progress");
+vi.mock("../terminal/progress");
 vi.mock("../cluster/ssh-targets", () => ({ sshTarget: () => ({}) }));
 vi.mock("../../components/storage/gluster-options");
-vi.mock("../system/stack", () => ({ environments: () => ["ci"], stackEnvironment: () => ({}) }));
-vi.mock("../stack/deployment", async (original) => ({ ...(await original<object>()), exportState: vi.fn() }));
+vi.mock("../pulumi/stack", () => ({ environments: () => ["ci"], stackEnvironment: () => ({}) }));
+vi.mock("../pulumi/deployment", async (original) => ({ ...(await original<object>()), exportState: vi.fn() }));
 vi.mock("../cluster/outputs", () => ({
   runningOutputs: async () => ({ machines: [{ hostname: "ops110", role: "core", instance: "old" }] }),
 }));
-vi.mock("../../plugins/drover/quorum/three-looks", () => ({ threeGoodLooks: async () => {} }));
+vi.mock("../../operations/quorum/three-looks", () => ({ threeGoodLooks: async () => {} }));
 
 const machine = { urn: "::ops110", type: "docker:index/container:Container", id: "old" };
 const guard = { urn: "::quorum-ops110", type: "drover:index:QuorumGuard", id: "quorum-ops110" };

@@ -1,20 +1,20 @@
 import type { Command } from "commander";
 import { copiedVolume } from "../../components/storage/gluster-options";
-import { describeVolume } from "../../plugins/drover/drain/volume-inventory";
-import { obstacles, type Quorum } from "../../plugins/drover/quorum/obstacles";
-import { threeGoodLooks } from "../../plugins/drover/quorum/three-looks";
+import { describeVolume } from "../../operations/drain/volume-inventory";
+import { obstacles, type Quorum } from "../../operations/quorum/obstacles";
+import { threeGoodLooks } from "../../operations/quorum/three-looks";
 import { runningOutputs } from "../cluster/outputs";
 import { persistentVolumesOn } from "../cluster/slave-volumes";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
-import { exportState } from "../stack/deployment";
-import { markAsEmpty, unmark } from "../stack/empty-mark";
-import { withStackLock } from "../stack/lock";
-import { machineIn } from "../stack/recovery";
-import { forgetReplacement, hasBegunToGo, machineToReplace, orderReplacement } from "../stack/replacement";
-import { isConfirmed } from "../system/ask";
-import { say } from "../system/progress";
-import { type Outputs, stackEnvironment } from "../system/stack";
+import { exportState } from "../pulumi/deployment";
+import { markAsEmpty, unmark } from "../pulumi/empty-mark";
+import { withStackLock } from "../pulumi/lock";
+import { machineIn } from "../pulumi/recovery";
+import { forgetReplacement, hasBegunToGo, machineToReplace, orderReplacement } from "../pulumi/replacement";
+import { type Outputs, stackEnvironment } from "../pulumi/stack";
+import { isConfirmed } from "../terminal/ask";
+import { say } from "../terminal/progress";
 import { up } from "./up";
 
 export function addReplace(drover: Command): void {

@@ -1,13 +1,13 @@
 import type { Command } from "commander";
-import { stepsOfRotation } from "../../plugins/drover/rotation/steps";
+import { stepsOfRotation } from "../../operations/rotation/steps";
 import { runningOutputs } from "../cluster/outputs";
 import { environmentArgument, examples, exitsWith } from "../command-line";
+import { exportState } from "../pulumi/deployment";
+import { withStackLock } from "../pulumi/lock";
+import { pulumi, stackEnvironment } from "../pulumi/stack";
 import { nextStep, rotationIn } from "../rotation/progress";
 import { refuseEarlyStep } from "../rotation/refuse-step";
-import { exportState } from "../stack/deployment";
-import { withStackLock } from "../stack/lock";
-import { say } from "../system/progress";
-import { pulumi, stackEnvironment } from "../system/stack";
+import { say } from "../terminal/progress";
 import { up } from "./up";
 
 export function addRotate(drover: Command): void {

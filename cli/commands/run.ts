@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { withDoor } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { runJob } from "../jobs/jobs";
-import { say } from "../system/progress";
+import { say } from "../terminal/progress";
 
 export function addRun(drover: Command): void {
   drover

@@ -2,6 +2,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { examples, exitCodes, exitsWith } from "../command-line";
+import { stateDir } from "../host/paths";
 import { buildImages } from "../images/build";
 import { allImages } from "../images/catalogue";
 import { contentsOf } from "../sbom/contents";
@@ -10,8 +11,7 @@ import { licenceProblems } from "../sbom/licences";
 import { baseImage, baseImageStep } from "../steps/base-image";
 import { dockerEngine } from "../steps/docker-engine";
 import { runStep } from "../steps/step";
-import { stateDir } from "../system/paths";
-import { say } from "../system/progress";
+import { say } from "../terminal/progress";
 
 export function addSbom(drover: Command): void {
   drover

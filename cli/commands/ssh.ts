@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { shellCommand } from "../../plugins/drover/ssh/shell";
+import { shellCommand } from "../../operations/ssh/shell";
 import { runningOutputs } from "../cluster/outputs";
 import { sshInTerminal } from "../cluster/ssh-terminal";
 import { anEnvironment, defaultEnvironment, examples, exitsWith } from "../command-line";

@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Command } from "commander";
 import { examples, exitsWith } from "../command-line";
+import { root, stateDir } from "../host/paths";
+import { pulumiEnv, toolPath } from "../pulumi/pulumi-env";
 import { setUp } from "../setup";
-import { root, stateDir } from "../system/paths";
-import { say } from "../system/progress";
-import { pulumiEnv, toolPath } from "../system/pulumi-env";
-import { runInTerminal } from "../system/terminal";
+import { say } from "../terminal/progress";
+import { runInTerminal } from "../terminal/run";
 
 /** What vitest's JSON report says of a run. */
 interface Report {

@@ -1,11 +1,11 @@
 import type { Command } from "commander";
-import { comeBack } from "../../plugins/drover/drain/leave";
-import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
+import { comeBack } from "../../operations/drain/leave";
+import { MesosOperator } from "../../operations/drain/mesos-operator";
 import { withCluster } from "../cluster/cluster";
 import { findSlave } from "../cluster/slave";
 import { coreTargets } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitsWith } from "../command-line";
-import { say } from "../system/progress";
+import { say } from "../terminal/progress";
 
 export function addUndrain(drover: Command): void {
   drover

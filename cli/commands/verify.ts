@@ -1,9 +1,9 @@
 import type { Command } from "commander";
 import { withCluster } from "../cluster/cluster";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
-import { renderFindings } from "../system/finding";
-import { say } from "../system/progress";
-import { stackEnvironment } from "../system/stack";
+import { stackEnvironment } from "../pulumi/stack";
+import { renderFindings } from "../terminal/finding";
+import { say } from "../terminal/progress";
 import { cleanUp } from "../verify/clean-up";
 import { Trial } from "../verify/trial";
 

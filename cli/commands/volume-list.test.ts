@@ -1,9 +1,9 @@
 import { expect, it, vi } from "vitest";
-import { readVolumeInventory } from "../../plugins/drover/drain/volume-inventory";
+import { readVolumeInventory } from "../../operations/drain/volume-inventory";
 import { clusterThat } from "../test/cluster";
 import { findVolumes, volumeList } from "./volume-list";
 
-vi.mock("../../plugins/drover/drain/volume-inventory", async (original) => ({
+vi.mock("../../operations/drain/volume-inventory", async (original) => ({
   ...(await original<object>()),
   readVolumeInventory: vi.fn(),
 }));

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { ReportedVolume, VolumeReport } from "@drover/lib/volume-report";
-import { MesosOperator } from "../../plugins/drover/drain/mesos-operator";
-import { describeVolume, readVolumeInventory, type VolumeInventory } from "../../plugins/drover/drain/volume-inventory";
-import { withMarathon } from "../../plugins/drover/workloads/marathon";
+import { MesosOperator } from "../../operations/drain/mesos-operator";
+import { describeVolume, readVolumeInventory, type VolumeInventory } from "../../operations/drain/volume-inventory";
+import { withMarathon } from "../../operations/workloads/marathon";
 import { Cluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
-import type { Outputs } from "../system/stack";
+import type { Outputs } from "../pulumi/stack";
 
 /** The volumes that a running cluster reports, or why it does not. */
 export interface FoundVolumes {

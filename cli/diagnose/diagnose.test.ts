@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import type { State } from "../stack/deployment";
+import type { State } from "../pulumi/deployment";
 import { Notes } from "./notes";
 import { secretsIn, withoutPrivateFields, withoutSecrets } from "./secrets";
 

@@ -1,6 +1,6 @@
 import { zooKeeperPort } from "@drover/lib/ports";
-import { SshConnection, type SshTarget } from "../../plugins/drover/ssh/connection";
-import { shellCommand, shellWord } from "../../plugins/drover/ssh/shell";
+import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
+import { shellCommand, shellWord } from "../../operations/ssh/shell";
 import { machineLog } from "../logs/machine-log";
 import type { Notes } from "./notes";
 

@@ -2,7 +2,7 @@ import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { pack } from "tar-stream";
-import { within } from "../../plugins/drover/ready/checks";
+import { within } from "../../operations/ready/checks";
 
 /** The most that is kept of one text, in characters: its end. */
 const mostKept = 4_000_000;

@@ -1,4 +1,4 @@
-import { resourcesIn, type State } from "../stack/deployment";
+import { resourcesIn, type State } from "../pulumi/deployment";
 
 /** Shorter ones cannot be told from ordinary words. */
 const shortest = 6;

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../system/paths";
+import { root } from "../host/paths";
 import type { Part } from "./part";
 
 interface Manifest {

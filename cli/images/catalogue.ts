@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { imageNames } from "../../stacks/settings/services";
-import { root } from "../system/paths";
+import { root } from "../host/paths";
 import type { FetchedFile } from "./fetched-file";
 import { mesosLibrary } from "./mesos-library";
 import { nodeBinary } from "./node-binary";
@@ -37,7 +37,7 @@ const service = (name: string): ImageRecipe => {
 const hasProgram = (name: string) => existsSync(join(root, "services", name, "main.ts"));
 
 /** Master and agent. */
-export const mesos: ImageRecipe = { ...image("mesos"), fetched: mesosLibrary };
+export const mesos: ImageRecipe = { ...image("mesos"), folder: join(root, "services", "mesos"), fetched: mesosLibrary };
 
 /** Every image that set-up builds. */
 export const catalogue: readonly ImageRecipe[] = [

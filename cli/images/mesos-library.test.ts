@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { checkArchitecture } from "./mesos-library";
 
-vi.mock("../system/exec", () => ({ exec: async () => "arm64\n" }));
+vi.mock("../host/exec", () => ({ exec: async () => "arm64\n" }));
 
 it("a Docker engine on ARM is refused, with what helps", async () => {
   await expect(checkArchitecture()).rejects.toThrow(/x86-64 only.* arm64.*remote Docker host/);

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { exec, tryExec } from "../system/exec";
-import { installPackages } from "../system/packages";
-import { cacheDir } from "../system/paths";
+import { exec, tryExec } from "../host/exec";
+import { installPackages } from "../host/packages";
+import { cacheDir } from "../host/paths";
 import type { FetchedFile } from "./fetched-file";
 
 /** The package in which the Apache Mesos project published its last release as a library. */

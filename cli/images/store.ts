@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { exec, tryExec } from "../system/exec";
-import { stateDir } from "../system/paths";
+import { exec, tryExec } from "../host/exec";
+import { stateDir } from "../host/paths";
 
 /** How long the dockerd inside the machine that fills a store may take to answer. */
 const daemonLimitSeconds = 60;

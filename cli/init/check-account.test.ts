@@ -1,12 +1,12 @@
 import { expect, it, vi } from "vitest";
 import { up } from "../commands/up";
+import { initStack } from "../pulumi/stack";
 import { setUpImages } from "../setup";
-import { initStack } from "../system/stack";
 import { publicAzure } from "./azure/credentials";
-import { testServer } from "./test-server";
+import { testServer } from "./test/server";
 
 vi.mock("../setup");
-vi.mock("../system/stack", async (original) => ({
+vi.mock("../pulumi/stack", async (original) => ({
   ...(await original<object>()),
   stackExists: async () => false,
   initStack: vi.fn(),

@@ -1,5 +1,5 @@
 import type { Environment } from "../../stacks/environment";
-import { renderFindings } from "../system/finding";
+import { renderFindings } from "../terminal/finding";
 import { accountOf } from "./clouds";
 
 /**

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Environment } from "../../stacks/environment";
-import { environmentIn } from "../system/preflight";
+import { environmentIn } from "../host/preflight";
 import { accounts } from "./clouds";
 import { EnvironmentFile } from "./environment-file";
 import { environmentHere } from "./environment-here";

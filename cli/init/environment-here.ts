@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Environment } from "../../stacks/environment";
-import { configFile, environments, stackEnvironment, withoutEncryptionSalt } from "../system/stack";
+import { configFile, environments, stackEnvironment, withoutEncryptionSalt } from "../pulumi/stack";
 import { at } from "./account";
 import { EnvironmentFile } from "./environment-file";
 import { freePlace } from "./free-place";

@@ -2,8 +2,8 @@ import { networkInterfaces } from "node:os";
 import { localPorts } from "../../components/clouds/docker/names";
 import { formatAddress, parseAddress, parseSubnet } from "../../stacks/addresses";
 import type { Environment } from "../../stacks/environment";
-import { portIsFree } from "../system/preflight";
-import { overlapping } from "../system/subnet";
+import { portIsFree } from "../host/preflight";
+import { overlapping } from "../host/subnet";
 
 /** Where a cluster on this computer can be, beside all others. */
 export interface Place {

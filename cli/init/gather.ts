@@ -1,4 +1,4 @@
-import type { Finding } from "../system/finding";
+import type { Finding } from "../terminal/finding";
 
 /**
  * What several looks find, in their order. One that fails is a finding itself, so that everything that is missing is told

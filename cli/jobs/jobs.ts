@@ -1,6 +1,6 @@
 import { nearest } from "@drover/lib/nearest";
 import type { Door } from "../cluster/door";
-import { inWords } from "../system/duration";
+import { inWords } from "../terminal/duration";
 
 /** What `drover jobs` tells of a job of Chronos. */
 export interface Job {

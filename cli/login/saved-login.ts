@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import { alwaysAt } from "@drover/lib/http/always-at";
 import type { ConnectionOptions } from "@drover/lib/marathon/connection";
-import { stateDir } from "../system/paths";
+import { stateDir } from "../host/paths";
 
 /** Where a front door is, for who has no state to tell it. */
 export interface DoorPlace {

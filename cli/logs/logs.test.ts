@@ -5,7 +5,7 @@ import { printAppLog } from "@drover/lib/marathon/app-log";
 import { lastLines } from "@drover/lib/mesos/sandbox";
 import { NamedLines } from "@drover/lib/named-lines";
 import { expect, it, onTestFinished } from "vitest";
-import { stackEnvironment } from "../system/stack";
+import { stackEnvironment } from "../pulumi/stack";
 import { anApp } from "../test/app";
 import { clusterThat } from "../test/cluster";
 import { serviceLog } from "./machine-log";

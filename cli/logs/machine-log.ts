@@ -1,7 +1,7 @@
 import type { LogOptions } from "@drover/lib/marathon/app-log";
 import { NamedLines } from "@drover/lib/named-lines";
-import { SshConnection, type SshTarget } from "../../plugins/drover/ssh/connection";
-import { shellCommand } from "../../plugins/drover/ssh/shell";
+import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
+import { shellCommand } from "../../operations/ssh/shell";
 import type { Environment } from "../../stacks/environment";
 import { serviceNames } from "../../stacks/settings/services";
 

@@ -1,4 +1,4 @@
-import { resourcesIn, type State } from "../stack/deployment";
+import { resourcesIn, type State } from "../pulumi/deployment";
 
 /** How far a cluster's secrets have come. */
 export interface RotationProgress {

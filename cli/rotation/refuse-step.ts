@@ -1,10 +1,10 @@
 import { keysIn, sealedText, unseal } from "@drover/lib/sealed-secret";
-import { stepsOfRotation } from "../../plugins/drover/rotation/steps";
+import { stepsOfRotation } from "../../operations/rotation/steps";
 import { readSecretsKey } from "../backup/secrets";
 import { withCluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
-import type { State } from "../stack/deployment";
-import { stackEnvironment } from "../system/stack";
+import type { State } from "../pulumi/deployment";
+import { stackEnvironment } from "../pulumi/stack";
 import { rotationIn } from "./progress";
 
 /** An app or a pod, which has an id, or a job, which has a name. */

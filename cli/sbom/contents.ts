@@ -1,5 +1,5 @@
+import { exec } from "../host/exec";
 import { docFolder, type Part, parseParts } from "../images/part";
-import { exec } from "../system/exec";
 
 export interface DebianPackage {
   name: string;

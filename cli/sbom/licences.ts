@@ -1,5 +1,5 @@
 import { docFolder } from "../images/part";
-import { some } from "../stack/recovery";
+import { some } from "../pulumi/recovery";
 import type { Contents } from "./contents";
 
 /** They ask no more than that their text goes along. A choice or a sum of licences is listed as its package writes it. */

@@ -1,4 +1,4 @@
-import type { Outputs } from "../system/stack";
+import type { Outputs } from "../pulumi/stack";
 
 /**
  * What a cluster is and how to reach it: the end of `up`. No secret is in it.

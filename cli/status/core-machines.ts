@@ -1,10 +1,10 @@
 import type { Dial } from "@drover/lib/http/ask";
 import { sharedVolume } from "@drover/lib/shared-volume";
-import { type BrickHeal, parseHeal } from "../../plugins/drover/gluster/parse";
-import { zooKeeperMode } from "../../plugins/drover/ready/checks";
-import { credentialsAt, readKeyring } from "../../plugins/drover/ready/keyring";
-import { SshConnection, type SshTarget } from "../../plugins/drover/ssh/connection";
-import type { Finding } from "../system/finding";
+import { type BrickHeal, parseHeal } from "../../operations/gluster/parse";
+import { zooKeeperMode } from "../../operations/ready/checks";
+import { credentialsAt, readKeyring } from "../../operations/ready/keyring";
+import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
+import type { Finding } from "../terminal/finding";
 import { type EdgeState, edgeState } from "./edge";
 import { askForVitals, parseVitals, type Vitals } from "./vitals";
 

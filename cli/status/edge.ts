@@ -1,7 +1,7 @@
 import { type Dial, get } from "@drover/lib/http/ask";
 import type { RouteProblem } from "@drover/lib/marathon/route-problem";
 import { edgePort } from "@drover/lib/ports";
-import type { Finding } from "../system/finding";
+import type { Finding } from "../terminal/finding";
 
 /** A certificate beside the cluster's own, by the host names it is for. */
 export interface ShownCertificate {

@@ -2,10 +2,10 @@ import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { alwaysAt } from "@drover/lib/http/always-at";
 import { open } from "@drover/lib/marathon/connection";
-import { dueAt } from "../../plugins/drover/pki/renewal";
+import { dueAt } from "../../operations/pki/renewal";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
-import type { Finding } from "../system/finding";
-import type { Outputs } from "../system/stack";
+import type { Outputs } from "../pulumi/stack";
+import type { Finding } from "../terminal/finding";
 
 /** A certificate with no longer to live has missed its renewal. */
 const warnBeforeMs = 30 * 24 * 3600 * 1000;

@@ -1,5 +1,5 @@
-import type { Finding } from "../system/finding";
-import type { Outputs } from "../system/stack";
+import type { Outputs } from "../pulumi/stack";
+import type { Finding } from "../terminal/finding";
 import { lookAtCluster } from "./look";
 
 /** What `drover status --json` tells of a cluster. */

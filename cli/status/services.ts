@@ -1,8 +1,8 @@
 import { appTrouble } from "@drover/lib/marathon/trouble";
 import type { App, QueueEntry } from "@drover/lib/marathon/types";
 import type { Cluster } from "../cluster/cluster";
-import { inWords } from "../system/duration";
-import type { Finding } from "../system/finding";
+import { inWords } from "../terminal/duration";
+import type { Finding } from "../terminal/finding";
 
 /** Apps that are named before the rest is only counted. */
 const shownApps = 5;

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { makeKeyPair } from "../../plugins/drover/ssh/key-pair";
-import type { Outputs } from "../system/stack";
+import { makeKeyPair } from "../../operations/ssh/key-pair";
+import type { Outputs } from "../pulumi/stack";
 import { anApp } from "../test/app";
 import { coreFindings, failingContainers, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";

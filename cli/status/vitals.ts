@@ -1,4 +1,4 @@
-import type { Finding } from "../system/finding";
+import type { Finding } from "../terminal/finding";
 
 /** What every service on a machine depends on, and none tells. */
 export interface Vitals {

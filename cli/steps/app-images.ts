@@ -5,10 +5,10 @@ import { imageFolders } from "../../components/apps/app-images";
 import { declaredApps } from "../../components/apps/declared-apps";
 import type { LocalSetUp } from "../../components/local-setup";
 import type { Environment } from "../../stacks/environment";
+import { tryExec } from "../host/exec";
+import { imagesFile } from "../host/paths";
 import { buildImages, referencesOf } from "../images/build";
 import { appImage } from "../images/catalogue";
-import { tryExec } from "../system/exec";
-import { imagesFile } from "../system/paths";
 import { baseImage } from "./base-image";
 import type { Step } from "./step";
 

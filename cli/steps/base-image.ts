@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { mkdir, rename } from "node:fs/promises";
 import { join } from "node:path";
-import { exec, tryExec } from "../system/exec";
-import { installPackages } from "../system/packages";
-import { cacheDir } from "../system/paths";
-import { execAsRoot } from "../system/root";
+import { exec, tryExec } from "../host/exec";
+import { installPackages } from "../host/packages";
+import { cacheDir } from "../host/paths";
+import { execAsRoot } from "../host/root";
 import type { Step } from "./step";
 
 /** What every Dockerfile in images/ and apps/ starts from. */

@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
-import { exec } from "../system/exec";
-import { binDir, pulumiHome } from "../system/paths";
-import { pulumiEnv } from "../system/pulumi-env";
+import { exec } from "../host/exec";
+import { binDir, pulumiHome } from "../host/paths";
+import { pulumiEnv } from "../pulumi/pulumi-env";
 import type { Step } from "./step";
 
 const limitMinutes = 15;

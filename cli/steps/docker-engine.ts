@@ -2,10 +2,10 @@ import { existsSync, mkdirSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ExecError, exec, tryExec } from "../system/exec";
-import { installPackages } from "../system/packages";
-import { stateDir } from "../system/paths";
-import { execAsRoot } from "../system/root";
+import { ExecError, exec, tryExec } from "../host/exec";
+import { installPackages } from "../host/packages";
+import { stateDir } from "../host/paths";
+import { execAsRoot } from "../host/root";
 import type { Step } from "./step";
 
 /** How long a dockerd that has just been started may take to answer. */

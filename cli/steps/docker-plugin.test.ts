@@ -2,7 +2,7 @@ import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
-import { dockerPluginVersion } from "../toolchain/versions";
+import { dockerPluginVersion } from "../host/versions";
 
 let state: string;
 afterAll(() => rm(state, { recursive: true }));

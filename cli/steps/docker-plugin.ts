@@ -2,11 +2,11 @@ import { existsSync } from "node:fs";
 import { chmod, mkdir, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { build } from "esbuild";
+import { tryExec } from "../host/exec";
+import { binDir, pulumiHome, root } from "../host/paths";
+import { dockerPluginVersion } from "../host/versions";
 import { leaveOutUnusedParts } from "../images/unused-parts";
-import { tryExec } from "../system/exec";
-import { binDir, pulumiHome, root } from "../system/paths";
-import { pulumi } from "../system/stack";
-import { dockerPluginVersion } from "../toolchain/versions";
+import { pulumi } from "../pulumi/stack";
 
 /** Long enough for a slow line; where there is none, it fails at once. */
 const downloadLimitMs = 10 * 60_000;
@@ -21,7 +21,7 @@ const binary = join(folder, PLUGIN);
 export const hasDockerPlugin = () => existsSync(binary);
 
 /**
- * Installs the official docker plugin, or the stand-in of plugins/docker where that cannot be downloaded. The plugin
+ * Installs the official docker plugin, or the stand-in of offline/docker-plugin where that cannot be downloaded. The plugin
  * that living stacks were made with stays: another one could see differences in them, and replace machines and disks.
  */
 export async function installDockerPlugin(note: (text: string) => void): Promise<void> {
@@ -34,7 +34,7 @@ export async function installDockerPlugin(note: (text: string) => void): Promise
   } else {
     note(`fetching the docker plugin ${dockerPluginVersion}`);
     if (await download()) return;
-    note("installing the stand-in of plugins/docker, since it cannot be downloaded here");
+    note("installing the stand-in of offline/docker-plugin, since it cannot be downloaded here");
   }
   await buildPlugin(folder);
 }
@@ -56,7 +56,7 @@ export async function buildPlugin(directory: string): Promise<string> {
   await mkdir(directory, { recursive: true });
   const outfile = join(directory, PLUGIN);
   await build({
-    entryPoints: [join(root, "plugins", "docker", "main.ts")],
+    entryPoints: [join(root, "offline", "docker-plugin", "main.ts")],
     outfile: `${outfile}.new`,
     bundle: true,
     minify: true,

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { exec, tryExec } from "../system/exec";
-import { installPackages } from "../system/packages";
-import { cacheDir } from "../system/paths";
-import { goVersion } from "../toolchain/versions";
+import { exec, tryExec } from "../host/exec";
+import { installPackages } from "../host/packages";
+import { cacheDir } from "../host/paths";
+import { goVersion } from "../host/versions";
 
 const minutesMs = 60_000;
 

@@ -2,17 +2,17 @@ import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LocalSetUp } from "../../components/local-setup";
+import { exec, tryExec } from "../host/exec";
+import { imagesFile, root, stateDir } from "../host/paths";
 import { buildImages } from "../images/build";
 import { catalogue } from "../images/catalogue";
 import { digestOf, filesBelow } from "../images/digest";
 import { makeStore, removeOtherStores, storeComplete, storeExists } from "../images/store";
-import { exec, tryExec } from "../system/exec";
-import { imagesFile, root, stateDir } from "../system/paths";
 import { baseImage } from "./base-image";
 import type { Step } from "./step";
 
 /** What decides what the images hold, besides their own folders. */
-const sources = ["lib", "services", "package-lock.json", "cli/images", "cli/toolchain/versions.ts"];
+const sources = ["lib", "services", "package-lock.json", "cli/images", "cli/host/versions.ts"];
 
 function sourcesDigest(): string {
   const folders = [...catalogue.map(({ folder }) => folder), ...sources.map((path) => join(root, path))];

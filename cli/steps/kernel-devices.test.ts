@@ -1,10 +1,10 @@
 import { beforeEach, expect, it, vi } from "vitest";
-import { execAsRoot } from "../system/root";
+import { execAsRoot } from "../host/root";
 import { kernelDevices } from "./kernel-devices";
 
 const devices = vi.hoisted(() => new Set<string>());
 vi.mock("node:fs", () => ({ existsSync: (path: string) => devices.has(path) }));
-vi.mock("../system/root", () => ({ execAsRoot: vi.fn() }));
+vi.mock("../host/root", () => ({ execAsRoot: vi.fn() }));
 
 beforeEach(() => {
   vi.resetAllMocks();

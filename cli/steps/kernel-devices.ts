@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { execAsRoot } from "../system/root";
+import { execAsRoot } from "../host/root";
 import type { Step } from "./step";
 
 /** Devices that local machines are given, by the kernel module that has them. */

@@ -1,15 +1,25 @@
 import { existsSync } from "node:fs";
 import { chmod, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { bundlesDir, root, stateDir } from "../host/paths";
 import { bundle } from "../images/bundle";
 import { digestOf, filesBelow } from "../images/digest";
-import { bundlesDir, root, stateDir } from "../system/paths";
 import { hasDockerPlugin, installDockerPlugin } from "./docker-plugin";
 import type { Step } from "./step";
 
 const stamp = join(bundlesDir, "plugins.digest");
 /** The provider judges definitions by the rules of Marathon and Chronos themselves. */
-const sources = ["plugins", "services/marathon", "services/chronos", "stacks", "templates", "lib", "package-lock.json"];
+const sources = [
+  "plugins",
+  "operations",
+  "offline/docker-plugin",
+  "services/marathon",
+  "services/chronos",
+  "stacks",
+  "templates",
+  "lib",
+  "package-lock.json",
+];
 const notBundled = /\.test\.ts$|Pulumi\.[^/]+\.yaml$/;
 
 function sourcesDigest(): string {

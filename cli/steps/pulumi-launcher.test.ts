@@ -13,7 +13,7 @@ it("`pulumi` says what makes a stack or installs a plugin that is not there, and
   vi.stubEnv("DROVER_STATE_DIR", folder);
   vi.resetModules();
   const { pulumiLauncher } = await import("./pulumi-launcher");
-  const { backendUrl } = await import("../system/pulumi-env");
+  const { backendUrl } = await import("../pulumi/pulumi-env");
   const cli = join(folder, "cli");
   writeFileSync(cli, `#!/bin/sh\nprintf '<%s>' "$@"\nexit 7\n`, { mode: 0o755 });
   writeFileSync(join(folder, "launcher"), pulumiLauncher(cli), { mode: 0o755 });
@@ -44,10 +44,10 @@ it("`pulumi` stops before it can erase a setting that is outside config:", async
   const root = mkdtempSync(join(tmpdir(), "drover launcher "));
   onTestFinished(() => {
     rmSync(root, { recursive: true });
-    vi.doUnmock("../system/paths");
+    vi.doUnmock("../host/paths");
   });
   vi.resetModules();
-  vi.doMock("../system/paths", async (original) => ({ ...(await original<object>()), root }));
+  vi.doMock("../host/paths", async (original) => ({ ...(await original<object>()), root }));
   const { pulumiLauncher } = await import("./pulumi-launcher");
   mkdirSync(join(root, "stacks"));
   const sound = "# Comment\nencryptionsalt: v1:a\nconfig:\n  drover:slaves: 1\n";

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { shellWord } from "../../plugins/drover/ssh/shell";
+import { shellWord } from "../../operations/ssh/shell";
 import { cloudFacts, cloudNames } from "../../stacks/clouds";
 import { topLevelKeys } from "../../stacks/file/keys";
-import { backendDir, pulumiHome, root } from "../system/paths";
-import { backendUrl } from "../system/pulumi-env";
+import { backendDir, pulumiHome, root } from "../host/paths";
+import { backendUrl } from "../pulumi/pulumi-env";
 
 /** Lines of a shell's `case` that give the plugin of each cloud which has one of its own. */
 const cloudPlugins = cloudNames.flatMap((cloud) => {

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { chmod, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { download } from "../system/download";
-import { exec, tryExec } from "../system/exec";
-import { binDir, cacheDir, root, shellDir } from "../system/paths";
-import { pulumiVersion } from "../toolchain/versions";
+import { download } from "../host/download";
+import { exec, tryExec } from "../host/exec";
+import { binDir, cacheDir, root, shellDir } from "../host/paths";
+import { pulumiVersion } from "../host/versions";
 import { findGo } from "./go";
 import { pulumiLauncher } from "./pulumi-launcher";
 import type { Step } from "./step";
@@ -55,9 +55,9 @@ async function fetchRelease(note: (text: string) => void): Promise<boolean> {
 
 /** Builds one of the commands of cli/toolchain from Go modules. */
 async function build(go: string, folder: string, target: string, version: string): Promise<void> {
-  const cwd = join(root, "cli", "toolchain", folder);
+  const cwd = join(root, "offline", folder);
   const tool = (await readFile(join(cwd, "go.mod"), "utf8")).match(/^tool (\S+)/m)?.[1];
-  if (!tool) throw new Error(`cli/toolchain/${folder}/go.mod has no tool line`);
+  if (!tool) throw new Error(`offline/${folder}/go.mod has no tool line`);
   const flags = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${version}`;
   // What a debugger needs would be made only to be left out by the linker.
   await exec(go, ["build", "-gcflags=all=-dwarf=false", "-ldflags", flags, "-o", join(built, target), tool], {

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
-import { backendDir, passphraseFile, pulumiHome } from "../system/paths";
+import { backendDir, passphraseFile, pulumiHome } from "../host/paths";
 import type { Step } from "./step";
 
 /** The clone's own state: a backend for Pulumi and the passphrase that encrypts secrets in it. */

@@ -1,4 +1,4 @@
-import { say } from "../system/progress";
+import { say } from "../terminal/progress";
 
 /** One idempotent piece of the set-up. */
 export interface Step {

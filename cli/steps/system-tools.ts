@@ -1,5 +1,5 @@
-import { tryExec } from "../system/exec";
-import { installPackages } from "../system/packages";
+import { tryExec } from "../host/exec";
+import { installPackages } from "../host/packages";
 import type { Step } from "./step";
 
 /** Commands that set-up, the connection to machines and the tests start, by the Debian package that has them. */

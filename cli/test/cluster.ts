@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 import { Cluster } from "../cluster/cluster";
-import type { Outputs } from "../system/stack";
+import type { Outputs } from "../pulumi/stack";
 
 /** What a service answers to "GET /v2/apps/web", by that line without the query; a list answers in turn, its last for good. */
 export type Answers = Record<string, { status?: number; body: unknown }[]>;

@@ -1,6 +1,6 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
-import { SshConnection } from "../../plugins/drover/ssh/connection";
-import { shellCommand } from "../../plugins/drover/ssh/shell";
+import { SshConnection } from "../../operations/ssh/connection";
+import { shellCommand } from "../../operations/ssh/shell";
 import { removeApp } from "../apps/remove";
 import type { Cluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";

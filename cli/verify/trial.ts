@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { get } from "@drover/lib/http/ask";
 import { appAddress } from "@drover/lib/marathon/app-address";
 import type { App } from "@drover/lib/marathon/types";
-import { awaitApp } from "../../plugins/drover/workloads/await-app";
+import { awaitApp } from "../../operations/workloads/await-app";
 import type { Cluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { allJobs, runJob } from "../jobs/jobs";

@@ -1,5 +1,5 @@
-import { type Definition, withVariables } from "../../plugins/drover/workloads/definition";
-import { type JobDefinition, withJobVariables } from "../../plugins/drover/workloads/job-definition";
+import { type Definition, withVariables } from "../../operations/workloads/definition";
+import { type JobDefinition, withJobVariables } from "../../operations/workloads/job-definition";
 import type { Environment } from "../../stacks/environment";
 import { readDefinition } from "./definition-file";
 import { afterParents } from "./job-order";

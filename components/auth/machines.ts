@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type Keyring, keyringFile } from "../../plugins/drover/ready/keyring";
+import { type Keyring, keyringFile } from "../../operations/ready/keyring";
 import type { Environment } from "../../stacks/environment";
 import { appRegistryFolder } from "../../templates/cloud-init/app-registry";
 import type { MachineSecret } from "../machines/secrets";

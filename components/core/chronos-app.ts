@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import type { Definition } from "../../operations/workloads/definition";
 import { MarathonApp } from "../../plugins/drover/sdk/resources";
-import type { Definition } from "../../plugins/drover/workloads/definition";
 import type { Environment } from "../../stacks/environment";
 import { confinedParameters, users } from "../confinement";
 import { imageOf } from "../images";

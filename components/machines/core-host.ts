@@ -1,7 +1,7 @@
 import * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import type { SshTarget } from "../../operations/ssh/connection";
 import { type Identity, MachineReady } from "../../plugins/drover/sdk/resources";
-import type { SshTarget } from "../../plugins/drover/ssh/connection";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { adminUser } from "../../templates/cloud-init/user-data";

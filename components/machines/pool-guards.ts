@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { ScaleSetInputs } from "../../plugins/drover/drain/scale-set-change";
+import type { ScaleSetInputs } from "../../operations/drain/scale-set-change";
 import type { CheckPoolsResult } from "../../plugins/drover/resources/pool-guard";
 import { PoolGuard } from "../../plugins/drover/sdk/resources";
 import { qualifiedStack } from "../qualified-stack";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { hostKeyAlias } from "../../plugins/drover/ssh/known-hosts";
+import { hostKeyAlias } from "../../operations/ssh/known-hosts";
 import { adminUser } from "../../templates/cloud-init/user-data";
 import { stateFolder } from "../local-setup";
 

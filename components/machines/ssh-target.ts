@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
+import type { SshTarget } from "../../operations/ssh/connection";
 import type { Identity } from "../../plugins/drover/sdk/resources";
-import type { SshTarget } from "../../plugins/drover/ssh/connection";
 import { adminUser } from "../../templates/cloud-init/user-data";
 import type { Bastion, Machine } from "./machine";
 import { hostKeyAlias, keyFile, knownHosts, sshArgs, sshFolder } from "./ssh-options";

@@ -1,5 +1,5 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
-import type { Reserve } from "../../plugins/drover/gluster/reserve";
+import type { Reserve } from "../../operations/gluster/reserve";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { sharedCopies } from "../../stacks/zones";
 import { users } from "../confinement";

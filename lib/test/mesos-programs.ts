@@ -3,10 +3,10 @@ import { existsSync } from "node:fs";
 import { mkdtemp, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { cacheDir } from "../../cli/host/paths";
 import { buildImages } from "../../cli/images/build";
 import { mesos } from "../../cli/images/catalogue";
 import { baseImage } from "../../cli/steps/base-image";
-import { cacheDir } from "../../cli/system/paths";
 
 const run = promisify(execFile);
 

@@ -1,5 +1,4 @@
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
-import { type CheckDataArgs, checkData } from "./data/check-data";
 import { appImage } from "./resources/app-image";
 import { blockVolume } from "./resources/block-volume";
 import { certificate } from "./resources/certificate";
@@ -19,6 +18,7 @@ import { rollingUpdate } from "./resources/rolling-update";
 import { rotationDone } from "./resources/rotation-done";
 import { serviceFiles } from "./resources/service-files";
 import { zooKeeperRights } from "./resources/zookeeper-rights";
+import { type CheckDataArgs, checkData } from "./server/check-data";
 import { type AnyHandler, type ProviderFunction, serve } from "./server/serve";
 
 const guards = createGuards();

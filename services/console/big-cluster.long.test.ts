@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { uiPage } from "../marathon/api/ui";
 import { appOf, type BigCluster, startBigCluster } from "./test/big-cluster";
 import { barriers, visit } from "./test/browser";
-import type { ClusterDouble } from "./test/cluster-double";
+import type { ClusterDouble } from "./test/mock-cluster";
 import { fillIn } from "./test/steps";
 
 let big: BigCluster;

@@ -7,11 +7,11 @@ import { ServerSentEventParser } from "@drover/lib/marathon/server-sent-events";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { testApp } from "../edge/test-marathon";
+import { testApp } from "../edge/test/marathon";
 import { Console } from "./console";
 import type { Change } from "./live/rows";
 import { readSettings } from "./settings";
-import { anAgent, ClusterDouble } from "./test/cluster-double";
+import { anAgent, ClusterDouble } from "./test/mock-cluster";
 
 let cluster: ClusterDouble;
 let server: HttpServer;

@@ -19,7 +19,7 @@ import { addLogs } from "../../cli/commands/logs";
 import { addRemove } from "../../cli/commands/remove";
 import { bundle } from "../../cli/images/bundle";
 import { anApp } from "../../cli/test/app";
-import { issueServerCertificate, makeAuthority } from "../../plugins/drover/pki/certificates";
+import { issueServerCertificate, makeAuthority } from "../../operations/pki/certificates";
 import { oidc } from "../../stacks/oidc-schema";
 import { PING } from "../../templates/haproxy/alias";
 import { startBrowser, visit } from "../console/test/browser";
@@ -30,7 +30,7 @@ import { client, startProvider } from "./test/oidc-provider";
 
 /** A clone that has an environment's file, and no state. */
 const clone = vi.hoisted(() => `${process.env.TMPDIR ?? "/tmp"}/drover-door-clone-${process.pid}`);
-vi.mock("../../cli/system/paths", async (real) => ({ ...(await real<object>()), root: clone, stateDir: clone }));
+vi.mock("../../cli/host/paths", async (real) => ({ ...(await real<object>()), root: clone, stateDir: clone }));
 
 const domain = "drover.localhost";
 const owner = { username: "admin", password: "s3cret" };

@@ -6,8 +6,8 @@ import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { type Connection, LongConnections } from "./test/long-connections";
+import { testApp, testTask } from "./test/marathon";
 import { domain, SmallSlave, servicePort, slaveConfig } from "./test/small-slave";
-import { testApp, testTask } from "./test-marathon";
 
 const slave = new SmallSlave();
 const { marathons, ports } = slave;

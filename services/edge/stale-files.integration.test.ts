@@ -4,8 +4,8 @@ import { CLIENTS_TABLE, COUNT_CLIENT, HAS_CLIENTS_TABLE } from "@drover/lib/hapr
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
+import { testApp } from "./test/marathon";
 import { SmallSlave, servicePort, slaveConfig } from "./test/small-slave";
-import { testApp } from "./test-marathon";
 
 const slave = new SmallSlave();
 const limitMs = 60_000;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { environmentIn } from "../../cli/system/preflight";
+import { environmentIn } from "../../cli/host/preflight";
 
 const sound = `# A comment
 config:

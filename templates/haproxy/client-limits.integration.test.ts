@@ -15,7 +15,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { render } from "../../services/edge/routes/render";
 import { HEALTH } from "./alias";
 import { renderFrontProxy } from "./front-proxy";
-import { writeTestCertificate } from "./test-certificate";
+import { writeTestCertificate } from "./test/certificate";
 
 // The proxy is in this computer's own network, where every address of 127.0.0.0/8 can be a client.
 

@@ -20,7 +20,7 @@ import { SESSION_PATH } from "./access";
 import { ELECTED_MASTER, HEALTH, PING } from "./alias";
 import { renderFrontProxy } from "./front-proxy";
 import { leavingFirst } from "./leaving";
-import { writeTestCertificate } from "./test-certificate";
+import { writeTestCertificate } from "./test/certificate";
 
 const DOMAIN = "cluster.example";
 const OWNER = { username: "admin", password: "s3cret" };

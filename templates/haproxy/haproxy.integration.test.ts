@@ -9,7 +9,7 @@ import { renderFrontDoor } from "./front-door";
 import { type FrontProxyOptions, renderFrontProxy } from "./front-proxy";
 import { mostOfOneClient } from "./settings";
 import { renderSlaveProxy } from "./slave-proxy";
-import { writeTestCertificate } from "./test-certificate";
+import { writeTestCertificate } from "./test/certificate";
 
 const servers = (port: number) => [1, 2, 3].map((n) => ({ name: `ops1${n}0`, address: `10.0.0.${n}`, port }));
 const mesos: Alias = { name: "mesos", servers: servers(5050), check: ELECTED_MASTER, isStart: true };

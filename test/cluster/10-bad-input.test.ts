@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { afterEach, beforeAll, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { configFile, stackExists } from "../../cli/system/stack";
+import { configFile, stackExists } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "./support/cli";
 import { everythingOf } from "./support/engine";
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it, onTestFinished } from "vitest";
-import { root } from "../../cli/system/paths";
+import { root } from "../../cli/host/paths";
 import { run, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
 import { stack } from "./support/environment";

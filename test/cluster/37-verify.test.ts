@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
 import { secretsIn } from "../../cli/diagnose/secrets";
-import { exportState } from "../../cli/stack/deployment";
-import { exec } from "../../cli/system/exec";
+import { exec } from "../../cli/host/exec";
+import { exportState } from "../../cli/pulumi/deployment";
 import { run, Started, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";

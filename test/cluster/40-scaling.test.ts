@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { configFile } from "../../cli/system/stack";
+import { configFile } from "../../cli/pulumi/stack";
 import { pulumi, succeeded } from "./support/cli";
 import { runningOf, type Seen } from "./support/engine";
 import { stack } from "./support/environment";

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { configFile } from "../../cli/system/stack";
+import { configFile } from "../../cli/pulumi/stack";
 import { pulumi, run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { Load } from "./support/load";

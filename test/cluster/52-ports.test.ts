@@ -1,7 +1,7 @@
 import { beforeAll, expect, it } from "vitest";
 import { readLocalSetUp } from "../../components/local-setup";
 import { testNetwork } from "../../lib/test/image";
-import { shellCommand } from "../../plugins/drover/ssh/shell";
+import { shellCommand } from "../../operations/ssh/shell";
 import { openPorts, rowOf } from "../../templates/firewall/open-ports";
 import { docker } from "./support/engine";
 import { stack } from "./support/environment";

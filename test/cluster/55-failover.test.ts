@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
-import { root } from "../../cli/system/paths";
+import { root } from "../../cli/host/paths";
 import { isMounted } from "./support/block-volume";
 import { withDiagnosis } from "./support/diagnosis";
 import { docker } from "./support/engine";

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { root } from "../../cli/system/paths";
-import { configFile } from "../../cli/system/stack";
+import { root } from "../../cli/host/paths";
+import { configFile } from "../../cli/pulumi/stack";
 import { isMounted, removeVolume } from "./support/block-volume";
 import { pulumi, succeeded } from "./support/cli";
 import { withDiagnosis } from "./support/diagnosis";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { root } from "../../cli/system/paths";
+import { root } from "../../cli/host/paths";
 import { npm, run, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
 import { stack } from "./support/environment";

@@ -1,5 +1,5 @@
 import { beforeAll, expect, it } from "vitest";
-import { updateLog } from "../../cli/stack/update";
+import { updateLog } from "../../cli/pulumi/update";
 import { npm, pulumi, succeeded } from "./support/cli";
 import { docker, runningOf } from "./support/engine";
 import { stack } from "./support/environment";

@@ -2,10 +2,10 @@ import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { updateLog } from "../../cli/stack/update";
-import { exec } from "../../cli/system/exec";
-import { backendDir, binDir, pulumiHome, root, stateDir } from "../../cli/system/paths";
-import { configFile, outputs, stackExists } from "../../cli/system/stack";
+import { exec } from "../../cli/host/exec";
+import { backendDir, binDir, pulumiHome, root, stateDir } from "../../cli/host/paths";
+import { configFile, outputs, stackExists } from "../../cli/pulumi/stack";
+import { updateLog } from "../../cli/pulumi/update";
 import { keyFile, knownHosts } from "../../components/machines/ssh-options";
 import { npm, pulumi, Started, succeeded } from "./support/cli";
 import { everythingOf, runningOf, type Seen } from "./support/engine";

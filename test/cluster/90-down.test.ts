@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { exec } from "../../cli/system/exec";
-import { configFile, stackExists } from "../../cli/system/stack";
+import { exec } from "../../cli/host/exec";
+import { configFile, stackExists } from "../../cli/pulumi/stack";
 import { npm, run, succeeded } from "./support/cli";
 import { everythingOf } from "./support/engine";
 import { stack } from "./support/environment";

@@ -1,11 +1,11 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { type ExecError, exec } from "../../cli/host/exec";
+import { root } from "../../cli/host/paths";
+import { environmentIn } from "../../cli/host/preflight";
 import { readArgs } from "../../cli/init/questions";
 import { program } from "../../cli/program";
-import { type ExecError, exec } from "../../cli/system/exec";
-import { root } from "../../cli/system/paths";
-import { environmentIn } from "../../cli/system/preflight";
 import { scripts } from "../../package.json";
 import { releases } from "../upgrade/support/releases";
 import { missing } from "./support/fields";

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openBackup, secretsFile, volumeFile } from "../../cli/backup/folder";
 import { readSavedTrees } from "../../cli/backup/tree-files";
 import type { StoredNode } from "../../cli/backup/zookeeper-trees";
-import { exec } from "../../cli/system/exec";
+import { exec } from "../../cli/host/exec";
 import { releases } from "../upgrade/support/releases";
 import { type Definitions, expectedToday, readDefinitions } from "../upgrade/support/snapshot";
 import { databasePassword, sharedFile } from "../upgrade/support/workloads";

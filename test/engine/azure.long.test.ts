@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { updateArgs } from "../../cli/system/update-args";
+import { updateArgs } from "../../cli/pulumi/update-args";
 import { environmentFrom, shipped } from "./support/environment";
 import { testProject } from "./support/test-project";
 

@@ -6,21 +6,21 @@ import { Command } from "commander";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { addDown } from "../../cli/commands/down";
 import { up } from "../../cli/commands/up";
-import { exportState, nameOf, resourcesIn } from "../../cli/stack/deployment";
-import { runUpdate } from "../../cli/stack/update";
-import { backendDir, root, stateDir } from "../../cli/system/paths";
-import { backendUrl } from "../../cli/system/pulumi-env";
-import { initStack } from "../../cli/system/stack";
+import { backendDir, root, stateDir } from "../../cli/host/paths";
+import { exportState, nameOf, resourcesIn } from "../../cli/pulumi/deployment";
+import { backendUrl } from "../../cli/pulumi/pulumi-env";
+import { initStack } from "../../cli/pulumi/stack";
+import { runUpdate } from "../../cli/pulumi/update";
 import { serveBucket } from "./support/s3-mock";
 
 // The commands run with the real Pulumi CLI in an empty project. Docker, the set-up and the update itself are mocks.
-vi.mock("../../cli/system/paths", async (original) => {
+vi.mock("../../cli/host/paths", async (original) => {
   const root = (await import("node:fs")).mkdtempSync(`${(await import("node:os")).tmpdir()}/drover-locking-`);
   const stateDir = `${root}/.drover`;
   const folders = { root, stateDir, backendDir: `${stateDir}/backend`, pulumiHome: `${stateDir}/pulumi` };
   return { ...(await original<object>()), ...folders };
 });
-vi.mock("../../cli/system/preflight", async (original) => ({
+vi.mock("../../cli/host/preflight", async (original) => ({
   ...(await original<object>()),
   checkFreeDisk() {},
   checkPorts() {},
@@ -28,9 +28,9 @@ vi.mock("../../cli/system/preflight", async (original) => ({
 vi.mock("../../cli/setup");
 vi.mock("../../cli/steps/step");
 vi.mock("../../cli/steps/app-images");
-vi.mock("../../cli/system/subnet");
-vi.mock("../../cli/system/progress");
-vi.mock("../../cli/stack/update");
+vi.mock("../../cli/host/subnet");
+vi.mock("../../cli/terminal/progress");
+vi.mock("../../cli/pulumi/update");
 
 const stack = "shared";
 const removals = join(root, "removals");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { protectedIn } from "../../cli/stack/deployment";
-import { updateArgs } from "../../cli/system/update-args";
+import { protectedIn } from "../../cli/pulumi/deployment";
+import { updateArgs } from "../../cli/pulumi/update-args";
 import { environmentFrom, shipped, withPolicy } from "./support/environment";
 import { testProject } from "./support/test-project";
 

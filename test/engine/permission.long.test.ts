@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { withDeleteData } from "../../cli/system/delete-data";
+import { withDeleteData } from "../../cli/pulumi/delete-data";
 import { shipped, withPolicy } from "./support/environment";
 import { Project } from "./support/project";
 import { useProvider } from "./support/provider";

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
-import { configFile } from "../../cli/system/stack";
+import { configFile } from "../../cli/pulumi/stack";
 import { pulumi, type Ran, succeeded } from "../cluster/support/cli";
 import { expected, until } from "../cluster/support/until";
 import { Cluster, stack } from "./support/cluster";

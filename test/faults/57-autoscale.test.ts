@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import type { App } from "@drover/lib/marathon/types";
 import { expect, it, onTestFinished } from "vitest";
 import { parseDocument } from "yaml";
-import { configFile, outputs } from "../../cli/system/stack";
+import { configFile, outputs } from "../../cli/pulumi/stack";
 import { run, succeeded } from "../cluster/support/cli";
 import { expected, until } from "../cluster/support/until";
 import { Cluster, stack } from "./support/cluster";

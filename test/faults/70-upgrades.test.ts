@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
-import { configFile } from "../../cli/system/stack";
+import { configFile } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "../cluster/support/cli";
 import { runningOf } from "../cluster/support/engine";
 import { stack } from "./support/cluster";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { outputs } from "../../cli/system/stack";
+import { outputs } from "../../cli/pulumi/stack";
 import { npm, succeeded } from "../cluster/support/cli";
 import { stack } from "./support/cluster";
 import { killedAt } from "./support/killed";

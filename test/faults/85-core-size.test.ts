@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { configFile, outputs } from "../../cli/system/stack";
+import { configFile, outputs } from "../../cli/pulumi/stack";
 import { brickFolder } from "../../components/storage/gluster-options";
 import { npm, succeeded } from "../cluster/support/cli";
 import { docker } from "../cluster/support/engine";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
+import { configFile } from "../../cli/pulumi/stack";
 import { baseImage } from "../../cli/steps/base-image";
-import { configFile } from "../../cli/system/stack";
 import { npm, succeeded } from "../cluster/support/cli";
 import { docker, everythingOf } from "../cluster/support/engine";
 import { until } from "../cluster/support/until";

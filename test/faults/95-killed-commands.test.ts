@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
-import { stackExists } from "../../cli/system/stack";
+import { stackExists } from "../../cli/pulumi/stack";
 import { npm, run, Started, succeeded } from "../cluster/support/cli";
 import { everythingOf, runningOf } from "../cluster/support/engine";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { outputs } from "../../cli/system/stack";
+import { outputs } from "../../cli/pulumi/stack";
 import { agentFolder } from "../../components/core/ports";
 import { type OpenPort, openPorts } from "../../templates/firewall/open-ports";
 import { run, succeeded } from "../cluster/support/cli";

@@ -21,7 +21,7 @@ import { firewall } from "../../templates/firewall/firewall";
 import { renderFrontDoor } from "../../templates/haproxy/front-door";
 import { renderFrontProxy } from "../../templates/haproxy/front-proxy";
 import { mostOfOneClient } from "../../templates/haproxy/settings";
-import { writeTestCertificate } from "../../templates/haproxy/test-certificate";
+import { writeTestCertificate } from "../../templates/haproxy/test/certificate";
 import { fuzz, limitMs } from "./support/fuzz";
 
 // Whatever the schema of environments takes becomes files that their readers take. What apps bring to HAProxy is tried in

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { environmentIn } from "../../cli/host/preflight";
 import { checkOpenStack } from "../../cli/init/openstack/check";
 import { findOpenStackCredentials } from "../../cli/init/openstack/credentials";
-import { environmentIn } from "../../cli/system/preflight";
 import { account, asOperator } from "./support/control-plane";
 
 const environment = environmentIn("openstack", readFileSync("stacks/Pulumi.openstack.yaml", "utf8"));

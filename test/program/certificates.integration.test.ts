@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { FrontDoorCertificates } from "@drover/lib/front-door-certificates";
 import { afterAll, expect, it } from "vitest";
-import { testCertificate } from "../../templates/haproxy/test-certificate";
+import { testCertificate } from "../../templates/haproxy/test/certificate";
 import { build, containers, shipped } from "./program";
 
 const dir = mkdtempSync(join(tmpdir(), "given-"));

@@ -4,7 +4,7 @@ import ts from "typescript";
 import { expect, it } from "vitest";
 
 /** Folders whose files must not know which clouds there are. (The volume driver in services/ has clouds as its backends.) */
-const folders = ["components", "stacks", "templates", "plugins", "lib", "policy", "cli"];
+const folders = ["components", "stacks", "templates", "plugins", "operations", "offline", "lib", "policy", "cli"];
 
 const cloudName = /azure|openstack|cinder/i;
 
@@ -15,7 +15,7 @@ const lists = [
   "policy/clouds/index.ts",
   "cli/init/clouds.ts",
   "cli/commands/test.ts",
-  "plugins/drover/data/clouds/index.ts",
+  "operations/data/clouds/index.ts",
 ];
 
 /** Names and texts of a file's code that speak of a cloud: imports, variables, keys, strings, but no comments. */
@@ -35,7 +35,7 @@ function namesOfClouds(file: string): string[] {
 it("a cloud's name is nowhere but in its own files and where the clouds are listed", () => {
   const files = folders
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)))
-    .filter((file) => file.endsWith(".ts") && !/node_modules|(test|broken)-stacks|\.test\.ts$/.test(file));
+    .filter((file) => file.endsWith(".ts") && !/node_modules|\.test\.ts$/.test(file));
   expect(files).toEqual(expect.arrayContaining(lists));
   const others = files.filter((file) => !cloudName.test(file) && !lists.includes(file));
   const found = others.flatMap((file) => namesOfClouds(file).map((name) => `${file}: ${name}`));

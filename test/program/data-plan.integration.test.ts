@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { declaredApps } from "../../components/apps/declared-apps";
 import { dataPlan } from "../../components/data-plan";
-import { deletedData, type RecordedResource } from "../../plugins/drover/data/losses";
+import { deletedData, type RecordedResource } from "../../operations/data/losses";
 import { environmentFrom } from "../engine/support/environment";
 import { build, shipped } from "./program";
 

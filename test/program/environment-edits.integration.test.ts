@@ -2,10 +2,10 @@ import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { environmentIn } from "../../cli/system/preflight";
+import { environmentIn } from "../../cli/host/preflight";
 import { declaredApps } from "../../components/apps/declared-apps";
 import { dataPlan } from "../../components/data-plan";
-import { deletedData } from "../../plugins/drover/data/losses";
+import { deletedData } from "../../operations/data/losses";
 import { type Edit, edited, editsOf, environmentWithData, seed, someEdits } from "../engine/support/edits";
 import { type Built, build } from "./program";
 

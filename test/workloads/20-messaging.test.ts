@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { root } from "../../cli/system/paths";
+import { root } from "../../cli/host/paths";
 import { expected, until } from "../cluster/support/until";
 import { imageOf, publish } from "./support/load";
 import { page } from "./support/uses";

@@ -1,5 +1,5 @@
 import type { Environment } from "../../../stacks/environment";
-import type { Finding } from "../../system/finding";
+import type { Finding } from "../../terminal/finding";
 import { gather } from "../gather";
 import { quota } from "../quota";
 import { nameFindings, permissionFindings, providerFindings } from "./access";

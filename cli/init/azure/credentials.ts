@@ -1,4 +1,4 @@
-import { tryExec } from "../../system/exec";
+import { tryExec } from "../../host/exec";
 import { get } from "../http";
 
 /** How to speak to Azure's resource manager. */

@@ -1,7 +1,7 @@
 import { ownLogin } from "../../../components/clouds/machines/login";
-import { SshConnection } from "../../../plugins/drover/ssh/connection";
+import { SshConnection } from "../../../operations/ssh/connection";
 import type { Environment, PlannedMachine } from "../../../stacks/environment";
-import type { Finding } from "../../system/finding";
+import type { Finding } from "../../terminal/finding";
 
 /** What a machine says of itself, a line each. */
 const questions = [

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { environmentIn } from "../../system/preflight";
-import { type Answer, testServer } from "../test-server";
+import { environmentIn } from "../../host/preflight";
+import { type Answer, testServer } from "../test/server";
 import { checkOpenStack } from "./check";
 import { findOpenStackCredentials } from "./credentials";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import type { SshTarget } from "../../../plugins/drover/ssh/connection";
+import type { SshTarget } from "../../../operations/ssh/connection";
 import { ConfigurationError, type Environment, type PlannedMachine } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
 import { knownHosts } from "../../machines/ssh-options";

@@ -28,7 +28,7 @@ import { volumeCredential } from "./volume-credential";
 
 /**
  * Slaves that are made at once, or wait at once for their turn to be made again: half of what Pulumi works on at once
- * (cli/system/pulumi-env.ts), so that the other half can give new ones their secrets.
+ * (cli/pulumi/pulumi-env.ts), so that the other half can give new ones their secrets.
  */
 const slavesAtOnce = 16;
 

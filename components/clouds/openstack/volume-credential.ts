@@ -1,5 +1,5 @@
 import { ApplicationCredential } from "@pulumi/openstack/identity";
-import { generationsAt } from "../../../plugins/drover/rotation/steps";
+import { generationsAt } from "../../../operations/rotation/steps";
 import { resourceName } from "../settings";
 import type { Scope } from "./scope";
 import { volumeAccessRules } from "./volume-access";

@@ -1,7 +1,7 @@
 import { buildTestImage, docker, testNetwork } from "@drover/lib/test/image";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { hashSync } from "bcryptjs";
-import { issueMemberCertificate, makeAuthority } from "../../../plugins/drover/pki/certificates";
+import { issueMemberCertificate, makeAuthority } from "../../../operations/pki/certificates";
 
 /** Host name of the registry's certificate. */
 export const registryName = "docker.marathon.mesos";

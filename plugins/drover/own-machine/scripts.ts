@@ -1,10 +1,10 @@
 import { dirname } from "node:path";
 import { parse } from "yaml";
 import * as z from "zod";
+import { shellCommand, shellWord } from "../../../operations/ssh/shell";
 import { removeSecrets } from "../../../templates/cloud-init/secret-files";
 import { sshdConfigFile, sshdLimits } from "../../../templates/cloud-init/user-data";
 import { removeInodeGuard } from "../../../templates/storage/inode-guard";
-import { shellCommand, shellWord } from "../ssh/shell";
 
 /**
  * What of a machine's user data is done to one that somebody has set up before. Its name and where it gets packages stay

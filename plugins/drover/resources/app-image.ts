@@ -2,9 +2,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import { pusherOf } from "@drover/lib/access";
 import { alwaysAt } from "@drover/lib/http/always-at";
 import { exchange } from "@drover/lib/marathon/connection";
-import type { FrontDoor } from "../ready/checks";
-import { openRegistryDoor } from "../registry/door";
-import type { Progress } from "../server/progress";
+import type { Progress } from "../../../operations/progress";
+import type { FrontDoor } from "../../../operations/ready/checks";
+import { openRegistryDoor } from "../../../operations/registry/door";
 import type { ResourceHandler } from "../server/resource";
 
 export interface AppImageInputs {
@@ -35,7 +35,7 @@ async function registryAnswers(url: URL, { address, caCertificate }: FrontDoor):
 async function push({ image, frontDoor, username, password }: AppImageInputs, progress: Progress): Promise<object> {
   const url = `https://docker.${frontDoor.domain}:${frontDoor.httpsPort}`;
   // Docker's client is loaded for a push only: every update starts this provider.
-  const { pushImage } = await import("../registry/push-image");
+  const { pushImage } = await import("../../../operations/registry/push-image");
   await registryAnswers(new URL("/v2/", url), frontDoor);
   const door = await openRegistryDoor(url, frontDoor);
   try {

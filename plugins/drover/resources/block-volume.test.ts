@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, vi } from "vitest";
+import type { Operation } from "../../../operations/operation";
 import type { Environment } from "../../../stacks/environment";
 import { inBlockStore } from "../block-store/store";
-import type { Operation } from "../server/operation";
 import { type BlockVolumeInputs, blockVolume } from "./block-volume";
 
 vi.mock("../block-store/store");

@@ -1,5 +1,5 @@
-import { issueMemberCertificate } from "../pki/certificates";
-import { isDue } from "../pki/renewal";
+import { issueMemberCertificate } from "../../../operations/pki/certificates";
+import { isDue } from "../../../operations/pki/renewal";
 import type { ResourceHandler } from "../server/resource";
 
 export interface CertificateInputs {

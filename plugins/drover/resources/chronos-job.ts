@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import { HttpError } from "@drover/lib/http/reply";
+import type { Operation } from "../../../operations/operation";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { type AskChronos, type ChronosPlacement, withChronos } from "../../../operations/workloads/chronos";
+import { declaredIn } from "../../../operations/workloads/declared";
+import { sealed } from "../../../operations/workloads/definition";
+import { type JobDefinition, type Variable, withJobVariables } from "../../../operations/workloads/job-definition";
+import { areAllReplaced, notRemoved } from "../../../operations/workloads/removal";
 import { readDependentJob, readScheduledJob } from "../../../services/chronos/model/job-request";
-import type { Operation } from "../server/operation";
 import type { Failure, ResourceHandler } from "../server/resource";
-import type { SshTarget } from "../ssh/connection";
-import { type AskChronos, type ChronosPlacement, withChronos } from "../workloads/chronos";
-import { declaredIn } from "../workloads/declared";
-import { sealed } from "../workloads/definition";
-import { type JobDefinition, type Variable, withJobVariables } from "../workloads/job-definition";
-import { areAllReplaced, notRemoved } from "../workloads/removal";
 
 export interface ChronosJobInputs {
   core: SshTarget[];

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { obstacles } from "../quorum/obstacles";
-import { threeGoodLooks } from "../quorum/three-looks";
+import type { Progress } from "../../../operations/progress";
+import { obstacles } from "../../../operations/quorum/obstacles";
+import { threeGoodLooks } from "../../../operations/quorum/three-looks";
 import {
   chronosLeader,
   dnsAnswers,
@@ -13,13 +14,12 @@ import {
   slaveProxiesAnswer,
   slavesRegistered,
   zooKeeperQuorum,
-} from "../ready/checks";
-import { ClusterLink } from "../ready/link";
-import type { Progress } from "../server/progress";
+} from "../../../operations/ready/checks";
+import { ClusterLink } from "../../../operations/ready/link";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { coreLog, slaveLog } from "../../../operations/ssh/log-command";
+import { longMs } from "../../../operations/ssh/reach";
 import type { ResourceHandler } from "../server/resource";
-import type { SshTarget } from "../ssh/connection";
-import { coreLog, slaveLog } from "../ssh/log-command";
-import { longMs } from "../ssh/reach";
 
 export interface ClusterReadyInputs {
   core: SshTarget[];

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Ensemble, handOver, settle } from "../quorum/hand-over";
-import { type CoreMember, membershipProblem } from "../quorum/membership";
-import { sizeOn, stores } from "../quorum/stores";
+import { type Ensemble, handOver, settle } from "../../../operations/quorum/hand-over";
+import { type CoreMember, membershipProblem } from "../../../operations/quorum/membership";
+import { sizeOn, stores } from "../../../operations/quorum/stores";
 import type { ResourceHandler } from "../server/resource";
 
 export interface CoreSizeInputs {

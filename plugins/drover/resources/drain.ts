@@ -1,19 +1,19 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Dial } from "@drover/lib/http/ask";
-import { type DrainArgs, drain } from "../drain/drain";
-import { refuseToTakeLastSlave } from "../drain/last-slave";
-import { leave } from "../drain/leave";
-import { giveUpLostAgents, markAllGone } from "../drain/lost-agents";
-import { MesosOperator } from "../drain/mesos-operator";
-import { type Looks, RollingUpdate, rollingPlan } from "../drain/rolling-update";
-import { SlaveVolumeGuard } from "../drain/volume-guard";
-import type { CoreRoutes } from "../quorum/core-routes";
-import { slaveProxiesAnswer } from "../ready/checks";
-import type { Progress } from "../server/progress";
+import { type DrainArgs, drain } from "../../../operations/drain/drain";
+import { refuseToTakeLastSlave } from "../../../operations/drain/last-slave";
+import { leave } from "../../../operations/drain/leave";
+import { giveUpLostAgents, markAllGone } from "../../../operations/drain/lost-agents";
+import { MesosOperator } from "../../../operations/drain/mesos-operator";
+import { type Looks, RollingUpdate, rollingPlan } from "../../../operations/drain/rolling-update";
+import { SlaveVolumeGuard } from "../../../operations/drain/volume-guard";
+import type { Progress } from "../../../operations/progress";
+import type { CoreRoutes } from "../../../operations/quorum/core-routes";
+import { slaveProxiesAnswer } from "../../../operations/ready/checks";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { withMarathon } from "../../../operations/workloads/marathon";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
-import type { SshTarget } from "../ssh/connection";
-import { withMarathon } from "../workloads/marathon";
 
 export interface DrainInputs {
   core: SshTarget[];

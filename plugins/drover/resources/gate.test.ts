@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
-import { CoreRoutes } from "../quorum/core-routes";
+import { CoreRoutes } from "../../../operations/quorum/core-routes";
+import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
 import { unknown } from "../server/values";
-import { SshConnection, type SshTarget } from "../ssh/connection";
 import { updateOf } from "../test/operation";
 import { gate as createGate, type GateInputs } from "./gate";
 

@@ -1,18 +1,18 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import type { CoreRoutes } from "../quorum/core-routes";
-import { othersLack, othersListen, stillVotes } from "../quorum/other-voters";
-import { threeGoodLooks } from "../quorum/three-looks";
-import type { Member } from "../ready/checks";
-import { inSync } from "../ready/in-sync";
-import { ClusterLink } from "../ready/link";
-import type { Operation } from "../server/operation";
-import type { Progress } from "../server/progress";
+import type { Operation } from "../../../operations/operation";
+import type { Progress } from "../../../operations/progress";
+import type { CoreRoutes } from "../../../operations/quorum/core-routes";
+import { othersLack, othersListen, stillVotes } from "../../../operations/quorum/other-voters";
+import { threeGoodLooks } from "../../../operations/quorum/three-looks";
+import type { Member } from "../../../operations/ready/checks";
+import { inSync } from "../../../operations/ready/in-sync";
+import { ClusterLink } from "../../../operations/ready/link";
+import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
+import { coreLog } from "../../../operations/ssh/log-command";
+import { shellCommand } from "../../../operations/ssh/shell";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
-import { SshConnection, type SshTarget } from "../ssh/connection";
-import { coreLog } from "../ssh/log-command";
-import { shellCommand } from "../ssh/shell";
 
 export interface GateInputs {
   machine: SshTarget;

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it, vi } from "vitest";
+import { GlusterServer } from "../../../operations/gluster/server";
 import { environmentOf } from "../../../stacks/environment";
-import { GlusterServer } from "../gluster/server";
 import { glusterVolume } from "./gluster-volume";
 
 const connect = vi.spyOn(GlusterServer, "connect").mockRejectedValue(new Error("unreachable"));

@@ -1,15 +1,21 @@
+import { replaceLostBricks, startAndHeal } from "../../../operations/gluster/heal";
+import { formPool } from "../../../operations/gluster/pool";
+import { type Reserve, reserveBlocks, reserveSpace } from "../../../operations/gluster/reserve";
+import { detachOthers, setBricks } from "../../../operations/gluster/resize";
+import { GlusterServer } from "../../../operations/gluster/server";
+import {
+  createVolume,
+  healWholeFolders,
+  setOptions,
+  setQuotas,
+  type WantedVolume,
+} from "../../../operations/gluster/volume";
+import { mayDelete } from "../../../operations/operation";
+import type { Progress } from "../../../operations/progress";
+import type { SshTarget } from "../../../operations/ssh/connection";
 import { howToAllow } from "../../../stacks/delete-data";
 import { removeInodeGuard } from "../../../templates/storage/inode-guard";
-import { replaceLostBricks, startAndHeal } from "../gluster/heal";
-import { formPool } from "../gluster/pool";
-import { type Reserve, reserveBlocks, reserveSpace } from "../gluster/reserve";
-import { detachOthers, setBricks } from "../gluster/resize";
-import { GlusterServer } from "../gluster/server";
-import { createVolume, healWholeFolders, setOptions, setQuotas, type WantedVolume } from "../gluster/volume";
-import { mayDelete } from "../server/operation";
-import type { Progress } from "../server/progress";
 import type { Failure, ResourceHandler } from "../server/resource";
-import type { SshTarget } from "../ssh/connection";
 
 export interface GlusterVolumeInputs extends WantedVolume {
   /** All servers of the pool. Their address is their name in it. */

@@ -1,8 +1,8 @@
-import { issueServerCertificate, type ServerCertificate } from "../pki/certificates";
-import { isDue } from "../pki/renewal";
-import { switchProblem } from "../quorum/auth-switch";
-import { type Generation, type Keys, keysOf, makeGeneration, makeSeed } from "../rotation/generation";
-import { generationsAt, stepProblem } from "../rotation/steps";
+import { issueServerCertificate, type ServerCertificate } from "../../../operations/pki/certificates";
+import { isDue } from "../../../operations/pki/renewal";
+import { switchProblem } from "../../../operations/quorum/auth-switch";
+import { type Generation, type Keys, keysOf, makeGeneration, makeSeed } from "../../../operations/rotation/generation";
+import { generationsAt, stepProblem } from "../../../operations/rotation/steps";
 import type { ResourceHandler } from "../server/resource";
 
 export interface IdentityInputs {

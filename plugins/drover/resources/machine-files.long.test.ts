@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { SshConnection } from "../../../operations/ssh/connection";
+import { makeKeyPair } from "../../../operations/ssh/key-pair";
 import { registryAuthorityFile } from "../../../templates/cloud-init/app-registry";
 import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
-import { SshConnection } from "../ssh/connection";
-import { makeKeyPair } from "../ssh/key-pair";
 import { Machines } from "../test/machines";
 import { type MachineFilesInputs, machineFiles } from "./machine-files";
 import { machineTrust } from "./machine-trust";

@@ -1,10 +1,10 @@
 import { Readable } from "node:stream";
 import { isDeepStrictEqual } from "node:util";
+import type { Progress } from "../../../operations/progress";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { reach } from "../../../operations/ssh/reach";
 import { renderDelivery, type SecretFiles } from "../../../templates/cloud-init/secret-files";
-import type { Progress } from "../server/progress";
 import type { ResourceHandler } from "../server/resource";
-import type { SshTarget } from "../ssh/connection";
-import { reach } from "../ssh/reach";
 
 export interface MachineFilesInputs {
   machine: SshTarget;

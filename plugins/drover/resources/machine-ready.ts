@@ -1,8 +1,8 @@
-import type { Progress } from "../server/progress";
+import type { Progress } from "../../../operations/progress";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { copyImages } from "../../../operations/ssh/copy-images";
+import { reach } from "../../../operations/ssh/reach";
 import type { ResourceHandler } from "../server/resource";
-import type { SshTarget } from "../ssh/connection";
-import { copyImages } from "../ssh/copy-images";
-import { reach } from "../ssh/reach";
 
 export interface MachineReadyInputs {
   machine: SshTarget;

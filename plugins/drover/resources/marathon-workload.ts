@@ -1,28 +1,28 @@
 import { isDeepStrictEqual } from "node:util";
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import { MarathonError } from "@drover/lib/marathon/error";
-import { ApiError } from "../../../services/marathon/model/api-error";
-import { absoluteId } from "../../../services/marathon/model/path-id";
-import type { Root } from "../../../services/marathon/model/root";
-import { isPod } from "../../../services/marathon/model/run-spec";
-import type { Operation } from "../server/operation";
-import type { Failure, ResourceHandler } from "../server/resource";
-import type { SshTarget } from "../ssh/connection";
-import { awaitApp } from "../workloads/await-app";
-import { type Declared, declaredIn } from "../workloads/declared";
-import { type Definition, sealed, withoutVariables, withVariables } from "../workloads/definition";
-import { groupRequests } from "../workloads/group-requests";
-import { withMarathon } from "../workloads/marathon";
-import { empty, isSame, type Put, putApp, putGroup } from "../workloads/marathon-rules";
-import { appsIn } from "../workloads/members";
-import { areAllReplaced, notRemoved } from "../workloads/removal";
+import { ApiError } from "@drover/lib/marathon/model/api-error";
+import { absoluteId } from "@drover/lib/marathon/model/path-id";
+import type { Root } from "@drover/lib/marathon/model/root";
+import { isPod } from "@drover/lib/marathon/model/run-spec";
+import type { Operation } from "../../../operations/operation";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { awaitApp } from "../../../operations/workloads/await-app";
+import { type Declared, declaredIn } from "../../../operations/workloads/declared";
+import { type Definition, sealed, withoutVariables, withVariables } from "../../../operations/workloads/definition";
+import { groupRequests } from "../../../operations/workloads/group-requests";
+import { withMarathon } from "../../../operations/workloads/marathon";
+import { empty, isSame, type Put, putApp, putGroup } from "../../../operations/workloads/marathon-rules";
+import { appsIn } from "../../../operations/workloads/members";
+import { areAllReplaced, notRemoved } from "../../../operations/workloads/removal";
 import {
   assertMayDelete,
   lostByDeploying,
   lostByRemoving,
   obsoleteParts,
   releaseVolumes,
-} from "../workloads/stateful-apps";
+} from "../../../operations/workloads/stateful-apps";
+import type { Failure, ResourceHandler } from "../server/resource";
 
 export interface MarathonWorkloadInputs {
   core: SshTarget[];

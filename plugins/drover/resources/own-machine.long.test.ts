@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { hostKeyAlias, pinnedKeys } from "../../../operations/ssh/known-hosts";
 import { firewall } from "../../../templates/firewall/firewall";
-import { hostKeyAlias, pinnedKeys } from "../ssh/known-hosts";
 import { Machines } from "../test/machines";
 import { type OwnMachineInputs, ownMachine } from "./own-machine";
 

@@ -1,12 +1,12 @@
 import { Readable } from "node:stream";
 import { isDeepStrictEqual } from "node:util";
+import type { Progress } from "../../../operations/progress";
+import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
+import { copyImages } from "../../../operations/ssh/copy-images";
+import { copyPins, hostKeyAlias } from "../../../operations/ssh/known-hosts";
+import { reach } from "../../../operations/ssh/reach";
 import { instanceFile, leaveScript, setUpScript } from "../own-machine/scripts";
-import type { Progress } from "../server/progress";
 import type { ResourceHandler } from "../server/resource";
-import { SshConnection, type SshTarget } from "../ssh/connection";
-import { copyImages } from "../ssh/copy-images";
-import { copyPins, hostKeyAlias } from "../ssh/known-hosts";
-import { reach } from "../ssh/reach";
 
 export interface OwnMachineInputs {
   /** How its owner logs in. */

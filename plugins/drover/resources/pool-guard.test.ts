@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, vi } from "vitest";
-import type { ScaleSetInputs } from "../drain/scale-set-change";
+import type { ScaleSetInputs } from "../../../operations/drain/scale-set-change";
+import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
 import { recordedResources } from "../server/recorded-state";
-import { SshConnection, type SshTarget } from "../ssh/connection";
 import { mockConnection } from "../test/mock-cluster";
 import { updateOf } from "../test/operation";
 import { checkPools } from "./pool-guard";

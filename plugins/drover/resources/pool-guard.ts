@@ -1,15 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
-import { MesosOperator } from "../drain/mesos-operator";
-import { deletesMembers, poolOf, type ScaleSetInputs } from "../drain/scale-set-change";
-import { assertPoolHasNoVolumes } from "../drain/volume-guard";
-import type { CoreRoutes } from "../quorum/core-routes";
-import type { Operation } from "../server/operation";
-import type { Progress } from "../server/progress";
+import { MesosOperator } from "../../../operations/drain/mesos-operator";
+import { deletesMembers, poolOf, type ScaleSetInputs } from "../../../operations/drain/scale-set-change";
+import { assertPoolHasNoVolumes } from "../../../operations/drain/volume-guard";
+import type { Operation } from "../../../operations/operation";
+import type { Progress } from "../../../operations/progress";
+import type { CoreRoutes } from "../../../operations/quorum/core-routes";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { withMarathon } from "../../../operations/workloads/marathon";
 import { recordedResources } from "../server/recorded-state";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
-import type { SshTarget } from "../ssh/connection";
-import { withMarathon } from "../workloads/marathon";
 
 /** The cluster that is asked for its persistent volumes. */
 interface GuardedCluster {

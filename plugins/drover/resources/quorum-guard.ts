@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
-import type { CoreRoutes } from "../quorum/core-routes";
-import { obstacles, type Quorum } from "../quorum/obstacles";
-import { OneAtATime } from "../quorum/one-at-a-time";
-import { sizeOn, stores } from "../quorum/stores";
-import type { Operation } from "../server/operation";
+import type { Operation } from "../../../operations/operation";
+import type { CoreRoutes } from "../../../operations/quorum/core-routes";
+import { emptyMark } from "../../../operations/quorum/empty-mark";
+import { obstacles, type Quorum } from "../../../operations/quorum/obstacles";
+import { OneAtATime } from "../../../operations/quorum/one-at-a-time";
+import { sizeOn, stores } from "../../../operations/quorum/stores";
+import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
-import { SshConnection, type SshTarget } from "../ssh/connection";
 
 export interface QuorumGuardInputs extends Quorum {
   core: SshTarget[];
@@ -17,9 +18,6 @@ export interface QuorumGuardInputs extends Quorum {
   /** How long the others may take to be healthy. */
   timeoutSeconds: number;
 }
-
-/** Whoever makes this file has the machine come back without what it knows. */
-export const emptyMark = "/disk/ssd/come-back-empty";
 
 /** Containers that go with their machine. Pulumi removes them next, for which it needs their engine. */
 const boundContainers = "docker ps -aq --filter label=drover.machine 2>/dev/null";

@@ -1,4 +1,4 @@
-import type { RollingPlan } from "../drain/rolling-update";
+import type { RollingPlan } from "../../../operations/drain/rolling-update";
 import type { ResourceHandler } from "../server/resource";
 
 /** Only records the plan. Drains take it from the run's configuration, because `--target` skips this resource. */

@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
-import type { Progress } from "../server/progress";
+import type { Progress } from "../../../operations/progress";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { reach } from "../../../operations/ssh/reach";
+import { shellWord } from "../../../operations/ssh/shell";
 import type { ResourceHandler } from "../server/resource";
-import type { SshTarget } from "../ssh/connection";
-import { reach } from "../ssh/reach";
-import { shellWord } from "../ssh/shell";
 
 /** What a container mounts of its machine. */
 export interface Mounted {

@@ -1,19 +1,19 @@
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import type { Operation } from "../../../operations/operation";
+import { withChronos } from "../../../operations/workloads/chronos";
+import { Declared } from "../../../operations/workloads/declared";
+import type { Definition } from "../../../operations/workloads/definition";
+import { withMarathon } from "../../../operations/workloads/marathon";
 import { SimulatedMarathon } from "../../../services/marathon/test/simulated-marathon";
 import { environmentOf } from "../../../stacks/environment";
-import type { Operation } from "../server/operation";
-import { withChronos } from "../workloads/chronos";
-import { Declared } from "../workloads/declared";
-import type { Definition } from "../workloads/definition";
-import { withMarathon } from "../workloads/marathon";
 import { chronosJob } from "./chronos-job";
 import { marathonApp, marathonGroup } from "./marathon-workload";
 
 vi.mock("@drover/lib/mesos/scheduler", () => import("../../../services/marathon/test/simulated-mesos"));
-vi.mock("../workloads/marathon");
-vi.mock("../workloads/chronos");
-vi.mock("../workloads/await-app");
+vi.mock("../../../operations/workloads/marathon");
+vi.mock("../../../operations/workloads/chronos");
+vi.mock("../../../operations/workloads/await-app");
 
 const quiet = () => {};
 const web = (id: string) => ({ id, cmd: "sleep 1000", cpus: 0.1, mem: 32 });

@@ -1,15 +1,15 @@
 import { expect, it, vi } from "vitest";
 import { anApp } from "../../../cli/test/app";
 import { type Answers, clusterThat } from "../../../cli/test/cluster";
-import { withChronos } from "../workloads/chronos";
-import type { Definition } from "../workloads/definition";
-import { withMarathon } from "../workloads/marathon";
+import { withChronos } from "../../../operations/workloads/chronos";
+import type { Definition } from "../../../operations/workloads/definition";
+import { withMarathon } from "../../../operations/workloads/marathon";
 import { chronosJob } from "./chronos-job";
 import { marathonApp, marathonGroup } from "./marathon-workload";
 
-vi.mock("../workloads/marathon");
-vi.mock("../workloads/chronos");
-vi.mock("../workloads/await-app");
+vi.mock("../../../operations/workloads/marathon");
+vi.mock("../../../operations/workloads/chronos");
+vi.mock("../../../operations/workloads/await-app");
 
 const quiet = () => {};
 const done = [{ body: {} }];

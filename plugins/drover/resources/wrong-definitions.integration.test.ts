@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobDefinition } from "../workloads/job-definition";
+import type { JobDefinition } from "../../../operations/workloads/job-definition";
 import { chronosJob } from "./chronos-job";
 import { marathonApp, marathonGroup } from "./marathon-workload";
 

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { withZooKeeper } from "../../../operations/zookeeper/access";
+import { type Owners, setRights } from "../../../operations/zookeeper/rights";
 import type { ResourceHandler } from "../server/resource";
-import type { SshTarget } from "../ssh/connection";
-import { withZooKeeper } from "../zookeeper/access";
-import { type Owners, setRights } from "../zookeeper/rights";
 
 export interface ZooKeeperRightsInputs {
   /** Others when a machine was made again, which may have begun without data. */

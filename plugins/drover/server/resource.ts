@@ -1,5 +1,5 @@
-import type { Operation } from "./operation";
-import type { Progress } from "./progress";
+import type { Operation } from "../../../operations/operation";
+import type { Progress } from "../../../operations/progress";
 
 /** Why a property cannot be what the program says. */
 export interface Failure {

@@ -4,11 +4,11 @@ import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as rpc from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/struct_pb";
+import type { Operation } from "../../../operations/operation";
+import { type Progress, progressTo } from "../../../operations/progress";
+import { Declared } from "../../../operations/workloads/declared";
 import { environmentOf } from "../../../stacks/environment";
 import { version } from "../version";
-import { Declared } from "../workloads/declared";
-import type { Operation } from "./operation";
-import { type Progress, progressTo } from "./progress";
 import type { ResourceHandler } from "./resource";
 import { plain } from "./values";
 

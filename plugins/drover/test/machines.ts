@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { stringify } from "yaml";
+import type { SshTarget } from "../../../operations/ssh/connection";
+import { makeKeyPair } from "../../../operations/ssh/key-pair";
 import { adminUser, renderMetaData, renderUserData, type UserDataArgs } from "../../../templates/cloud-init/user-data";
-import type { SshTarget } from "../ssh/connection";
-import { makeKeyPair } from "../ssh/key-pair";
 
 const room = "drover.test=gluster";
 

@@ -1,5 +1,5 @@
+import type { Operation } from "../../../operations/operation";
 import { environmentOf } from "../../../stacks/environment";
-import type { Operation } from "../server/operation";
 
 /** The run `pulumi up` of a stack named `test` on Docker, with core machines ops1, ops2, … and two slaves. */
 export function updateOf(coreSize = 3, policy: object = {}): Operation & { kind: "update" } {

@@ -1,9 +1,9 @@
+import { ApiError } from "@drover/lib/marathon/model/api-error";
+import { completeApp } from "@drover/lib/marathon/model/app-definition";
+import { readNewApp, requiredId } from "@drover/lib/marathon/model/app-request";
+import { appProblems } from "@drover/lib/marathon/model/app-validation";
+import { rolesFor } from "@drover/lib/marathon/model/roles";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
-import { ApiError } from "../../marathon/model/api-error";
-import { completeApp } from "../../marathon/model/app-definition";
-import { readNewApp, requiredId } from "../../marathon/model/app-request";
-import { appProblems } from "../../marathon/model/app-validation";
-import { rolesFor } from "../../marathon/model/roles";
 
 /** As components/core/marathon.ts starts it. */
 const rules = { role: "*", features: new Set(["task_killing", "external_volumes", "secrets"]) };

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { testApp } from "../../edge/test-marathon";
+import { testApp } from "../../edge/test/marathon";
 import { appVolumes } from "./app-volumes";
 
 it("knows an app's volumes by its definition, each once", () => {

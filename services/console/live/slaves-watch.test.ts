@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Instances } from "../instances";
-import { anAgent, ClusterDouble } from "../test/cluster-double";
+import { anAgent, ClusterDouble } from "../test/mock-cluster";
 import { LiveTables } from "./live-tables";
 import { type Agent, SlavesWatch } from "./slaves-watch";
 

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import type { App } from "@drover/lib/marathon/types";
 import type { ServerProcess } from "@drover/lib/test/server-process";
 import type { Browser } from "playwright-core";
-import { testApp } from "../../edge/test-marathon";
+import { testApp } from "../../edge/test/marathon";
 import { startBrowser } from "./browser";
-import { anAgent, ClusterDouble } from "./cluster-double";
 import { startConsole } from "./console-process";
+import { anAgent, ClusterDouble } from "./mock-cluster";
 
 const slaves = 200;
 const apps = 500;

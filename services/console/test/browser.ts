@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type Browser, chromium, type Page } from "playwright-core";
-import { installPackages } from "../../../cli/system/packages";
+import { installPackages } from "../../../cli/host/packages";
 
 const axe = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
 

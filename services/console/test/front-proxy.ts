@@ -7,7 +7,7 @@ import { freePort } from "@drover/lib/test/port";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { HEALTH } from "../../../templates/haproxy/alias";
 import { renderFrontProxy } from "../../../templates/haproxy/front-proxy";
-import { writeTestCertificate } from "../../../templates/haproxy/test-certificate";
+import { writeTestCertificate } from "../../../templates/haproxy/test/certificate";
 
 export const owner = { username: "admin", password: "s3cret" };
 

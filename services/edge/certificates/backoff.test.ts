@@ -3,7 +3,7 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { acmeIdentity } from "../../../components/proxy/acme-account";
-import { testCertificate } from "../../../templates/haproxy/test-certificate";
+import { testCertificate } from "../../../templates/haproxy/test/certificate";
 import { type HostCertificate, isDue, withFailure } from "./host-certificate";
 import { orderCertificate } from "./order";
 

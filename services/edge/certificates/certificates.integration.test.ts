@@ -13,7 +13,7 @@ import { afterAll, afterEach, beforeAll, expect, it, vi } from "vitest";
 import { acmeIdentity } from "../../../components/proxy/acme-account";
 import { HEALTH } from "../../../templates/haproxy/alias";
 import { renderFrontProxy } from "../../../templates/haproxy/front-proxy";
-import { testCertificate } from "../../../templates/haproxy/test-certificate";
+import { testCertificate } from "../../../templates/haproxy/test/certificate";
 import { CertificateFiles } from "../haproxy/certificate-files";
 import { MasterSocket } from "../haproxy/master-socket";
 import { Pebble } from "../test/pebble";

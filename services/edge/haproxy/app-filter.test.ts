@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { readApp } from "../routes/read-app";
 import { render } from "../routes/render";
 import { routeTable } from "../routes/route-table";
-import { testApp } from "../test-marathon";
+import { testApp } from "../test/marathon";
 import { AppFilter } from "./app-filter";
 
 const options = { domain: "c.example", serves: () => true, addressOf: () => undefined, wasUsable: () => true };

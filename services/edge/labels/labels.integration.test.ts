@@ -10,7 +10,7 @@ import { readApp } from "../routes/read-app";
 import { render } from "../routes/render";
 import { routeTable } from "../routes/route-table";
 import { anyApp } from "../test/any-app";
-import { testApp } from "../test-marathon";
+import { testApp } from "../test/marathon";
 import { deploymentLabels, refusedLabels } from "./other-labels";
 import { portLabels } from "./port-labels";
 

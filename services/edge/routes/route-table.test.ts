@@ -1,6 +1,6 @@
 import type { App, HealthCheck, Task } from "@drover/lib/marathon/types";
 import { expect, it } from "vitest";
-import { testApp, testTask } from "../test-marathon";
+import { testApp, testTask } from "../test/marathon";
 import type { AppRoutesOptions } from "./app-routes";
 import { readApp } from "./read-app";
 import { render } from "./render";

@@ -2,7 +2,7 @@ import type { App, HealthCheck } from "@drover/lib/marathon/types";
 import fc from "fast-check";
 import { deploymentLabels } from "../labels/other-labels";
 import { portLabels } from "../labels/port-labels";
-import { testApp } from "../test-marathon";
+import { testApp } from "./marathon";
 
 const oneOf = (words: string) => fc.constantFrom(...words.split(" "));
 const joined = (part: fc.Arbitrary<string>, by: string, maxLength: number) =>

@@ -5,7 +5,7 @@ import type { App } from "@drover/lib/marathon/types";
 import { waitFor } from "@drover/lib/test/wait";
 import { onTestFinished } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { testApp } from "../test-marathon";
+import { testApp } from "./marathon";
 import { domain, type SmallSlave, servicePort } from "./small-slave";
 
 const limitMs = 60_000;

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import Provider from "oidc-provider";
-import { testCertificate } from "../../../templates/haproxy/test-certificate";
+import { testCertificate } from "../../../templates/haproxy/test/certificate";
 
 export const client = { clientId: "drover", clientSecret: "of the client" };
 

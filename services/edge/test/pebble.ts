@@ -7,11 +7,11 @@ import { freePort } from "@drover/lib/test/port";
 import { ServerProcess } from "@drover/lib/test/server-process";
 import { waitFor } from "@drover/lib/test/wait";
 import { decode, encode } from "dns-packet";
+import { exec } from "../../../cli/host/exec";
+import { cacheDir } from "../../../cli/host/paths";
 import { findGo } from "../../../cli/steps/go";
 import { goCaches } from "../../../cli/steps/pulumi";
-import { exec } from "../../../cli/system/exec";
-import { cacheDir } from "../../../cli/system/paths";
-import { testCertificate } from "../../../templates/haproxy/test-certificate";
+import { testCertificate } from "../../../templates/haproxy/test/certificate";
 
 const version = "v2.8.0";
 const folder = join(cacheDir, `pebble-${version}`);

@@ -12,9 +12,9 @@ import { renderFrontDoor } from "../../../templates/haproxy/front-door";
 import { renderFrontProxy } from "../../../templates/haproxy/front-proxy";
 import { proxyCpus, proxyMemoryMb, SERVING_PATH } from "../../../templates/haproxy/settings";
 import { renderSlaveProxy } from "../../../templates/haproxy/slave-proxy";
-import { testCertificate } from "../../../templates/haproxy/test-certificate";
-import { buildEdgeImage } from "../test-edge";
-import { TestMarathon } from "../test-marathon";
+import { testCertificate } from "../../../templates/haproxy/test/certificate";
+import { buildEdgeImage } from "./edge";
+import { TestMarathon } from "./marathon";
 
 export const domain = "c.example";
 /** The one service port that can be reached from this computer. */

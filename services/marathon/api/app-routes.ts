@@ -1,10 +1,7 @@
 import { json, type Reply } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
-import type { AppDefinition } from "@drover/lib/marathon/types";
-import type { Draft } from "../leader/change-preparation";
-import type { Leader } from "../leader/leader";
-import { ApiError, invalidJson, invalidObject, unknownApp, unknownGroup } from "../model/api-error";
-import { restarted } from "../model/app-change";
+import { ApiError, invalidJson, invalidObject, unknownApp, unknownGroup } from "@drover/lib/marathon/model/api-error";
+import { restarted } from "@drover/lib/marathon/model/app-change";
 import {
   type AppRequest,
   type AppRequestRules,
@@ -13,12 +10,21 @@ import {
   readNewApp,
   requiredId,
   updatedApp,
-} from "../model/app-request";
-import { parseJsonBody } from "../model/json-shape";
-import { parseLabelSelector } from "../model/label-selector";
-import { absoluteId } from "../model/path-id";
-import { appOf, appsOf, appsWithin, type Root, withoutSpec } from "../model/root";
-import { isPod, type RunSpec, type Unversioned, type UnversionedApp, unversioned } from "../model/run-spec";
+} from "@drover/lib/marathon/model/app-request";
+import { parseJsonBody } from "@drover/lib/marathon/model/json-shape";
+import { parseLabelSelector } from "@drover/lib/marathon/model/label-selector";
+import { absoluteId } from "@drover/lib/marathon/model/path-id";
+import { appOf, appsOf, appsWithin, type Root, withoutSpec } from "@drover/lib/marathon/model/root";
+import {
+  isPod,
+  type RunSpec,
+  type Unversioned,
+  type UnversionedApp,
+  unversioned,
+} from "@drover/lib/marathon/model/run-spec";
+import type { AppDefinition } from "@drover/lib/marathon/types";
+import type { Draft } from "../leader/change-preparation";
+import type { Leader } from "../leader/leader";
 import { appEmbeds, appView, definitionView } from "./app-view";
 import { deploymentReply, queryFlag } from "./replies";
 

@@ -1,7 +1,7 @@
 import type { Context } from "@drover/lib/http/router";
+import { ApiError } from "@drover/lib/marathon/model/api-error";
 import type { MarathonEvent } from "@drover/lib/marathon/types";
 import type { EventBus } from "../events/event-bus";
-import { ApiError } from "../model/api-error";
 
 /** A blank line this often shows readers that the stream lives. */
 const keepAliveMs = 10_000;

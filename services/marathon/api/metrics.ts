@@ -1,5 +1,5 @@
+import { appsOf, podsOf } from "@drover/lib/marathon/model/root";
 import type { Leader } from "../leader/leader";
-import { appsOf, podsOf } from "../model/root";
 import { taskCounts } from "./task-counts";
 
 /** `GET /metrics`: gauges in the form of the Dropwizard library; what only a leader knows is left out on a standby. */

@@ -1,8 +1,8 @@
 import { json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
+import { ApiError, unknown } from "@drover/lib/marathon/model/api-error";
 import type { InstanceVolumes } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
-import { ApiError, unknown } from "../model/api-error";
 import { reservationsIn } from "../placement/reservation";
 import { ownerOf, taskIdOf } from "../placement/task-id";
 

@@ -1,17 +1,23 @@
 import { empty, json, type Reply } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
+import { ApiError, unknown, unknownPod } from "@drover/lib/marathon/model/api-error";
+import type { AppRequestRules } from "@drover/lib/marathon/model/app-request";
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { checkShape, parseJsonBody } from "@drover/lib/marathon/model/json-shape";
+import { absoluteId } from "@drover/lib/marathon/model/path-id";
+import { readPod } from "@drover/lib/marathon/model/pod-request";
+import { podOf, podsOf, type Root, withoutSpec } from "@drover/lib/marathon/model/root";
+import {
+  isPod,
+  type PodSpec,
+  type RunSpec,
+  type Unversioned,
+  type UnversionedPod,
+} from "@drover/lib/marathon/model/run-spec";
 import type { PodInstanceStatus } from "@drover/lib/marathon/pod-types";
 import * as z from "zod";
 import type { Draft } from "../leader/change-preparation";
 import type { Leader } from "../leader/leader";
-import { ApiError, unknown, unknownPod } from "../model/api-error";
-import type { AppRequestRules } from "../model/app-request";
-import type { Instance } from "../model/instance";
-import { checkShape, parseJsonBody } from "../model/json-shape";
-import { absoluteId } from "../model/path-id";
-import { readPod } from "../model/pod-request";
-import { podOf, podsOf, type Root, withoutSpec } from "../model/root";
-import { isPod, type PodSpec, type RunSpec, type Unversioned, type UnversionedPod } from "../model/run-spec";
 import { instanceStatus, killedInstanceView, podStatus, podView } from "./pod-view";
 import { queryFlag } from "./replies";
 

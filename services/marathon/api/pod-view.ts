@@ -1,8 +1,8 @@
+import { conditionOf, hasEnded, type Instance, type InstanceContainer } from "@drover/lib/marathon/model/instance";
+import { endpointsOf } from "@drover/lib/marathon/model/pod-request";
+import { isPod, type PodSpec } from "@drover/lib/marathon/model/run-spec";
 import type { ContainerStatus, Pod, PodInstanceStatus, PodStatus, Resources } from "@drover/lib/marathon/pod-types";
 import type { Leader } from "../leader/leader";
-import { conditionOf, hasEnded, type Instance, type InstanceContainer } from "../model/instance";
-import { endpointsOf } from "../model/pod-request";
-import { isPod, type PodSpec } from "../model/run-spec";
 
 /** A pod as the API shows it, without the fields that upstream leaves out when nothing is in them. */
 export function podView(spec: PodSpec): object {

@@ -1,10 +1,10 @@
 import { empty, json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
+import { unknown } from "@drover/lib/marathon/model/api-error";
+import { isPod } from "@drover/lib/marathon/model/run-spec";
 import type { VolumeHolder } from "@drover/lib/marathon/types";
 import type { QueueItem } from "../leader/launch-queue";
 import type { Leader } from "../leader/leader";
-import { unknown } from "../model/api-error";
-import { isPod } from "../model/run-spec";
 import { pathAppId } from "./app-routes";
 import { definitionView } from "./app-view";
 import { podView } from "./pod-view";

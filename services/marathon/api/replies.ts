@@ -1,6 +1,6 @@
 import { json, type Reply } from "@drover/lib/http/reply";
+import { ApiError } from "@drover/lib/marathon/model/api-error";
 import type { DeploymentResult } from "@drover/lib/marathon/types";
-import { ApiError } from "../model/api-error";
 
 /** Answer of a call that has started a deployment. */
 export function deploymentReply(result: DeploymentResult, status = 200, location?: string): Reply {

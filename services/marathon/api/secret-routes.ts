@@ -1,10 +1,10 @@
 import { json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
+import { featureDisabled, invalidObject } from "@drover/lib/marathon/model/api-error";
+import type { AppRequestRules } from "@drover/lib/marathon/model/app-request";
+import { checkShape, parseJsonBody } from "@drover/lib/marathon/model/json-shape";
 import { seal } from "@drover/lib/sealed-secret";
 import * as z from "zod";
-import { featureDisabled, invalidObject } from "../model/api-error";
-import type { AppRequestRules } from "../model/app-request";
-import { checkShape, parseJsonBody } from "../model/json-shape";
 
 const secretSchema = z.object({ value: z.string().min(1) });
 

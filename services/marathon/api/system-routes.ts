@@ -1,7 +1,7 @@
 import { empty, json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
+import { ApiError } from "@drover/lib/marathon/model/api-error";
 import type { Leader } from "../leader/leader";
-import { ApiError } from "../model/api-error";
 import type { Settings } from "../settings";
 import { streamEvents } from "./event-stream";
 import { infoView } from "./info-view";

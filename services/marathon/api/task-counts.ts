@@ -1,6 +1,6 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { App } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
-import type { Instance } from "../model/instance";
 
 /** A task without any result counts as neither healthy nor unhealthy. */
 export function taskCounts(

@@ -1,7 +1,7 @@
+import { configVersion } from "@drover/lib/marathon/model/app-change";
+import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
-import { configVersion } from "../model/app-change";
-import type { Instance } from "../model/instance";
 import { taskCounts } from "./task-counts";
 
 /** Numbers and ages of an app's tasks (`embed=apps.taskStats`), of all and of parts; parts without tasks are left out. */

@@ -1,8 +1,8 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { appPorts } from "@drover/lib/marathon/model/ports";
+import { isPod } from "@drover/lib/marathon/model/run-spec";
 import type { HealthCheckResult, Task } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
-import type { Instance } from "../model/instance";
-import { appPorts } from "../model/ports";
-import { isPod } from "../model/run-spec";
 
 /** A task as the API shows it. */
 export function taskView(leader: Leader, instance: Instance): Task {

@@ -1,7 +1,7 @@
+import { underscored } from "@drover/lib/marathon/model/path-id";
+import { appPorts } from "@drover/lib/marathon/model/ports";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
-import { underscored } from "../model/path-id";
-import { appPorts } from "../model/ports";
 
 /**
  * The running tasks as HAProxy's classic bridge reads them, a line for each port of each app:

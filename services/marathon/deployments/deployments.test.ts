@@ -1,10 +1,10 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { emptyRoot, type GroupInfo, type Root, withoutSpec, withSpec } from "@drover/lib/marathon/model/root";
+import { appOf } from "@drover/lib/marathon/test/sample-app";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { RateLimiter } from "../leader/rate-limiter";
-import type { Instance } from "../model/instance";
-import { emptyRoot, type GroupInfo, type Root, withoutSpec, withSpec } from "../model/root";
 import { recordOf } from "../state/history";
-import { appOf } from "../test/sample-app";
 import { scaleMoves, type TaskView, upgradeLimits, upgradeMoves } from "./moves";
 import { changesBetween, planSteps } from "./plan";
 import { rolledBack } from "./rollback";

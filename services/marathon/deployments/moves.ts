@@ -1,7 +1,7 @@
+import { contestedVolume } from "@drover/lib/marathon/model/block-volumes";
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { AppDefinition, UpgradeStrategy } from "@drover/lib/marathon/types";
-import { contestedVolume } from "../model/block-volumes";
-import type { Instance } from "../model/instance";
-import type { RunSpec } from "../model/run-spec";
 import { zoneOf } from "../placement/spreading";
 
 /** One task of an app as the deployment sees it. Ended tasks are not seen. */

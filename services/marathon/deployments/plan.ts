@@ -1,8 +1,8 @@
+import { configVersion } from "@drover/lib/marathon/model/app-change";
+import { dependenciesOf, dependencyLevels } from "@drover/lib/marathon/model/dependencies";
+import type { Root } from "@drover/lib/marathon/model/root";
+import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { DeploymentAction, DeploymentActionName } from "@drover/lib/marathon/types";
-import { configVersion } from "../model/app-change";
-import { dependenciesOf, dependencyLevels } from "../model/dependencies";
-import type { Root } from "../model/root";
-import { isPod, type RunSpec } from "../model/run-spec";
 
 /** What a deployment does to one app or pod: without `from` it is new, without `to` it goes. */
 export interface AppChange {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { isWithin } from "../model/path-id";
-import { type GroupInfo, type Root, withAncestors, withoutSpec, withSpec } from "../model/root";
+import { isWithin } from "@drover/lib/marathon/model/path-id";
+import { type GroupInfo, type Root, withAncestors, withoutSpec, withSpec } from "@drover/lib/marathon/model/root";
 import type { HistoryRecord } from "../state/history";
 import type { AppChange } from "./plan";
 

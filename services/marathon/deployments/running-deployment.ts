@@ -1,6 +1,6 @@
+import type { Root } from "@drover/lib/marathon/model/root";
+import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { AppDefinition, Deployment, DeploymentAction, ReadinessCheckResult } from "@drover/lib/marathon/types";
-import type { Root } from "../model/root";
-import { isPod, type RunSpec } from "../model/run-spec";
 import type { StoredDeployment } from "../state/store";
 import { type Action, type AppChange, actionView, planSteps } from "./plan";
 

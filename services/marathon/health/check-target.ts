@@ -1,6 +1,6 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { listeningPort } from "@drover/lib/marathon/model/ports";
 import type { AppDefinition, HealthCheck } from "@drover/lib/marathon/types";
-import type { Instance } from "../model/instance";
-import { listeningPort } from "../model/ports";
 
 export interface Target {
   host: string;

@@ -1,7 +1,7 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { freePort } from "@drover/lib/test/port";
 import { afterEach, expect, test, vi } from "vitest";
-import type { Instance } from "../model/instance";
-import { appOf } from "../test/sample-app";
 import { HealthMonitor } from "./health-monitor";
 
 afterEach(() => {

@@ -1,7 +1,7 @@
+import { isMesosCheck, isUnusedCheck } from "@drover/lib/marathon/model/health-check";
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { HealthCheck } from "@drover/lib/marathon/types";
-import { isMesosCheck, isUnusedCheck } from "../model/health-check";
-import type { Instance } from "../model/instance";
-import { isPod, type RunSpec } from "../model/run-spec";
 import { checkTarget, urlOf } from "./check-target";
 import { type CheckResult, type Health, isHopeless, overallHealth, withResult } from "./health";
 import { askHttp, askTcp } from "./probe";

@@ -1,7 +1,7 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { appPorts } from "@drover/lib/marathon/model/ports";
+import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { AppDefinition, ReadinessCheck, ReadinessCheckResult } from "@drover/lib/marathon/types";
-import type { Instance } from "../model/instance";
-import { appPorts } from "../model/ports";
-import { isPod, type RunSpec } from "../model/run-spec";
 import { portTarget, urlOf } from "./check-target";
 import { askHttp } from "./probe";
 import { timerMs } from "./timer-delay";

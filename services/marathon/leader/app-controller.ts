@@ -1,11 +1,11 @@
+import { configVersion } from "@drover/lib/marathon/model/app-change";
+import { contestedVolume } from "@drover/lib/marathon/model/block-volumes";
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { VolumeHolder } from "@drover/lib/marathon/types";
 import { deployable, type Moves, scaleMoves, stopMoves, type TaskView, upgradeMoves } from "../deployments/moves";
 import type { Action } from "../deployments/plan";
 import type { RunningDeployment } from "../deployments/running-deployment";
-import { configVersion } from "../model/app-change";
-import { contestedVolume } from "../model/block-volumes";
-import type { Instance } from "../model/instance";
-import type { RunSpec } from "../model/run-spec";
 import type { LeaderContext } from "./context";
 import { isGivenUp } from "./time-limits";
 

@@ -1,16 +1,16 @@
 import type { Confinement } from "@drover/lib/framework/confinement";
+import { refuseInvalid } from "@drover/lib/marathon/model/api-error";
+import { withVersion } from "@drover/lib/marathon/model/app-change";
+import { appProblems } from "@drover/lib/marathon/model/app-validation";
+import { confinementProblems } from "@drover/lib/marathon/model/confinement";
+import { podProblems } from "@drover/lib/marathon/model/pod-validation";
+import { rolesFor } from "@drover/lib/marathon/model/roles";
+import { appOf, type GroupInfo, type Root, withAncestors } from "@drover/lib/marathon/model/root";
+import { rootProblems } from "@drover/lib/marathon/model/root-validation";
+import { isPod, type RunSpec, type Unversioned } from "@drover/lib/marathon/model/run-spec";
+import { assignServicePorts, type PortRange } from "@drover/lib/marathon/model/service-ports";
+import { unworkableProblems } from "@drover/lib/marathon/model/unworkable";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
-import { refuseInvalid } from "../model/api-error";
-import { withVersion } from "../model/app-change";
-import { appProblems } from "../model/app-validation";
-import { confinementProblems } from "../model/confinement";
-import { podProblems } from "../model/pod-validation";
-import { rolesFor } from "../model/roles";
-import { appOf, type GroupInfo, type Root, withAncestors } from "../model/root";
-import { rootProblems } from "../model/root-validation";
-import { isPod, type RunSpec, type Unversioned } from "../model/run-spec";
-import { assignServicePorts, type PortRange } from "../model/service-ports";
-import { unworkableProblems } from "../model/unworkable";
 
 /** What somebody wants: apps and pods that carry no version get one if they differ from what is there. */
 export interface Draft {

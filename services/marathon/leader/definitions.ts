@@ -1,6 +1,6 @@
-import { configVersion } from "../model/app-change";
-import type { Instance } from "../model/instance";
-import type { RunSpec } from "../model/run-spec";
+import { configVersion } from "@drover/lib/marathon/model/app-change";
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 
 /** The definitions that running tasks were started from: an old task keeps its old checks and ports. */
 export class Definitions {

@@ -1,13 +1,13 @@
 import { randomUUID } from "node:crypto";
+import { ApiError, unknown } from "@drover/lib/marathon/model/api-error";
+import { configVersion } from "@drover/lib/marathon/model/app-change";
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { commonGroup } from "@drover/lib/marathon/model/path-id";
+import type { Root } from "@drover/lib/marathon/model/root";
 import type { DeploymentAction, DeploymentResult } from "@drover/lib/marathon/types";
 import { type AppChange, actionView, changesBetween, planSteps } from "../deployments/plan";
 import { rolledBack } from "../deployments/rollback";
 import { RunningDeployment } from "../deployments/running-deployment";
-import { ApiError, unknown } from "../model/api-error";
-import { configVersion } from "../model/app-change";
-import type { Instance } from "../model/instance";
-import { commonGroup } from "../model/path-id";
-import type { Root } from "../model/root";
 import type { StoredDeployment } from "../state/store";
 import { type ChangeRules, type Draft, prepareChange } from "./change-preparation";
 import type { LeaderContext } from "./context";

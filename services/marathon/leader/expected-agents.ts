@@ -1,4 +1,4 @@
-import type { AgentFacts } from "../model/instance";
+import type { AgentFacts } from "@drover/lib/marathon/model/instance";
 import { zoneOf } from "../placement/spreading";
 
 /** Stands for a second agent while a new leader has heard of only one. */

@@ -1,10 +1,10 @@
 import type { OfferFlow } from "@drover/lib/framework/revive-offers";
 import type { Logger } from "@drover/lib/log";
+import { type Instance, liveTaskIdsOf } from "@drover/lib/marathon/model/instance";
 import type { MasterDetector } from "@drover/lib/mesos/master-detector";
 import { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import type { Event, FrameworkInfo, Offer, Operation } from "@drover/lib/mesos/types";
 import type { EventBus } from "../events/event-bus";
-import { type Instance, liveTaskIdsOf } from "../model/instance";
 import { mesosCredentials, type Settings } from "../settings";
 import { type AgentResources, fetchAgentResources } from "./agent-resources";
 

@@ -1,7 +1,7 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { HealthCheck } from "@drover/lib/marathon/types";
 import type { Health } from "../health/health";
 import type { HealthListener } from "../health/health-monitor";
-import type { Instance } from "../model/instance";
 import type { LeaderContext } from "./context";
 
 /** What follows from the results of health checks: events, deployments that go on, tasks that are replaced. */

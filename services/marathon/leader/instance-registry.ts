@@ -1,4 +1,4 @@
-import { type Instance, taskIdsOf } from "../model/instance";
+import { type Instance, taskIdsOf } from "@drover/lib/marathon/model/instance";
 
 /** All instances that have not ended, found by their ids, by their tasks and by their apps. */
 export class InstanceRegistry {

@@ -1,6 +1,4 @@
-import type { TaskFailure } from "@drover/lib/marathon/types";
-import type { TaskStatus } from "@drover/lib/mesos/types";
-import { configVersion } from "../model/app-change";
+import { configVersion } from "@drover/lib/marathon/model/app-change";
 import {
   conditionOf,
   hasEnded,
@@ -9,8 +7,10 @@ import {
   liveTaskIdsOf,
   taskIdsOf,
   withStatus,
-} from "../model/instance";
-import { isPod, type RunSpec } from "../model/run-spec";
+} from "@drover/lib/marathon/model/instance";
+import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
+import type { TaskFailure } from "@drover/lib/marathon/types";
+import type { TaskStatus } from "@drover/lib/mesos/types";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
 import { hasEmptyVolumes, reservedAfter } from "./reservations";

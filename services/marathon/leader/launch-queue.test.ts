@@ -1,6 +1,6 @@
+import { appOf } from "@drover/lib/marathon/test/sample-app";
 import type { Offer } from "@drover/lib/mesos/types";
 import { expect, test } from "vitest";
-import { appOf } from "../test/sample-app";
 import { LaunchQueue } from "./launch-queue";
 
 const offer = { agent_id: { value: "s" } } as Offer;

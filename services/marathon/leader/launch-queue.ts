@@ -1,8 +1,8 @@
+import { configVersion } from "@drover/lib/marathon/model/app-change";
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import { type RejectReason, rejectReasons } from "@drover/lib/marathon/reject-reasons";
 import type { Offer } from "@drover/lib/mesos/types";
-import { configVersion } from "../model/app-change";
-import type { Instance } from "../model/instance";
-import type { RunSpec } from "../model/run-spec";
 import { RateLimiter } from "./rate-limiter";
 
 export interface RejectSummary {

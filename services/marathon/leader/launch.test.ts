@@ -1,16 +1,16 @@
+import { ApiError } from "@drover/lib/marathon/model/api-error";
+import { completeApp } from "@drover/lib/marathon/model/app-definition";
+import { readNewApp } from "@drover/lib/marathon/model/app-request";
+import { appSchema } from "@drover/lib/marathon/model/app-schema";
+import { readPod } from "@drover/lib/marathon/model/pod-request";
+import { podSchema } from "@drover/lib/marathon/model/pod-schema";
+import { emptyRoot } from "@drover/lib/marathon/model/root";
+import type { RunSpec, Unversioned } from "@drover/lib/marathon/model/run-spec";
+import { rules } from "@drover/lib/marathon/test/sample-app";
 import type { Offer } from "@drover/lib/mesos/types";
 import { nearly } from "@drover/lib/test/schema-arbitrary";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { ApiError } from "../model/api-error";
-import { completeApp } from "../model/app-definition";
-import { readNewApp } from "../model/app-request";
-import { appSchema } from "../model/app-schema";
-import { readPod } from "../model/pod-request";
-import { podSchema } from "../model/pod-schema";
-import { emptyRoot } from "../model/root";
-import type { RunSpec, Unversioned } from "../model/run-spec";
-import { rules } from "../test/sample-app";
 import { prepareChange } from "./change-preparation";
 import { launchOn } from "./launch";
 

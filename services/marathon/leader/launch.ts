@@ -1,9 +1,9 @@
+import { configVersion } from "@drover/lib/marathon/model/app-change";
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { isResident } from "@drover/lib/marathon/model/residency";
+import { isPod, type PodSpec, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { Offer, Operation, Resource } from "@drover/lib/mesos/types";
-import { configVersion } from "../model/app-change";
-import type { Instance } from "../model/instance";
-import { isResident } from "../model/residency";
-import { isPod, type PodSpec, type RunSpec } from "../model/run-spec";
 import { type Owner, reserve, reservedFor } from "../placement/reservation";
 import { factsOf, type Match, type MatchRules, matchOffer } from "../placement/resource-matcher";
 import { taskGroup } from "../placement/task-group";

@@ -1,11 +1,11 @@
 import { OfferInterest } from "@drover/lib/framework/revive-offers";
 import type { Logger } from "@drover/lib/log";
+import { newGroup } from "@drover/lib/marathon/model/root";
 import type { MasterDetector } from "@drover/lib/mesos/master-detector";
 import type { Event, TaskStatus } from "@drover/lib/mesos/types";
 import type { EventBus } from "../events/event-bus";
 import { HealthMonitor } from "../health/health-monitor";
 import { ReadinessMonitor } from "../health/readiness-monitor";
-import { newGroup } from "../model/root";
 import type { Settings } from "../settings";
 import type { Store, StoredState } from "../state/store";
 import { AppController } from "./app-controller";

@@ -1,4 +1,4 @@
-import type { Instance } from "../model/instance";
+import type { Instance } from "@drover/lib/marathon/model/instance";
 
 /** How long an agent counts as leaving after somebody has last said so. */
 const validMs = 15_000;

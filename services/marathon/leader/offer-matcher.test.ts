@@ -1,7 +1,7 @@
+import { appOf } from "@drover/lib/marathon/test/sample-app";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { appOf } from "../test/sample-app";
 import { type Agent, SimulatedOffers } from "../test/simulated-offers";
 
 beforeEach(() => void vi.useFakeTimers());

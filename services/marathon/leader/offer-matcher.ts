@@ -1,9 +1,9 @@
+import { configVersion } from "@drover/lib/marathon/model/app-change";
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { isResident } from "@drover/lib/marathon/model/residency";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { Offer, Operation } from "@drover/lib/mesos/types";
-import { configVersion } from "../model/app-change";
-import type { Instance } from "../model/instance";
-import { isResident } from "../model/residency";
-import type { RunSpec } from "../model/run-spec";
 import { release, reservationsIn } from "../placement/reservation";
 import { factsOf } from "../placement/resource-matcher";
 import { bestFirst, emptierThan, type Place, zoneOf } from "../placement/spreading";

@@ -1,5 +1,5 @@
-import { configVersion } from "../model/app-change";
-import type { RunSpec } from "../model/run-spec";
+import { configVersion } from "@drover/lib/marathon/model/app-change";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 
 interface Delay {
   seconds: number;

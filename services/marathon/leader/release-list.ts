@@ -1,4 +1,4 @@
-import type { Instance } from "../model/instance";
+import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { ReleaseRequest } from "../state/store";
 import type { LeaderContext } from "./context";
 

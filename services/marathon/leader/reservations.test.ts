@@ -1,6 +1,6 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { TaskState } from "@drover/lib/mesos/types";
 import { expect, test } from "vitest";
-import type { Instance } from "../model/instance";
 import { reservedAfter } from "./reservations";
 
 const volumes = [{ containerPath: "data", persistenceId: "a#data#1", uuid: "1" }];

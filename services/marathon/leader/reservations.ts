@@ -1,5 +1,5 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { TaskState } from "@drover/lib/mesos/types";
-import type { Instance } from "../model/instance";
 import { launchOf } from "../placement/task-id";
 
 /** Ends of a launch that never came about: refused by Mesos, or lost on its way so that the agent knows no such task. */

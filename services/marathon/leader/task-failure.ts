@@ -1,7 +1,7 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
+import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { TaskFailure } from "@drover/lib/marathon/types";
 import type { TaskStatus } from "@drover/lib/mesos/types";
-import type { Instance } from "../model/instance";
-import { isPod, type RunSpec } from "../model/run-spec";
 
 /** Ends that say something about the app, kept as its last failure. */
 const notableEnds = ["TASK_FAILED", "TASK_ERROR", "TASK_LOST", "TASK_DROPPED", "TASK_GONE", "TASK_GONE_BY_OPERATOR"];

@@ -1,5 +1,5 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
 import { expect, test } from "vitest";
-import type { Instance } from "../model/instance";
 import { isGivenUp, isToBeForgotten, overdue } from "./time-limits";
 
 const zero = new Date(0).toISOString();

@@ -1,5 +1,5 @@
+import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { UnreachableStrategy } from "@drover/lib/marathon/types";
-import type { Instance } from "../model/instance";
 
 /** True when a task on a lost agent is no longer waited for: another takes its place. */
 export function isGivenUp(instance: Instance, strategy: UnreachableStrategy | undefined, nowMs: number): boolean {

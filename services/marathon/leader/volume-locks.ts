@@ -1,7 +1,7 @@
+import { contestedVolume, mayHaveBlockVolume } from "@drover/lib/marathon/model/block-volumes";
+import { hasEnded, type Instance, type InstanceState } from "@drover/lib/marathon/model/instance";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { VolumeHolder } from "@drover/lib/marathon/types";
-import { contestedVolume, mayHaveBlockVolume } from "../model/block-volumes";
-import { hasEnded, type Instance, type InstanceState } from "../model/instance";
-import type { RunSpec } from "../model/run-spec";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
 import { isGivenUp } from "./time-limits";

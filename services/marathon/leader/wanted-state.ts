@@ -1,6 +1,6 @@
+import type { Root } from "@drover/lib/marathon/model/root";
+import { VersionClock } from "@drover/lib/marathon/model/timestamp";
 import type { RunningDeployment } from "../deployments/running-deployment";
-import type { Root } from "../model/root";
-import { VersionClock } from "../model/timestamp";
 
 /** What is to run, and the deployments on the way there. */
 export class WantedState {

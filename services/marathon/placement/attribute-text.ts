@@ -1,5 +1,5 @@
+import type { AgentFacts } from "@drover/lib/marathon/model/instance";
 import type { Attribute } from "@drover/lib/mesos/types";
-import type { AgentFacts } from "../model/instance";
 
 /** The value a constraint compares; undefined when the agent does not have the field. */
 export function fieldText(agent: AgentFacts, field: string): string | undefined {

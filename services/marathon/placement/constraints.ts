@@ -1,6 +1,6 @@
 import { matchesWhole } from "@drover/lib/framework/matches-whole";
+import type { AgentFacts } from "@drover/lib/marathon/model/instance";
 import type { Constraint } from "@drover/lib/marathon/types";
-import type { AgentFacts } from "../model/instance";
 import { fieldText } from "./attribute-text";
 
 /**

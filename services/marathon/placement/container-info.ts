@@ -1,6 +1,6 @@
+import { appPorts } from "@drover/lib/marathon/model/ports";
 import type { AppDefinition, Container, ExternalVolume, HostVolume, Network, Volume } from "@drover/lib/marathon/types";
 import type { ContainerInfo, Volume as MesosVolume, NetworkInfo, PortMapping } from "@drover/lib/mesos/types";
-import { appPorts } from "../model/ports";
 
 export interface ContainerFacts {
   app: AppDefinition;

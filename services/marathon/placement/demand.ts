@@ -1,7 +1,7 @@
+import { endpointsOf } from "@drover/lib/marathon/model/pod-request";
+import { appPorts } from "@drover/lib/marathon/model/ports";
+import { isPod, type PodSpec, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { Resources } from "@drover/lib/marathon/pod-types";
-import { endpointsOf } from "../model/pod-request";
-import { appPorts } from "../model/ports";
-import { isPod, type PodSpec, type RunSpec } from "../model/run-spec";
 
 /** What one instance takes of an agent. Sizes are in MB. */
 export interface Demand {

@@ -1,7 +1,7 @@
+import { isMesosCheck } from "@drover/lib/marathon/model/health-check";
+import { listeningPort } from "@drover/lib/marathon/model/ports";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import type { HealthCheck as MesosHealthCheck } from "@drover/lib/mesos/types";
-import { isMesosCheck } from "../model/health-check";
-import { listeningPort } from "../model/ports";
 
 /** The health check that the executor does, if the app has one. */
 export function mesosHealthCheck(

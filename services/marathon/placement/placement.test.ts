@@ -1,9 +1,9 @@
+import type { AgentFacts } from "@drover/lib/marathon/model/instance";
+import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { AgentFacts } from "../model/instance";
-import { appOf } from "../test/sample-app";
 import { fulfils } from "./constraints";
 import { matchOffer } from "./resource-matcher";
 

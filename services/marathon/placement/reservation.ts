@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { matchesWhole } from "@drover/lib/framework/matches-whole";
+import type { Instance, ReservedVolume } from "@drover/lib/marathon/model/instance";
+import { underscored } from "@drover/lib/marathon/model/path-id";
+import { persistentVolumes } from "@drover/lib/marathon/model/residency";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { AppDefinition, PersistentVolume } from "@drover/lib/marathon/types";
 import { takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Operation, ReservationInfo, Resource } from "@drover/lib/mesos/types";
-import type { Instance, ReservedVolume } from "../model/instance";
-import { underscored } from "../model/path-id";
-import { persistentVolumes } from "../model/residency";
 import type { Match } from "./resource-matcher";
 
 /** Whose a reservation is: upstream's names of the labels. */

@@ -1,8 +1,8 @@
+import type { AgentFacts } from "@drover/lib/marathon/model/instance";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import { plainResources, takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
-import type { AgentFacts } from "../model/instance";
-import type { RunSpec } from "../model/run-spec";
 import { fulfils } from "./constraints";
 import { type Demand, demandOf } from "./demand";
 

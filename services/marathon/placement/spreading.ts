@@ -1,6 +1,6 @@
+import type { AgentFacts } from "@drover/lib/marathon/model/instance";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { Resource } from "@drover/lib/mesos/types";
-import type { AgentFacts } from "../model/instance";
-import type { RunSpec } from "../model/run-spec";
 import { fieldText } from "./attribute-text";
 import { demandOf } from "./demand";
 

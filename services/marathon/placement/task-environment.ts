@@ -1,6 +1,6 @@
+import { appPorts, listeningPort } from "@drover/lib/marathon/model/ports";
+import { textsOf } from "@drover/lib/marathon/model/secrets";
 import type { AppDefinition, ResourceLimits } from "@drover/lib/marathon/types";
-import { appPorts, listeningPort } from "../model/ports";
-import { textsOf } from "../model/secrets";
 
 export interface TaskFacts {
   app: AppDefinition;

@@ -1,3 +1,8 @@
+import type { InstanceContainer } from "@drover/lib/marathon/model/instance";
+import { mesosName } from "@drover/lib/marathon/model/path-id";
+import { endpointsOf } from "@drover/lib/marathon/model/pod-request";
+import type { PodSpec } from "@drover/lib/marathon/model/run-spec";
+import { textsOf } from "@drover/lib/marathon/model/secrets";
 import type { Endpoint, PodCommand, PodContainer, Resources } from "@drover/lib/marathon/pod-types";
 import { takeScalar } from "@drover/lib/mesos/take-resources";
 import { taskVariables } from "@drover/lib/mesos/task-variables";
@@ -12,11 +17,6 @@ import type {
   TaskInfo,
   Volume,
 } from "@drover/lib/mesos/types";
-import type { InstanceContainer } from "../model/instance";
-import { mesosName } from "../model/path-id";
-import { endpointsOf } from "../model/pod-request";
-import type { PodSpec } from "../model/run-spec";
-import { textsOf } from "../model/secrets";
 import { executorDemand } from "./demand";
 import { launchLimits, resourceVariables, variableName } from "./task-environment";
 import type { TaskInfoSettings } from "./task-info";

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { underscored } from "../model/path-id";
+import { underscored } from "@drover/lib/marathon/model/path-id";
 
 /** A new instance's id, as Marathon 1.10 writes it. */
 export function newInstanceId(appId: string): string {

@@ -1,6 +1,6 @@
+import { appOf } from "@drover/lib/marathon/test/sample-app";
 import type { CommandInfo } from "@drover/lib/mesos/types";
 import { expect, test } from "vitest";
-import { appOf } from "../test/sample-app";
 import { taskInfo } from "./task-info";
 
 const settings = { mesosBridgeName: "mesos-bridge" };

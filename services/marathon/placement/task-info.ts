@@ -1,4 +1,6 @@
 import { type Confinement, isConfined, plainUser } from "@drover/lib/framework/confinement";
+import { mesosName } from "@drover/lib/marathon/model/path-id";
+import { appPorts, listeningPort } from "@drover/lib/marathon/model/ports";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import { taskVariables } from "@drover/lib/mesos/task-variables";
 import type {
@@ -9,8 +11,6 @@ import type {
   Resource,
   TaskInfo,
 } from "@drover/lib/mesos/types";
-import { mesosName } from "../model/path-id";
-import { appPorts, listeningPort } from "../model/ports";
 import { containerInfo } from "./container-info";
 import { mesosHealthCheck } from "./mesos-health-check";
 import { launchLimits, taskEnvironment } from "./task-environment";

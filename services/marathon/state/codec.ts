@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from "node:zlib";
-import { ApiError } from "../model/api-error";
+import { ApiError } from "@drover/lib/marathon/model/api-error";
 
 const gzipMark = 0x1f;
 

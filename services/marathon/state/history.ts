@@ -1,5 +1,5 @@
+import type { GroupInfo, Root } from "@drover/lib/marathon/model/root";
 import type { AppChange } from "../deployments/plan";
-import type { GroupInfo, Root } from "../model/root";
 
 /** One change of what is wanted, with enough to take it back. Definitions are named by their versions. */
 export interface HistoryRecord {

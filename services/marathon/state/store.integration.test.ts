@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
+import { newGroup, type Root, withSpec } from "@drover/lib/marathon/model/root";
+import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { claimFormat } from "@drover/lib/zookeeper/format-version";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { changesBetween } from "../deployments/plan";
-import { newGroup, type Root, withSpec } from "../model/root";
-import { appOf } from "../test/sample-app";
 import { decode, encode } from "./codec";
 import { Store, type StoredDeployment } from "./store";
 

@@ -1,4 +1,5 @@
 import { createLogger } from "@drover/lib/log";
+import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import type { Offer } from "@drover/lib/mesos/types";
 import type { LeaderContext } from "../leader/context";
@@ -6,7 +7,6 @@ import { InstanceRegistry } from "../leader/instance-registry";
 import { LaunchQueue } from "../leader/launch-queue";
 import { LeavingAgents } from "../leader/leaving-agents";
 import { OfferMatcher } from "../leader/offer-matcher";
-import type { Instance } from "../model/instance";
 import { readSettings } from "../settings";
 
 export interface Agent {

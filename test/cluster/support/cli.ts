@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { root } from "../../../cli/system/paths";
-import { pulumiEnv, toolPath } from "../../../cli/system/pulumi-env";
+import { root } from "../../../cli/host/paths";
+import { pulumiEnv, toolPath } from "../../../cli/pulumi/pulumi-env";
 import { stack } from "./environment";
 
 /** What a command did. */

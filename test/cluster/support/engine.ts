@@ -1,4 +1,4 @@
-import { exec } from "../../../cli/system/exec";
+import { exec } from "../../../cli/host/exec";
 
 /** What is kept of a container between two looks: another id is another container, another start is a restart. */
 export interface Seen {

@@ -1,6 +1,6 @@
 import { request as plainRequest } from "node:http";
 import { Agent, type RequestOptions, request } from "node:https";
-import type { Outputs } from "../../../cli/system/stack";
+import type { Outputs } from "../../../cli/pulumi/stack";
 
 export interface Answer {
   status: number;

@@ -1,6 +1,6 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import type { TestProject } from "vitest/node";
-import { configFile } from "../../../cli/system/stack";
+import { configFile } from "../../../cli/pulumi/stack";
 import { npm, succeeded } from "./cli";
 import { environmentFile, stack } from "./environment";
 

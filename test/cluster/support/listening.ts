@@ -1,4 +1,4 @@
-import type { Outputs } from "../../../cli/system/stack";
+import type { Outputs } from "../../../cli/pulumi/stack";
 import { openPorts, rowOf } from "../../../templates/firewall/open-ports";
 import { onMachine } from "./machine";
 import { expected, until } from "./until";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../../../cli/system/paths";
-import { type Outputs, outputs, stackExists } from "../../../cli/system/stack";
+import { root } from "../../../cli/host/paths";
+import { type Outputs, outputs, stackExists } from "../../../cli/pulumi/stack";
 import { npm, succeeded } from "./cli";
 import { stack } from "./environment";
 import { FrontDoor } from "./front-door";

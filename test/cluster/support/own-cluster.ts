@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
-import { configFile, outputs } from "../../../cli/system/stack";
+import { configFile, outputs } from "../../../cli/pulumi/stack";
 import { seedScript } from "../../../components/clouds/docker/seed-script";
 import { readLocalSetUp } from "../../../components/local-setup";
 import { Machines } from "../../../plugins/drover/test/machines";

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { brotliCompressSync, brotliDecompressSync } from "node:zlib";
-import { cacheDir, root } from "../../../cli/system/paths";
+import { cacheDir, root } from "../../../cli/host/paths";
 
 /** A path in the recorded fixture of a release. */
 export function fixturePath(commit: string, ...parts: string[]): string {

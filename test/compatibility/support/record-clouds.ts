@@ -1,7 +1,7 @@
 import { parse } from "yaml";
-import type { State } from "../../../cli/stack/deployment";
-import type { Kept } from "../../doubles/store";
+import type { State } from "../../../cli/pulumi/deployment";
 import type { Project } from "../../engine/support/project";
+import type { Kept } from "../../mocks/store";
 import { fixtureText, portableJson, save } from "./fixture";
 import type { Load } from "./routes";
 

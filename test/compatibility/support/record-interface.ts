@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import type { ExecError } from "../../../cli/system/exec";
+import type { ExecError } from "../../../cli/host/exec";
 import type { Checkout } from "../../upgrade/support/checkout";
 import { save } from "./fixture";
 import { benchmarksIn, flagsIn, type Interface, type Usage, unknownFlag, usagesOf } from "./interface";

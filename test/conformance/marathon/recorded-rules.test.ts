@@ -1,6 +1,6 @@
+import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { expect, test } from "vitest";
 import { upgradeLimits } from "../../../services/marathon/deployments/moves";
-import { appOf } from "../../../services/marathon/test/sample-app";
 import { SimulatedOffers } from "../../../services/marathon/test/simulated-offers";
 
 /** The recorded agents, one in each of two racks; those are the attribute `zone` here. */

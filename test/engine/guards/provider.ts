@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
+import { SshConnection } from "../../../operations/ssh/connection";
 import { createGuards } from "../../../plugins/drover/resources/guards";
 import { type AnyHandler, type ProviderFunction, serve } from "../../../plugins/drover/server/serve";
-import { SshConnection } from "../../../plugins/drover/ssh/connection";
 import { mockConnection } from "../../../plugins/drover/test/mock-cluster";
-import { answerOf, computedOutputs } from "../../doubles/cloud";
+import { answerOf, computedOutputs } from "../../mocks/cloud";
 
 // The drover provider with its real guards. They query the mock cluster in cluster.json; all other types are mocks.
 

@@ -1,5 +1,5 @@
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
-import { mayDelete } from "../../../plugins/drover/server/operation";
+import { mayDelete } from "../../../operations/operation";
 import { type AnyHandler, serve } from "../../../plugins/drover/server/serve";
 
 /** A resource that is deleted only with permission. */

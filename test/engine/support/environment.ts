@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import { root } from "../../../cli/system/paths";
-import { environmentIn } from "../../../cli/system/preflight";
+import { root } from "../../../cli/host/paths";
+import { environmentIn } from "../../../cli/host/preflight";
 import type { Environment } from "../../../stacks/environment";
 
 export type Config = Readonly<Record<string, unknown>>;

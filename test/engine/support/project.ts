@@ -2,11 +2,11 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { parse, stringify } from "yaml";
+import { ExecError, exec } from "../../../cli/host/exec";
+import { binDir, root } from "../../../cli/host/paths";
 import { bundle } from "../../../cli/images/bundle";
-import { ExecError, exec } from "../../../cli/system/exec";
-import { binDir, root } from "../../../cli/system/paths";
 import { imageNames } from "../../../stacks/settings/services";
-import { Store } from "../../doubles/store";
+import { Store } from "../../mocks/store";
 
 /** Packages that no engine test may reach for real. */
 const packages = ["openstack", "azure-native", "docker", "drover"];
@@ -78,7 +78,7 @@ export class Project {
       appImages: {},
     };
     writeFileSync(join(folder, ".drover", "images.json"), JSON.stringify(setUp));
-    await bundle({ double: join(root, "test", "doubles", "main.ts") }, join(folder, "bin"));
+    await bundle({ double: join(root, "test", "mocks", "main.ts") }, join(folder, "bin"));
     for (const name of packages) {
       const launcher = join(folder, "bin", `pulumi-resource-${name}`);
       writeFileSync(

@@ -1,7 +1,7 @@
 import { join } from "node:path";
+import { exec } from "../../../cli/host/exec";
+import { type Outputs, outputs, stackExists } from "../../../cli/pulumi/stack";
 import { lookAtCluster } from "../../../cli/status/look";
-import { exec } from "../../../cli/system/exec";
-import { type Outputs, outputs, stackExists } from "../../../cli/system/stack";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
 import { stack as testStack } from "../../cluster/support/environment";

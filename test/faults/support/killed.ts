@@ -1,5 +1,5 @@
 import { readFileSync, rmSync } from "node:fs";
-import { updateLog } from "../../../cli/stack/update";
+import { updateLog } from "../../../cli/pulumi/update";
 import { Started } from "../../cluster/support/cli";
 import { until } from "../../cluster/support/until";
 

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { App } from "@drover/lib/marathon/types";
-import { root } from "../../../cli/system/paths";
-import type { Outputs } from "../../../cli/system/stack";
+import { root } from "../../../cli/host/paths";
+import type { Outputs } from "../../../cli/pulumi/stack";
 import { expected, until } from "../../cluster/support/until";
 import type { Cluster } from "./cluster";
 

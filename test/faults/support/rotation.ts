@@ -1,8 +1,8 @@
 import { type Login, pusherOf } from "@drover/lib/access";
 import { expect } from "vitest";
 import { sshTarget } from "../../../cli/cluster/ssh-targets";
-import { type Outputs, outputs } from "../../../cli/system/stack";
-import { SshConnection } from "../../../plugins/drover/ssh/connection";
+import { type Outputs, outputs } from "../../../cli/pulumi/stack";
+import { SshConnection } from "../../../operations/ssh/connection";
 import { appRegistry } from "../../../templates/cloud-init/app-registry";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { FrontDoor } from "../../cluster/support/front-door";

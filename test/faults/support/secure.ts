@@ -4,11 +4,11 @@ import * as ports from "@drover/lib/ports";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
 import { coreTargets } from "../../../cli/cluster/ssh-targets";
 import { secretsIn } from "../../../cli/diagnose/secrets";
-import { exportState, resourcesIn } from "../../../cli/stack/deployment";
-import { outputs, stackEnvironment } from "../../../cli/system/stack";
+import { exportState, resourcesIn } from "../../../cli/pulumi/deployment";
+import { outputs, stackEnvironment } from "../../../cli/pulumi/stack";
 import { circleOf } from "../../../components/auth/circle";
 import { Logins, type Role } from "../../../components/auth/logins";
-import { withZooKeeper } from "../../../plugins/drover/zookeeper/access";
+import { withZooKeeper } from "../../../operations/zookeeper/access";
 import { run, succeeded } from "../../cluster/support/cli";
 
 /** The environment with `drover:internalAuth`. */

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, TestRunner } from "vitest";
-import { outputs } from "../../../cli/system/stack";
+import { outputs } from "../../../cli/pulumi/stack";
 import { expected, until } from "../../cluster/support/until";
 import { Cluster, led, stack } from "./cluster";
 import { Ledger } from "./ledger";

@@ -1,9 +1,9 @@
+import { appSchema } from "@drover/lib/marathon/model/app-schema";
+import { groupSchema } from "@drover/lib/marathon/model/group-request";
+import { podSchema } from "@drover/lib/marathon/model/pod-schema";
 import { changed, nearly } from "@drover/lib/test/schema-arbitrary";
 import * as z from "zod";
 import { jobSchema } from "../../../services/chronos/model/job-schema";
-import { appSchema } from "../../../services/marathon/model/app-schema";
-import { groupSchema } from "../../../services/marathon/model/group-request";
-import { podSchema } from "../../../services/marathon/model/pod-schema";
 import { mostly } from "./fuzz";
 
 // Bodies of requests. They have few names, so that later requests meet what earlier ones have made.

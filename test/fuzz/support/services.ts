@@ -7,8 +7,8 @@ import { freePort } from "@drover/lib/test/port";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { startZookeeper } from "@drover/lib/test/zookeeper";
 import { afterAll } from "vitest";
+import { TestMarathon } from "../../../services/edge/test/marathon";
 import { client, startProvider } from "../../../services/edge/test/oidc-provider";
-import { TestMarathon } from "../../../services/edge/test-marathon";
 import { oidc } from "../../../stacks/oidc-schema";
 import { directory, Service } from "./service";
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { docker } from "@drover/lib/test/image";
-import { root } from "../../../cli/system/paths";
+import { root } from "../../../cli/host/paths";
 import { until } from "../../cluster/support/until";
 import { configuration, databases, databaseUrl, zones } from "./configuration";
 import { hypervisorFile, ports, services } from "./services";

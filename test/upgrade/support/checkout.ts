@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, mkdtemp, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { exec } from "../../../cli/system/exec";
-import { cacheDir, root } from "../../../cli/system/paths";
+import { exec } from "../../../cli/host/exec";
+import { cacheDir, root } from "../../../cli/host/paths";
 
 const minuteMs = 60_000;
 

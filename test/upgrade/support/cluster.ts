@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
-import { exec } from "../../../cli/system/exec";
-import type { Outputs } from "../../../cli/system/stack";
+import { exec } from "../../../cli/host/exec";
+import type { Outputs } from "../../../cli/pulumi/stack";
 import { docker, everythingOf } from "../../cluster/support/engine";
 import { FrontDoor } from "../../cluster/support/front-door";
 import { Checkout } from "./checkout";

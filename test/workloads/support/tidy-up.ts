@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { configFile, stackExists } from "../../../cli/system/stack";
+import { configFile, stackExists } from "../../../cli/pulumi/stack";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { environment } from "./workloads";
 

@@ -1,4 +1,4 @@
-import { initStack, type Outputs, outputs } from "../../../cli/system/stack";
+import { initStack, type Outputs, outputs } from "../../../cli/pulumi/stack";
 import { pulumi, run, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
 import { FrontDoor } from "../../cluster/support/front-door";

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { rescan } from "../../kernel/rescan";
+import { AzureDouble, group } from "../../test/mock-azure";
 import type { VolumeSpec } from "../backend";
 import { CloudHttp } from "../http-call";
-import { AzureDouble, group } from "./azure-double";
 import { AzureDiskBackend } from "./azuredisk-backend";
 import { Management } from "./management";
 

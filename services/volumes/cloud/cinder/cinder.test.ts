@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { OpenStackDouble } from "../../test/mock-openstack";
 import type { VolumeSpec } from "../backend";
 import { CloudHttp } from "../http-call";
 import { CinderBackend } from "./cinder-backend";
 import { diskBySerial } from "./disk-by-serial";
 import { Keystone } from "./keystone";
-import { OpenStackDouble } from "./openstack-double";
 import { ownServerId } from "./own-server";
 
 let cloud: OpenStackDouble;

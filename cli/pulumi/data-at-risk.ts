@@ -1,0 +1,89 @@
+import { type DeclaredApps, declaredApps } from "../../components/apps/declared-apps";
+import { dataPlan } from "../../components/data-plan";
+import { appLoss, type DataLoss, deletedData, distinct, recordedWorkloads } from "../../operations/data/losses";
+import { describeVolume } from "../../operations/drain/volume-inventory";
+import { Declared } from "../../operations/workloads/declared";
+import { withMarathon } from "../../operations/workloads/marathon";
+import { type Member, persistentPaths, type Tree } from "../../operations/workloads/members";
+import { lostByDeploying, lostByRemoving } from "../../operations/workloads/stateful-apps";
+import type { Environment } from "../../stacks/environment";
+import { type PreviewStep, persistentVolumesAtRisk } from "../cluster/slave-volumes";
+import { coreTargets } from "../cluster/ssh-targets";
+import { say } from "../terminal/progress";
+import { withDeleteData } from "./delete-data";
+import { nameOf, resourcesIn, type State } from "./deployment";
+import { machineSteps } from "./machine-steps";
+import { previewSteps } from "./preview";
+import { hasBegun } from "./recovery";
+import { configFile, outputs } from "./stack";
+
+/** Empty when Marathon does not answer: the update may be what repairs it, and the provider checks again. */
+async function runningApps(stack: string): Promise<Member[]> {
+  const values = await outputs(stack);
+  if (!values.ssh || !values.machines) return [];
+  return withMarathon(coreTargets(stack, values), ({ marathon }) => marathon.apps()).catch(() => []);
+}
+
+/** Stateful apps that the state does not record, such as those deployed into a declared group, by the key that deletes them. */
+function lostByKey(
+  running: readonly Member[],
+  recorded: readonly { urn: string; definition: Tree }[],
+  wanted: DeclaredApps,
+  declared: Declared,
+): { key: string; loss: DataLoss }[] {
+  const entries = (key: string, apps: Member[]) =>
+    apps.map((app) => ({ key, loss: appLoss(app.id, persistentPaths(app)) }));
+  return [
+    ...recorded.flatMap((former) => entries(nameOf(former), lostByRemoving(running, former.definition, declared))),
+    ...[...wanted.apps, ...wanted.groups].flatMap(({ name, definition }) =>
+      entries(name, lostByDeploying(running, definition, declared)),
+    ),
+  ];
+}
+
+/**
+ * Everything that an update would delete. A preview runs only when the cluster has persistent volumes that might be lost.
+ * @param args what the update passes to Pulumi besides the usual, such as `--replace`
+ */
+export async function dataAtRisk(environment: Environment, state: State, args: readonly string[]): Promise<DataLoss[]> {
+  const { name: stack } = environment;
+  const resources = resourcesIn(state);
+  const wanted = declaredApps(environment);
+  const plan = dataPlan(environment, wanted);
+  const known = deletedData(resources, plan);
+  if (!hasBegun(state)) return known;
+
+  let preview: Promise<PreviewStep[] | undefined> | undefined;
+  const steps = (): Promise<PreviewStep[] | undefined> => {
+    if (preview) return preview;
+    say(`${stack}: checking whether the update deletes persistent volumes`);
+    // Without the permission, the provider would reject the preview.
+    const names = known.map(({ name }) => name);
+    preview = withDeleteData(configFile(stack), names, (more) => previewSteps(stack, [...args, ...more])).catch(() => {
+      say(`${stack}: the preview failed, so persistent volumes are checked during the update instead`);
+      return undefined;
+    });
+    return preview;
+  };
+  const recorded = recordedWorkloads(resources);
+  const hasApps =
+    plan.apps.length + plan.groups.length > 0 || recorded.some(({ urn }) => urn.includes("MarathonGroup"));
+  const [onSlaves, running] = await Promise.all([
+    persistentVolumesAtRisk(stack, () => machineSteps(environment, state, args, steps)),
+    hasApps ? runningApps(stack) : [],
+  ]);
+  const suspected = lostByKey(running, recorded, wanted, new Declared().addPlan(plan)).filter(
+    ({ loss }) => !known.some(({ name }) => name === loss.name),
+  );
+  const changed = ((suspected.length > 0 && (await steps())) || []).filter(({ urn }) =>
+    /:Marathon(App|Group)::/.test(urn),
+  );
+  return distinct([
+    ...known,
+    ...suspected.filter(({ key }) => changed.some((step) => nameOf(step) === key)).map(({ loss }) => loss),
+    ...onSlaves.map(({ name, volumes }) => ({
+      name,
+      what: `the persistent volumes ${volumes.map(describeVolume).join(", ")}`,
+    })),
+  ]);
+}

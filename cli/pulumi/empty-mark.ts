@@ -1,0 +1,29 @@
+import { emptyMark } from "../../operations/quorum/empty-mark";
+import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
+import { say } from "../terminal/progress";
+
+const commandLimitMs = 10_000;
+
+async function on(machine: SshTarget, command: string): Promise<string> {
+  const connection = await SshConnection.connect(machine);
+  return connection.exec(command, commandLimitMs).finally(() => connection.close());
+}
+
+/** The disk outlives its machine: whoever empties it must be told before the machine goes. */
+export async function markAsEmpty(machine: SshTarget): Promise<void> {
+  await on(machine, `sudo touch ${emptyMark}`).catch((error: Error) =>
+    say(`${machine.hostname} does not answer, so what is on its data disk comes back with it: ${error.message}`),
+  );
+}
+
+/** Takes the mark away, so that no later replacement empties the disk unasked. @returns true when one was there */
+export async function unmark(machine: SshTarget): Promise<boolean> {
+  try {
+    return (await on(machine, `sudo rm -fv ${emptyMark}`)) !== "";
+  } catch (error) {
+    say(
+      `${machine.hostname} does not answer (${(error as Error).message}). If it has the file ${emptyMark}, remove it, or its data disk is emptied when it is next made again`,
+    );
+    return false;
+  }
+}

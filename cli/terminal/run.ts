@@ -1,0 +1,37 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { root } from "../host/paths";
+import { pulumiEnv, toolPath } from "../pulumi/pulumi-env";
+import { runVariable, stopDescendantsIfKilled } from "../pulumi/watchdog";
+
+/**
+ * Runs a command with this process's terminal and gives its exit code. Ctrl-C reaches it, and it ends in its own way.
+ * @param output an open file that gets what it prints, in place of the terminal
+ */
+export function runInTerminal(
+  command: string,
+  args: readonly string[],
+  env: Record<string, string> = {},
+  output: number | "inherit" = "inherit",
+  onSpawn?: (child: ChildProcess) => void,
+): Promise<number> {
+  const ignore = () => {};
+  process.on("SIGINT", ignore);
+  return new Promise<number>((resolve, reject) => {
+    const child = spawn(command, args, {
+      cwd: root,
+      env: { ...process.env, ...env },
+      stdio: ["inherit", output, output],
+    });
+    onSpawn?.(child);
+    child.on("error", reject);
+    child.on("close", (code) => resolve(code ?? 1));
+  }).finally(() => process.off("SIGINT", ignore));
+}
+
+/** Runs the Pulumi CLI with this process's terminal, or with its output in a file. */
+export function runPulumi(args: readonly string[], output?: number): Promise<number> {
+  const run = randomUUID();
+  const env = { ...pulumiEnv(), PATH: toolPath(), [runVariable]: run };
+  return runInTerminal("pulumi", args, env, output, (child) => stopDescendantsIfKilled(child, run));
+}

@@ -1,0 +1,61 @@
+import { isSealed, unseal } from "../../sealed-secret";
+import type { ErrorDetail, Secrets, Variables } from "../types";
+import { featureDisabled } from "./api-error";
+import type { AppRequestRules } from "./app-request";
+
+/**
+ * What is wrong with the secrets of a request.
+ * @param environments by their paths
+ */
+export function secretProblems(
+  secrets: Secrets = {},
+  environments: Readonly<Record<string, Variables | undefined>>,
+  { features, secretsKey }: AppRequestRules,
+): ErrorDetail[] {
+  const inEnvironments = Object.entries(environments).map(([path, env = {}]) => ({
+    path,
+    variables: Object.entries(env),
+  }));
+  if (!features.has("secrets")) {
+    const message = "use of secret-references in the environment requires the secrets feature to be enabled";
+    const isSecret = ([, value]: [string, Variables[string]]) => typeof value !== "string" || isSealed(value);
+    return [
+      ...(Object.keys(secrets).length > 0 ? [featureDisabled("/secrets", "secrets")] : []),
+      ...inEnvironments.flatMap(({ path, variables }) =>
+        variables.some(isSecret) ? [{ path, errors: [message] }] : [],
+      ),
+    ];
+  }
+  const isForeign = (text: string) =>
+    !isSealed(text) || (secretsKey !== undefined && unseal(secretsKey, text) === undefined);
+  const foreign = [
+    ...Object.entries(secrets).flatMap(([name, { source }]) => (isForeign(source) ? `/secrets/${name}/source` : [])),
+    ...inEnvironments.flatMap(({ path, variables }) =>
+      variables.flatMap(([name, value]) =>
+        typeof value === "string" && isSealed(value) && isForeign(value) ? `${path}/${name}` : [],
+      ),
+    ),
+  ];
+  return foreign.map((path) => ({
+    path,
+    errors: ["must be what this cluster's POST /v2/secrets answers for a value"],
+  }));
+}
+
+/** References to secrets that the definition does not have. @param path of the environment */
+export function undefinedSecrets(path: string, environment: Variables, secrets: Secrets = {}): ErrorDetail[] {
+  return Object.entries(environment).flatMap(([name, value]) =>
+    typeof value === "string" || Object.hasOwn(secrets, value.secret)
+      ? []
+      : [{ path: `${path}/${name}/secret`, errors: ["references an undefined secret"] }],
+  );
+}
+
+/** An environment as texts: a reference becomes the sealed value that it names. */
+export function textsOf(environment: Variables, secrets: Secrets = {}): Record<string, string> {
+  const texts = Object.entries(environment).map(([name, value]) => [
+    name,
+    typeof value === "string" ? value : (secrets[value.secret]?.source ?? ""),
+  ]);
+  return Object.fromEntries(texts);
+}

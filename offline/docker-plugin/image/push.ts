@@ -1,0 +1,24 @@
+import { engineMessage } from "../../../operations/docker/engine-errors";
+import { repository, tagOf } from "../../../operations/docker/image-name";
+import { follow } from "../../../operations/docker/progress";
+import type { Operation } from "../resources/resource";
+import type { ImageInputs } from "../schema/image";
+
+/** Pushes the image to its registry. Throws with what to do when the registry does not take it. */
+export async function pushImage(operation: Operation, { imageName, registry }: ImageInputs): Promise<void> {
+  const { docker } = operation.connection;
+  const authconfig = {
+    username: registry?.username ?? "",
+    password: registry?.password ?? "",
+    serveraddress: registry?.server ?? "",
+  };
+  try {
+    operation.log("status", `pushing ${imageName}`);
+    const stream = await docker.getImage(repository(imageName)).push({ authconfig, tag: tagOf(imageName) });
+    await follow(stream);
+  } catch (error) {
+    throw new Error(
+      `image ${imageName} was built on ${operation.host}, but its registry does not take it: ${engineMessage(error)}; check the name and \`registry\`, or set \`skipPush: true\` to keep the image on that host`,
+    );
+  }
+}

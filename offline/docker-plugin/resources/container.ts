@@ -1,0 +1,168 @@
+import type { Container, ContainerInspectInfo } from "dockerode";
+import { explain, unlessMissing } from "../../../operations/docker/engine-errors";
+import { requestBody } from "../../../operations/docker/request-body";
+import { requireApi } from "../container/api-features";
+import { checkContainer } from "../container/check";
+import { createBody } from "../container/create-body";
+import { ensureImage } from "../container/image";
+import { joinNetworks } from "../container/networks";
+import { containerReadBack } from "../container/read-back";
+import { resourceLimits } from "../container/resource-limits";
+import { isUp, readLogs, remove, waitUntilEnded, waitUntilHealthy, waitUntilRunning } from "../container/run";
+import type { ContainerState } from "../container/state";
+import { uploadArchive } from "../container/uploads";
+import { type ContainerInputs, containerInputs } from "../schema/container";
+import { nameTaken, ownershipLabels, standing } from "./ownership";
+import { readBack } from "./read-back";
+import { NotReady, type Operation, type ResourceType, type State } from "./resource";
+
+export const container: ResourceType<ContainerInputs> = {
+  inputs: containerInputs,
+  autoNamed: true,
+  neverTwice: true,
+  computed: [
+    "bridge",
+    "command",
+    "containerLogs",
+    "entrypoints",
+    "envs",
+    "exitCode",
+    "healthcheck",
+    "hostname",
+    "init",
+    "ipcMode",
+    "labels",
+    "logDriver",
+    "networkDatas",
+    "platform",
+    "runtime",
+    "securityOpts",
+    "shmSize",
+    "stopSignal",
+    "stopTimeout",
+    "user",
+    "workingDir",
+  ],
+
+  check: checkContainer,
+
+  async create(operation, inputs) {
+    const { urn, connection, host, signal } = operation;
+    const { docker } = connection;
+    const image = await ensureImage(docker, inputs.image, inputs.platform, host);
+    const labels = ownershipLabels(urn, inputs, containerInputs, image);
+    const existing = await unlessMissing(docker.getContainer(inputs.name ?? "").inspect());
+    if (existing !== undefined) {
+      const whose = standing(existing.Config.Labels, labels);
+      if (whose === "foreign") throw nameTaken("container", inputs.name ?? "", host, existing.Config.Labels);
+      if (whose === "same" && isUp(existing) && inputs.attach !== true) return adopt(operation, inputs, existing);
+      // From other inputs, or left behind half made by a run that was interrupted.
+      await remove(docker, existing.Id, inputs.removeVolumes !== false, signal);
+    }
+    try {
+      return await make(operation, inputs, labels);
+    } catch (error) {
+      throw explain(`cannot create container "${inputs.name}"`, host, error);
+    }
+  },
+
+  async read({ connection: { docker } }, id, known) {
+    const info = await unlessMissing(docker.getContainer(id).inspect());
+    if (info !== undefined) return stateOf(info, known);
+    // A one-shot container that was to remove itself has done so.
+    return known.rm === true && known.mustRun === false ? { id, outputs: known } : undefined;
+  },
+
+  async update(operation, id, known, news) {
+    const { connection, host, signal } = operation;
+    const container = connection.docker.getContainer(id);
+    const info = await unlessMissing(container.inspect());
+    if (info === undefined) {
+      if (known.rm === true) return { ...known, ...news };
+      throw new Error(
+        `container "${news.name}" is no longer on ${host}: run \`pulumi refresh\`, then \`pulumi up\` makes it again`,
+      );
+    }
+    try {
+      await container.update(resourceLimits(news));
+      const mayRunNow = news.start !== false && news.mustRun !== false;
+      if (mayRunNow && (known.start === false || known.mustRun === false) && !info.State.Running) {
+        await container.start();
+        await waitUntilRunning(container, news, signal);
+      }
+    } catch (error) {
+      throw explain(`cannot update container "${news.name}"`, host, error);
+    }
+    return (await settle(operation, container, news)).outputs;
+  },
+
+  async delete({ connection: { docker }, host, signal }, id, { name, attach, destroyGraceSeconds, removeVolumes }) {
+    try {
+      if (attach !== true && destroyGraceSeconds !== undefined && destroyGraceSeconds > 0) {
+        await unlessMissing(docker.getContainer(id).stop({ t: destroyGraceSeconds }).catch(ignoreStopped));
+      }
+      await remove(docker, id, removeVolumes !== false, signal);
+    } catch (error) {
+      throw explain(`cannot remove container "${name}"`, host, error);
+    }
+  },
+};
+
+function stateOf(info: ContainerInspectInfo, known: ContainerState): State {
+  return { id: info.Id, outputs: readBack(containerReadBack, containerInputs, info, known) };
+}
+
+/** The engine answers 304 to a stop of what is stopped. */
+function ignoreStopped(error: { statusCode?: number }): void {
+  if (error.statusCode !== 304) throw error;
+}
+
+/** An earlier run made this container and was interrupted before the engine could note it. */
+async function adopt(operation: Operation, inputs: ContainerInputs, existing: ContainerInspectInfo): Promise<State> {
+  operation.log("info", `adopts container "${inputs.name}", which an earlier run made from the same inputs`);
+  const container = operation.connection.docker.getContainer(existing.Id);
+  await container.update(resourceLimits(inputs));
+  return settle(operation, container, inputs);
+}
+
+/** Creates, fills and starts a container. What fails before it has started is removed again. */
+async function make(operation: Operation, inputs: ContainerInputs, labels: Record<string, string>): Promise<State> {
+  const { docker, apiVersion } = operation.connection;
+  requireApi(inputs, apiVersion);
+  const query = { name: inputs.name ?? "", ...(inputs.platform === undefined ? {} : { platform: inputs.platform }) };
+  const container = await docker.createContainer(requestBody(createBody(inputs, labels), query));
+  try {
+    await joinNetworks(docker, container.id, inputs.networksAdvanced ?? []);
+    const uploads = inputs.uploads ?? [];
+    if (uploads.length > 0) await container.putArchive(await uploadArchive(uploads), { path: "/" });
+    if (inputs.start !== false) await container.start();
+    if (inputs.start !== false && inputs.mustRun !== false && inputs.attach !== true) {
+      await waitUntilRunning(container, inputs, operation.signal);
+    }
+  } catch (error) {
+    // When this fails as well, the next run finds the container by its labels and removes it.
+    await remove(docker, container.id, true, new AbortController().signal).catch(() => {});
+    throw error;
+  }
+  return settle(operation, container, inputs);
+}
+
+/** Waits for what the inputs ask to be waited for: health (`wait`) or the end (`attach`). */
+async function settle(operation: Operation, container: Container, inputs: ContainerInputs): Promise<State> {
+  const { connection, signal } = operation;
+  if (inputs.start === false) return stateOf(await container.inspect(), inputs);
+  if (inputs.attach === true) {
+    const info = await waitUntilEnded(container, signal);
+    const logs = inputs.logs === true ? { containerLogs: await readLogs(container, info) } : {};
+    if (inputs.rm === true) await remove(connection.docker, info.Id, inputs.removeVolumes !== false, signal);
+    return stateOf(info, { ...inputs, ...logs });
+  }
+  if (inputs.wait === true) {
+    try {
+      await waitUntilHealthy(container, inputs, signal);
+    } catch (error) {
+      throw new NotReady((error as Error).message, stateOf(await container.inspect(), inputs));
+    }
+  }
+  return stateOf(await container.inspect(), inputs);
+}

@@ -1,0 +1,117 @@
+import type { NetworkInspectInfo } from "dockerode";
+import { explain, isEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
+import { requestBody } from "../../../operations/docker/request-body";
+import { poll } from "../../../operations/docker/wait";
+import { labelList, labelMap } from "../schema/labels";
+import { type NetworkInputs, networkInputs } from "../schema/network";
+import { adoptable, type ReadBack, readBack } from "./read-back";
+import type { Operation, ResourceType, State } from "./resource";
+
+/** How long the delete of a network waits for containers to leave it, in milliseconds. */
+const LEAVE_LIMIT_MS = 30_000;
+
+/** What the official plugin reads back of a network: all there is. */
+export const networkReadBack: ReadBack<NetworkInspectInfo, object> = {
+  attachable: ({ Attachable }) => Attachable,
+  driver: ({ Driver }) => Driver,
+  ingress: ({ Ingress }) => Ingress,
+  internal: ({ Internal }) => Internal,
+  ipamConfigs: ({ IPAM }) =>
+    IPAM?.Config?.map(({ AuxiliaryAddresses, Gateway, IPRange, Subnet }) => ({
+      auxAddress: AuxiliaryAddresses,
+      gateway: Gateway,
+      ipRange: IPRange,
+      subnet: Subnet,
+    })),
+  ipamDriver: ({ IPAM }) => IPAM?.Driver,
+  ipamOptions: ({ IPAM }) => IPAM?.Options,
+  ipv6: ({ EnableIPv6 }) => EnableIPv6,
+  labels: ({ Labels }) => labelList(Labels),
+  name: ({ Name }) => Name,
+  options: ({ Options }) => Options,
+  scope: ({ Scope }) => Scope,
+};
+
+export const network: ResourceType<NetworkInputs> = {
+  inputs: networkInputs,
+  autoNamed: true,
+  computed: ["driver", "internal", "ipamConfigs", "options", "scope"],
+
+  async create({ connection: { docker }, host }, inputs) {
+    const name = inputs.name ?? "";
+    const existing = await findByName(docker, name);
+    if (existing !== undefined) return adoptable("network", stateOf(existing, inputs), inputs, network, host);
+    try {
+      const created = await docker.createNetwork(
+        requestBody({
+          Name: name,
+          CheckDuplicate: true,
+          Driver: inputs.driver ?? "bridge",
+          Internal: inputs.internal ?? false,
+          Attachable: inputs.attachable ?? false,
+          Ingress: inputs.ingress ?? false,
+          EnableIPv6: inputs.ipv6 ?? false,
+          Options: inputs.options ?? {},
+          Labels: labelMap(inputs.labels),
+          IPAM: {
+            Driver: inputs.ipamDriver ?? "default",
+            Options: inputs.ipamOptions ?? {},
+            Config: (inputs.ipamConfigs ?? []).map(ipamConfig),
+          },
+        }),
+      );
+      return stateOf(await docker.getNetwork(created.id).inspect(), inputs);
+    } catch (error) {
+      throw explain(`cannot create network "${name}"`, host, error);
+    }
+  },
+
+  async read({ connection: { docker } }, id, known) {
+    const info = await unlessMissing<NetworkInspectInfo>(docker.getNetwork(id).inspect());
+    return info && stateOf(info, known);
+  },
+
+  async delete({ connection: { docker }, host, signal }, id, { name }) {
+    let refusal: unknown;
+    const removed = await poll(LEAVE_LIMIT_MS, 500, signal, async () => {
+      try {
+        await unlessMissing(docker.getNetwork(id).remove());
+        return true;
+      } catch (error) {
+        // Containers that are being removed at this moment still count as attached.
+        if (!isEngineError(error) || !/has active endpoints/.test(error.message)) throw error;
+        refusal = error;
+        return undefined;
+      }
+    });
+    if (removed) return;
+    const { Containers = {} } = await docker.getNetwork(id).inspect();
+    const names = Object.values(Containers).map(({ Name }) => Name);
+    throw explain(`cannot remove network "${name}", which still has ${names.join(", ")}`, host, refusal);
+  },
+};
+
+/** The engine finds names by substring and allows duplicates of one name. */
+async function findByName(
+  docker: Operation["connection"]["docker"],
+  name: string,
+): Promise<NetworkInspectInfo | undefined> {
+  const candidates = await docker.listNetworks({ filters: { name: [name] } });
+  const match = candidates.find((candidate) => candidate.Name === name);
+  return match && unlessMissing<NetworkInspectInfo>(docker.getNetwork(match.Id).inspect());
+}
+
+type IpamConfig = NonNullable<NetworkInputs["ipamConfigs"]>[number];
+
+function ipamConfig({ subnet, gateway, ipRange, auxAddress }: IpamConfig): Record<string, string> {
+  // The engine's API takes auxiliary addresses as a map, dockerode's types do not know that.
+  const config = { Subnet: subnet, Gateway: gateway, IPRange: ipRange, AuxiliaryAddresses: auxAddress };
+  return Object.fromEntries(Object.entries(config).filter(([, value]) => value !== undefined)) as Record<
+    string,
+    string
+  >;
+}
+
+function stateOf(info: NetworkInspectInfo, known: object): State {
+  return { id: info.Id, outputs: readBack(networkReadBack, networkInputs, info, known) };
+}

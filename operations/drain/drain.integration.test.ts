@@ -1,0 +1,201 @@
+import { connect } from "node:net";
+import { MarathonClient } from "@drover/lib/marathon/client";
+import { createMasterDetector } from "@drover/lib/mesos/master-detector";
+import { mesosMasterPort } from "@drover/lib/ports";
+import { TestFramework, task } from "@drover/lib/test/test-framework";
+import { waitFor } from "@drover/lib/test/wait";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import type { MarathonProcess } from "../../services/marathon/test/marathon-process";
+import { TestCluster, webServer } from "../../services/marathon/test/test-cluster";
+import { drain } from "./drain";
+import { refuseToTakeLastSlave } from "./last-slave";
+import { giveUpLostAgents } from "./lost-agents";
+import { MesosOperator } from "./mesos-operator";
+import { readVolumeInventory, volumesOnSlave } from "./volume-inventory";
+
+const core = [{ hostname: "ops100", address: "127.0.0.10" }];
+const one = { hostname: "slave-001", address: "127.0.0.1" };
+const two = { hostname: "slave-002", address: "127.0.0.2" };
+const small = { cpus: 0.1, mem: 32 };
+
+let cluster: TestCluster;
+let marathon: MarathonProcess;
+beforeAll(async () => {
+  cluster = await TestCluster.start();
+  marathon = await cluster.marathon("/drain", {
+    MARATHON_MESOS_ROLE: "apps",
+    MARATHON_ENABLE_FEATURES: "task_killing",
+    MARATHON_ZK_SESSION_TIMEOUT: "10000",
+  });
+  await marathon.leads();
+}, 60_000);
+afterAll(() => cluster?.mesos.remove(), 30_000);
+afterEach(({ task }) => {
+  if (task.result?.state === "fail") process.stdout.write(cluster.mesos.logs());
+});
+
+let tunnelBackMs = 0;
+
+/** The ports that the machines of a cluster have, at those of this computer. */
+async function dial(address: string, port: number) {
+  if (Date.now() < tunnelBackMs) throw new Error("the tunnel is down");
+  const agent = cluster.mesos.agents[address === one.address ? 0 : 1];
+  return connect(
+    port === mesosMasterPort ? Number(new URL(cluster.mesos.masterUrl).port) : (agent?.port ?? 0),
+    "127.0.0.1",
+  );
+}
+
+const mesos = new MesosOperator(dial, core);
+
+function workplace() {
+  const client = new MarathonClient({ urls: [marathon.url] });
+  return { marathon: client, link: { dial }, machineName: (address: string) => address };
+}
+
+async function volumesOn(slave: typeof one) {
+  return volumesOnSlave(await readVolumeInventory(mesos, workplace().marathon), slave);
+}
+
+const dbVolume = { id: expect.stringMatching(/^db#data#/), app: "/db", path: "data" };
+
+async function drainIt(slave: typeof one, timeoutSeconds: number, onLine = (_line: string) => {}) {
+  const lines: string[] = [];
+  const drained = await drain({ cluster: workplace(), core, slave, timeoutSeconds }, (line) => {
+    lines.push(line);
+    onLine(line);
+  });
+  return { drained, lines: lines.join("\n") };
+}
+
+/** Where the tasks of an app run, once there are so many. */
+async function hostsOf(app: string, count: number): Promise<string[]> {
+  const tasks = await waitFor(
+    `${count} tasks of ${app}`,
+    async () => {
+      const running = await marathon.running(app);
+      return running.length === count ? running : undefined;
+    },
+    20_000,
+  );
+  return tasks.map(({ host }) => host).sort();
+}
+
+test("in an upgrade a slave stays, and takes tasks again, when its app fails on the other", async () => {
+  const idOf = async (slave: typeof one) => (await mesos.agentOf(slave))?.id ?? "";
+  await mesos.deactivate(await idOf(two));
+  const cmd = `[ "$HOST" = ${one.address} ] && sleep 1000`;
+  const healthChecks = [{ protocol: "COMMAND", command: { value: "true" }, delaySeconds: 1, intervalSeconds: 1 }];
+  await marathon.call("POST", "/v2/apps", { id: "/picky", cmd, ...small, healthChecks });
+  await marathon.settled();
+  const before = await marathon.running("/picky");
+  await expect(refuseToTakeLastSlave(mesos, one, [two])).rejects.toThrow("`drover undrain slave-002` first");
+  await mesos.reactivate(await idOf(two));
+  await refuseToTakeLastSlave(mesos, one, [two]);
+
+  const upgrade = drain({ cluster: workplace(), core, slave: one, timeoutSeconds: 4, isUpgrade: true }, () => {});
+  await expect(upgrade).rejects.toThrow(/slave-001 was left as it is.*: picky has failed on 127.0.0.2/);
+  expect((await marathon.running("/picky")).map(({ id }) => id)).toContain(before[0]?.id);
+  expect((await mesos.activeAgents()).size).toBe(2);
+  await marathon.call("DELETE", "/v2/apps/picky?force=true");
+  await marathon.settled();
+}, 60_000);
+
+test("an app is healthy elsewhere before it ends here; what does not end by itself is ended when the time is over", async () => {
+  const check = { protocol: "HTTP", path: "/", gracePeriodSeconds: 5, intervalSeconds: 1, maxConsecutiveFailures: 3 };
+  await marathon.call("POST", "/v2/apps", {
+    id: "/web",
+    cmd: webServer,
+    ...small,
+    instances: 2,
+    healthChecks: [check],
+  });
+  await marathon.settled();
+  expect(await hostsOf("/web", 2)).toEqual([one.address, two.address]);
+
+  const detector = createMasterDetector(cluster.mesos.zk);
+  const endless = new TestFramework(detector, { name: "endless" });
+  onTestFinished(async () => {
+    endless.driver.stop();
+    await detector.close();
+  });
+  const offer = await endless.offer(({ hostname }) => hostname === one.address);
+  const amounts = { cpus: 0.1, mem: 32 };
+  const resources = Object.entries(amounts).map(([name, value]) => ({
+    ...{ name, type: "SCALAR" as const, scalar: { value } },
+    allocation_info: { role: "*" },
+  }));
+  await endless.launch(offer, task("endless", offer, resources));
+  // What it was offered besides is for others.
+  await endless.driver.suppress();
+  const offers = endless.events.flatMap((event) => (event.type === "OFFERS" ? event.offers.offers : []));
+  await endless.driver.decline(offers.filter(({ id }) => id !== offer.id).map(({ id }) => id));
+  await endless.status("endless", "TASK_RUNNING");
+
+  let fewest = 2;
+  const look = setInterval(async () => {
+    const alive = (await marathon.running("/web")).filter(({ healthCheckResults: [result] }) => result?.alive);
+    fewest = Math.min(fewest, alive.length);
+  }, 100);
+  const { drained, lines } = await drainIt(one, 15).finally(() => clearInterval(look));
+
+  expect(drained?.isAlive).toBe(true);
+  expect(fewest).toBe(2);
+  expect(await hostsOf("/web", 2)).toEqual([two.address, two.address]);
+  expect(await endless.status("endless", "TASK_KILLED")).toMatchObject({ reason: "REASON_AGENT_DRAINING" });
+  const said = [
+    "slave-001: gets no new tasks",
+    "slave-001: waits for web.*, endless",
+    "(?:.*\n)*slave-001: ends what is left after 15 s: endless",
+    "(?:.*\n)*slave-001: drained",
+  ];
+  expect(lines).toMatch(new RegExp(`^${said.join("\\n")}$`));
+}, 60_000);
+
+test("a tunnel that is down for longer than an agent may be silent does not make the agent dead", async () => {
+  const { drained } = await drainIt(one, 60, (line) => {
+    if (line.includes("gets no new tasks")) tunnelBackMs = Date.now() + 18_000;
+  });
+  expect(drained?.isAlive).toBe(true);
+}, 60_000);
+
+test("a volume keeps its slave; when that is gone all the same, its app begins anew on another", async () => {
+  const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 16 } }];
+  await marathon.call("POST", "/v2/apps", {
+    id: "/db",
+    cmd: "sleep 1000",
+    ...small,
+    container: { type: "MESOS", volumes },
+  });
+  expect(await hostsOf("/db", 1)).toEqual([two.address]);
+  await mesos.reactivate((await mesos.agentOf(one))?.id ?? "");
+  expect(await mesos.withVolumes()).toEqual(new Set([two.address]));
+  expect(await volumesOn(one)).toEqual([]);
+  expect(await volumesOn(two)).toMatchObject([dbVolume]);
+
+  const { drained } = await drainIt(two, 20);
+  expect(await marathon.running("/db")).toEqual([]);
+  await mesos.markGone(drained?.agentId ?? "");
+  expect(await hostsOf("/db", 1)).toEqual([one.address]);
+  expect(await hostsOf("/web", 2)).toEqual([one.address, one.address]);
+}, 60_000);
+
+test("a dead slave is not waited for, and its volume is still listed", async () => {
+  await cluster.mesos.agents[0]?.end("SIGKILL");
+  expect((await mesos.agentOf(one))?.volumes).toHaveLength(1);
+  // Both at once: this master soon gives the agent up by itself.
+  const [{ drained, lines }, volumes] = await Promise.all([drainIt(one, 600), volumesOn(one)]);
+  expect(volumes).toMatchObject([dbVolume]);
+  expect(drained?.isAlive).toBe(false);
+  expect(lines).toContain("slave-001: does not answer");
+}, 40_000);
+
+test("when Mesos has given that slave up and lists it no more, its app with a volume is told all the same", async () => {
+  const { marathon: client } = workplace();
+  const states = async () => (await client.tasks("/db")).map(({ state }) => state);
+  await expect.poll(states, { timeout: 60_000 }).toEqual(["TASK_UNREACHABLE"]);
+  expect((await drainIt(one, 600)).drained).toBeUndefined();
+  expect(await volumesOn(one)).toMatchObject([dbVolume]);
+  await giveUpLostAgents(client, mesos, one);
+  await expect.poll(states).toEqual([]);
+}, 70_000);

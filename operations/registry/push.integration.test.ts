@@ -1,0 +1,72 @@
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { request } from "node:http";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { docker } from "@drover/lib/test/image";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { removeTestRegistry, startTestRegistry, type TestRegistry } from "../../images/registry/test/test-registry";
+import { issueServerCertificate, makeAuthority } from "../pki/certificates";
+import { openRegistryDoor } from "./door";
+import { pushImage } from "./push-image";
+
+const host = "docker.test.invalid";
+let registry: TestRegistry;
+
+beforeAll(async () => {
+  registry = await startTestRegistry("push");
+}, 120_000);
+afterAll(() => removeTestRegistry(registry));
+
+/** In the place of the front door: speaks TLS, and passes on what is for the registry by its name. */
+async function frontDoor(): Promise<{ url: string; door: Parameters<typeof openRegistryDoor>[1] }> {
+  const authority = await makeAuthority("test");
+  const { serverCertificate, serverKey } = await issueServerCertificate(authority, "test.invalid");
+  const server = createServer({ cert: serverCertificate, key: serverKey }, (asked, reply) => {
+    const { method, url: path, headers } = asked;
+    if (!headers.host?.startsWith(`${host}:`)) return reply.writeHead(421).end();
+    const passedOn = request({ host: "127.0.0.1", port: registry.writingPort, method, path, headers }, (answer) => {
+      answer.pipe(reply.writeHead(answer.statusCode ?? 502, answer.headers));
+    });
+    return asked.pipe(passedOn);
+  });
+  server.listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => void server.close());
+  const url = `https://${host}:${(server.address() as AddressInfo).port}`;
+  return { url, door: { caCertificate: authority.caCertificate, address: "127.0.0.1" } };
+}
+
+it("an image gets to the registry by the front door, with the password only, and keeps its names here", async () => {
+  const image = "example.org/drover-test/pushed:2";
+  const archive = join(mkdtempSync(join(tmpdir(), "drover-push-")), "small.tar");
+  execFileSync("tar", ["-cf", archive, "-C", __dirname, "push.integration.test.ts"]);
+  await docker("import", archive, image);
+  rmSync(dirname(archive), { recursive: true });
+  onTestFinished(async () => void (await docker("rmi", image)));
+  const names = () => docker("inspect", "--format", "{{.RepoTags}} {{.RepoDigests}}", image);
+  const before = await names();
+  const { url, door: front } = await frontDoor();
+  const door = await openRegistryDoor(url, front);
+  onTestFinished(() => door.close());
+  const push = (what: string, password: string) =>
+    pushImage(what, { registry: door.address, username: "admin", password }, () => {});
+
+  await expect(push(image, "wrong")).rejects.toThrow(/was not pushed: .*(denied|unauthorized|no basic auth)/);
+  const [name, digest] = (await push(image, "secret")).split("@");
+  expect(name).toBe("drover-test/pushed");
+  const found = await fetch(`http://127.0.0.1:${registry.writingPort}/v2/${name}/manifests/2`, {
+    headers: {
+      accept: "application/vnd.docker.distribution.manifest.v2+json",
+      authorization: `Basic ${btoa("admin:secret")}`,
+    },
+  });
+  expect(found.headers.get("docker-content-digest")).toBe(digest);
+  expect(await names()).toBe(before);
+  await expect(push("drover-test/nobody", "secret")).rejects.toThrow(
+    "neither a folder nor an image drover-test/nobody",
+  );
+});

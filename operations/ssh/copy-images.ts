@@ -1,0 +1,32 @@
+import { spawn } from "node:child_process";
+import type { Progress } from "../progress";
+import type { SshConnection } from "./connection";
+
+const copyLimitMs = 10 * 60_000;
+
+/**
+ * Copies images from the Docker engine of this computer to a machine's, those that are not there yet.
+ * @param docker how the user of the connection runs the Docker CLI there
+ */
+export async function copyImages(
+  connection: SshConnection,
+  images: readonly string[],
+  progress: Progress,
+  docker = "docker",
+): Promise<void> {
+  const format = "{{.Repository}}:{{.Tag}}";
+  const present = new Set((await connection.exec(`${docker} images --format '${format}'`, 30_000)).split("\n"));
+  const missing = images.filter((image) => !present.has(image));
+  if (missing.length === 0) return;
+  progress(`copying ${missing.join(", ")}`);
+  const save = spawn("docker", ["save", ...missing], { stdio: ["ignore", "pipe", "pipe"] });
+  let complaint = "";
+  save.stderr.on("data", (chunk: Buffer) => {
+    complaint += chunk;
+  });
+  const saved = new Promise<void>((resolve, reject) => {
+    save.on("error", reject);
+    save.on("close", (code) => (code === 0 ? resolve() : reject(new Error(`docker save failed: ${complaint.trim()}`))));
+  });
+  await Promise.all([saved, connection.exec(`${docker} load -q`, copyLimitMs, save.stdout)]);
+}

@@ -1,0 +1,76 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { type AddressInfo, connect } from "node:net";
+import { expect, it, onTestFinished } from "vitest";
+import type { Cluster } from "../../cli/cluster/cluster";
+import { anApp, aQueueEntry } from "../../cli/test/app";
+import { clusterThat } from "../../cli/test/cluster";
+import { awaitApp } from "./await-app";
+
+/** An agent that has one file, `stderr`, of every task. */
+async function agentWith(cluster: Cluster, log: string): Promise<void> {
+  const agent = createServer(async (request, response) => {
+    let body = "";
+    for await (const chunk of request) body += chunk;
+    const { path, offset, length } = JSON.parse(body).read_file;
+    if (!path.endsWith("/executors/web.3/runs/latest/stderr")) return response.writeHead(404).end();
+    const data = Buffer.from(log)
+      .subarray(offset, offset + length)
+      .toString("base64");
+    response.end(JSON.stringify({ read_file: { size: Buffer.byteLength(log), data } }));
+  });
+  agent.listen(0, "127.0.0.1");
+  await once(agent, "listening");
+  onTestFinished(() => void agent.close());
+  const { port } = agent.address() as AddressInfo;
+  Object.assign(cluster.link, { dial: async () => connect(port, "127.0.0.1") });
+}
+
+it("waits until the deployment has ended and all are healthy, and tells what stands in the way", async () => {
+  const onItsWay = { tasksRunning: 0, tasksHealthy: 0, deployments: [{ id: "d" }] };
+  const { cluster } = await clusterThat({
+    "GET /v2/apps/web": [
+      { body: { app: anApp(onItsWay) } },
+      { status: 503, body: { message: "no leader" } },
+      { body: { app: anApp() } },
+    ],
+    "GET /v2/queue": [{ body: { queue: [aQueueEntry(["InsufficientPorts"])] } }],
+  });
+  const told: string[] = [];
+  const options = { before: undefined, timeoutSeconds: 10 };
+  expect(await awaitApp(cluster, "/web", options, (line) => told.push(line))).toMatchObject({ id: "/web" });
+  expect(told).toEqual(["web: 0 of 2 healthy: no slave has its ports free"]);
+});
+
+it("an app that nobody checks is up when the same tasks have run for a while", async () => {
+  const running = (id: string) => {
+    const tasks = [{ id }] as never;
+    return { body: { app: anApp({ healthChecks: [], tasks }) } };
+  };
+  const { cluster } = await clusterThat({
+    "GET /v2/apps/web": ["web.0", "web.1", "web.2"].map(running),
+    "GET /v2/queue": [{ body: { queue: [] } }],
+  });
+  const options = { before: undefined, timeoutSeconds: 10 };
+  expect(await awaitApp(cluster, "/web", options, () => {})).toMatchObject({ tasks: [{ id: "web.2" }] });
+});
+
+it("shows the first failure with the end of its log at once, and again when the time is over", async () => {
+  const failed = (taskId: string) => {
+    const lastTaskFailure = { taskId, host: "10.0.0.20", message: "Container exited with status 1" } as never;
+    return { body: { app: anApp({ tasksRunning: 0, tasksHealthy: 0, deployments: [{ id: "d" }], lastTaskFailure }) } };
+  };
+  const { cluster } = await clusterThat({
+    "GET /v2/apps/web": ["web.0", "web.3"].map(failed),
+    "GET /v2/queue": [{ body: { queue: [] } }],
+    "GET /v2/info": [{ body: { frameworkId: "f" } }],
+  });
+  await agentWith(cluster, "starting\nno such file: /etc/größe\n");
+  const before = failed("web.0").body.app.lastTaskFailure;
+  const log = "\nThe end of its log on 10.0.0.20:\n  starting\n  no such file: /etc/größe";
+  const told: string[] = [];
+  await expect(awaitApp(cluster, "/web", { before, timeoutSeconds: 0.8 }, (line) => told.push(line))).rejects.toThrow(
+    `web is not up after 0.8 s: 0 of 2 healthy.\nThe last failure: Container exited with status 1${log}`,
+  );
+  expect(told).toEqual(["web: 0 of 2 healthy", `web: a task has failed${log}`]);
+});

@@ -1,0 +1,29 @@
+import type { DataPlan } from "../data/plan";
+import type { Operation } from "../operation";
+import { appsIn, groupsIn, type Tree } from "./members";
+
+/**
+ * The ids of the apps and groups, and the names of the jobs, that an update declares under any key. A resource is named
+ * after its key, so Pulumi deletes it when the key is renamed. What it stands for stays while it is declared.
+ */
+export class Declared {
+  readonly apps = new Set<string>();
+  readonly groups = new Set<string>();
+  readonly jobs = new Set<string>();
+
+  addPlan(plan: DataPlan): this {
+    for (const kind of ["apps", "groups", "jobs"] as const) for (const id of plan[kind]) this[kind].add(id);
+    return this;
+  }
+
+  add(definition: Tree): this {
+    for (const { id } of appsIn(definition)) this.apps.add(id);
+    for (const { id } of groupsIn(definition)) this.groups.add(id);
+    return this;
+  }
+}
+
+/** Empty for `pulumi destroy`, which declares nothing. */
+export function declaredIn(operation: Operation | undefined): Declared {
+  return (operation?.kind === "update" ? operation.declared : undefined) ?? new Declared();
+}

@@ -1,0 +1,42 @@
+import { completeApp } from "@drover/lib/marathon/model/app-definition";
+import { readNewApp, requiredId } from "@drover/lib/marathon/model/app-request";
+import { readGroup, withPutGroup } from "@drover/lib/marathon/model/group-request";
+import { absoluteId } from "@drover/lib/marathon/model/path-id";
+import { emptyRoot, type Root } from "@drover/lib/marathon/model/root";
+import type { RunSpec, Unversioned } from "@drover/lib/marathon/model/run-spec";
+import { prepareChange } from "../../services/marathon/leader/change-preparation";
+
+/** As components/core/marathon.ts starts it. */
+const rules = { role: "*", features: new Set(["task_killing", "external_volumes", "secrets"]) };
+const changeRules = { servicePorts: { first: 10_000, last: 20_000 }, defaultRole: rules.role };
+const version = "new";
+
+/** A Marathon on which nothing runs. */
+export const empty: Root = emptyRoot("");
+
+/**
+ * What Marathon has after this was put, by Marathon's own rules: complete with defaults, and the same object as before
+ * for each app that would not change.
+ * @throws ApiError 422 with the path of every field that is wrong
+ */
+export type Put = (before: Root, definition: object) => Root;
+
+export const putApp: Put = (before, definition) => {
+  const request = readNewApp(definition, "/", rules);
+  const id = requiredId(request);
+  const specs = new Map<string, Unversioned | RunSpec>(before.specs).set(id, completeApp(id, request.app, rules));
+  return prepareChange(before, { specs, groups: before.groups }, version, changeRules);
+};
+
+export const putGroup: Put = (before, definition) => {
+  const group = readGroup(definition);
+  const wanted = withPutGroup(before, absoluteId(group.id ?? "/"), group, version, rules);
+  return prepareChange(before, wanted, version, changeRules);
+};
+
+/** Whether both have the same apps and pods, not one of them changed. */
+export function isSame(before: Root, after: Root): boolean {
+  return (
+    before.specs.size === after.specs.size && [...before.specs].every(([id, spec]) => after.specs.get(id) === spec)
+  );
+}

@@ -1,0 +1,98 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { docker, testNetwork } from "@drover/lib/test/image";
+import { mesosPrograms } from "@drover/lib/test/mesos-programs";
+import { freePort } from "@drover/lib/test/port";
+import { waitForStatus } from "@drover/lib/test/wait";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { TestExecutors, type Wish } from "./test/test-executors";
+
+const NAME = "executors-registry";
+/** Of the user `user` with the password `secret`, as htpasswd writes it. */
+const ENTRY = "user:$2b$04$NZg7keD0DLVTwnItxEDw8eY7Cw/7TbdkYroKKVJy6RrBrNMfpqbre";
+
+let executors: TestExecutors;
+let scratch: string;
+let image: string;
+/** The registry's container. */
+let registry: string;
+
+beforeAll(async () => {
+  scratch = mkdtempSync(join(tmpdir(), `${NAME}-`));
+  const tag = `drover-test/${NAME}`;
+  const folder = join(__dirname, "../../../offline/docker-plugin/test/registry");
+  await docker("build", "--quiet", "--network", "host", "--tag", tag, folder);
+  writeFileSync(join(scratch, "users"), ENTRY);
+  // The engine speaks HTTP to registries on the loopback network.
+  const address = `127.0.0.1:${await freePort()}`;
+  const settings = [
+    "REGISTRY_AUTH=htpasswd",
+    "REGISTRY_AUTH_HTPASSWD_REALM=test",
+    "REGISTRY_AUTH_HTPASSWD_PATH=/users",
+  ];
+  registry = await docker(
+    ...[
+      "run",
+      "--detach",
+      "--network",
+      (await testNetwork()).name,
+      "--label",
+      `drover.test=${NAME}`,
+      "--publish",
+      `${address}:5000`,
+    ],
+    ...["--volume", `${scratch}/users:/users:ro`, ...settings.flatMap((setting) => ["--env", setting]), tag],
+  );
+  await waitForStatus(`http://${address}/v2/`, 401);
+
+  const auths = { [address]: { auth: Buffer.from("user:secret").toString("base64") } };
+  mkdirSync(join(scratch, ".docker"));
+  writeFileSync(join(scratch, ".docker/config.json"), JSON.stringify({ auths }));
+  execFileSync("tar", ["-C", scratch, "-czf", join(scratch, "docker.tar.gz"), ".docker"]);
+  image = `${address}/team/private:1`;
+  // The smallest image there is: its program only waits.
+  const program = join(await mesosPrograms(), "libexec/pod-network.tar");
+  await docker("import", "--change", 'ENTRYPOINT ["/hold"]', program, image);
+  await docker("--config", join(scratch, ".docker"), "push", "--quiet", image);
+  await docker("rmi", image);
+  executors = await TestExecutors.start(NAME);
+}, 180_000);
+afterAll(async () => {
+  await executors?.remove();
+  await docker("rmi", "--force", image);
+  rmSync(scratch, { recursive: true });
+});
+
+function app(uris: string[], force_pull_image = true): Wish {
+  const parameters = [{ key: "label", value: `drover.test=${NAME}` }];
+  const command = { shell: false, uris: uris.map((value) => ({ value })) };
+  return { command, container: { type: "DOCKER", docker: { image, force_pull_image, parameters } } };
+}
+
+function podTask(uris: string[], cached = false): Wish {
+  const mesos = { image: { type: "DOCKER" as const, docker: { name: image }, cached } };
+  return { command: { shell: false, uris: uris.map((value) => ({ value })) }, container: { type: "MESOS", mesos } };
+}
+
+test("a private image needs credentials, which come with a task's URIs", async () => {
+  const refusal = /no basic auth|denied|unauthorized/;
+  await executors.launch("stranger", app([]));
+  await executors.launchPod("strangers", { unknown: podTask([]) });
+  for (const id of ["stranger", "unknown"])
+    expect((await executors.reached(id, "TASK_FAILED")).message).toMatch(refusal);
+  const archive = [join(scratch, "docker.tar.gz")];
+  await executors.launch("known", app(archive));
+  await executors.launchPod("friends", { friend: podTask(archive) });
+  for (const id of ["known", "friend"]) await executors.reached(id, "TASK_RUNNING");
+});
+
+test("a registry that is away keeps no task from starting whose image is there, unless it forces a pull", async () => {
+  await docker("rm", "--force", registry);
+  await executors.launch("again", app([], false));
+  await executors.launchPod("others", { another: podTask([], true) });
+  for (const id of ["again", "another"]) await executors.reached(id, "TASK_RUNNING");
+  await executors.launch("forced", app([]));
+  await executors.reached("forced", "TASK_FAILED");
+});

@@ -1,0 +1,75 @@
+import { azure, openStack, resource, userData } from "../stacks";
+import { type Broken, password, scaleSet, slave, withInputs, withResource } from "./break";
+
+const grant = (inputs: Record<string, string>) =>
+  withResource(
+    withInputs(azure(), "ops100", { resourceGroupName: "Prod" }),
+    resource("azure-native:authorization:RoleAssignment", "grant", inputs),
+  );
+
+const withoutRules =
+  "least-roles: the credential volumes may do all that its maker may: give it accessRules, or set drover:policy.credentialWithoutRules to true if the cloud refuses those";
+
+/** What machines may ask of their cloud, and what it knows of their secrets. */
+export const brokenRights: Broken[] = [
+  ...["/subscriptions/s", "/subscriptions/s/resourceGroups/prod"].map(
+    (scope): Broken => [
+      `a role for ${scope}`,
+      grant({ scope }),
+      [
+        `least-roles: grant holds for ${scope}, core machines and their disks included: give it for the slaves' resource group`,
+      ],
+    ],
+  ),
+  [
+    "slaves that are contributors to their own group",
+    grant({
+      scope: "/subscriptions/s/resourceGroups/prod-slaves",
+      roleDefinitionId: "/providers/Microsoft.Authorization/roleDefinitions/b24988ac-6180-42a0-ab88-20f7382dd24c",
+    }),
+    ["least-roles: grant gives a role that may do nearly everything: give one of single actions"],
+  ],
+  [
+    "a role with all actions of a kind",
+    withResource(
+      azure(),
+      resource("azure-native:authorization:RoleDefinition", "volumes", {
+        permissions: [{ actions: ["Microsoft.Compute/disks/read", "Microsoft.Compute/*"] }],
+      }),
+    ),
+    ["least-roles: the role volumes allows Microsoft.Compute/*: name the single actions that volumes need"],
+  ],
+  [
+    "a credential without limits",
+    withResource(
+      openStack(),
+      resource("openstack:identity/applicationCredential:ApplicationCredential", "volumes", { unrestricted: true }),
+    ),
+    ["least-roles: the credential volumes may make further ones: remove unrestricted", withoutRules],
+  ],
+  [
+    "a credential whose rules the environment leaves out",
+    withResource(
+      openStack({ openstack: { ...openStack().environment.openstack, accessRules: false } }),
+      resource("openstack:identity/applicationCredential:ApplicationCredential", "volumes", {}),
+    ),
+    [withoutRules],
+  ],
+  [
+    "a machine's secret file in user data, too",
+    withResource(
+      slave(userData({ note: password })),
+      resource("drover:index:MachineFiles", "secrets", { secrets: [{ files: { "/etc/drover/a": `${password}\n` } }] }),
+    ),
+    [
+      "user-data-secrets: the user data of slave-001 holds /etc/drover/a of secrets: give it as a secret file (components/machines/secrets.ts)",
+    ],
+  ],
+  [
+    "a script that every reader of the scale set sees",
+    scaleSet({ extensionProfile: { extensions: [{ name: "secrets", settings: { script: "ZWNobw==" } }] } }),
+    [
+      "user-data-secrets: the cloud shows the script secrets of pool-slave to all who may look: put it in protected settings",
+    ],
+  ],
+];
