@@ -21,7 +21,7 @@ vi.mock("../pulumi/deployment", async (original) => ({ ...(await original<object
 vi.mock("../cluster/outputs", () => ({
   runningOutputs: async () => ({ machines: [{ hostname: "ops110", role: "core", instance: "old" }] }),
 }));
-vi.mock("../../operations/quorum/three-looks", () => ({ threeGoodLooks: async () => {} }));
+vi.mock("../../operations/quorum/stability", () => ({ waitUntilStable: async () => {} }));
 
 const machine = { urn: "::ops110", type: "docker:index/container:Container", id: "old" };
 const guard = { urn: "::quorum-ops110", type: "drover:index:QuorumGuard", id: "quorum-ops110" };

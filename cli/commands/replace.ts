@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { copiedVolume } from "../../components/storage/gluster-options";
 import { describeVolume } from "../../operations/drain/volume-inventory";
 import { obstacles, type Quorum } from "../../operations/quorum/obstacles";
-import { threeGoodLooks } from "../../operations/quorum/three-looks";
+import { waitUntilStable } from "../../operations/quorum/stability";
 import { runningOutputs } from "../cluster/outputs";
 import { persistentVolumesOn } from "../cluster/slave-volumes";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
@@ -59,7 +59,7 @@ async function replace(stack: string, hostname: string, isSure: boolean): Promis
   const quorum = (now: Outputs): Quorum => ({ core: coreTargets(stack, now), volume: copiedVolume(environment) });
   if (isCore) {
     say(`${hostname}: looking whether the others are healthy without it`);
-    await threeGoodLooks(() => obstacles(quorum(outputs), hostname), 0).catch((error: Error) => {
+    await waitUntilStable(() => obstacles(quorum(outputs), hostname), 0).catch((error: Error) => {
       throw new Error(`${hostname} cannot be replaced now, and nothing was done: ${error.message}`);
     });
   }
@@ -80,7 +80,7 @@ async function replace(stack: string, hostname: string, isSure: boolean): Promis
       `${hostname} was made again, but its data disk could not be emptied. \`drover replace ${hostname}\` tries again`,
     );
   }
-  await threeGoodLooks(
+  await waitUntilStable(
     () => obstacles(quorum(now)),
     environment.readyTimeoutSeconds * 1000,
     (wrong) => say(`${hostname}: ${wrong}`),

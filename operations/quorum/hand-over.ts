@@ -2,8 +2,8 @@ import type { Progress } from "../progress";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
 import { obstacles } from "./obstacles";
+import { waitUntilStable } from "./stability";
 import { copy, type Store, start, stop, stores } from "./stores";
-import { threeGoodLooks } from "./three-looks";
 
 /** ZooKeeper and the masters of a cluster. */
 export interface Ensemble {
@@ -19,7 +19,7 @@ export interface Ensemble {
 /** Starts what a hand-over has stopped, and waits until all members are in step. */
 export async function settle(ensemble: Ensemble, tell: Progress): Promise<void> {
   await start(ensemble.core, ensemble.restart);
-  await threeGoodLooks(() => obstacles(ensemble), ensemble.timeoutSeconds * 1000, tell);
+  await waitUntilStable(() => obstacles(ensemble), ensemble.timeoutSeconds * 1000, tell);
 }
 
 /**
@@ -39,7 +39,7 @@ async function freeze(store: Store, { core, timeoutSeconds }: Ensemble, tell: Pr
       return [(error as Error).message];
     }
   };
-  await threeGoodLooks(look, timeoutSeconds * 1000, tell).finally(() => link.close());
+  await waitUntilStable(look, timeoutSeconds * 1000, tell).finally(() => link.close());
   await stop(majority, store);
   return majority.find((machine) => machine.address === address) as SshTarget;
 }

@@ -1,4 +1,4 @@
-import { threeGoodLooks } from "./three-looks";
+import { waitUntilStable } from "./stability";
 
 /** Lets core machines go one by one. */
 export class OneAtATime {
@@ -13,7 +13,7 @@ export class OneAtATime {
   async turn(hostname: string, look: () => Promise<string[]>, limitMs: number, tell: (wrong: string) => void) {
     const lookAtAll = async () => (this.away ? [`${this.away} is being made again`] : look());
     while (this.away !== hostname) {
-      await threeGoodLooks(lookAtAll, limitMs, tell);
+      await waitUntilStable(lookAtAll, limitMs, tell);
       this.away ??= hostname;
     }
   }

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Progress } from "../../../operations/progress";
 import { obstacles } from "../../../operations/quorum/obstacles";
-import { threeGoodLooks } from "../../../operations/quorum/three-looks";
+import { waitUntilStable } from "../../../operations/quorum/stability";
 import {
   chronosLeader,
   dnsAnswers,
@@ -101,7 +101,7 @@ async function waitReady(inputs: ClusterReadyInputs, progress: Progress): Promis
 
 /** One look says that the cluster works, not that a core machine which was made again has its votes back. */
 async function waitInStep({ core, timeoutSeconds }: ClusterReadyInputs, progress: Progress): Promise<void> {
-  await threeGoodLooks(
+  await waitUntilStable(
     () => obstacles({ core }),
     timeoutSeconds * 1000,
     (wrong) => progress(`waiting for the core to be in step: ${wrong}`),

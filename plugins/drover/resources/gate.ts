@@ -4,7 +4,7 @@ import type { Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
 import type { CoreRoutes } from "../../../operations/quorum/core-routes";
 import { othersLack, othersListen, stillVotes } from "../../../operations/quorum/other-voters";
-import { threeGoodLooks } from "../../../operations/quorum/three-looks";
+import { waitUntilStable } from "../../../operations/quorum/stability";
 import type { Member } from "../../../operations/ready/checks";
 import { inSync } from "../../../operations/ready/in-sync";
 import { ClusterLink } from "../../../operations/ready/link";
@@ -77,7 +77,7 @@ async function waitForOthers(
 ): Promise<void> {
   const { machine, container, timeoutSeconds } = inputs;
   const { hostname, stack } = machine;
-  await threeGoodLooks(
+  await waitUntilStable(
     () => othersLack({ container, hostname }, members, ways),
     timeoutSeconds * 1000,
     (wrong) => progress(`${container} on ${hostname} stays until the others do without it: ${wrong}`),

@@ -10,7 +10,7 @@ const pollMs = 1_500;
  * @param limitMs 0: whatever is wrong now counts
  * @throws Error with what was wrong last when it is wrong still after the limit
  */
-export async function threeGoodLooks(
+export async function waitUntilStable(
   look: () => Promise<readonly string[]>,
   limitMs: number,
   tell: (wrong: string) => void = () => {},
