@@ -1,19 +1,16 @@
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
+import { projectRoot } from "@drover/lib/roots";
 
-/** The clone. */
-export const root = join(__dirname, "..", "..");
+export { packageRoot } from "@drover/lib/roots";
 
-/**
- * The clone's own state: Pulumi's backend and home, the passphrase, keys, bundles. `rm -rf` of it forgets all stacks.
- * A relative one, as the environment of `npm run env` has it, is of the clone.
- */
+/** The project's root: the user's Pulumi.yaml, stacks/ and apps/. Drover's own files are under `packageRoot`. */
+export const root = projectRoot;
+
+/** The project's local state: Pulumi's backend and home, the passphrase and keys. Deleting it forgets all local stacks. */
 export const stateDir = resolve(root, process.env.DROVER_STATE_DIR ?? ".drover");
 
-/**
- * The documented cache, shared by all clones of a user: the built toolchain and the base image's archive.
- * Safe to remove at any time; set-up makes it again.
- */
+/** Downloads and the toolchain, shared by all of a user's projects. Safe to delete: set-up recreates it. */
 export const cacheDir = process.env.DROVER_CACHE_DIR ?? join(homedir(), ".cache", "drover");
 
 export const pulumiHome = join(stateDir, "pulumi");
@@ -22,7 +19,7 @@ export const passphraseFile = join(stateDir, "passphrase");
 export const bundlesDir = join(stateDir, "bundles");
 /** Which image each service runs, written by set-up and read by the program. */
 export const imagesFile = join(stateDir, "images.json");
-/** The folder of launchers that set-up puts first on PATH. */
+/** Launchers that set-up puts first on PATH. */
 export const binDir = join(stateDir, "bin");
-/** What goes before it in a user's own shell. */
+/** Wrappers that precede `binDir` in a user's shell. */
 export const shellDir = join(binDir, "shell");
