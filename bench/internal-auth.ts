@@ -14,7 +14,7 @@ const clients = 8;
 const roundMs = 2_000;
 const rounds = 7;
 
-const drover = (...words: string[]) => succeeded(run("./drover", words, { limitSeconds: 900 }));
+const drover = (...words: string[]) => succeeded(run("./drover", words, { timeoutSeconds: 900 }));
 
 /** Answers a second, of clients that each ask again at once. */
 async function perSecond(ask: () => Promise<unknown>): Promise<number> {

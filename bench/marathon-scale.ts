@@ -12,7 +12,7 @@ import { isBroken, type Measured, renderTable } from "./table";
 
 const agentCount = 200;
 /** Instances of an app, and how many seconds they may take from the POST until all of them run. */
-const sizes: [instances: number, limitSeconds: number][] = [
+const sizes: [instances: number, timeoutSeconds: number][] = [
   [100, 2],
   [1000, 20],
 ];

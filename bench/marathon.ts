@@ -13,7 +13,7 @@ const settings = {
 };
 const small = { cmd: "exec sleep 1000", cpus: 0.01, mem: 4, portDefinitions: [] };
 /** Instances of an app, and how many seconds they may take from the POST until all of them run. */
-const sizes: [instances: number, limitSeconds: number][] = [
+const sizes: [instances: number, timeoutSeconds: number][] = [
   [100, 5],
   [500, 15],
 ];

@@ -12,7 +12,7 @@ const smallFiles = 200;
 const rounds = 3;
 
 /** How long a write may hang when a server is lost: `network.ping-timeout` and a margin. */
-const stallLimitSeconds = 15;
+const stallTimeoutSeconds = 15;
 
 /** Where the two sides write, on the client's machine: to three bricks over the network, and to the disk itself. */
 const folders = { shared: "/mnt/gv0", local: "/disk/ssd" } as const;
@@ -71,8 +71,8 @@ export async function sharedVolume(): Promise<number> {
       `${folders.shared}/lost`,
       "dd if=/dev/zero of=f bs=64k count=1 conv=fsync status=none",
     );
-    process.stdout.write(`first write after losing a server: ${stall.toFixed(1)} s, limit ${stallLimitSeconds} s\n`);
-    return stall > stallLimitSeconds ? 1 : 0;
+    process.stdout.write(`first write after losing a server: ${stall.toFixed(1)} s, limit ${stallTimeoutSeconds} s\n`);
+    return stall > stallTimeoutSeconds ? 1 : 0;
   } finally {
     await machines.remove();
   }

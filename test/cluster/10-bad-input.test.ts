@@ -5,7 +5,7 @@ import { afterEach, beforeAll, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { configFile, stackExists } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "./support/cli";
-import { everythingOf } from "./support/engine";
+import { dockerObjectsOf } from "./support/engine";
 
 /** An environment of the tests' own, so that no shipped file is touched. */
 const stack = "wrong";
@@ -39,7 +39,7 @@ it.each([
   expect(output).not.toContain("    at ");
   expect(code).toBe(1);
   expect(await stackExists(stack)).toBe(false);
-  expect(await everythingOf(stack)).toEqual([]);
+  expect(await dockerObjectsOf(stack)).toEqual([]);
 });
 
 it("plain `pulumi up` refuses it alike, and its state stays empty", async () => {
@@ -52,7 +52,7 @@ it("plain `pulumi up` refuses it alike, and its state stays empty", async () => 
   const { deployment } = JSON.parse(stdout) as { deployment: { resources?: { type: string }[] } };
   const made = (deployment.resources ?? []).filter(({ type }) => type !== "pulumi:pulumi:Stack");
   expect(made).toEqual([]);
-  expect(await everythingOf(stack)).toEqual([]);
+  expect(await dockerObjectsOf(stack)).toEqual([]);
 });
 
 it("a port that is taken is named, with the command to choose another", async () => {
@@ -65,7 +65,7 @@ it("a port that is taken is named, with the command to choose another", async ()
     expect(output).toContain(`port ${port} on 127.0.0.1 is taken.`);
     expect(output).toContain(`pulumi config set --path drover:frontDoor.httpsPort <port> -s ${stack}`);
     expect(code).toBe(1);
-    expect(await everythingOf(stack)).toEqual([]);
+    expect(await dockerObjectsOf(stack)).toEqual([]);
   } finally {
     holder.close();
   }
@@ -79,7 +79,7 @@ it("a Docker engine that cannot be reached is named, with what to do", async () 
   );
   expect(code).toBe(1);
   expect(await stackExists(stack)).toBe(false);
-  expect(await everythingOf(stack)).toEqual([]);
+  expect(await dockerObjectsOf(stack)).toEqual([]);
 });
 
 it("a cloud's account is looked at before anything is made, also for a shipped environment", async () => {

@@ -1,13 +1,13 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { workingSetMb } from "../../bench/memory";
-import { npm, pulumi, type Ran, succeeded } from "./support/cli";
+import { type CommandResult, npm, pulumi, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { fourLetterWord, resolve } from "./support/machine";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 import { updated } from "./support/update";
 
-let up: Ran;
+let up: CommandResult;
 let cluster: LocalCluster;
 
 beforeAll(async () => {
@@ -64,7 +64,7 @@ it("`npm run ssh` runs a command on a machine", async () => {
 });
 
 it("Mesos is Apache's last release, and has a page", async () => {
-  const ask = async (path: string) => (await cluster.door.ask("mesos", path, { password: true })).body;
+  const ask = async (path: string) => (await cluster.frontDoor.request("mesos", path, { password: true })).body;
   expect(JSON.parse(await ask("/version"))).toMatchObject({ version: "1.11.0" });
   expect(await ask("/")).toContain("<h2>Frameworks</h2>");
 });
@@ -76,25 +76,25 @@ describe("the front door", () => {
     ["chronos", "/v1/scheduler/jobs"],
     ["console", "/"],
   ])("opens %s with TLS and the password only", async (name, path) => {
-    const closed = await cluster.door.ask(name, path);
+    const closed = await cluster.frontDoor.request(name, path);
     expect(closed.status).toBe(401);
     expect(closed.headers["www-authenticate"]).toContain("Basic");
-    expect((await cluster.door.ask(name, path, { password: true })).status).toBe(200);
+    expect((await cluster.frontDoor.request(name, path, { password: true })).status).toBe(200);
   });
 
   it("sends plain HTTP to HTTPS", async () => {
-    const { status, headers } = await cluster.door.askPlain("marathon", "/v2/apps?id=a", 8090);
+    const { status, headers } = await cluster.frontDoor.requestPlain("marathon", "/v2/apps?id=a", 8090);
     expect(status).toBe(308);
     expect(headers.location).toBe("https://marathon.selftest.drover.localhost:8453/v2/apps?id=a");
   });
 
   it("knows no other host", async () => {
-    expect((await cluster.door.ask("nobody", "/")).status).toBe(404);
+    expect((await cluster.frontDoor.request("nobody", "/")).status).toBe(404);
   });
 });
 
 it("Mesos has the slaves with what the environment gives them", async () => {
-  const { slaves } = await cluster.door.mesos<{
+  const { slaves } = await cluster.frontDoor.mesos<{
     slaves: { hostname: string; active: boolean; resources: { cpus: number; mem: number }; attributes: object }[];
   }>("/slaves");
   const found = slaves.map(({ hostname, active, resources, attributes }) => ({
@@ -129,7 +129,7 @@ it("every core machine's DNS server knows the cluster's names and Mesos's", asyn
     expect(await resolve(server, "marathon.selftest.drover.localhost")).toEqual(core);
     await until(`leader.mesos at ${server}`, 20, async () => {
       const [leader = "no address"] = await resolve(server, "leader.mesos");
-      expected(core.includes(leader), leader);
+      ensure(core.includes(leader), leader);
       return true;
     });
   }

@@ -6,7 +6,7 @@ import { run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { demoNginxFile, LocalCluster, type Task } from "./support/local";
 import { onMachine, resolve } from "./support/machine";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 
 let cluster: LocalCluster;
 let tasks: Task[];
@@ -46,9 +46,9 @@ it("both tasks serve through the front door, without a password", async () => {
       "https://demo-nginx.selftest.drover.localhost:8453/",
     ]);
     const servedBy = /Served by <code>(\w+)<\/code>/.exec(stdout)?.[1];
-    expected(servedBy !== undefined, output);
+    ensure(servedBy !== undefined, output);
     if (servedBy) seen.add(servedBy);
-    expected(seen.size === 2, `pages from ${[...seen].join(", ")}`);
+    ensure(seen.size === 2, `pages from ${[...seen].join(", ")}`);
     return true;
   });
   const ids = await Promise.all([...new Set(tasks.map(({ host }) => cluster.hostnameOf(host)))].map(containersOn));
@@ -61,7 +61,7 @@ it("its name is known to every DNS server, and inside the cluster", async () => 
   for (const { address } of cluster.core()) {
     await until(`demo-nginx.marathon.mesos at ${address}`, 30, async () => {
       const found = await resolve(address, "demo-nginx.marathon.mesos");
-      expected(found.join() === hosts.join(), found);
+      ensure(found.join() === hosts.join(), found);
       return true;
     });
   }
@@ -81,12 +81,12 @@ it("a container that is killed by hand is replaced", async () => {
   await onMachine(stack, cluster.outputs, hostname, `docker rm -f ${id}`);
   const after = await until("a new healthy task in place of the killed one", 60, async () => {
     const now = await cluster.healthyTasks(2, 1);
-    expected(now.filter((task) => !before.has(task.id)).length === 1, now);
+    ensure(now.filter((task) => !before.has(task.id)).length === 1, now);
     return now;
   });
   await until("the new task behind the front door", 30, async () => {
-    const answer = await cluster.door.ask("demo-nginx", "/");
-    expected(answer.status === 200, answer);
+    const answer = await cluster.frontDoor.request("demo-nginx", "/");
+    ensure(answer.status === 200, answer);
     return true;
   });
   expect(after).toHaveLength(2);

@@ -11,20 +11,20 @@ import {
   settled,
 } from "../../services/console/test/steps";
 import { LocalCluster } from "./support/local";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 
 const name = "of-console";
 
 it("an app's whole life in a browser, through the front door", async () => {
-  const { door, outputs } = await LocalCluster.running();
+  const { frontDoor: door, outputs } = await LocalCluster.running();
   const browser = await startBrowser();
   onTestFinished(async () => {
     await browser.close();
-    await door.ask("marathon", `/v2/apps/${name}?force=true`, { method: "DELETE", password: true });
+    await door.request("marathon", `/v2/apps/${name}?force=true`, { method: "DELETE", password: true });
     await until(`the end of ${name}'s tasks`, 60, async () => {
       const { tasks } = await door.marathon<{ tasks: { appId: string }[] }>("/v2/tasks");
       const deployments = await door.marathon<unknown[]>("/v2/deployments");
-      expected(!JSON.stringify([tasks, deployments]).includes(name), deployments);
+      ensure(!JSON.stringify([tasks, deployments]).includes(name), deployments);
       return true;
     });
   });
@@ -45,8 +45,8 @@ it("an app's whole life in a browser, through the front door", async () => {
   await scaleApp(page, 2, "healthy");
 
   await until(`${name} at the front door`, 30, async () => {
-    const answer = await door.ask(name, "/?for-the-log");
-    expected(answer.status === 200, answer);
+    const answer = await door.request(name, "/?for-the-log");
+    ensure(answer.status === 200, answer);
     return true;
   });
   await page.getByRole("log").getByText("GET /?for-the-log").first().waitFor();

@@ -3,17 +3,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import type { Job } from "../../cli/jobs/jobs";
-import { type Ran, run, succeeded } from "./support/cli";
+import { type CommandResult, run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { demoNginxFile, LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 
 const name = "of-commands";
 const folder = mkdtempSync(join(tmpdir(), "drover-commands-"));
 let cluster: LocalCluster;
 
-const drover = (...words: string[]): Promise<Ran> => run("./drover", words, { limitSeconds: 120 });
+const drover = (...words: string[]): Promise<CommandResult> => run("./drover", words, { timeoutSeconds: 120 });
 
 /** The file of an app like demo-nginx. */
 function appFile(changes: object): string {
@@ -29,7 +29,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   rmSync(folder, { recursive: true });
-  const apps = await cluster.door.marathon<{ apps: { id: string }[] }>("/v2/apps");
+  const apps = await cluster.frontDoor.marathon<{ apps: { id: string }[] }>("/v2/apps");
   if (apps.apps.some(({ id }) => id === `/${name}`)) await succeeded(drover("remove", name, "--yes"));
 });
 
@@ -47,7 +47,7 @@ it("`deploy` says what an app waits for, and `status` that it does", async () =>
 it("a better definition takes its place, and its address serves at once", async () => {
   const { stdout } = await succeeded(drover("deploy", appFile({})));
   expect(stdout).toBe(`${cluster.outputs.endpoints.frontDoor?.replace("//", `//${name}.`)}\n`);
-  expect((await cluster.door.ask(name, "/?from=a-test")).status).toBe(200);
+  expect((await cluster.frontDoor.request(name, "/?from=a-test")).status).toBe(200);
 });
 
 it("`scale`, `apps`, `logs`, `exec` and `status` know its instances", async () => {
@@ -94,7 +94,7 @@ it("`logs` has a service from all its machines, and the journal of one machine",
 it("`run` starts a job before its time, and `jobs` tells how that went", async () => {
   const schedule = "R/2099-01-01T00:00:00Z/P1D";
   const ask = (method: string, path: string, body?: object) =>
-    cluster.door.ask("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
+    cluster.frontDoor.request("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
   const posted = await ask("POST", "iso8601", { name, command: "true", schedule, cpus: 0.1, mem: 32 });
   expect(posted.status, posted.body).toBeLessThan(300);
   onTestFinished(async () => void (await ask("DELETE", `job/${name}`)));
@@ -102,7 +102,7 @@ it("`run` starts a job before its time, and `jobs` tells how that went", async (
   const job = await until("the end of the job", 30, async () => {
     const { stdout } = await succeeded(drover("jobs", "--json"));
     const found = (JSON.parse(stdout) as Job[]).find((each) => each.name === name);
-    expected(found?.state === "idle" && (found.lastSuccess ?? found.lastError) !== null, stdout);
+    ensure(found?.state === "idle" && (found.lastSuccess ?? found.lastError) !== null, stdout);
     return found;
   });
   expect(job).toEqual({ name, runs: schedule, state: "idle", lastSuccess: expect.any(String), lastError: null });
@@ -110,7 +110,7 @@ it("`run` starts a job before its time, and `jobs` tells how that went", async (
 
 it("`remove` leaves nothing of it", async () => {
   await succeeded(drover("remove", name, "--yes"));
-  const { tasks } = await cluster.door.marathon<{ tasks: { appId: string }[] }>("/v2/tasks");
+  const { tasks } = await cluster.frontDoor.marathon<{ tasks: { appId: string }[] }>("/v2/tasks");
   expect(tasks.filter(({ appId }) => appId === `/${name}`)).toEqual([]);
   expect((await drover("logs", name)).output).toContain(`there is no app ${name}`);
 });

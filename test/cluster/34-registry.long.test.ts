@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type Ran, run, succeeded } from "./support/cli";
+import { type CommandResult, run, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
@@ -15,7 +15,7 @@ const slave = "slave-000";
 const scratch = mkdtempSync(join(tmpdir(), "drover-registry-"));
 let cluster: LocalCluster;
 
-const drover = (...words: string[]): Promise<Ran> => run("./drover", words);
+const drover = (...words: string[]): Promise<CommandResult> => run("./drover", words);
 
 /** The app's tasks, by the image that their containers run. */
 const running = (image: string) =>

@@ -4,7 +4,7 @@ import { configFile } from "../../cli/pulumi/stack";
 import { pulumi, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 
 const config = readFileSync(configFile(stack), "utf8");
 let cluster: LocalCluster;
@@ -20,7 +20,7 @@ interface Job {
 }
 
 const ask = async (method: string, path: string, body?: unknown) => {
-  const answer = await cluster.door.ask("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
+  const answer = await cluster.frontDoor.request("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
   expect(answer.status, answer.body).toBeLessThan(300);
   return answer.body;
 };
@@ -29,8 +29,8 @@ const ask = async (method: string, path: string, body?: unknown) => {
 const answers = () =>
   until("Chronos behind the front door", 30, async () => {
     // Not /ping, which an instance answers without a leader.
-    const answer = await cluster.door.ask("chronos", "/v1/scheduler/jobs", { password: true });
-    expected(answer.status === 200, answer);
+    const answer = await cluster.frontDoor.request("chronos", "/v1/scheduler/jobs", { password: true });
+    ensure(answer.status === 200, answer);
     return true;
   });
 
@@ -38,7 +38,7 @@ const hasRun = (name: string, count: number) =>
   until(`${count} runs of ${name}`, 60, async () => {
     const jobs = JSON.parse(await ask("GET", "jobs")) as Job[];
     const job = jobs.find((each) => each.name === name);
-    expected(job !== undefined && job.successCount >= count, jobs);
+    ensure(job !== undefined && job.successCount >= count, jobs);
     return job;
   });
 
@@ -64,11 +64,11 @@ it("jobs are posted through the front door and run on slaves, in a shell and in 
 it("moves to Marathon, where three instances share the same jobs under the same name, and back", async () => {
   await succeeded(pulumi(["config", "set", "--path", "chronos.placement", "marathon", "-s", stack]));
   const moved = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
-  const { tasks } = await cluster.door.marathon<{ tasks: { host: string }[] }>("/v2/apps/chronos/tasks");
+  const { tasks } = await cluster.frontDoor.marathon<{ tasks: { host: string }[] }>("/v2/apps/chronos/tasks");
   expect(tasks).toHaveLength(3);
   for (const { host } of tasks) expect(cluster.hostnameOf(host)).toMatch(/^slave-/);
   await answers();
-  expect((await cluster.door.ask("chronos", "/ping")).status).toBe(401);
+  expect((await cluster.frontDoor.request("chronos", "/ping")).status).toBe(401);
   await ask("PUT", "job/in-docker");
   await hasRun("in-docker", 2);
   writeFileSync(configFile(stack), config);

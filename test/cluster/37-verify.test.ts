@@ -3,11 +3,11 @@ import { beforeAll, expect, it, onTestFinished } from "vitest";
 import { secretsIn } from "../../cli/diagnose/secrets";
 import { exec } from "../../cli/host/exec";
 import { exportState } from "../../cli/pulumi/deployment";
-import { run, Started, succeeded } from "./support/cli";
+import { RunningCommand, run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 
 let cluster: LocalCluster;
 beforeAll(async () => {
@@ -15,10 +15,10 @@ beforeAll(async () => {
 });
 
 it("`drover verify` finds all in order, also after one that was killed, and leaves nothing", async () => {
-  const killed = new Started("./drover", ["verify"]);
+  const killed = new RunningCommand("./drover", ["verify"]);
   await until("the app of a verification", 60, async () => {
-    const { status } = await cluster.door.ask("marathon", "/v2/apps/drover-verify", { password: true });
-    expected(status === 200, status);
+    const { status } = await cluster.frontDoor.request("marathon", "/v2/apps/drover-verify", { password: true });
+    ensure(status === 200, status);
     return true;
   });
   killed.kill();
@@ -30,7 +30,7 @@ it("`drover verify` finds all in order, also after one that was killed, and leav
   ]);
   const left = "docker volume ls -q; ls /mnt/gv0";
   expect(await onMachine(stack, cluster.outputs, "slave-000", left)).not.toContain("drover-verify");
-  const { apps } = await cluster.door.marathon<{ apps: { id: string }[] }>("/v2/apps");
+  const { apps } = await cluster.frontDoor.marathon<{ apps: { id: string }[] }>("/v2/apps");
   expect(apps.map(({ id }) => id)).not.toContain("/drover-verify");
 });
 

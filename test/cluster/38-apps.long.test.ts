@@ -8,7 +8,7 @@ import { configFile } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 
 const config = readFileSync(configFile(stack), "utf8");
 let cluster: LocalCluster;
@@ -37,8 +37,8 @@ const job = { name: "declared", command: "true", schedule: "R/2035-01-01T00:00:0
 const up = (...more: string[]) => pulumi(["up", "--yes", "--skip-preview", "-s", stack, ...more]);
 const preview = () => pulumi(["preview", "--diff", "-s", stack]);
 const group = (...apps: object[]) => ({ id: "declared-group", apps });
-const found = async (id = "declared/web") => (await cluster.door.marathon<{ app: App }>(`/v2/apps/${id}`)).app;
-const foundJob = () => cluster.door.ask("chronos", "/v1/scheduler/job/declared", { password: true });
+const found = async (id = "declared/web") => (await cluster.frontDoor.marathon<{ app: App }>(`/v2/apps/${id}`)).app;
+const foundJob = () => cluster.frontDoor.request("chronos", "/v1/scheduler/job/declared", { password: true });
 
 beforeAll(async () => {
   cluster = await LocalCluster.running();
@@ -49,13 +49,13 @@ afterAll(async () => {
 });
 
 it("an app that runs already is taken over as it is", async () => {
-  await cluster.door.marathon("/v2/apps", { method: "POST", body: web() });
+  await cluster.frontDoor.marathon("/v2/apps", { method: "POST", body: web() });
   const running = () =>
     until("its task", 30, async () => {
-      const { tasks } = await cluster.door.marathon<{ tasks: { id: string; state: string }[] }>(
+      const { tasks } = await cluster.frontDoor.marathon<{ tasks: { id: string; state: string }[] }>(
         "/v2/apps/declared/web/tasks",
       );
-      expected(tasks.length === 1 && tasks[0]?.state === "TASK_RUNNING", tasks);
+      ensure(tasks.length === 1 && tasks[0]?.state === "TASK_RUNNING", tasks);
       return tasks[0]?.id;
     });
   const before = await running();
@@ -101,8 +101,8 @@ it("what a definition no longer has goes, of an app and of a group; the service 
 it("what was changed by hand is found by a refresh and put right", async () => {
   declare({ web: web(), job });
   const change = { method: "POST", body: { ...job, command: "false" }, password: true };
-  expect((await cluster.door.ask("chronos", "/v1/scheduler/iso8601", change)).status).toBeLessThan(300);
-  await cluster.door.marathon("/v2/apps/declared/web", { method: "PUT", body: { cpus: 0.2 } });
+  expect((await cluster.frontDoor.request("chronos", "/v1/scheduler/iso8601", change)).status).toBeLessThan(300);
+  await cluster.frontDoor.marathon("/v2/apps/declared/web", { method: "PUT", body: { cpus: 0.2 } });
   expect((await succeeded(up("--refresh"))).output).toMatch(/MarathonApp +web +updated/);
   expect(JSON.parse((await foundJob()).body)).toMatchObject({ command: "true" });
   expect(await found()).toMatchObject({ cpus: 0.1 });
@@ -128,6 +128,6 @@ it("a change to an image that is not there is taken back", async () => {
 it("what the environment no longer lists goes", async () => {
   writeFileSync(configFile(stack), config);
   await succeeded(up());
-  expect((await cluster.door.ask("marathon", "/v2/apps/declared/web", { password: true })).status).toBe(404);
+  expect((await cluster.frontDoor.request("marathon", "/v2/apps/declared/web", { password: true })).status).toBe(404);
   expect((await foundJob()).status).toBe(400);
 });

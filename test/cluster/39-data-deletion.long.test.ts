@@ -40,10 +40,10 @@ function declare(apps: Record<string, keyof typeof definitions>, { withVolume = 
 const plainUp = (...more: string[]) => pulumi(["up", "--yes", "--skip-preview", "-s", stack, ...more]);
 const inTerminal = (command: string, input: string) => run("script", ["-qec", command, "/dev/null"], { input });
 const statusOf = async (service: "marathon" | "chronos", path: string) =>
-  (await cluster.door.ask(service, path, { password: true })).status;
+  (await cluster.frontDoor.request(service, path, { password: true })).status;
 
 async function tasks(): Promise<string[]> {
-  const answer = await cluster.door.marathon<{ tasks: { id: string }[] }>("/v2/apps/books/ledger/tasks");
+  const answer = await cluster.frontDoor.marathon<{ tasks: { id: string }[] }>("/v2/apps/books/ledger/tasks");
   return answer.tasks.map(({ id }) => id);
 }
 

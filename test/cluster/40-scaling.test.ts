@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { configFile } from "../../cli/pulumi/stack";
 import { pulumi, succeeded } from "./support/cli";
-import { runningOf, type Seen } from "./support/engine";
+import { type ContainerStart, runningContainers } from "./support/engine";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { registeredSlaves, setSlaves } from "./support/slaves";
@@ -23,11 +23,11 @@ async function preview(): Promise<string[]> {
     .map(({ op, urn }) => `${op} ${urn.split("::")[2]?.split("$").pop()} ${urn.split("::")[3]}`);
 }
 
-let before: Record<string, Seen>;
+let before: Record<string, ContainerStart>;
 
 beforeAll(async () => {
   await LocalCluster.withDemo();
-  before = await runningOf(stack);
+  before = await runningContainers(stack);
 });
 afterAll(() => writeFileSync(configFile(stack), config));
 
@@ -43,7 +43,7 @@ describe("slaves 2 -> 3", () => {
 
   it("no machine that was there is restarted or made anew", async () => {
     await up("one slave more");
-    const { "slave-002": added, ...others } = await runningOf(stack);
+    const { "slave-002": added, ...others } = await runningContainers(stack);
     expect(others).toEqual(before);
     expect(added).toBeDefined();
   });
@@ -69,7 +69,7 @@ describe("slaves 3 -> 2", () => {
 
   it("the other machines stay as they are, and Mesos forgets the slave", async () => {
     await up("one slave less");
-    expect(await runningOf(stack)).toEqual(before);
+    expect(await runningContainers(stack)).toEqual(before);
     expect(await registeredSlaves(await LocalCluster.running())).toEqual(["10.76.0.20", "10.76.0.21"]);
   });
 });
@@ -79,5 +79,5 @@ it("a value that is not allowed stops the update, and the cluster stays", async 
   const { code, output } = await pulumi(["up", "--yes", "--skip-preview", "-s", stack]);
   expect(code).not.toBe(0);
   expect(output).toContain("drover:slaves: -1 is not allowed; it must be: 0 or more");
-  expect(await runningOf(stack)).toEqual(before);
+  expect(await runningContainers(stack)).toEqual(before);
 });

@@ -6,7 +6,7 @@ import { stack } from "./support/environment";
 import { Load } from "./support/load";
 import { LocalCluster } from "./support/local";
 import { registeredSlaves, setSlaves } from "./support/slaves";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 import { updated } from "./support/update";
 
 const config = readFileSync(configFile(stack), "utf8");
@@ -33,9 +33,9 @@ it("slaves 3 -> 2 under requests: none fails, and every instance is healthy else
   expect(leaving).toHaveLength(2);
 
   await setSlaves(2);
-  const load = new Load(cluster.door, "demo-nginx", 120);
+  const load = new Load(cluster.frontDoor, "demo-nginx", 120);
   await up("one slave less").finally(() => load.stop());
-  console.log(`${load.asked} requests, the slowest in ${load.slowestMs} ms`);
+  console.log(`${load.requests} requests, the slowest in ${load.slowestMs} ms`);
   expect(load.failures).toEqual([]);
 
   expect(await registeredSlaves(cluster)).toEqual(["10.76.0.20", "10.76.0.21"]);
@@ -45,13 +45,13 @@ it("slaves 3 -> 2 under requests: none fails, and every instance is healthy else
 });
 
 it("slaves that are made again go one after the other, under requests too, and take tasks as new ones", async () => {
-  const agents = () => cluster.door.mesos<{ slaves: { id: string; active: boolean }[] }>("/slaves");
+  const agents = () => cluster.frontDoor.mesos<{ slaves: { id: string; active: boolean }[] }>("/slaves");
   const before = (await agents()).slaves.filter(({ active }) => active).map(({ id }) => id);
   const machines = ["slave-000", "slave-001"].flatMap((name) => [
     "--replace",
     `**docker:index/container:Container::${name}`,
   ]);
-  const load = new Load(cluster.door, "demo-nginx", 120);
+  const load = new Load(cluster.frontDoor, "demo-nginx", 120);
   const { changes } = await up("slaves made again", ...machines).finally(() => load.stop());
   expect(load.failures).toEqual([]);
   expect(changes).toEqual(expect.arrayContaining(["replaced Container slave-000", "replaced Container slave-001"]));
@@ -63,7 +63,7 @@ it("slaves that are made again go one after the other, under requests too, and t
 it("`drover drain` empties a slave under requests, and after `undrain` it takes tasks again", async () => {
   const [stays, drained] = ["10.76.0.20", "10.76.0.21"];
   const hostname = cluster.hostnameOf(drained);
-  const load = new Load(cluster.door, "demo-nginx", 120);
+  const load = new Load(cluster.frontDoor, "demo-nginx", 120);
   try {
     await succeeded(run("./drover", ["drain", hostname])).finally(() => load.stop());
     expect(load.failures).toEqual([]);
@@ -75,10 +75,10 @@ it("`drover drain` empties a slave under requests, and after `undrain` it takes 
 
   const path = "/v2/apps/undrained?force=true";
   const body = { cmd: "sleep 600", cpus: 0.05, mem: 32, constraints: [["hostname", "CLUSTER", drained]] };
-  await cluster.door.marathon(path, { method: "PUT", body });
+  await cluster.frontDoor.marathon(path, { method: "PUT", body });
   await until(`a task on ${hostname}`, 30, async () => {
-    const { app } = await cluster.door.marathon<{ app: { tasksRunning: number } }>(path);
-    expected(app.tasksRunning === 1, app.tasksRunning);
+    const { app } = await cluster.frontDoor.marathon<{ app: { tasksRunning: number } }>(path);
+    ensure(app.tasksRunning === 1, app.tasksRunning);
     return true;
-  }).finally(() => cluster.door.marathon(path, { method: "DELETE" }));
+  }).finally(() => cluster.frontDoor.marathon(path, { method: "DELETE" }));
 });

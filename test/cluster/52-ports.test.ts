@@ -5,7 +5,7 @@ import { shellCommand } from "../../operations/ssh/shell";
 import { openPorts, rowOf } from "../../templates/firewall/open-ports";
 import { docker } from "./support/engine";
 import { stack } from "./support/environment";
-import { expectPortsOfTable, type Listening, listeningIn } from "./support/listening";
+import { expectDocumentedPorts, type Listening, listeningPorts } from "./support/listening";
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
 
@@ -40,10 +40,10 @@ const words = (text: string) => text.split(/\s+/).filter(Boolean);
 
 beforeAll(async () => {
   cluster = await LocalCluster.withDemo();
-  listening = await listeningIn(stack, cluster.outputs);
+  listening = await listeningPorts(stack, cluster.outputs);
 });
 
-it("machines listen at the ports of the table, and at no other", () => expectPortsOfTable(stack, cluster.outputs));
+it("machines listen at the ports of the table, and at no other", () => expectDocumentedPorts(stack, cluster.outputs));
 
 it.each(["core", "slave"])("a %s machine reaches its own, and those that the table says", async (role) => {
   const { hostname = "", address } = cluster.outputs.machines.find((machine) => machine.role === role) ?? {};

@@ -9,7 +9,7 @@ import { stack } from "./support/environment";
 import { LocalCluster, type Task } from "./support/local";
 import { onMachine } from "./support/machine";
 import { registeredSlaves } from "./support/slaves";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 
 let cluster: LocalCluster;
 beforeAll(async () => {
@@ -19,14 +19,14 @@ beforeAll(async () => {
 const on = (hostname: string, command: string) => onMachine(stack, cluster.outputs, hostname, command);
 
 async function chronos(method: string, path: string, body?: object): Promise<string> {
-  const answer = await cluster.door.ask("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
-  expected(answer.status < 300, answer);
+  const answer = await cluster.frontDoor.request("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
+  ensure(answer.status < 300, answer);
   return answer.body;
 }
 
 async function leaderOf(service: "marathon" | "chronos"): Promise<string> {
   const path = service === "marathon" ? "/v2/leader" : "/v1/scheduler/leader";
-  const { leader } = JSON.parse((await cluster.door.ask(service, path, { password: true })).body);
+  const { leader } = JSON.parse((await cluster.frontDoor.request(service, path, { password: true })).body);
   return cluster.hostnameOf(leader.split(":")[0]);
 }
 
@@ -90,15 +90,15 @@ it("PostgreSQL follows its block volume to another slave with every acknowledged
     on(hostname, `docker exec -u postgres $(docker ps -q -f ancestor=postgis:15-3.3) psql -qAtc "${statement}"`);
   const answeringSlave = (except?: string) =>
     until("the database to answer", 180, async () => {
-      const { tasks } = await cluster.door.marathon<{ tasks: Task[] }>("/v2/apps/postgis/tasks");
+      const { tasks } = await cluster.frontDoor.marathon<{ tasks: Task[] }>("/v2/apps/postgis/tasks");
       const hostname = tasks.map(({ host }) => cluster.hostnameOf(host)).find((each) => each !== except);
       if (hostname) await sql(hostname, "SELECT 1");
       return hostname;
     }).catch((error: Error) => withDiagnosis(cluster, error));
 
   const body = JSON.parse(readFileSync(join(root, "apps", "postgis", "app.json"), "utf8"));
-  await cluster.door.marathon("/v2/apps", { method: "POST", body });
-  onTestFinished(() => cluster.door.marathon("/v2/apps/postgis?force=true", { method: "DELETE" }));
+  await cluster.frontDoor.marathon("/v2/apps", { method: "POST", body });
+  onTestFinished(() => cluster.frontDoor.marathon("/v2/apps/postgis?force=true", { method: "DELETE" }));
   const first = await answeringSlave();
   await sql(first, "CREATE TABLE rows AS SELECT generate_series(1, 100) AS id");
 

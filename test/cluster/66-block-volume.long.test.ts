@@ -10,7 +10,7 @@ import { docker } from "./support/engine";
 import { stack } from "./support/environment";
 import { LocalCluster, type Task } from "./support/local";
 import { onMachine } from "./support/machine";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 
 /** The database's volume, as the environment declares it. */
 const declaredGb = 2;
@@ -24,11 +24,11 @@ const declare = (sizeGb: number) =>
 const machineOf = (hostname: string) => `drover-${stack}-${hostname}`;
 /** A mount is refused only after the grace, and 15 s more. */
 const on = (hostname: string, command: string) =>
-  onMachine(stack, cluster.outputs, hostname, command, { limitSeconds: 60 });
+  onMachine(stack, cluster.outputs, hostname, command, { timeoutSeconds: 60 });
 
 /** The one task of the database that has an address, other than those given. */
 async function task(others: readonly string[] = []): Promise<Task> {
-  const { tasks } = await cluster.door.marathon<{ tasks: Task[] }>("/v2/apps/postgis/tasks");
+  const { tasks } = await cluster.frontDoor.marathon<{ tasks: Task[] }>("/v2/apps/postgis/tasks");
   const [found] = tasks.filter(({ id, state }) => state === "TASK_RUNNING" && !others.includes(id));
   if (!found) throw new Error(`tasks: ${JSON.stringify(tasks)}`);
   return found;
@@ -47,12 +47,12 @@ beforeAll(async () => {
   await declare(declaredGb);
   await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
   const app = JSON.parse(readFileSync(join(root, "apps", "postgis", "app.json"), "utf8"));
-  await cluster.door.marathon("/v2/apps", { method: "POST", body: app });
+  await cluster.frontDoor.marathon("/v2/apps", { method: "POST", body: app });
 });
 
 afterAll(async () => {
   writeFileSync(configFile(stack), config);
-  await cluster.door.marathon("/v2/apps/postgis", { method: "DELETE" });
+  await cluster.frontDoor.marathon("/v2/apps/postgis", { method: "DELETE" });
   await removeVolume(cluster, "postgis");
 });
 
@@ -60,7 +60,7 @@ it("a declared volume is there as declared, and a preview refuses to shrink it",
   const shown = "docker volume inspect --format '{{.Driver}} {{.Status.sizeGb}}' postgis";
   await until("the slaves' drivers to have it", 30, async () => {
     for (const { hostname, role } of cluster.outputs.machines) {
-      if (role === "slave") expected((await on(hostname, shown)).trim().endsWith(` ${declaredGb}`), hostname);
+      if (role === "slave") ensure((await on(hostname, shown)).trim().endsWith(` ${declaredGb}`), hostname);
     }
     return true;
   });
@@ -83,9 +83,9 @@ it("a database follows its volume when its slave dies, with every row it has ack
 
   await docker("kill", machineOf(old));
   const next = await until("a task on another slave", 180, async () => {
-    const { tasks } = await cluster.door.marathon<{ tasks: Task[] }>("/v2/apps/postgis/tasks");
+    const { tasks } = await cluster.frontDoor.marathon<{ tasks: Task[] }>("/v2/apps/postgis/tasks");
     const other = tasks.find(({ id, host }) => id !== first.id && host && host !== first.host);
-    expected(other !== undefined, tasks);
+    ensure(other !== undefined, tasks);
     return other;
   }).catch((error: Error) => withDiagnosis(cluster, error));
   const hostname = cluster.hostnameOf(next.host);
@@ -96,7 +96,7 @@ it("a database follows its volume when its slave dies, with every row it has ack
 
   await docker("start", machineOf(old));
   await until(`${old} back`, 120, async () => {
-    expected((await on(old, "docker ps --format '{{.Names}}'")).includes("volumes"), "no driver yet");
+    ensure((await on(old, "docker ps --format '{{.Names}}'")).includes("volumes"), "no driver yet");
     return true;
   });
   expect(await mounted(old)).toBe(false);

@@ -11,7 +11,7 @@ import { stack } from "./support/environment";
 import { Load } from "./support/load";
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 
 const sitesEnabled = "/mnt/gv0/apache2/etc/sites-enabled";
 const slaves = ["slave-000", "slave-001"];
@@ -28,10 +28,10 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await cluster.door.ask("marathon", "/v2/apps/apache2?force=true", { method: "DELETE", password: true });
+  await cluster.frontDoor.request("marathon", "/v2/apps/apache2?force=true", { method: "DELETE", password: true });
   await until("no task of the farm", 60, async () => {
-    const { status } = await cluster.door.ask("marathon", "/v2/apps/apache2", { password: true });
-    expected(status === 404, `status ${status}`);
+    const { status } = await cluster.frontDoor.request("marathon", "/v2/apps/apache2", { password: true });
+    ensure(status === 404, `status ${status}`);
     return true;
   });
   await onSlave("rm -rf /mnt/gv0/apache2 /mnt/gv0/load");
@@ -39,7 +39,7 @@ afterAll(async () => {
 
 /** Puts a site on the shared volume, as its owner would: its files, then its vhost. */
 async function addSite(name: string): Promise<void> {
-  const host = `${name}.${cluster.door.domain}`;
+  const host = `${name}.${cluster.frontDoor.domain}`;
   const vhost = `<VirtualHost *:80>\nServerName ${host}\nDocumentRoot /srv/${name}\n</VirtualHost>`;
   await onSlave(`mkdir -p ${sitesEnabled} /mnt/gv0/apache2/srv/${name}
 echo 'site ${name}' > /mnt/gv0/apache2/srv/${name}/index.html
@@ -49,7 +49,7 @@ echo '${vhost}' > ${sitesEnabled}/${name}.conf`);
 /** The app's definition with these sites at the front door. */
 function apache2(sites: readonly string[]): Record<string, unknown> {
   const app = JSON.parse(readFileSync(join(root, "apps", "apache2", "app.json"), "utf8")) as { labels: object };
-  const hosts = sites.map((site) => `${site}.${cluster.door.domain}`).join(",");
+  const hosts = sites.map((site) => `${site}.${cluster.frontDoor.domain}`).join(",");
   return { ...app, labels: { ...app.labels, HAPROXY_0_VHOST: hosts } };
 }
 
@@ -61,21 +61,21 @@ interface Farm {
 
 async function farm(): Promise<Farm> {
   type App = { app: { tasks: Farm["tasks"]; tasksHealthy: number; deployments: unknown[] } };
-  const { app } = await cluster.door.marathon<App>("/v2/apps/apache2");
+  const { app } = await cluster.frontDoor.marathon<App>("/v2/apps/apache2");
   return { tasks: app.tasks, healthy: app.tasksHealthy, deployments: app.deployments.length };
 }
 
 const whole = () =>
   until("the farm to be whole", 120, async () => {
     const now = await farm();
-    expected(now.healthy === 2 && now.tasks.length === 2 && now.deployments === 0, now);
+    ensure(now.healthy === 2 && now.tasks.length === 2 && now.deployments === 0, now);
     return now;
   });
 
 const shows = (site: string) =>
   until(`site ${site} at the front door`, 30, async () => {
-    const { status, body } = await cluster.door.ask(site, "/");
-    expected(status === 200 && body.trim() === `site ${site}`, `${status} ${body}`);
+    const { status, body } = await cluster.frontDoor.request(site, "/");
+    ensure(status === 200 && body.trim() === `site ${site}`, `${status} ${body}`);
     return true;
   });
 
@@ -85,7 +85,7 @@ const inTask = (slave: string, command: string) =>
 
 it("a web farm serves its sites from the shared volume on two slaves", async () => {
   await addSite("one");
-  await cluster.door.marathon("/v2/apps", { method: "POST", body: apache2(["one"]) });
+  await cluster.frontDoor.marathon("/v2/apps", { method: "POST", body: apache2(["one"]) });
   const { tasks } = await whole();
   expect(new Set(tasks.map(({ host }) => host)).size).toBe(2);
   await shows("one");
@@ -97,13 +97,13 @@ it("a web farm serves its sites from the shared volume on two slaves", async () 
 
 it("a new site and the rolling restart that shows it interrupt no other site", async () => {
   const before = (await farm()).tasks.map(({ id }) => id);
-  const load = new Load(cluster.door, "one", 240);
+  const load = new Load(cluster.frontDoor, "one", 240);
   await addSite("two");
-  await cluster.door.marathon("/v2/apps/apache2", { method: "PUT", body: apache2(["one", "two"]) });
+  await cluster.frontDoor.marathon("/v2/apps/apache2", { method: "PUT", body: apache2(["one", "two"]) });
   const after = await whole();
   await shows("two");
   await load.stop();
-  console.log(`site one: ${load.asked} requests, ${load.failures.length} failed, slowest ${load.slowestMs} ms`);
+  console.log(`site one: ${load.requests} requests, ${load.failures.length} failed, slowest ${load.slowestMs} ms`);
   expect(load.failures).toEqual([]);
   expect(after.tasks.filter(({ id }) => before.includes(id))).toEqual([]);
 });
@@ -130,7 +130,7 @@ done; echo $i`;
     const summary = await onMachine(stack, cluster.outputs, "ops100", "sudo gluster volume heal gv0 info summary");
     const pending = [...summary.matchAll(/^Total Number of entries: (\S+)/gm)].map(([, count]) => count);
     expect(summary).not.toMatch(/in split-brain: [1-9]/);
-    expected(pending.length === 3 && pending.every((count) => count === "0"), summary);
+    ensure(pending.length === 3 && pending.every((count) => count === "0"), summary);
     return true;
   });
   const digest = (hostname: string) =>

@@ -1,12 +1,12 @@
 import { beforeAll, expect, it } from "vitest";
 import { updateLog } from "../../cli/pulumi/update";
 import { npm, pulumi, succeeded } from "./support/cli";
-import { docker, runningOf } from "./support/engine";
+import { docker, runningContainers } from "./support/engine";
 import { stack } from "./support/environment";
 import { Load } from "./support/load";
 import { LocalCluster } from "./support/local";
 import { fourLetterWord } from "./support/machine";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 import { updated } from "./support/update";
 
 let cluster: LocalCluster;
@@ -16,8 +16,8 @@ beforeAll(async () => {
 
 /** Hostnames of the machines with the leading Marathon and the leading master. */
 async function leaders(): Promise<{ marathon: string; mesos: string }> {
-  const { leader } = await cluster.door.marathon<{ leader: string }>("/v2/leader");
-  const { leader_info } = await cluster.door.mesos<{ leader_info: { hostname: string } }>("/state");
+  const { leader } = await cluster.frontDoor.marathon<{ leader: string }>("/v2/leader");
+  const { leader_info } = await cluster.frontDoor.mesos<{ leader_info: { hostname: string } }>("/state");
   return {
     marathon: cluster.hostnameOf(leader.split(":")[0] ?? ""),
     mesos: cluster.hostnameOf(leader_info.hostname),
@@ -25,22 +25,22 @@ async function leaders(): Promise<{ marathon: string; mesos: string }> {
 }
 
 it("a core machine that is lost takes at most the request inside it along, and comes back with the next update", async () => {
-  const before = await runningOf(stack);
+  const before = await runningContainers(stack);
   const lost = (await leaders()).mesos;
   const tasks = (await cluster.tasks()).map(({ id }) => id).sort();
-  const load = new Load(cluster.door, "demo-nginx", 240);
+  const load = new Load(cluster.frontDoor, "demo-nginx", 240);
 
   await docker("rm", "-f", `drover-${stack}-${lost}`);
   await until(`leaders on machines other than ${lost}`, 120, async () => {
     const now = await leaders();
-    expected(now.marathon !== lost && now.mesos !== lost, now);
+    ensure(now.marathon !== lost && now.mesos !== lost, now);
     return now;
   });
 
   const { output, changes } = await updated(`${lost} again`, npm("up"), updateLog(stack));
   expect(output).toContain(`${stack}: gone, and made again now: ${lost}\n`);
   expect(changes.filter((change) => !change.startsWith("updated "))).toEqual([`created Container ${lost}`]);
-  const now = await runningOf(stack);
+  const now = await runningContainers(stack);
   expect(Object.keys(now)).toEqual(Object.keys(before));
   for (const [name, seen] of Object.entries(now)) {
     if (name === lost) expect(seen.id).not.toBe(before[name]?.id);
@@ -49,13 +49,13 @@ it("a core machine that is lost takes at most the request inside it along, and c
   const { address } = cluster.machine(lost);
   await until(`ZooKeeper on ${lost} to be a member again`, 30, async () => {
     const answer = await fourLetterWord(address, "srvr");
-    expected(/^Mode: (follower|leader)/m.test(answer), answer);
+    ensure(/^Mode: (follower|leader)/m.test(answer), answer);
     return true;
   });
 
   await load.stop();
   console.log(
-    `demo-nginx: ${load.asked} requests, ${load.failures.length} failed, slowest ${load.slowestMs} ms`,
+    `demo-nginx: ${load.requests} requests, ${load.failures.length} failed, slowest ${load.slowestMs} ms`,
     load.failures,
   );
   // A request that is inside the machine when it goes is lost with it, and no other.

@@ -1,45 +1,45 @@
 import { expect, it } from "vitest";
-import { docker, runningOf } from "./support/engine";
+import { docker, runningContainers } from "./support/engine";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { fourLetterWord } from "./support/machine";
-import { agentIds, isBack } from "./support/restarted";
-import { expected, until } from "./support/until";
+import { agentIds, expectRestarted } from "./support/restarted";
+import { ensure, until } from "./support/until";
 
 /** How long everything may take to work again, in seconds. */
-const limitSeconds = 90;
+const timeoutSeconds = 90;
 
 it("all machines at once, as when this computer's Docker restarts, come back as they were", async () => {
   const cluster = await LocalCluster.withDemo();
-  const known = await until("all agents", limitSeconds, async () => {
+  const known = await until("all agents", timeoutSeconds, async () => {
     const ids = await agentIds(cluster);
     return Object.keys(ids).length === 2 ? ids : undefined;
   });
-  const before = await runningOf(stack);
+  const before = await runningContainers(stack);
   const names = Object.keys(before).map((name) => `drover-${stack}-${name}`);
   await docker("kill", ...names);
   await docker("start", ...names);
-  for (const { hostname } of cluster.outputs.machines) await isBack(cluster, before, hostname, limitSeconds);
-  await until("ZooKeeper's members to agree again", limitSeconds, async () => {
+  for (const { hostname } of cluster.outputs.machines) await expectRestarted(cluster, before, hostname, timeoutSeconds);
+  await until("ZooKeeper's members to agree again", timeoutSeconds, async () => {
     for (const { address } of cluster.core()) {
       const answer = await fourLetterWord(address, "srvr");
-      expected(/^Mode: (follower|leader)/m.test(answer), answer);
+      ensure(/^Mode: (follower|leader)/m.test(answer), answer);
     }
     return true;
   });
-  await until("the slaves to be registered under their old ids", limitSeconds, async () => {
+  await until("the slaves to be registered under their old ids", timeoutSeconds, async () => {
     const now = await agentIds(cluster);
-    expected(
+    ensure(
       Object.entries(known).every(([address, id]) => now[address] === id),
       now,
     );
     return true;
   });
-  await cluster.healthyTasks(2, limitSeconds);
-  await until("the app at the front door", limitSeconds, async () => {
-    const { status } = await cluster.door.ask("demo-nginx", "/");
-    expected(status === 200, `status ${status}`);
+  await cluster.healthyTasks(2, timeoutSeconds);
+  await until("the app at the front door", timeoutSeconds, async () => {
+    const { status } = await cluster.frontDoor.request("demo-nginx", "/");
+    ensure(status === 200, `status ${status}`);
     return true;
   });
-  expect(Object.keys(await runningOf(stack)).sort()).toEqual(Object.keys(before).sort());
+  expect(Object.keys(await runningContainers(stack)).sort()).toEqual(Object.keys(before).sort());
 });

@@ -7,20 +7,20 @@ import { backendDir, binDir, pulumiHome, root, stateDir } from "../../cli/host/p
 import { configFile, outputs, stackExists } from "../../cli/pulumi/stack";
 import { updateLog } from "../../cli/pulumi/update";
 import { keyFile, knownHosts } from "../../components/machines/ssh-options";
-import { npm, pulumi, Started, succeeded } from "./support/cli";
-import { everythingOf, runningOf, type Seen } from "./support/engine";
+import { npm, pulumi, RunningCommand, succeeded } from "./support/cli";
+import { type ContainerStart, dockerObjectsOf, runningContainers } from "./support/engine";
 import { stack } from "./support/environment";
 import { FrontDoor } from "./support/front-door";
 import { Load } from "./support/load";
 import { demoNginxFile, LocalCluster } from "./support/local";
-import { expected, until } from "./support/until";
+import { ensure, until } from "./support/until";
 import { updated } from "./support/update";
 
 // While `local` runs and is used, `ci` is brought up beside it, killed in the middle three times, saved, taken down, and
 // a new one gets what was saved.
 
 let cluster: LocalCluster;
-let local: Record<string, Seen>;
+let local: Record<string, ContainerStart>;
 let load: Load;
 let config: string;
 
@@ -28,8 +28,8 @@ beforeAll(async () => {
   cluster = await LocalCluster.withDemo();
   await succeeded(npm("down", ["ci", "--yes"]));
   config = readFileSync(configFile("ci"), "utf8");
-  local = await runningOf(stack);
-  load = new Load(cluster.door, "demo-nginx", 600);
+  local = await runningContainers(stack);
+  load = new Load(cluster.frontDoor, "demo-nginx", 600);
 });
 afterAll(async () => {
   await npm("down", ["ci", "--yes"]);
@@ -48,8 +48,8 @@ const job = { name: "kept", command: "true", schedule: "R/2035-01-01T00:00:00Z/P
 /** What `ci` runs: ids of Marathon's apps and names of Chronos' jobs; the one app's task must be healthy. */
 async function runs(door: FrontDoor) {
   const { apps } = await door.marathon<{ apps: { id: string; tasksHealthy: number }[] }>("/v2/apps");
-  const { status, body } = await door.ask("chronos", "/v1/scheduler/jobs", { password: true });
-  expected(status === 200 && apps.every(({ tasksHealthy }) => tasksHealthy === 1), { apps, status });
+  const { status, body } = await door.request("chronos", "/v1/scheduler/jobs", { password: true });
+  ensure(status === 200 && apps.every(({ tasksHealthy }) => tasksHealthy === 1), { apps, status });
   return { apps: apps.map(({ id }) => id), jobs: (JSON.parse(body) as { name: string }[]).map(({ name }) => name) };
 }
 
@@ -67,14 +67,14 @@ it.each([
 ])("`npm run up -- ci` is killed while %s, and no plugin is left", async (_when, moment) => {
   const log = updateLog("ci");
   rmSync(log, { force: true });
-  const up = new Started("npm", ["run", "--silent", "up", "--", "ci"]);
+  const up = new RunningCommand("npm", ["run", "--silent", "up", "--", "ci"]);
   await until(String(moment), 180, async () => moment.test(readFileSync(log, "utf8")) || undefined);
   up.kill();
   await up.ended;
   await until("the end of what the killed update had started", 20, async () => {
     // The language host asks after its CLI every 5 minutes; the next command ends it before.
     const left = (await pulumiProcesses()).filter((line) => !line.includes("pulumi-language-nodejs"));
-    expected(left.length === 0, left.join("\n"));
+    ensure(left.length === 0, left.join("\n"));
     return true;
   });
 });
@@ -83,7 +83,7 @@ it("the next `npm run up -- ci` says what it found, and finishes the work withou
   const { output } = await updated("npm run up -- ci after three kills", npm("up", ["ci"]), updateLog("ci"));
   expect(output).toMatch(/ci: removed the lock of an update that was killed \(process \d+, /);
   expect(output).toContain("Cluster ci: front door answers");
-  expect(Object.keys(await runningOf("ci"))).toEqual(["front-door", "ops100", "slave-000"]);
+  expect(Object.keys(await runningContainers("ci"))).toEqual(["front-door", "ops100", "slave-000"]);
   const second = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", "ci"]));
   expect(await pulumiProcesses()).toEqual([]);
   expect(second.output).toMatch(/Resources:\s+\d+ unchanged\s/);
@@ -98,13 +98,13 @@ it("another clone neither brings up a `ci` beside it nor takes it down", async (
     PULUMI_BACKEND_URL: `file://${folder}/backend?metadata=skip`,
     PULUMI_CONFIG_PASSPHRASE_FILE: join(folder, "passphrase"),
   };
-  const before = await runningOf("ci");
+  const before = await runningContainers("ci");
   try {
     const up = await npm("up", ["ci"], { env });
     expect(up.output).toContain(`another ci is on this computer, made by the clone whose state is in ${stateDir}: `);
     expect(up.code).toBe(1);
     await succeeded(npm("down", ["ci", "--yes"], { env }));
-    expect(await runningOf("ci")).toEqual(before);
+    expect(await runningContainers("ci")).toEqual(before);
   } finally {
     writeFileSync(configFile("ci"), ours);
     rmSync(folder, { recursive: true });
@@ -116,7 +116,7 @@ it("`npm run backup` saves its app and its job, and refuses a folder with someth
   const secret = { method: "POST", body: { value: "kept-secret" } };
   const { source } = await door.marathon<{ source: string }>("/v2/secrets", secret);
   await door.marathon("/v2/apps", { method: "POST", body: { ...app, env: { TOKEN: source } } });
-  const posted = await door.ask("chronos", "/v1/scheduler/iso8601", { method: "POST", body: job, password: true });
+  const posted = await door.request("chronos", "/v1/scheduler/iso8601", { method: "POST", body: job, password: true });
   expect(posted.status, posted.body).toBe(204);
   expect(await until("the app and the job", 90, () => runs(door))).toEqual({ apps: ["/kept"], jobs: ["kept"] });
   await succeeded(npm("backup", [saved, "ci"]));
@@ -128,7 +128,7 @@ it("`npm run backup` saves its app and its job, and refuses a folder with someth
 it("`npm run down -- ci` leaves nothing but the cache and the clone's own state", async () => {
   const { seconds } = await succeeded(npm("down", ["ci", "--yes"]));
   console.log(`npm run down -- ci: ${seconds.toFixed(1)} s`);
-  expect(await everythingOf("ci")).toEqual([]);
+  expect(await dockerObjectsOf("ci")).toEqual([]);
   expect(await stackExists("ci")).toBe(false);
   for (const file of [keyFile("ci"), knownHosts("ci")]) expect(existsSync(join(root, file)), file).toBe(false);
   const locks = join(backendDir, ".pulumi", "locks", "organization", "drover", "ci");
@@ -161,8 +161,8 @@ it("a new `ci` gets the same app and job from the backup, and nothing from half 
 
 it("`local` has not noticed: the same machines, and its app answered throughout", async () => {
   await load.stop();
-  console.log(`demo-nginx: ${load.asked} requests, ${load.failures.length} failed, slowest ${load.slowestMs} ms`);
-  expect(await runningOf(stack)).toEqual(local);
+  console.log(`demo-nginx: ${load.requests} requests, ${load.failures.length} failed, slowest ${load.slowestMs} ms`);
+  expect(await runningContainers(stack)).toEqual(local);
   expect(load.failures).toEqual([]);
-  expect(load.asked).toBeGreaterThan(50);
+  expect(load.requests).toBeGreaterThan(50);
 });

@@ -2,13 +2,13 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { readLocalSetUp } from "../../components/local-setup";
 import { npm, pulumi, run, succeeded } from "./support/cli";
 import { demoNginxFile } from "./support/local";
-import { OwnCluster } from "./support/own-cluster";
+import { ExistingServersCluster } from "./support/own-cluster";
 
-let cluster: OwnCluster;
+let cluster: ExistingServersCluster;
 
 beforeAll(async () => {
-  cluster = await OwnCluster.boot(3, 2);
-  await Promise.all(cluster.hostnames.map((_, number) => cluster.giveImages(number)));
+  cluster = await ExistingServersCluster.boot(3, 2);
+  await Promise.all(cluster.hostnames.map((_, number) => cluster.seedImages(number)));
   // One of them is not there yet, as none would be anywhere else.
   const { edge = "" } = readLocalSetUp().images;
   await cluster.machines.run(4, `systemctl start docker; docker rmi ${edge}; systemctl stop docker docker.socket`);
@@ -16,12 +16,12 @@ beforeAll(async () => {
 afterAll(() => cluster?.remove());
 
 it("`drover up` makes a cluster of five machines that somebody has made, and an app answers", async () => {
-  const { output, seconds } = await succeeded(npm("up", [cluster.stack], { limitSeconds: 550 }));
+  const { output, seconds } = await succeeded(npm("up", [cluster.stack], { timeoutSeconds: 550 }));
   console.log(`npm run up on own machines: ${seconds.toFixed(1)} s`);
   expect(output).toMatch(/ok {2}ops100 \S+ +debian 12, \d+ MB of memory/);
   expect(output).toContain("✅ drover@v");
   await succeeded(run("./drover", ["deploy", demoNginxFile, "-e", cluster.stack]));
-  expect((await (await cluster.door()).ask("demo-nginx", "/")).status).toBe(200);
+  expect((await (await cluster.frontDoor()).request("demo-nginx", "/")).status).toBe(200);
 });
 
 it("its slaves share a volume", async () => {
@@ -35,7 +35,7 @@ it("a second update finds nothing to do, also after a look at the machines", asy
 });
 
 it("`drover down` leaves the machines as they were", async () => {
-  await succeeded(npm("down", [cluster.stack, "--yes"], { limitSeconds: 550 }));
+  await succeeded(npm("down", [cluster.stack, "--yes"], { timeoutSeconds: 550 }));
   const { machines, before } = cluster;
   for (const [number, state] of before.entries()) expect(await machines.everythingOn(number)).toBe(state);
 });

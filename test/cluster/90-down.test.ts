@@ -3,11 +3,11 @@ import { expect, it } from "vitest";
 import { exec } from "../../cli/host/exec";
 import { configFile, stackExists } from "../../cli/pulumi/stack";
 import { npm, run, succeeded } from "./support/cli";
-import { everythingOf } from "./support/engine";
+import { dockerObjectsOf } from "./support/engine";
 import { stack } from "./support/environment";
 
 it("`drover down` says what goes, and after a no everything is there", async () => {
-  const before = await everythingOf(stack);
+  const before = await dockerObjectsOf(stack);
   // `script` gives it a terminal.
   const { code, output } = await run("script", ["-qec", "./drover down", "/dev/null"], { input: "no\n" });
   expect(output).toMatch(/Container: front-door, ops100, ops110, ops120, slave-000, slave-001\s/);
@@ -15,12 +15,12 @@ it("`drover down` says what goes, and after a no everything is there", async () 
   expect(output).toContain("Nothing was removed.");
   expect(code).toBe(1);
   expect(before.length).toBeGreaterThan(5);
-  expect(await everythingOf(stack)).toEqual(before);
+  expect(await dockerObjectsOf(stack)).toEqual(before);
 });
 
 it("`npm run down` leaves nothing of the stack, and a second one finds nothing to do", async () => {
   await succeeded(npm("down", ["--yes"]));
-  expect(await everythingOf(stack)).toEqual([]);
+  expect(await dockerObjectsOf(stack)).toEqual([]);
   expect(await stackExists(stack)).toBe(false);
   expect(readFileSync(configFile(stack), "utf8")).not.toContain("encryptionsalt");
   expect((await npm("down", ["--yes"])).code).toBe(0);

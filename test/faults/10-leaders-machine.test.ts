@@ -1,16 +1,16 @@
 import { it } from "vitest";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { type Cluster, led } from "./support/cluster";
 import { underFault } from "./support/under-fault";
 
-const leaderLimitSeconds = 40;
+const leaderTimeoutSeconds = 40;
 
 /** Takes the power from a core machine until everything is led from others, and gives it back. */
 async function withoutPower(cluster: Cluster, hostname: string): Promise<void> {
   await cluster.powerOff(hostname);
-  await until(`leaders on other machines than ${hostname}`, leaderLimitSeconds, async () => {
+  await until(`leaders on other machines than ${hostname}`, leaderTimeoutSeconds, async () => {
     const leaders = await Promise.all([...led.map((service) => cluster.leader(service)), cluster.zooKeeperLeader()]);
-    expected(!leaders.includes(hostname), leaders);
+    ensure(!leaders.includes(hostname), leaders);
     return true;
   });
   await cluster.powerOn(hostname);

@@ -16,7 +16,7 @@ it("all machines lose their power, and start in a random order", () =>
         await delay(betweenStartsMs);
       }
     },
-    limitSeconds: 180,
+    timeoutSeconds: 180,
     leaderlessSeconds: 180,
     lostPages: Number.POSITIVE_INFINITY,
   }));

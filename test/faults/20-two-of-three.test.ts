@@ -11,13 +11,13 @@ it("without two of three core machines nothing is decided, apps serve on, and al
         const answer = await cluster.leader("marathon").catch(() => undefined);
         return answer === undefined || undefined;
       });
-      const change = { method: "PUT", body: { instances: 1 }, password: true, limitSeconds: 5 };
-      const status = await cluster.door.ask("marathon", "/v2/apps/ledger", change).then(
+      const change = { method: "PUT", body: { instances: 1 }, password: true, timeoutSeconds: 5 };
+      const status = await cluster.door.request("marathon", "/v2/apps/ledger", change).then(
         (answer) => answer.status,
         () => 503,
       );
       expect(status).toBeGreaterThanOrEqual(500);
-      expect((await cluster.door.ask("ledger", "/")).status).toBe(200);
+      expect((await cluster.door.request("ledger", "/")).status).toBe(200);
       await cluster.powerOn(first, second);
     },
     leaderlessSeconds: 120,

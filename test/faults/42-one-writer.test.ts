@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { run, succeeded } from "../cluster/support/cli";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { BusyDatabase, type Deployment, databaseName, type Placement } from "./support/busy-database";
 import { Cluster, stack } from "./support/cluster";
 import { ContainerHistory } from "./support/container-history";
@@ -14,7 +14,7 @@ let database: BusyDatabase;
 let history: ContainerHistory;
 let pinnedTo: string | undefined;
 
-const drover = (...words: string[]) => run("./drover", [...words, "-e", stack], { limitSeconds: 600 });
+const drover = (...words: string[]) => run("./drover", [...words, "-e", stack], { timeoutSeconds: 600 });
 
 const redeploy = (upgradeStrategy?: Deployment["upgradeStrategy"]) => () =>
   database.deploy({ upgradeStrategy, pinnedTo });
@@ -60,7 +60,7 @@ async function allAgentsActive(): Promise<void> {
   await until("all agents to be active", 420, async () => {
     for (const slave of cluster.names("slave")) await cluster.on(slave, "systemctl is-active mesos-agent volumes");
     const { slaves } = await cluster.door.mesos<{ slaves: { active: boolean }[] }>("/slaves");
-    expected(slaves.filter(({ active }) => active).length === cluster.names("slave").length, slaves);
+    ensure(slaves.filter(({ active }) => active).length === cluster.names("slave").length, slaves);
     return true;
   });
 }

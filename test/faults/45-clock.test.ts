@@ -1,5 +1,5 @@
 import { it } from "vitest";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { underFault } from "./support/under-fault";
 
 const services = "zookeeper mesos-master marathon chronos";
@@ -21,7 +21,7 @@ if [ "$root" ]; then echo /usr/lib/faketime.so >$root/etc/ld.so.preload
 else echo LD_PRELOAD=/usr/lib/faketime.so >>/etc/environment; fi`);
         await until("`status` to find nothing but the clock", 120, async () => {
           const wrong = await cluster.troubles();
-          expected(new RegExp(`^clock: ${hostname} is (29\\d|300) s ahead[^;]*$`).test(wrong), wrong);
+          ensure(new RegExp(`^clock: ${hostname} is (29\\d|300) s ahead[^;]*$`).test(wrong), wrong);
           return true;
         });
         await cluster.untilMastersAgree();

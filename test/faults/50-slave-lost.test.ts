@@ -1,6 +1,6 @@
 import { it } from "vitest";
 import { resolve } from "../cluster/support/machine";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { underFault } from "./support/under-fault";
 
 interface Tasks {
@@ -13,7 +13,7 @@ it("the slave of the database loses its power: the volume and every row are on a
       const place = async () => {
         const { tasks } = await cluster.door.marathon<Tasks>("/v2/apps/postgis/tasks");
         const running = tasks.filter(({ state }) => state === "TASK_RUNNING");
-        expected(running.length === 1, tasks);
+        ensure(running.length === 1, tasks);
         return cluster.hostnameOf(running[0]?.host ?? "");
       };
       const hostname = await place();
@@ -22,7 +22,7 @@ it("the slave of the database loses its power: the volume and every row are on a
       for (const server of cluster.names("core")) {
         await until(`${server} to name only the new slave`, 30, async () => {
           const found = await resolve(cluster.address(server), "postgis.marathon.mesos");
-          expected(found.join() === cluster.address(await place()), found);
+          ensure(found.join() === cluster.address(await place()), found);
           return true;
         });
       }

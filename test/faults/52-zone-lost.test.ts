@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { type Cluster, led } from "./support/cluster";
 import { Ledger } from "./support/ledger";
 import { underFault } from "./support/under-fault";
@@ -24,17 +24,17 @@ it("the zone of the database loses its power: the others lead, serve, and have e
       await cluster.powerOff(...lost);
       await until(`leaders and all instances outside the zone ${zone}`, 180, async () => {
         const leaders = await Promise.all(led.map((service) => cluster.leader(service)));
-        expected(!leaders.some((name) => lost.includes(name)), leaders);
+        ensure(!leaders.some((name) => lost.includes(name)), leaders);
         const zones = [...(await zonesOf(cluster, "postgis")), ...(await zonesOf(cluster, Ledger.app))];
-        expected(zones.length === 3 && !zones.includes(zone), zones);
-        const { status } = await cluster.door.ask(Ledger.app, `/rows/zone-${Date.now()}`);
-        expected(status === 200, `a row is answered with ${status}`);
+        ensure(zones.length === 3 && !zones.includes(zone), zones);
+        const { status } = await cluster.door.request(Ledger.app, `/rows/zone-${Date.now()}`);
+        ensure(status === 200, `a row is answered with ${status}`);
         return true;
       });
       expect(await cluster.on(slave, `echo after >> ${file}; cat ${file}; rm ${file}`)).toMatch(/^before\nafter/);
       await cluster.powerOn(...lost);
     },
-    limitSeconds: 180,
+    timeoutSeconds: 180,
     // One inside the zone's front proxy, and one inside its instance.
     lostPages: 2,
   });

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import { configFile } from "../../cli/pulumi/stack";
-import { pulumi, type Ran, succeeded } from "../cluster/support/cli";
-import { expected, until } from "../cluster/support/until";
+import { type CommandResult, pulumi, succeeded } from "../cluster/support/cli";
+import { ensure, until } from "../cluster/support/until";
 import { Cluster, stack } from "./support/cluster";
 import { Ledger } from "./support/ledger";
 import { underFault } from "./support/under-fault";
@@ -10,9 +10,9 @@ import { underFault } from "./support/under-fault";
 const config = readFileSync(configFile(stack), "utf8");
 afterAll(() => writeFileSync(configFile(stack), config));
 
-async function haveSlaves(count: number): Promise<Ran> {
+async function haveSlaves(count: number): Promise<CommandResult> {
   await succeeded(pulumi(["config", "set", "slaves", String(count), "-s", stack]));
-  const ran = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack], { limitSeconds: 600 }));
+  const ran = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack], { timeoutSeconds: 600 }));
   console.log(`to ${count} slaves: ${ran.seconds.toFixed(1)} s`);
   return ran;
 }
@@ -33,7 +33,7 @@ it("three of five slaves go, and their instances are healthy on the others", () 
         await door.marathon(path, { method: "PUT", body: { instances } });
         await until(`${instances} instances`, 120, async () => {
           const { app } = await look();
-          expected(app.tasksHealthy === instances && app.deployments.length === 0, app.tasksHealthy);
+          ensure(app.tasksHealthy === instances && app.deployments.length === 0, app.tasksHealthy);
           return true;
         });
       };

@@ -4,13 +4,13 @@ import { expect, it, onTestFinished } from "vitest";
 import { parseDocument } from "yaml";
 import { configFile, outputs } from "../../cli/pulumi/stack";
 import { run, succeeded } from "../cluster/support/cli";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { Cluster, stack } from "./support/cluster";
 import { underFault } from "./support/under-fault";
 
 async function autoscale(...options: string[]): Promise<string> {
   return (
-    await succeeded(run("./drover", ["autoscale", stack, "--min=2", "--max=3", ...options], { limitSeconds: 900 }))
+    await succeeded(run("./drover", ["autoscale", stack, "--min=2", "--max=3", ...options], { timeoutSeconds: 900 }))
   ).output;
 }
 
@@ -24,7 +24,7 @@ it("`autoscale` adds a slave for what waits, and takes it away when that has gon
       await autoscale("--cool-down=0");
       await until("the large task", 30, async () => {
         const { app } = await door.marathon<{ app: { tasksRunning: number } }>(path);
-        expected(app.tasksRunning === 1, app.tasksRunning);
+        ensure(app.tasksRunning === 1, app.tasksRunning);
         return true;
       });
       await door.marathon(path, { method: "DELETE" });
@@ -39,7 +39,7 @@ it("`autoscale` adds a slave for what waits, and takes it away when that has gon
   }));
 
 const tryAutoscale = (...options: string[]) =>
-  run("./drover", ["autoscale", stack, "--cool-down=0", ...options], { limitSeconds: 900 });
+  run("./drover", ["autoscale", stack, "--cool-down=0", ...options], { timeoutSeconds: 900 });
 
 /** Deploys an app for the length of a test, and waits until it is up. @returns a function that lists its tasks' ids */
 async function deploy({ door }: Cluster, id: string, definition: object): Promise<() => Promise<string[]>> {
@@ -86,7 +86,7 @@ it("`autoscale` cancels a scale-in when an app is not healthy elsewhere, and its
     { protocol: "COMMAND", command, intervalSeconds: 6, timeoutSeconds: 5, maxConsecutiveFailures: 0 },
   ];
   const others = cluster.names("slave").slice(0, -1);
-  for (const slave of others) await succeeded(run("./drover", ["drain", slave, "-e", stack], { limitSeconds: 600 }));
+  for (const slave of others) await succeeded(run("./drover", ["drain", slave, "-e", stack], { timeoutSeconds: 600 }));
   const tasks = await deploy(cluster, "homebound", { healthChecks });
   for (const slave of others) await succeeded(run("./drover", ["undrain", slave, "-e", stack]));
   const before = await tasks();

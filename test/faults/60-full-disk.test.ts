@@ -1,10 +1,10 @@
 import { it } from "vitest";
 import { fourLetterWord } from "../cluster/support/machine";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { underFault } from "./support/under-fault";
 
 const log = "/disk/ssd/data/zookeeper/log";
-const limitSeconds = 120;
+const timeoutSeconds = 120;
 
 it("the disk of ZooKeeper's log is full: that member leaves, and is back by itself once there is room", () =>
   underFault({
@@ -21,14 +21,14 @@ cp -a --sparse=always ${log}/. /run/small/ && mount --bind /run/small ${log} && 
 docker start zookeeper
 dd if=/dev/zero of=${log}/filler bs=1M 2>/dev/null || true`,
       );
-      await until(`ZooKeeper on ${hostname} to leave`, limitSeconds, async () => !(await serves()) || undefined);
+      await until(`ZooKeeper on ${hostname} to leave`, timeoutSeconds, async () => !(await serves()) || undefined);
       await until("`status` to say why", 30, async () => {
         const wrong = await cluster.troubles();
-        expected(wrong.includes(`${log} on ${hostname} is full`), wrong);
+        ensure(wrong.includes(`${log} on ${hostname} is full`), wrong);
         return true;
       });
       await cluster.on(hostname, `rm ${log}/filler`);
-      await until(`ZooKeeper on ${hostname} to serve`, limitSeconds, async () => (await serves()) || undefined);
+      await until(`ZooKeeper on ${hostname} to serve`, timeoutSeconds, async () => (await serves()) || undefined);
       await cluster.on(
         hostname,
         `docker stop zookeeper

@@ -2,15 +2,15 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import { configFile } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "../cluster/support/cli";
-import { runningOf } from "../cluster/support/engine";
+import { runningContainers } from "../cluster/support/engine";
 import { stack } from "./support/cluster";
 import { killedAt } from "./support/killed";
 import { underFault } from "./support/under-fault";
 
-const limitSeconds = 900;
+const timeoutSeconds = 900;
 const config = readFileSync(configFile(stack), "utf8");
 const containerIds = "docker ps -aq | sort";
-const up = () => npm("up", [stack], { limitSeconds });
+const up = () => npm("up", [stack], { timeoutSeconds });
 
 afterAll(async () => {
   writeFileSync(configFile(stack), config);
@@ -23,10 +23,10 @@ const set = (path: string, value: string) =>
 it("a changed setting of all slaves makes them again, one after the other", () =>
   underFault({
     async happens() {
-      const before = await runningOf(stack);
+      const before = await runningContainers(stack);
       await set("slave.attributes.changed", "yes");
       await succeeded(up());
-      const after = await runningOf(stack);
+      const after = await runningContainers(stack);
       const again = Object.keys(after).filter((name) => after[name]?.id !== before[name]?.id);
       expect(again).toEqual(Object.keys(before).filter((name) => name.startsWith("slave-")));
     },
@@ -95,7 +95,7 @@ it("a version whose Mesos is broken reaches one master and nothing else, however
   underFault({
     async happens(cluster) {
       const before = readFileSync(configFile(stack), "utf8");
-      const machines = await runningOf(stack);
+      const machines = await runningContainers(stack);
       const ids = () => Promise.all(cluster.names("core").map((hostname) => cluster.on(hostname, containerIds)));
       const services = await ids();
       await set("images.mesos", "nginx:latest");
@@ -106,7 +106,7 @@ it("a version whose Mesos is broken reaches one master and nothing else, however
       expect(output).toContain("mesos-master on ops100 is not healthy");
       await killedAt(/waiting for mesos-master on ops100: not healthy/, stack);
       expect((await ids()).slice(1)).toEqual(services.slice(1));
-      expect(await runningOf(stack)).toEqual(machines);
+      expect(await runningContainers(stack)).toEqual(machines);
       writeFileSync(configFile(stack), before);
       await succeeded(up());
     },

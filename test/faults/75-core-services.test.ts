@@ -15,7 +15,7 @@ it.each(services)("%s is made again on every core machine, and no request fails"
       const containers = `**docker:index/container:Container::${service}-*`;
       // The other aliases are those that have leaders.
       const outages = new Outages({
-        console: async () => expect((await cluster.door.ask("console", "/", { password: true })).status).toBe(200),
+        console: async () => expect((await cluster.door.request("console", "/", { password: true })).status).toBe(200),
       });
       await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack, "--replace", containers])).finally(() =>
         outages.stop(),

@@ -10,7 +10,7 @@ it("a core machine is replaced by an empty one, which gets everything from the o
     async happens(cluster) {
       const hostname = await cluster.zooKeeperLeader();
       await cluster.on(hostname, "touch /disk/ssd/planted");
-      const replace = ["replace", [hostname, "-e", stack, "--yes"], { limitSeconds: 900 }] as const;
+      const replace = ["replace", [hostname, "-e", stack, "--yes"], { timeoutSeconds: 900 }] as const;
       const { output } = await succeeded(npm(...replace));
       expect(output).toContain(`${hostname}: is in step with the others`);
       expect(await cluster.on(hostname, "ls /disk/ssd")).not.toMatch(/planted|come-back-empty/);
@@ -23,7 +23,7 @@ it("a replacement that is killed is finished by `up`", () =>
     async happens(cluster) {
       await cluster.on("ops120", "touch /disk/ssd/planted");
       await killedAt(/quorum-ops120 deleted/, stack, ["replace", "ops120", "-e", stack, "--yes"]);
-      await succeeded(npm("up", [stack], { limitSeconds: 900 }));
+      await succeeded(npm("up", [stack], { timeoutSeconds: 900 }));
       const before = cluster.outputs.machines;
       const again = (await outputs(stack)).machines.filter(({ instance }, i) => instance !== before[i]?.instance);
       expect(again.map(({ hostname }) => hostname)).toEqual(["ops120"]);

@@ -7,12 +7,12 @@ import { npm, succeeded } from "../cluster/support/cli";
 import { docker } from "../cluster/support/engine";
 import { FrontDoor } from "../cluster/support/front-door";
 import { fourLetterWord } from "../cluster/support/machine";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { killedAt } from "./support/killed";
 import { Outages } from "./support/outages";
 
 const stack = "core-size";
-const limits = { limitSeconds: 1_100 };
+const limits = { timeoutSeconds: 1_100 };
 const nameOf = (id: number) => `ops1${id - 1}0`;
 const on = (hostname: string, script: string) => docker("exec", `drover-${stack}-${hostname}`, "sh", "-ec", script);
 const up = () => npm("up", [stack], limits);
@@ -49,8 +49,8 @@ async function leaveMark(): Promise<void> {
       ["chronos", "POST", "/v1/scheduler/iso8601", job],
       ["mesos", "PUT", "/weights", [{ role: name, weight: 2 }]],
     ] as const) {
-      const answer = await door.ask(service, path, { method, body, password: true });
-      expected(answer.status < 300, answer);
+      const answer = await door.request(service, path, { method, body, password: true });
+      ensure(answer.status < 300, answer);
     }
     return true;
   });
@@ -65,7 +65,7 @@ async function expectWhole(size: number): Promise<void> {
   await until("all marks, and one leader", 120, async () => {
     const paths = { marathon: "/v2/apps", chronos: "/v1/scheduler/jobs", mesos: "/weights" };
     for (const [service, path] of Object.entries(paths)) {
-      const { body } = await door.ask(service, path, { password: true });
+      const { body } = await door.request(service, path, { password: true });
       for (const mark of marks) expect(body, service).toContain(mark);
     }
     const modes = await Promise.all(core.map(({ address }) => fourLetterWord(address, "srvr")));
@@ -86,10 +86,10 @@ async function resize(ids: number[], before?: () => Promise<void>): Promise<void
   const proxies = values.machines
     .filter(({ role }) => role === "slave")
     .map(({ address }) => new FrontDoor({ ...values, frontDoorAddress: address }));
-  const served = ({ status }: { status: number }) => expected(status === 200, status);
+  const served = ({ status }: { status: number }) => ensure(status === 200, status);
   const outages = new Outages({
-    app: () => Promise.any(proxies.map((proxy) => proxy.askPlain("demo-nginx", "/", 80).then(served))),
-    door: () => door.ask("demo-nginx", "/").then(served),
+    app: () => Promise.any(proxies.map((proxy) => proxy.requestPlain("demo-nginx", "/", 80).then(served))),
+    door: () => door.request("demo-nginx", "/").then(served),
     mesos: () => door.mesos("/weights"),
   });
   try {
@@ -124,7 +124,7 @@ it("the first machine cannot go", async () => {
   const { code, output } = await up();
   expect(code).toBe(1);
   expect(output).toContain("would take the place of ops100");
-  expect((await door.ask("demo-nginx", "/")).status).toBe(200);
+  expect((await door.request("demo-nginx", "/")).status).toBe(200);
 });
 
 it("three become five", () => resize([1, 2, 3, 4, 5]));
@@ -140,7 +140,7 @@ it("other user data makes the core machines again one at a time, also when it is
     async majority() {
       // A member answers this with or without a leader.
       const answers = await Promise.allSettled(before.map(({ address }) => fourLetterWord(address, "ruok")));
-      expected(answers.filter(({ status }) => status === "fulfilled").length >= 2, answers);
+      ensure(answers.filter(({ status }) => status === "fulfilled").length >= 2, answers);
     },
   });
   try {

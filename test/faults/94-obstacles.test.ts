@@ -3,7 +3,7 @@ import { afterAll, expect, it } from "vitest";
 import { configFile } from "../../cli/pulumi/stack";
 import { baseImage } from "../../cli/steps/base-image";
 import { npm, succeeded } from "../cluster/support/cli";
-import { docker, everythingOf } from "../cluster/support/engine";
+import { docker, dockerObjectsOf } from "../cluster/support/engine";
 import { until } from "../cluster/support/until";
 
 const config = readFileSync(configFile("ci"), "utf8");
@@ -39,5 +39,5 @@ it("`down` with a machine gone and a stranger on the network: it names him, and 
   expect(await docker("ps", "--format", "{{.Names}}")).toContain(stranger);
   await docker("network", "disconnect", "drover-ci-network", stranger);
   await succeeded(npm("down", ["ci", "--yes"]));
-  expect(await everythingOf("ci")).toEqual([]);
+  expect(await dockerObjectsOf("ci")).toEqual([]);
 });

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
 import { stackExists } from "../../cli/pulumi/stack";
-import { npm, run, Started, succeeded } from "../cluster/support/cli";
-import { everythingOf, runningOf } from "../cluster/support/engine";
+import { npm, RunningCommand, run, succeeded } from "../cluster/support/cli";
+import { dockerObjectsOf, runningContainers } from "../cluster/support/engine";
 
 const kills = 50;
 
@@ -13,7 +13,7 @@ afterAll(() => npm("down", ["ci", "--yes"]));
  * @returns false when it had ended before
  */
 async function killedAndAgain(command: string, args: string[], seconds: number): Promise<boolean> {
-  const started = new Started("./drover", [command, ...args]);
+  const started = new RunningCommand("./drover", [command, ...args]);
   const ms = Math.round(Math.random() * seconds * 1000);
   const isRunning = await Promise.race([delay(ms, true), started.ended.then(() => false)]);
   if (isRunning) started.kill();
@@ -30,9 +30,9 @@ it(`${kills} times \`up\` or \`down\` is killed at a random moment and run again
   const down = await succeeded(npm("down", ["ci", "--yes"]));
   for (let killed = 0; killed < kills; ) {
     if (await killedAndAgain("up", ["ci"], up.seconds)) killed++;
-    expect(Object.keys(await runningOf("ci"))).toEqual(["front-door", "ops100", "slave-000"]);
+    expect(Object.keys(await runningContainers("ci"))).toEqual(["front-door", "ops100", "slave-000"]);
     if (await killedAndAgain("down", ["ci", "--yes"], down.seconds)) killed++;
-    expect(await everythingOf("ci")).toEqual([]);
+    expect(await dockerObjectsOf("ci")).toEqual([]);
     expect(await stackExists("ci")).toBe(false);
     const programs = () => run("pgrep", ["-af", "cmd/run/index.js .* --stack ci "]).then(({ stdout }) => stdout);
     await expect.poll(programs, { timeout: 30_000, interval: 500 }).toBe("");

@@ -5,11 +5,11 @@ import { agentFolder } from "../../components/core/ports";
 import { type OpenPort, openPorts } from "../../templates/firewall/open-ports";
 import { run, succeeded } from "../cluster/support/cli";
 import { FrontDoor } from "../cluster/support/front-door";
-import { expectPortsOfTable } from "../cluster/support/listening";
+import { expectDocumentedPorts } from "../cluster/support/listening";
 import { until } from "../cluster/support/until";
 import { core, on, slave, stack } from "./support/secure";
 
-const drover = (...words: string[]) => succeeded(run("./drover", words, { limitSeconds: 1100 }));
+const drover = (...words: string[]) => succeeded(run("./drover", words, { timeoutSeconds: 1100 }));
 
 /** An unused address of the cluster's own subnet. It replaces the cloud's in the slave's firewall script. */
 const metadata = slave.replace(/\d+$/, "250");
@@ -43,7 +43,7 @@ let door: FrontDoor;
 
 const post = (kind: string, body: object) => {
   const [service, path] = kind === "jobs" ? ["chronos", "/v1/scheduler/iso8601"] : ["marathon", `/v2/${kind}`];
-  return door.ask(service, path, { method: "POST", body, password: true, limitSeconds: 60 });
+  return door.request(service, path, { method: "POST", body, password: true, timeoutSeconds: 60 });
 };
 
 beforeAll(async () => {
@@ -58,7 +58,7 @@ beforeAll(async () => {
 afterAll(() => drover("down", stack, "--yes"));
 
 it("machines listen at the ports of the table, and at no other", async () =>
-  expectPortsOfTable(stack, await outputs(stack)));
+  expectDocumentedPorts(stack, await outputs(stack)));
 
 it("a slave's own services get at all but the core's own ports", async () => {
   const asService = await on("slave-000", `systemd-run --quiet --scope sh <<'END'\n${probe}\nEND`);

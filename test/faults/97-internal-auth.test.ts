@@ -30,7 +30,7 @@ import {
   statusOf,
 } from "./support/secure";
 
-const drover = (...words: string[]) => succeeded(run("./drover", words, { limitSeconds: 1100 }));
+const drover = (...words: string[]) => succeeded(run("./drover", words, { timeoutSeconds: 1100 }));
 const frontDoor = async () => new FrontDoor(await outputs(stack));
 const committed = readFileSync(configFile(stack), "utf8");
 
@@ -172,7 +172,7 @@ it("a rotation fails no request and ends no task; then the old passwords are ref
     });
     await drover("rotate", stack).finally(() => Promise.all([load.stop(), outages.stop()]));
     const { marathon, mesos } = outages.totalSeconds;
-    console.log(`step ${step}: ${load.failures.length} of ${load.asked} requests failed`);
+    console.log(`step ${step}: ${load.failures.length} of ${load.requests} requests failed`);
     console.log(`step ${step}: Marathon did not answer for ${marathon} s, Mesos for ${mesos} s`);
     expect.soft([...load.failures, ...failedWrites]).toEqual([]);
   }

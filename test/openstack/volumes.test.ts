@@ -6,7 +6,7 @@ import type { CloudVolume } from "../../services/volumes/cloud/backend";
 import { CinderBackend } from "../../services/volumes/cloud/cinder/cinder-backend";
 import { Keystone } from "../../services/volumes/cloud/cinder/keystone";
 import { CloudHttp } from "../../services/volumes/cloud/http-call";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { account, startService, stopService } from "./support/control-plane";
 import { hypervisor } from "./support/services";
 
@@ -29,7 +29,7 @@ async function makeServer(name: string, zone: string): Promise<string> {
   const { id } = (body as { server: { id: string } }).server;
   await until(`server ${name}`, 60, async () => {
     const found = await session.get<{ server: { status: string } }>(`${nova}/servers/${id}`, name);
-    expected(found.server.status === "ACTIVE", found.server.status);
+    ensure(found.server.status === "ACTIVE", found.server.status);
     return true;
   });
   return id;
@@ -108,7 +108,7 @@ it("force takes a volume from a server that runs, and from one on a dead hypervi
   // Nova deletes it by itself once the hypervisor has been silent for a minute, or when it is back.
   await startService(hypervisor("az2"));
   await until("the volume's freedom", 240, async () => {
-    expected((await here.find("pgdata"))?.attachedTo.length === 0, "still attached");
+    ensure((await here.find("pgdata"))?.attachedTo.length === 0, "still attached");
     return true;
   });
   await here.forceDetach(made, there.server);

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { everythingOf, runningOf } from "../cluster/support/engine";
+import { dockerObjectsOf, runningContainers } from "../cluster/support/engine";
 import { Load } from "../cluster/support/load";
 import { until } from "../cluster/support/until";
 import { missing } from "../compatibility/support/fields";
@@ -21,7 +21,7 @@ import {
 } from "./support/workloads";
 import { Writer } from "./support/writer";
 
-const upgradeLimitSeconds = 2_400;
+const upgradeTimeoutSeconds = 2_400;
 
 describe.each(releases)("a cluster created by $commit", (release) => {
   let cluster: UpgradeCluster;
@@ -42,7 +42,7 @@ describe.each(releases)("a cluster created by $commit", (release) => {
     await cluster.checkout.pull();
     await cluster.checkout.npm("setup", [], { showsProgress: true });
     if (release.upgradesUnderLoad) {
-      loads.push(...["demo-nginx", "ledger"].map((app) => new Load(cluster.door, app, upgradeLimitSeconds)));
+      loads.push(...["demo-nginx", "ledger"].map((app) => new Load(cluster.door, app, upgradeTimeoutSeconds)));
       writer = new Writer(cluster.door);
     }
     try {
@@ -62,9 +62,9 @@ describe.each(releases)("a cluster created by $commit", (release) => {
 
     if (release.upgradesUnderLoad) {
       it("has failed no request", () => {
-        console.log(`${loads.map(({ asked }) => asked).join(" + ")} requests during the upgrade`);
+        console.log(`${loads.map(({ requests: asked }) => asked).join(" + ")} requests during the upgrade`);
         expect(loads.flatMap(({ failures }) => failures)).toEqual([]);
-        for (const { asked } of loads) expect(asked).toBeGreaterThan(0);
+        for (const { requests: asked } of loads) expect(asked).toBeGreaterThan(0);
       });
 
       it("has every row that was acknowledged during the upgrade", async () => {
@@ -117,17 +117,17 @@ describe.each(releases)("a cluster created by $commit", (release) => {
         const paths = mesosRoutes.map((route) => route.split(" ")[1] ?? "").filter((path) => !/:|\/agent/.test(path));
         const absent: string[] = [];
         for (const path of paths) {
-          if ((await cluster.door.ask("mesos", path, { password: true })).status === 404) absent.push(path);
+          if ((await cluster.door.request("mesos", path, { password: true })).status === 404) absent.push(path);
         }
         expect(absent).toEqual([]);
       });
     }
 
     it("is not changed by a second `up`", async () => {
-      const containers = await runningOf(stack);
+      const containers = await runningContainers(stack);
       const printed = await cluster.up();
       expect(printed).toMatch(/Resources:\s+\d+ unchanged\s+Duration/);
-      expect(await runningOf(stack)).toEqual(containers);
+      expect(await runningContainers(stack)).toEqual(containers);
     });
 
     it("restores the backup that the release made", async () => {
@@ -147,7 +147,7 @@ describe.each(releases)("a cluster created by $commit", (release) => {
 
     it("is removed completely by `down`", async () => {
       await cluster.checkout.npm("down", [stack, "--yes"], { showsProgress: true });
-      expect(await everythingOf(stack)).toEqual([]);
+      expect(await dockerObjectsOf(stack)).toEqual([]);
     });
   });
 });

@@ -5,7 +5,7 @@ import { uses } from "./support/uses";
 import { environment, Workloads } from "./support/workloads";
 
 /** From the loss of a slave until everything that ran there does its work elsewhere. */
-const recoveryLimitSeconds = 180;
+const recoveryTimeoutSeconds = 180;
 
 let cluster: Workloads;
 beforeAll(async () => {
@@ -18,7 +18,7 @@ async function useAll(time: number): Promise<void> {
   const started = Date.now();
   const took: string[] = [];
   for (const [name, use] of Object.entries(uses)) {
-    await until(`${name} to work`, recoveryLimitSeconds, async () => {
+    await until(`${name} to work`, recoveryTimeoutSeconds, async () => {
       await use(cluster, time);
       return true;
     });

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { root } from "../../cli/host/paths";
-import { expected, until } from "../cluster/support/until";
+import { ensure, until } from "../cluster/support/until";
 import { imageOf, publish } from "./support/load";
 import { page } from "./support/uses";
 import { drover, inApp, Workloads } from "./support/workloads";
@@ -68,7 +68,7 @@ it("a worker and a service of its own are one pod", async () => {
         instances: { agentHostname: string; containers: { endpoints?: { allocatedHostPort: number }[] }[] }[];
       };
       const { status, instances } = await cluster.door.marathon<Status>("/v2/pods/jobs::status");
-      expected(status === "STABLE", status);
+      ensure(status === "STABLE", status);
       const port = instances[0]?.containers.flatMap(({ endpoints = [] }) => endpoints)[0]?.allocatedHostPort;
       return `http://${instances[0]?.agentHostname}:${port}`;
     });

@@ -9,7 +9,7 @@ import { environmentOf } from "../../../stacks/environment";
 import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
 import { glusterServer, tlsFiles, tlsReaders } from "../../../templates/storage/glusterd";
 import { sharedVolumeClient } from "../../../templates/storage/shared-volume";
-import { expected, until } from "../../../test/cluster/support/until";
+import { ensure, until } from "../../../test/cluster/support/until";
 import { Machines } from "../test/machines";
 import { type GlusterVolumeInputs, glusterVolume } from "./gluster-volume";
 import { machineFiles } from "./machine-files";
@@ -93,7 +93,7 @@ it("its files are saved over SSH and put back", async () => {
   await until("the client to see what was put back", 10, async () => {
     const show = "cat /mnt/gv0/file; wc -l < /mnt/gv0/a/numbers; stat -c %u:%g /mnt/gv0/a/numbers";
     const seen = await machines.run(client, show);
-    expected(seen === "secret\n100000\n33:44", seen);
+    ensure(seen === "secret\n100000\n33:44", seen);
     return true;
   });
 });

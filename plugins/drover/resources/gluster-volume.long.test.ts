@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { brickFolder } from "../../../components/storage/gluster-options";
 import { glusterServer } from "../../../templates/storage/glusterd";
-import { expected, until } from "../../../test/cluster/support/until";
+import { ensure, until } from "../../../test/cluster/support/until";
 import { bootServersAndClient, client, servers } from "../test/gluster-machines";
 import { Machines } from "../test/machines";
 import { type GlusterVolumeInputs, glusterVolume } from "./gluster-volume";
@@ -118,7 +118,7 @@ it("limits what a folder and the whole volume hold", async () => {
   await glusterVolume.update(inputs as never, inputs, progress);
   await until("the volume's size to be its limit", 20, async () => {
     const size = await onClient("df -BM --output=size /mnt/gv0 | tail -1");
-    expected(size.trim() === "1024M", size);
+    ensure(size.trim() === "1024M", size);
     return true;
   });
   await until("a writer to be stopped", 30, async () => {
@@ -128,7 +128,7 @@ it("limits what a folder and the whole volume hold", async () => {
       () => "wrote",
       (error: Error) => error.message,
     );
-    expected(wrote.includes("Disk quota exceeded"), wrote);
+    ensure(wrote.includes("Disk quota exceeded"), wrote);
     return true;
   });
   await onClient("echo still > /mnt/gv0/a/writable");
@@ -141,7 +141,7 @@ it("two servers gone: writes are refused with an error, and what was written sta
       () => "wrote",
       (error: Error) => error.message,
     );
-    expected(/Transport endpoint is not connected|Read-only file system/.test(wrote), wrote);
+    ensure(/Transport endpoint is not connected|Read-only file system/.test(wrote), wrote);
     return true;
   });
   for (const number of [2, 3]) await machines.run(number, "systemctl start glusterd");

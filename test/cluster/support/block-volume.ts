@@ -1,7 +1,7 @@
 import { stack } from "./environment";
 import type { LocalCluster } from "./local";
 import { onMachine } from "./machine";
-import { expected, until } from "./until";
+import { ensure, until } from "./until";
 
 export async function isMounted(cluster: LocalCluster, hostname: string, volume: string): Promise<boolean> {
   return (await onMachine(stack, cluster.outputs, hostname, "cat /proc/mounts")).includes(`/volumes/${volume} `);
@@ -11,7 +11,7 @@ export async function isMounted(cluster: LocalCluster, hostname: string, volume:
 export async function removeVolume(cluster: LocalCluster, volume: string): Promise<void> {
   await until(`the volume ${volume} to be mounted nowhere`, 60, async () => {
     for (const hostname of cluster.slaves()) {
-      expected(!(await isMounted(cluster, hostname, volume)), `mounted on ${hostname}`);
+      ensure(!(await isMounted(cluster, hostname, volume)), `mounted on ${hostname}`);
     }
     return true;
   });

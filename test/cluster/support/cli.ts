@@ -4,7 +4,7 @@ import { pulumiEnv, toolPath } from "../../../cli/pulumi/pulumi-env";
 import { stack } from "./environment";
 
 /** What a command did. */
-export interface Ran {
+export interface CommandResult {
   code: number | null;
   stdout: string;
   /** Standard output and error together, in the order they came. */
@@ -14,39 +14,39 @@ export interface Ran {
 
 export interface RunOptions {
   /** Limit in seconds, after which the command and its children are killed and the test fails. Default 240. */
-  limitSeconds?: number;
+  timeoutSeconds?: number;
   env?: Record<string, string>;
   input?: string;
 }
 
 /** Runs a command line of a user in the clone, with the toolchain on PATH. Fails only when it passes its limit. */
-export function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<Ran> {
-  return new Started(command, args, options).ended;
+export function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<CommandResult> {
+  return new RunningCommand(command, args, options).ended;
 }
 
 /** `npm run <command> [-- words]`, and the words `npm run` itself prints are not in the way. */
-export function npm(command: string, words: readonly string[] = [], options: RunOptions = {}): Promise<Ran> {
+export function npm(command: string, words: readonly string[] = [], options: RunOptions = {}): Promise<CommandResult> {
   return run("npm", ["run", "--silent", command, "--", ...words], options);
 }
 
 /** The Pulumi CLI on the clone's stacks. */
-export function pulumi(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
+export function pulumi(args: readonly string[], options: RunOptions = {}): Promise<CommandResult> {
   return run("pulumi", ["--non-interactive", ...args], options);
 }
 
 /** Throws, with the end of the output, unless the command ended with 0. */
-export async function succeeded(running: Promise<Ran>): Promise<Ran> {
+export async function succeeded(running: Promise<CommandResult>): Promise<CommandResult> {
   const ran = await running;
   if (ran.code !== 0) throw new Error(`ended with code ${ran.code}:\n${ran.output.slice(-6000)}`);
   return ran;
 }
 
 /** A command that runs, in a process group of its own. */
-export class Started {
-  readonly ended: Promise<Ran>;
+export class RunningCommand {
+  readonly ended: Promise<CommandResult>;
   private readonly child: ChildProcess;
 
-  constructor(command: string, args: readonly string[], { limitSeconds = 240, env, input }: RunOptions = {}) {
+  constructor(command: string, args: readonly string[], { timeoutSeconds = 240, env, input }: RunOptions = {}) {
     const started = Date.now();
     const child = spawn(command, args, {
       cwd: root,
@@ -71,8 +71,8 @@ export class Started {
     this.ended = new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.kill();
-        reject(new Error(`\`${words}\` did not end within ${limitSeconds} s:\n${output.slice(-6000)}`));
-      }, limitSeconds * 1000);
+        reject(new Error(`\`${words}\` did not end within ${timeoutSeconds} s:\n${output.slice(-6000)}`));
+      }, timeoutSeconds * 1000);
       child.on("error", reject);
       // Not "close": processes that outlive the command may keep its pipes open.
       child.on("exit", (code) => {

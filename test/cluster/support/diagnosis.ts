@@ -17,10 +17,10 @@ const logs = {
  */
 export async function withDiagnosis(cluster: LocalCluster, error: Error): Promise<never> {
   const looks: [string, () => Promise<unknown>][] = [
-    ["Marathon's queue", () => cluster.door.marathon("/v2/queue?embed=lastUnusedOffers")],
-    ["Marathon's deployments", () => cluster.door.marathon("/v2/deployments")],
-    ["agents", () => cluster.door.mesos("/slaves")],
-    ["frameworks", () => cluster.door.mesos("/frameworks")],
+    ["Marathon's queue", () => cluster.frontDoor.marathon("/v2/queue?embed=lastUnusedOffers")],
+    ["Marathon's deployments", () => cluster.frontDoor.marathon("/v2/deployments")],
+    ["agents", () => cluster.frontDoor.mesos("/slaves")],
+    ["frameworks", () => cluster.frontDoor.mesos("/frameworks")],
     ...cluster.outputs.machines.map(({ hostname, role }): [string, () => Promise<unknown>] => {
       return [hostname, () => onMachine(stack, cluster.outputs, hostname, `docker ps -a; ${logs[role]}`)];
     }),

@@ -1,7 +1,7 @@
 import { exec } from "../../../cli/host/exec";
 
 /** What is kept of a container between two looks: another id is another container, another start is a restart. */
-export interface Seen {
+export interface ContainerStart {
   id: string;
   startedAt: string;
 }
@@ -14,7 +14,7 @@ export function docker(...args: string[]): Promise<string> {
 const lines = (text: string) => text.split("\n").filter((line) => line !== "");
 
 /** All of a stack on this computer's engine: "container NAME", "network NAME", "volume NAME". */
-export async function everythingOf(stack: string): Promise<string[]> {
+export async function dockerObjectsOf(stack: string): Promise<string[]> {
   const filter = `label=drover.stack=${stack}`;
   const kinds = {
     container: docker("ps", "-a", "--filter", filter, "--format", "{{.Names}}"),
@@ -29,11 +29,11 @@ export async function everythingOf(stack: string): Promise<string[]> {
 }
 
 /** The running containers of a stack, machines and front door, by name without the stack's prefix. */
-export async function runningOf(stack: string): Promise<Record<string, Seen>> {
+export async function runningContainers(stack: string): Promise<Record<string, ContainerStart>> {
   const ids = lines(await docker("ps", "-q", "--no-trunc", "--filter", `label=drover.stack=${stack}`));
   if (ids.length === 0) return {};
   const format = "{{.Name}} {{.Id}} {{.State.StartedAt}}";
-  const found = lines(await docker("inspect", "-f", format, ...ids)).map((line): [string, Seen] => {
+  const found = lines(await docker("inspect", "-f", format, ...ids)).map((line): [string, ContainerStart] => {
     const [name = "", id = "", startedAt = ""] = line.split(" ");
     return [name.replace(`/drover-${stack}-`, ""), { id, startedAt }];
   });

@@ -2,20 +2,20 @@ import { request as plainRequest } from "node:http";
 import { Agent, type RequestOptions, request } from "node:https";
 import type { Outputs } from "../../../cli/pulumi/stack";
 
-export interface Answer {
+export interface HttpResponse {
   status: number;
   headers: Record<string, string | string[] | undefined>;
   body: string;
 }
 
-export interface Question {
+export interface HttpRequest {
   method?: string;
   /** Sent as JSON. */
   body?: unknown;
   /** Send the cluster's user and password. */
   password?: boolean;
   /** Default 10. */
-  limitSeconds?: number;
+  timeoutSeconds?: number;
 }
 
 /** The way users go into a cluster: HTTPS at its front door, the cluster's certificate, host names below its domain. */
@@ -35,7 +35,7 @@ export class FrontDoor {
   }
 
   /** One request on a connection of its own; the certificate must be the cluster's and for that host. */
-  ask(name: string, path: string, question: Question = {}): Promise<Answer> {
+  request(name: string, path: string, question: HttpRequest = {}): Promise<HttpResponse> {
     const { username, password } = this.outputs.credentials;
     const host = this.host(name);
     const headers: Record<string, string> = { host: `${host}:${this.httpsPort}` };
@@ -53,13 +53,13 @@ export class FrontDoor {
   }
 
   /** One request without TLS. */
-  askPlain(name: string, path: string, httpPort: number): Promise<Answer> {
+  requestPlain(name: string, path: string, httpPort: number): Promise<HttpResponse> {
     const headers = { host: `${this.host(name)}:${httpPort}` };
     return answer(plainRequest, {}, { host: this.outputs.frontDoorAddress, port: httpPort, path, headers });
   }
 
   /** Asks Marathon, with the password, and gives the body. Throws for any status of 400 and more. */
-  async marathon<T>(path: string, question: Question = {}): Promise<T> {
+  async marathon<T>(path: string, question: HttpRequest = {}): Promise<T> {
     return this.api("marathon", path, question);
   }
 
@@ -68,8 +68,8 @@ export class FrontDoor {
     return this.api("mesos", path, {});
   }
 
-  private async api<T>(name: string, path: string, question: Question): Promise<T> {
-    const { status, body } = await this.ask(name, path, { ...question, password: true });
+  private async api<T>(name: string, path: string, question: HttpRequest): Promise<T> {
+    const { status, body } = await this.request(name, path, { ...question, password: true });
     if (status >= 400) throw new Error(`${question.method ?? "GET"} ${name} ${path} is answered ${status}: ${body}`);
     return (body === "" ? undefined : JSON.parse(body)) as T;
   }
@@ -80,9 +80,9 @@ function answer(
     options: RequestOptions,
     then: (response: import("node:http").IncomingMessage) => void,
   ) => import("node:http").ClientRequest,
-  { method = "GET", body, limitSeconds = 10 }: Question,
+  { method = "GET", body, timeoutSeconds = 10 }: HttpRequest,
   options: RequestOptions,
-): Promise<Answer> {
+): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     const asked = send({ ...options, method }, (response) => {
       let text = "";
@@ -93,7 +93,7 @@ function answer(
       response.on("end", () => resolve({ status: response.statusCode ?? 0, headers: response.headers, body: text }));
       response.on("error", reject);
     });
-    asked.setTimeout(limitSeconds * 1000, () => asked.destroy(new Error(`no answer in ${limitSeconds} s`)));
+    asked.setTimeout(timeoutSeconds * 1000, () => asked.destroy(new Error(`no answer in ${timeoutSeconds} s`)));
     asked.on("error", reject);
     asked.end(body === undefined ? undefined : JSON.stringify(body));
   });

@@ -6,7 +6,7 @@ import { environmentFile, stack } from "./environment";
 
 async function removeCluster(): Promise<void> {
   if (!existsSync(configFile(stack))) return;
-  await succeeded(npm("down", [stack, "--yes"], { limitSeconds: 600 }));
+  await succeeded(npm("down", [stack, "--yes"], { timeoutSeconds: 600 }));
   rmSync(configFile(stack));
 }
 

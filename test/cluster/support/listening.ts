@@ -1,7 +1,7 @@
 import type { Outputs } from "../../../cli/pulumi/stack";
 import { openPorts, rowOf } from "../../../templates/firewall/open-ports";
 import { onMachine } from "./machine";
-import { expected, until } from "./until";
+import { ensure, until } from "./until";
 
 export interface Listening {
   machine: "core" | "slave";
@@ -26,20 +26,20 @@ async function portsOf(
 }
 
 /** The same of all machines. */
-export async function listeningIn(stack: string, outputs: Outputs): Promise<Listening[]> {
+export async function listeningPorts(stack: string, outputs: Outputs): Promise<Listening[]> {
   return (await Promise.all(outputs.machines.map((machine) => portsOf(stack, outputs, machine)))).flat();
 }
 
 /** Fails where a port more listens than the table has, or one less. */
-export async function expectPortsOfTable(stack: string, outputs: Outputs): Promise<void> {
+export async function expectDocumentedPorts(stack: string, outputs: Outputs): Promise<void> {
   const table = openPorts.map(({ machine, port }) => `${machine} ${port}`).sort();
   // A name server's question to another one is a socket of its own for a moment.
   await until("the ports of the table", 20, async () => {
-    const found = (await listeningIn(stack, outputs)).map(
+    const found = (await listeningPorts(stack, outputs)).map(
       ({ machine, port }) => `${machine} ${rowOf(machine, port)?.port ?? port}`,
     );
     const ports = [...new Set(found)].sort();
-    expected(ports.join() === table.join(), ports);
+    ensure(ports.join() === table.join(), ports);
     return true;
   });
 }

@@ -10,21 +10,21 @@ const patienceSeconds = 10;
 /** A user who asks for an app again and again, through the front door, each time on a new connection. */
 export class Load {
   readonly failures: string[] = [];
-  asked = 0;
+  requests = 0;
   slowestMs = 0;
   private stopped = false;
   private readonly running: Promise<void>;
 
-  constructor(door: Pick<FrontDoor, "ask">, app: string, limitSeconds: number) {
-    this.running = this.run(door, app, Date.now() + limitSeconds * 1000);
+  constructor(door: Pick<FrontDoor, "request">, app: string, timeoutSeconds: number) {
+    this.running = this.run(door, app, Date.now() + timeoutSeconds * 1000);
   }
 
-  private async run(door: Pick<FrontDoor, "ask">, app: string, end: number): Promise<void> {
+  private async run(door: Pick<FrontDoor, "request">, app: string, end: number): Promise<void> {
     while (!this.stopped && Date.now() < end) {
       const started = Date.now();
-      this.asked++;
+      this.requests++;
       try {
-        const { status } = await door.ask(app, "/", { limitSeconds: patienceSeconds });
+        const { status } = await door.request(app, "/", { timeoutSeconds: patienceSeconds });
         if (status !== 200) this.failures.push(`${new Date(started).toISOString()} status ${status}`);
       } catch (error) {
         this.failures.push(`${new Date(started).toISOString()} ${(error as Error).message}`);

@@ -5,7 +5,7 @@ import { type Outputs, outputs, stackExists } from "../../../cli/pulumi/stack";
 import { npm, succeeded } from "./cli";
 import { stack } from "./environment";
 import { FrontDoor } from "./front-door";
-import { expected, until } from "./until";
+import { ensure, until } from "./until";
 
 /** A task of Marathon's, as far as the tests look at it. */
 export interface Task {
@@ -17,14 +17,14 @@ export interface Task {
 }
 
 /** How long an app may take from its definition until its tasks are healthy. */
-const healthyLimitSeconds = 60;
+const healthyTimeoutSeconds = 60;
 
 /** The cluster that the tests share. Each file finds it as the previous one left it, or creates it. */
 export class LocalCluster {
-  readonly door: FrontDoor;
+  readonly frontDoor: FrontDoor;
 
   private constructor(readonly outputs: Outputs) {
-    this.door = new FrontDoor(outputs);
+    this.frontDoor = new FrontDoor(outputs);
   }
 
   static async running(): Promise<LocalCluster> {
@@ -35,35 +35,35 @@ export class LocalCluster {
   /** The cluster with `demo-nginx` on it, healthy. */
   static async withDemo(): Promise<LocalCluster> {
     const cluster = await LocalCluster.running();
-    const { status } = await cluster.door.ask("marathon", "/v2/apps/demo-nginx", { password: true });
+    const { status } = await cluster.frontDoor.request("marathon", "/v2/apps/demo-nginx", { password: true });
     if (status === 404) {
-      await cluster.door.marathon("/v2/apps", { method: "POST", body: demoNginx() });
+      await cluster.frontDoor.marathon("/v2/apps", { method: "POST", body: demoNginx() });
     }
     await cluster.healthyTasks(2);
     await until("demo-nginx at the front door", 30, async () => {
-      const answer = await cluster.door.ask("demo-nginx", "/");
-      expected(answer.status === 200, answer);
+      const answer = await cluster.frontDoor.request("demo-nginx", "/");
+      ensure(answer.status === 200, answer);
       return true;
     });
     return cluster;
   }
 
   async tasks(): Promise<Task[]> {
-    return (await this.door.marathon<{ tasks: Task[] }>("/v2/apps/demo-nginx/tasks")).tasks;
+    return (await this.frontDoor.marathon<{ tasks: Task[] }>("/v2/apps/demo-nginx/tasks")).tasks;
   }
 
   /** The tasks of demo-nginx, once exactly `count` of them are healthy and answer, and no other is left. */
-  async healthyTasks(count: number, limitSeconds = healthyLimitSeconds): Promise<Task[]> {
-    return until(`${count} healthy tasks of demo-nginx`, limitSeconds, async () => {
+  async healthyTasks(count: number, timeoutSeconds = healthyTimeoutSeconds): Promise<Task[]> {
+    return until(`${count} healthy tasks of demo-nginx`, timeoutSeconds, async () => {
       const tasks = await this.tasks();
       const healthy = tasks.filter(
         ({ state, healthCheckResults = [] }) =>
           state === "TASK_RUNNING" && healthCheckResults.length > 0 && healthCheckResults.every(({ alive }) => alive),
       );
-      expected(healthy.length === count && tasks.length === count, tasks);
+      ensure(healthy.length === count && tasks.length === count, tasks);
       for (const { host, ports } of tasks) {
         const { status } = await fetch(`http://${host}:${ports[0]}/`, { signal: AbortSignal.timeout(2_000) });
-        expected(status === 200, `${host}:${ports[0]} answers ${status}`);
+        ensure(status === 200, `${host}:${ports[0]} answers ${status}`);
       }
       return tasks;
     });
@@ -71,7 +71,7 @@ export class LocalCluster {
 
   /** Sets the number of instances, and waits for them. */
   async scaleDemo(instances: number): Promise<Task[]> {
-    await this.door.marathon("/v2/apps/demo-nginx", { method: "PUT", body: { instances } });
+    await this.frontDoor.marathon("/v2/apps/demo-nginx", { method: "PUT", body: { instances } });
     return this.healthyTasks(instances);
   }
 

@@ -8,7 +8,7 @@ import { SshConnection } from "../../../operations/ssh/connection";
 
 interface CommandOptions {
   /** Default 30. */
-  limitSeconds?: number;
+  timeoutSeconds?: number;
   input?: NodeJS.ReadableStream;
 }
 
@@ -18,7 +18,7 @@ export async function onMachine(
   outputs: Outputs,
   hostname: string,
   command: string,
-  { limitSeconds = 30, input }: CommandOptions = {},
+  { timeoutSeconds = 30, input }: CommandOptions = {},
 ): Promise<string> {
   const machine = outputs.machines.find((candidate) => candidate.hostname === hostname);
   if (!machine) throw new Error(`${stack} has no machine ${hostname}`);
@@ -32,7 +32,7 @@ export async function onMachine(
     knownHostsFile: join(root, knownHosts(stack)),
   });
   try {
-    return await connection.exec(command, limitSeconds * 1000, input);
+    return await connection.exec(command, timeoutSeconds * 1000, input);
   } finally {
     connection.close();
   }

@@ -11,7 +11,7 @@ import { docker } from "./engine";
 import { FrontDoor } from "./front-door";
 
 /** A cluster on machines that were made by hand, and know nothing of Drover. */
-export class OwnCluster {
+export class ExistingServersCluster {
   readonly stack = "own";
 
   private constructor(
@@ -23,13 +23,13 @@ export class OwnCluster {
   ) {}
 
   /** Boots the machines and writes their environment. */
-  static async boot(core: number, slaves: number): Promise<OwnCluster> {
+  static async boot(core: number, slaves: number): Promise<ExistingServersCluster> {
     const machines = await Machines.make("cluster");
     const coreNames = Array.from({ length: core }, (_, i) => `ops1${i}0`);
     const hostnames = [...coreNames, ...Array.from({ length: slaves }, (_, i) => slaveName(i))];
     const login = await Promise.all(hostnames.map((_, number) => machines.bootOwned(number)));
     const before = await Promise.all(hostnames.map((_, number) => machines.everythingOn(number)));
-    const cluster = new OwnCluster(machines, hostnames, before);
+    const cluster = new ExistingServersCluster(machines, hostnames, before);
     const settings = {
       cloud: "machines",
       domain: "own.drover.localhost",
@@ -53,7 +53,7 @@ export class OwnCluster {
   }
 
   /** Gives a machine the images that this computer's own start with, without SSH, which takes a minute for all. */
-  async giveImages(number: number): Promise<void> {
+  async seedImages(number: number): Promise<void> {
     const { store, images } = readLocalSetUp();
     const format = '{{range .Mounts}}{{if eq .Destination "/var/lib/docker"}}{{.Name}} {{.Source}}{{end}}{{end}}';
     const mount = await docker("inspect", "--format", format, this.machines.name(number));
@@ -64,7 +64,7 @@ export class OwnCluster {
     );
   }
 
-  async door(): Promise<FrontDoor> {
+  async frontDoor(): Promise<FrontDoor> {
     return new FrontDoor(await outputs(this.stack));
   }
 

@@ -1,32 +1,32 @@
 import { expect } from "vitest";
-import { runningOf, type Seen } from "./engine";
+import { type ContainerStart, runningContainers } from "./engine";
 import { stack } from "./environment";
 import type { LocalCluster } from "./local";
 import { onMachine } from "./machine";
-import { expected, until } from "./until";
+import { ensure, until } from "./until";
 
 /** Ids of the active agents, by their slaves' addresses. */
 export async function agentIds(cluster: LocalCluster): Promise<Record<string, string>> {
-  const { slaves } = await cluster.door.mesos<{ slaves: { id: string; hostname: string; active: boolean }[] }>(
+  const { slaves } = await cluster.frontDoor.mesos<{ slaves: { id: string; hostname: string; active: boolean }[] }>(
     "/slaves",
   );
   return Object.fromEntries(slaves.filter(({ active }) => active).map(({ id, hostname }) => [hostname, id]));
 }
 
 /** The machine that runs again is the one from before: same container, same address. */
-export async function isBack(
+export async function expectRestarted(
   cluster: LocalCluster,
-  before: Record<string, Seen>,
+  before: Record<string, ContainerStart>,
   hostname: string,
-  limitSeconds: number,
+  timeoutSeconds: number,
 ): Promise<void> {
-  const now = (await runningOf(stack))[hostname];
+  const now = (await runningContainers(stack))[hostname];
   expect(now?.id).toBe(before[hostname]?.id);
   expect(now?.startedAt).not.toBe(before[hostname]?.startedAt);
   const { address } = cluster.machine(hostname);
-  await until(`${hostname} to have its address`, limitSeconds, async () => {
+  await until(`${hostname} to have its address`, timeoutSeconds, async () => {
     const addresses = await onMachine(stack, cluster.outputs, hostname, "hostname -I");
-    expected(addresses.split(" ").includes(address), addresses);
+    ensure(addresses.split(" ").includes(address), addresses);
     return true;
   });
 }

@@ -1,14 +1,14 @@
-import { pulumi, type Ran, succeeded } from "./cli";
+import { type CommandResult, pulumi, succeeded } from "./cli";
 import { stack } from "./environment";
 import type { LocalCluster } from "./local";
 
 /** Sets the number of slaves for the next update. */
-export function setSlaves(count: number): Promise<Ran> {
+export function setSlaves(count: number): Promise<CommandResult> {
   return succeeded(pulumi(["config", "set", "slaves", "-s", stack, "--", String(count)]));
 }
 
 /** Addresses of the agents that may be given tasks. */
-export async function registeredSlaves({ door }: LocalCluster): Promise<string[]> {
+export async function registeredSlaves({ frontDoor: door }: LocalCluster): Promise<string[]> {
   const { slaves } = await door.mesos<{ slaves: { hostname: string; active: boolean }[] }>("/slaves");
   return slaves
     .filter(({ active }) => active)

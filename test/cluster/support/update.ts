@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type Ran, succeeded } from "./cli";
+import { type CommandResult, succeeded } from "./cli";
 
 /** " +-  docker:index:Container zookeeper-ops100 replaced (3s)" */
 const done = /^ *[+~-]{1,2} +(?:docker:index|pulumi:providers):(\w+) (\S+) ([a-z ]+) \(/gm;
@@ -16,7 +16,11 @@ export function changesIn(output: string): string[] {
  * Waits for the end of an update that must succeed, and prints what it replaced.
  * @param log the file that has what Pulumi printed; default: the output has it
  */
-export async function updated(what: string, running: Promise<Ran>, log?: string): Promise<Ran & { changes: string[] }> {
+export async function updated(
+  what: string,
+  running: Promise<CommandResult>,
+  log?: string,
+): Promise<CommandResult & { changes: string[] }> {
   const ran = await succeeded(running);
   const changes = changesIn(log ? readFileSync(log, "utf8") : ran.output);
   const replaced = changes.filter((change) => /^(replaced|created replacement|deleted original) /.test(change));

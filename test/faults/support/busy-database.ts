@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import type { App } from "@drover/lib/marathon/types";
 import { readLocalSetUp } from "../../../components/local-setup";
 import { docker } from "../../cluster/support/engine";
-import { expected, until } from "../../cluster/support/until";
+import { ensure, until } from "../../cluster/support/until";
 import type { Cluster } from "./cluster";
 
 /** The app, its volume, and the label of its containers. */
@@ -78,7 +78,7 @@ export class BusyDatabase {
       unreachableStrategy: { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 },
       healthChecks: [{ protocol: "TCP", portIndex: 1, gracePeriodSeconds: 120, intervalSeconds: 2, timeoutSeconds: 1 }],
     };
-    await this.cluster.door.marathon(`${path}?partialUpdate=false`, { method: "PUT", body, limitSeconds: 60 });
+    await this.cluster.door.marathon(`${path}?partialUpdate=false`, { method: "PUT", body, timeoutSeconds: 60 });
   }
 
   /** Creates the table and starts the clients. They run on the host, so they outlive every slave. */
@@ -114,7 +114,7 @@ export class BusyDatabase {
   async recovered(replaced?: string): Promise<Placement> {
     await until("a healthy database", recoverySeconds, async () => {
       const placement = await this.placement();
-      expected(placement.task !== replaced, "the old task still runs");
+      ensure(placement.task !== replaced, "the old task still runs");
       return true;
     });
     const before = (await this.acknowledged()).length;
@@ -123,7 +123,7 @@ export class BusyDatabase {
   }
 
   async killTask(task: string): Promise<void> {
-    await this.cluster.door.marathon(`${path}/tasks/${task}`, { method: "DELETE", limitSeconds: 120 });
+    await this.cluster.door.marathon(`${path}/tasks/${task}`, { method: "DELETE", timeoutSeconds: 120 });
   }
 
   async failHealthCheck(slave: string): Promise<void> {
@@ -133,7 +133,7 @@ export class BusyDatabase {
   /** Removes the clients, the app and its volume. */
   async remove(): Promise<void> {
     for (const id of this.clients) await docker("rm", "--force", id);
-    await this.cluster.door.ask("marathon", `${path}?force=true`, { method: "DELETE", password: true });
+    await this.cluster.door.request("marathon", `${path}?force=true`, { method: "DELETE", password: true });
     const slaves = this.cluster.names("slave");
     const exited = `test -z "${container}"; docker ps -aq --filter label=${databaseName} | xargs -r docker rm`;
     for (const slave of slaves) await until("the database to exit", 120, () => this.cluster.on(slave, exited));

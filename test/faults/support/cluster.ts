@@ -7,7 +7,7 @@ import { docker } from "../../cluster/support/engine";
 import { stack as testStack } from "../../cluster/support/environment";
 import { FrontDoor } from "../../cluster/support/front-door";
 import { fourLetterWord } from "../../cluster/support/machine";
-import { expected, until } from "../../cluster/support/until";
+import { ensure, until } from "../../cluster/support/until";
 
 /** The environment whose cluster is hurt: three core machines and two slaves or more, in Docker. */
 export const stack = process.env.DROVER_FAULTS_STACK ?? testStack;
@@ -34,7 +34,7 @@ export class Cluster {
   ) {}
 
   static async running(): Promise<Cluster> {
-    if (!(await stackExists(stack))) await succeeded(npm("up", [stack], { limitSeconds: 900 }));
+    if (!(await stackExists(stack))) await succeeded(npm("up", [stack], { timeoutSeconds: 900 }));
     const values = await outputs(stack);
     return new Cluster(values, new FrontDoor(values));
   }
@@ -81,7 +81,7 @@ export class Cluster {
     };
     await until("all masters to name the same leader", 20, async () => {
       const named = await Promise.all(this.names("core").map(leaderAt));
-      expected(named[0] !== null && new Set(named).size === 1, named);
+      ensure(named[0] !== null && new Set(named).size === 1, named);
       return true;
     });
   }
@@ -98,7 +98,7 @@ export class Cluster {
   /** The machine whose instance leads. @throws Error while none does */
   async leader(service: Led): Promise<string> {
     const { path, leader } = questions[service];
-    const { status, body } = await this.door.ask(service, path, { password: true, limitSeconds: 3 });
+    const { status, body } = await this.door.request(service, path, { password: true, timeoutSeconds: 3 });
     const address = status === 200 ? leader(JSON.parse(body)) : undefined;
     if (!address) throw new Error(`${service} has no leader: ${status} ${body.slice(0, 200)}`);
     return this.hostnameOf(address.replace(/:\d+$/, ""));

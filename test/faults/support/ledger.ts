@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { App } from "@drover/lib/marathon/types";
 import { root } from "../../../cli/host/paths";
 import type { Outputs } from "../../../cli/pulumi/stack";
-import { expected, until } from "../../cluster/support/until";
+import { ensure, until } from "../../cluster/support/until";
 import type { Cluster } from "./cluster";
 
 /** Ports of the slaves' own proxies. */
@@ -41,7 +41,7 @@ export class Ledger {
   /** The ledger of a cluster, which stays from one test file to the next. */
   static async open(cluster: Cluster): Promise<Ledger> {
     const ledger = new Ledger(cluster);
-    const { status } = await cluster.door.ask("marathon", `/v2/apps/${Ledger.app}`, { password: true });
+    const { status } = await cluster.door.request("marathon", `/v2/apps/${Ledger.app}`, { password: true });
     if (status === 404) await ledger.make();
     return ledger;
   }
@@ -76,12 +76,12 @@ export class Ledger {
       },
     });
     await until("a row written through the front door", 90, async () => {
-      const { status } = await door.ask(Ledger.app, "/rows/first");
-      expected(status === 200, `status ${status}`);
+      const { status } = await door.request(Ledger.app, "/rows/first");
+      ensure(status === 200, `status ${status}`);
       return true;
     });
     const schedule = { name: "ledger", schedule: "R//PT5S", command: job, cpus: 0.05, mem: 32, disk: 1 };
-    await door.ask("chronos", "/v1/scheduler/iso8601", { method: "POST", body: schedule, password: true });
+    await door.request("chronos", "/v1/scheduler/iso8601", { method: "POST", body: schedule, password: true });
   }
 
   /** Has the instances on two slaves: after a fault both may be on the one that was left. */
@@ -91,7 +91,7 @@ export class Ledger {
     await until("healthy instances on two slaves", 120, async () => {
       const { app } = await door.marathon<{ app: App }>(path);
       const [one, other, ...more] = app.tasks ?? [];
-      expected(app.tasksHealthy === 2 && more.length === 0, `${app.tasksHealthy} are healthy`);
+      ensure(app.tasksHealthy === 2 && more.length === 0, `${app.tasksHealthy} are healthy`);
       if (one?.host !== other?.host) return true;
       await door.marathon(`${path}/tasks/${one?.id}`, { method: "DELETE" });
       return undefined;

@@ -10,7 +10,7 @@ import { until } from "../../cluster/support/until";
 import { type Cluster, stack } from "./cluster";
 import { killedAt } from "./killed";
 
-const limit = { limitSeconds: 900 };
+const limit = { timeoutSeconds: 900 };
 const app = "/v2/apps/sealed-by-hand?force=true";
 
 /** What the password and the SSH key of one time get from the cluster as it is now. */
@@ -18,7 +18,7 @@ async function answersTo({ credentials, ssh }: Outputs, now: Outputs) {
   const status = (name: string, path: string, login: Login) =>
     until(name, 60, async () => {
       const door = new FrontDoor({ ...now, credentials: { ...credentials, ...login } });
-      const answer = await door.ask(name, path, { password: true });
+      const answer = await door.request(name, path, { password: true });
       return [200, 401].includes(answer.status) ? answer.status : undefined;
     });
   const logins = now.machines.map((machine) =>
@@ -72,7 +72,7 @@ export async function rotateAll(cluster: Cluster): Promise<void> {
   const now = await take(3, cluster);
   expect(await answersTo(old, now)).toEqual({ ssh: ["refused"], door: 401, registry: 401 });
   expect(now.caCertificate).not.toContain(old.caCertificate);
-  await expect(new FrontDoor(old).ask("marathon", "/ping")).rejects.toThrow(/certificate/);
+  await expect(new FrontDoor(old).request("marathon", "/ping")).rejects.toThrow(/certificate/);
   await expect(deploy(oldSeal)).rejects.toThrow("answered 422");
   await cluster.door.marathon(app, { method: "DELETE" });
 }

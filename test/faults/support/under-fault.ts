@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, TestRunner } from "vitest";
 import { outputs } from "../../../cli/pulumi/stack";
-import { expected, until } from "../../cluster/support/until";
+import { ensure, until } from "../../cluster/support/until";
 import { Cluster, led, stack } from "./cluster";
 import { Ledger } from "./ledger";
 import { Watch } from "./watch";
@@ -10,7 +10,7 @@ export interface Fault {
   /** Does it, and undoes it. */
   happens: (cluster: Cluster, untilWell: () => Promise<unknown>) => Promise<unknown>;
   /** How long all may take to be well again, in seconds. Default 120. */
-  limitSeconds?: number;
+  timeoutSeconds?: number;
   /** Target for the time without a leader, in seconds. The report marks a miss; the test passes. Default 40. */
   leaderlessSeconds?: number;
   /** Pages that may fail, since they are inside a machine when it goes. Default none. */
@@ -26,21 +26,21 @@ const tellEveryMs = 15_000;
 const lookEveryMs = 1_000;
 
 /** Waits until the product itself finds nothing wrong, a row is written, the job has run and no task is doubled. @returns the tasks' containers */
-async function isWell(cluster: Cluster, watch: Watch, ledger: Ledger, limitSeconds: number): Promise<string[]> {
+async function isWell(cluster: Cluster, watch: Watch, ledger: Ledger, timeoutSeconds: number): Promise<string[]> {
   const rows = watch.acknowledged.length;
   const runs = (await ledger.ids("runs").catch(() => [])).length;
   const values = await outputs(stack);
   const look = async () => {
-    expected(watch.acknowledged.length > rows, "no row was written");
-    expected((await ledger.ids("runs")).length > runs, "the job has not run");
+    ensure(watch.acknowledged.length > rows, "no row was written");
+    ensure((await ledger.ids("runs")).length > runs, "the job has not run");
     const wrong = await cluster.troubles(values);
-    expected(wrong === "", wrong);
+    ensure(wrong === "", wrong);
     const containers = await ledger.containers(values);
-    expected(containers.length === 3, `two instances and a database have ${containers.length} containers`);
+    ensure(containers.length === 3, `two instances and a database have ${containers.length} containers`);
     return containers;
   };
   let told = Date.now();
-  return until("all to be well", limitSeconds, () =>
+  return until("all to be well", timeoutSeconds, () =>
     look().catch(async (error: Error) => {
       if (Date.now() - told > tellEveryMs) {
         told = Date.now();
@@ -57,17 +57,17 @@ const doubled = (ids: readonly string[]) => ids.filter((id, i) => ids.indexOf(id
 
 /** Has a fault happen under load, looks for what was lost or done twice, and writes down what it has cost. */
 export async function underFault(fault: Fault): Promise<void> {
-  const { happens, limitSeconds = 120, leaderlessSeconds = 40, lostPages = 0 } = fault;
+  const { happens, timeoutSeconds = 120, leaderlessSeconds = 40, lostPages = 0 } = fault;
   const cluster = await Cluster.running();
   const ledger = await Ledger.open(cluster);
   await until("a cluster without troubles", 180, async () => {
     const wrong = await cluster.troubles();
-    expected(wrong === "", wrong);
+    ensure(wrong === "", wrong);
     return true;
   });
   await ledger.spread();
   const watch = new Watch(cluster);
-  const untilWell = () => isWell(cluster, watch, ledger, limitSeconds);
+  const untilWell = () => isWell(cluster, watch, ledger, timeoutSeconds);
   let recoverySeconds: number;
   try {
     const before = await untilWell();
@@ -89,7 +89,7 @@ export async function underFault(fault: Fault): Promise<void> {
   const cost = {
     ...{ recoverySeconds, leaderlessSeconds: led.map((service) => leaderless[service]), rows: acknowledged.length },
     targetSeconds: leaderlessSeconds,
-    pages: { asked: pages.asked, failed: pages.failures.length, slowestMs: pages.slowestMs },
+    pages: { asked: pages.requests, failed: pages.failures.length, slowestMs: pages.slowestMs },
   };
   console.log(JSON.stringify(cost), ...pages.failures.slice(0, 3));
   const test = TestRunner.getCurrentTest();

@@ -3,7 +3,7 @@ import { Load } from "../../cluster/support/load";
 import { type Cluster, type Led, led } from "./cluster";
 import { Ledger } from "./ledger";
 
-const limitSeconds = 3_600;
+const timeoutSeconds = 3_600;
 const writeEveryMs = 300;
 const defineEveryMs = 5_000;
 const askEveryMs = 500;
@@ -25,7 +25,7 @@ export class Watch {
   private readonly running: Promise<unknown>;
 
   constructor(private readonly cluster: Cluster) {
-    this.pages = new Load({ ask: (...question) => cluster.door.ask(...question) }, Ledger.app, limitSeconds);
+    this.pages = new Load({ request: (...question) => cluster.door.request(...question) }, Ledger.app, timeoutSeconds);
     this.running = Promise.all([this.write(), this.define(), ...led.map((service) => this.ask(service))]);
   }
 
@@ -33,7 +33,7 @@ export class Watch {
     const name = Date.now().toString(36);
     for (let i = 0; !this.isOver; i++) {
       const row = `${name}-${i}`;
-      const answer = await this.cluster.door.ask(Ledger.app, `/rows/${row}`).catch(() => undefined);
+      const answer = await this.cluster.door.request(Ledger.app, `/rows/${row}`).catch(() => undefined);
       if (answer?.status === 200) this.acknowledged.push(row);
       await delay(writeEveryMs);
     }
@@ -41,7 +41,7 @@ export class Watch {
 
   private async define(): Promise<void> {
     const post = (service: Led, path: string, body: object) =>
-      this.cluster.door.ask(service, path, { method: "POST", body, password: true, limitSeconds: 3 }).then(
+      this.cluster.door.request(service, path, { method: "POST", body, password: true, timeoutSeconds: 3 }).then(
         ({ status }) => status < 300,
         () => false,
       );
@@ -59,12 +59,12 @@ export class Watch {
   async lostDefinitions(): Promise<string[]> {
     const { door } = this.cluster;
     const { apps } = await door.marathon<{ apps: { id: string }[] }>("/v2/apps");
-    const { body } = await door.ask("chronos", "/v1/scheduler/jobs", { password: true });
+    const { body } = await door.request("chronos", "/v1/scheduler/jobs", { password: true });
     const jobs = (JSON.parse(body) as { name: string }[]).map(({ name }) => name);
     const remove = { method: "DELETE", password: true };
-    await door.ask("marathon", `/v2/groups/${idleMark}?force=true`, remove);
+    await door.request("marathon", `/v2/groups/${idleMark}?force=true`, remove);
     for (const job of jobs.filter((name) => name.startsWith(idleMark))) {
-      await door.ask("chronos", `/v1/scheduler/job/${job}`, remove);
+      await door.request("chronos", `/v1/scheduler/job/${job}`, remove);
     }
     const there = new Set([...apps.map(({ id }) => id), ...jobs]);
     return [...this.defined.apps, ...this.defined.jobs].filter((name) => !there.has(name));

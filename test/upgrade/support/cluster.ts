@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { exec } from "../../../cli/host/exec";
 import type { Outputs } from "../../../cli/pulumi/stack";
-import { docker, everythingOf } from "../../cluster/support/engine";
+import { docker, dockerObjectsOf } from "../../cluster/support/engine";
 import { FrontDoor } from "../../cluster/support/front-door";
 import { Checkout } from "./checkout";
 import type { Release } from "./releases";
@@ -32,7 +32,7 @@ export class UpgradeCluster {
 
   /** Prepares the checkout; {@link up} creates the cluster. */
   static async prepare(release: Release): Promise<UpgradeCluster> {
-    const existing = await everythingOf(stack);
+    const existing = await dockerObjectsOf(stack);
     if (existing.length > 0) {
       throw new Error(
         `a cluster named ${stack} already exists: ${existing.join(", ")}. Wait for the test that uses it, or remove these objects.`,
@@ -83,7 +83,7 @@ export class UpgradeCluster {
 
   /** Removes the cluster and the checkout without Drover's help, so that it works after a failed upgrade too. */
   async remove(): Promise<void> {
-    const objects = await everythingOf(stack);
+    const objects = await dockerObjectsOf(stack);
     const removeAll = async (kind: string, ...command: string[]) => {
       const names = objects.filter((line) => line.startsWith(`${kind} `)).map((line) => line.slice(kind.length + 1));
       if (names.length > 0) await exec("docker", [...command, ...names], { limitMs: 600_000 });

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { App } from "@drover/lib/marathon/types";
-import { expected, until } from "../../cluster/support/until";
+import { ensure, until } from "../../cluster/support/until";
 import { databasePort, job, pagePort, pages } from "../../faults/support/ledger";
 import { stack, type UpgradeCluster } from "./cluster";
 
@@ -54,7 +54,7 @@ async function declareApps(cluster: UpgradeCluster): Promise<void> {
 }
 
 async function deployApps({ door, checkout, release }: UpgradeCluster): Promise<void> {
-  const post = <T>(path: string, body: unknown) => door.marathon<T>(path, { method: "POST", body, limitSeconds: 60 });
+  const post = <T>(path: string, body: unknown) => door.marathon<T>(path, { method: "POST", body, timeoutSeconds: 60 });
   const example = async (name: string) => JSON.parse(await readFile(checkout.path("apps", name, "app.json"), "utf8"));
   const password = release.hasDeclaredApps
     ? (await post<{ source: string }>("/v2/secrets", { value: databasePassword })).source
@@ -99,7 +99,7 @@ async function addJobs(cluster: UpgradeCluster): Promise<void> {
 
 /** Calls Chronos below `/v1/scheduler`. @throws Error for a status of 300 or more */
 export async function chronos<T>({ door }: UpgradeCluster, method: string, path: string, body?: unknown): Promise<T> {
-  const answer = await door.ask("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
+  const answer = await door.request("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
   if (answer.status >= 300) throw new Error(`Chronos answered ${answer.status} to ${method} ${path}: ${answer.body}`);
   return (answer.body === "" ? undefined : JSON.parse(answer.body)) as T;
 }
@@ -121,13 +121,13 @@ export async function waitForApps({ door }: UpgradeCluster): Promise<void> {
     const { apps } = await door.marathon<{ apps: App[] }>("/v2/apps?embed=apps.counts");
     for (const [id, instances] of Object.entries(runningApps)) {
       const healthy = apps.find((app) => app.id === id)?.tasksHealthy;
-      expected(healthy === instances, `${id} has ${healthy} healthy tasks, not ${instances}`);
+      ensure(healthy === instances, `${id} has ${healthy} healthy tasks, not ${instances}`);
     }
     const deployments = await door.marathon<unknown[]>("/v2/deployments");
-    expected(deployments.length === 0, deployments);
+    ensure(deployments.length === 0, deployments);
     for (const name of ["demo-nginx", "ledger"]) {
-      const { status } = await door.ask(name, "/");
-      expected(status === 200, `${name} answers ${status}`);
+      const { status } = await door.request(name, "/");
+      ensure(status === 200, `${name} answers ${status}`);
     }
     return true;
   });
@@ -136,8 +136,8 @@ export async function waitForApps({ door }: UpgradeCluster): Promise<void> {
 /** Inserts a row through the load balancer, the ledger app and the database's service port. */
 export async function writeRow({ door }: UpgradeCluster, id: string): Promise<void> {
   await until(`the row ${id} to be accepted`, 120, async () => {
-    const { status } = await door.ask("ledger", `/rows/${id}`);
-    expected(status === 200, `status ${status}`);
+    const { status } = await door.request("ledger", `/rows/${id}`);
+    ensure(status === 200, `status ${status}`);
     return true;
   });
 }

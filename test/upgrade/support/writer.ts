@@ -18,7 +18,7 @@ export class Writer {
   private async run(door: FrontDoor): Promise<void> {
     for (let number = 0; !this.isStopped; number++) {
       const id = `row-${number}`;
-      const answer = await door.ask("ledger", `/rows/${id}`).catch(() => undefined);
+      const answer = await door.request("ledger", `/rows/${id}`).catch(() => undefined);
       if (answer?.status === 200) this.acknowledged.push(id);
       else this.rejected++;
       await delay(pauseMs);

@@ -24,6 +24,6 @@ export async function imageOf(cluster: Workloads, app: string): Promise<string> 
 export async function publish(cluster: Workloads, events: number, rate: number, service?: string): Promise<Published> {
   const env = service === undefined ? "" : `--env SERVICE_URL=${service} `;
   const load = `docker run --rm ${env}${await imageOf(cluster, "rabbitworker")} load ${events} --rate ${rate}`;
-  const ran = await succeeded(run("./drover", ["ssh", `${environment}/slave-000`, load], { limitSeconds: 300 }));
+  const ran = await succeeded(run("./drover", ["ssh", `${environment}/slave-000`, load], { timeoutSeconds: 300 }));
   return JSON.parse(ran.stdout);
 }

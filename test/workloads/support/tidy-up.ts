@@ -8,7 +8,7 @@ export async function setup(): Promise<() => Promise<void>> {
   const config = readFileSync(configFile(environment), "utf8");
   const wasThere = await stackExists(environment);
   return async () => {
-    if (!wasThere) await succeeded(npm("down", [environment, "--yes"], { limitSeconds: 600 }));
+    if (!wasThere) await succeeded(npm("down", [environment, "--yes"], { timeoutSeconds: 600 }));
     // Not after a `down` that has failed: the next one needs the file's salt.
     writeFileSync(configFile(environment), config);
   };

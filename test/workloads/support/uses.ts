@@ -1,4 +1,4 @@
-import { expected, until } from "../../cluster/support/until";
+import { ensure, until } from "../../cluster/support/until";
 import { drover, inApp, type Workloads } from "./workloads";
 
 /**
@@ -11,8 +11,8 @@ type Use = (cluster: Workloads, time: number) => Promise<void>;
 export const page =
   (name: string, text: string) =>
   async ({ door }: Workloads) => {
-    const { status, body } = await door.ask(name, "/");
-    expected(status === 200 && body.includes(text), `${status} ${body}`);
+    const { status, body } = await door.request(name, "/");
+    ensure(status === 200 && body.includes(text), `${status} ${body}`);
   };
 
 const psql = "PGPASSWORD=$(cat /var/lib/postgresql/data/password) psql -h postgis.marathon.mesos -p 10432 -U postgres";
@@ -24,13 +24,13 @@ const postgis: Use = async (_, time) => {
   await sql("CREATE TABLE IF NOT EXISTS places (time int PRIMARY KEY, at geometry)");
   await sql(`INSERT INTO places VALUES (${time}, ST_Point(${time}, 50)) ON CONFLICT DO NOTHING`);
   const found = await sql("SELECT count(*), ST_AsText(ST_Collect(at)) FROM places");
-  expected(Number.parseInt(found, 10) >= time && found.includes("|MULTIPOINT"), found);
+  ensure(Number.parseInt(found, 10) >= time && found.includes("|MULTIPOINT"), found);
 };
 
 /** An event gets to the service, and what nobody has taken from the broker yet is still there. */
 const messaging: Use = async (_, time) => {
   const { confirmed, missing } = JSON.parse(await inApp("rabbitworker", "load 10"));
-  expected(confirmed === 10 && missing === 0, { confirmed, missing });
+  ensure(confirmed === 10 && missing === 0, { confirmed, missing });
   const keep = `import broker
 channel = broker.open_queue(10)
 channel.confirm_delivery()
@@ -38,7 +38,7 @@ channel.queue_declare("kept", durable=True)
 channel.basic_publish("", "kept", b"x", broker.pika.BasicProperties(delivery_mode=2))
 print(channel.queue_declare("kept", passive=True).method.message_count)`;
   const kept = await inApp("rabbitworker", `cd /opt/rabbitworker && python3 -c '${keep}'`);
-  expected(Number(kept) >= time, `${kept} messages kept`);
+  ensure(Number(kept) >= time, `${kept} messages kept`);
 };
 
 const brokers = [1, 2, 3].map((id) => `broker-${id}.kafka.marathon.mesos:1092${id}`).join(",");
@@ -49,7 +49,7 @@ const kafka: Use = async (_, time) => {
   // All that there is, since each try that has failed may have written its message, too.
   const read = `${client("consumer")} --from-beginning --timeout-ms 15000`;
   const messages = (await inApp("kafka/broker-2", read)).split("\n");
-  for (let each = 1; each <= time; each++) expected(messages.includes(`message ${each}`), { lost: each, messages });
+  for (let each = 1; each <= time; each++) ensure(messages.includes(`message ${each}`), { lost: each, messages });
 };
 
 /** The miners find shares: that of a pool which has ended are gone with it. */
@@ -69,14 +69,14 @@ const jobs = ["shared-volume-usage", "nightly-script", "postgis-backup", "postgi
 /** Has every job run once more, with success. */
 export const runJobs = async ({ door }: Workloads) => {
   const successes = async (job: string) => {
-    const { body } = await door.ask("chronos", `/v1/scheduler/job/${job}`, { password: true });
+    const { body } = await door.request("chronos", `/v1/scheduler/job/${job}`, { password: true });
     return JSON.parse(body).successCount as number;
   };
   const before = await Promise.all(jobs.map(successes));
   for (const job of jobs.slice(0, -1)) await drover("run", job);
   await until("the jobs' ends", 60, async () => {
     const now = await Promise.all(jobs.map(successes));
-    expected(
+    ensure(
       now.every((count, i) => count > (before[i] ?? 0)),
       { jobs, before, now },
     );

@@ -2,7 +2,7 @@ import { initStack, type Outputs, outputs } from "../../../cli/pulumi/stack";
 import { pulumi, run, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
 import { FrontDoor } from "../../cluster/support/front-door";
-import { expected, until } from "../../cluster/support/until";
+import { ensure, until } from "../../cluster/support/until";
 
 /** The environment that runs every app of apps/. */
 export const environment = "workloads";
@@ -54,7 +54,7 @@ export class Workloads {
       const secretly = ["config", "set", "--secret", "--path", `drover:apps.${path}`, password, "-s", environment];
       await succeeded(pulumi(secretly));
     }
-    const { seconds } = await succeeded(run("./drover", ["up", environment], { limitSeconds: 1_100 }));
+    const { seconds } = await succeeded(run("./drover", ["up", environment], { timeoutSeconds: 1_100 }));
     console.log(`up ${environment}: ${seconds.toFixed(0)} s`);
     await onSlave(nightlyScript);
     return new Workloads(await outputs(environment));
@@ -75,13 +75,13 @@ export class Workloads {
   }
 
   /** Waits until every instance of every app is healthy, or runs where nobody checks it. */
-  async healthy(limitSeconds: number): Promise<App[]> {
-    return until("every app to be healthy", limitSeconds, async () => {
+  async healthy(timeoutSeconds: number): Promise<App[]> {
+    return until("every app to be healthy", timeoutSeconds, async () => {
       const apps = await this.apps();
       const missing = apps.filter(({ instances, healthChecks = [], tasksHealthy, tasksRunning, deployments }) => {
         return deployments.length > 0 || (healthChecks.length > 0 ? tasksHealthy : tasksRunning) !== instances;
       });
-      expected(missing.length === 0, missing.map(({ id }) => id).join(", "));
+      ensure(missing.length === 0, missing.map(({ id }) => id).join(", "));
       return apps;
     });
   }
@@ -99,7 +99,7 @@ export class Workloads {
   async hasSlaves(count: number): Promise<void> {
     await until(`${count} slaves`, 180, async () => {
       const { slaves } = await this.door.mesos<{ slaves: { active: boolean }[] }>("/slaves");
-      expected(slaves.filter(({ active }) => active).length === count, slaves);
+      ensure(slaves.filter(({ active }) => active).length === count, slaves);
       return true;
     });
   }
