@@ -3,7 +3,7 @@ import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
 
 /** Tells the user what a resource waits for, or, `lasting`, what the user has to know when all is over. */
-export type Progress = (text: string, lasting?: "lasting") => void;
+export type Progress = (text: string, lasting?: "warning") => void;
 
 /**
  * Status lines shown beside a resource while it is being made, and warnings that stay; the same text again is not said

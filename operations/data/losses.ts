@@ -98,7 +98,7 @@ export function describeLoss({ name, what }: DataLoss): string {
 }
 
 /** Why an update does not start. */
-export function refusal(stack: string, losses: readonly DataLoss[]): string {
+export function dataLossMessage(stack: string, losses: readonly DataLoss[]): string {
   const names = losses.map(({ name }) => name);
   return [
     `cannot update ${stack} without deleting data:`,

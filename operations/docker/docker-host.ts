@@ -8,8 +8,8 @@ import { classify, HostUnreachable } from "./unreachable";
 const NEWEST_API = "1.48";
 
 /** How long to wait for an engine's first answer, in milliseconds: briefly to learn whether it is there, patiently to make something on it. */
-export const CONNECT_LIMIT_MS = { brief: 6_000, patient: 15_000 };
-export type Patience = keyof typeof CONNECT_LIMIT_MS;
+export const CONNECT_TIMEOUT_MS = { short: 6_000, long: 15_000 };
+export type ConnectTimeout = keyof typeof CONNECT_TIMEOUT_MS;
 
 /** How long a machine that did not answer counts as unreachable for brief callers, in milliseconds. */
 const FAILURE_REMEMBERED_MS = 10_000;
@@ -43,14 +43,14 @@ export class DockerHost {
    * Runs `work` with a connection. When the connection breaks meanwhile, `work` runs once more on a fresh one, so it must be safe to repeat.
    * Throws HostUnreachable when the engine does not answer within the limit.
    */
-  async use<T>(patience: Patience, signal: AbortSignal, work: (connection: Connection) => Promise<T>): Promise<T> {
-    const connection = await this.connect(patience, signal);
+  async use<T>(timeout: ConnectTimeout, signal: AbortSignal, work: (connection: Connection) => Promise<T>): Promise<T> {
+    const connection = await this.connect(timeout, signal);
     try {
       return await work(connection);
     } catch (error) {
       if (!isBrokenConnection(error)) throw error;
       this.close();
-      return await work(await this.connect(patience, signal));
+      return await work(await this.connect(timeout, signal));
     }
   }
 
@@ -61,17 +61,17 @@ export class DockerHost {
     this.agent = this.newAgent();
   }
 
-  private async connect(patience: Patience, signal: AbortSignal): Promise<Connection> {
-    if (patience === "brief" && this.failure !== undefined && Date.now() < this.failure.until) throw this.failure.error;
+  private async connect(timeout: ConnectTimeout, signal: AbortSignal): Promise<Connection> {
+    if (timeout === "short" && this.failure !== undefined && Date.now() < this.failure.until) throw this.failure.error;
     for (;;) {
-      this.connection ??= this.attempt(CONNECT_LIMIT_MS[patience], signal);
+      this.connection ??= this.attempt(CONNECT_TIMEOUT_MS[timeout], signal);
       const pending = this.connection;
       try {
         return await pending;
       } catch (error) {
         if (this.connection === pending) this.close();
         // A patient caller asks again when it waited for an attempt that a brief caller had begun.
-        if (!(error instanceof HostUnreachable) || patience === "brief" || error.limitMs >= CONNECT_LIMIT_MS[patience])
+        if (!(error instanceof HostUnreachable) || timeout === "short" || error.limitMs >= CONNECT_TIMEOUT_MS[timeout])
           throw error;
       }
     }
@@ -86,7 +86,7 @@ export class DockerHost {
     let cause: Error | undefined;
     for (;;) {
       try {
-        const connection = await withLimit(this.negotiate(), started + CONNECT_LIMIT_MS.patient - Date.now(), signal);
+        const connection = await withLimit(this.negotiate(), started + CONNECT_TIMEOUT_MS.long - Date.now(), signal);
         this.failure = undefined;
         return connection;
       } catch (error) {
@@ -94,7 +94,7 @@ export class DockerHost {
         // An attempt that the limit cut short says nothing; the one before it may have.
         if (!(error instanceof LimitOver) || cause === undefined) cause = error as Error;
         const isSilent = cause instanceof LimitOver || cause.message.includes("timed out");
-        const waitMs = isSilent ? CONNECT_LIMIT_MS.patient : limitMs;
+        const waitMs = isSilent ? CONNECT_TIMEOUT_MS.long : limitMs;
         const failure = classify(cause, this.name, this.remote, waitMs);
         const isWrongKey = /host key verification failed/i.test(cause.message);
         if (!this.remote || isWrongKey || Date.now() + RETRY_PAUSE_MS >= started + waitMs) {

@@ -55,7 +55,7 @@ const ADVICE: [RegExp, (match: RegExpMatchArray) => string][] = [
 ];
 
 /** Says which thing on which host failed, what the engine answered, and what to do where that is known. */
-export function explain(what: string, host: string, error: unknown): Error {
+export function explainEngineError(what: string, host: string, error: unknown): Error {
   if (!isEngineError(error)) return error instanceof Error ? error : new Error(String(error));
   const message = engineMessage(error);
   for (const [pattern, advice] of ADVICE) {

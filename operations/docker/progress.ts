@@ -10,7 +10,7 @@ interface Message {
  * Reads the engine's account of a long piece of work to its end, one JSON message a line.
  * The answer's status says only that the work began; a failure comes as a message, and is thrown.
  */
-export async function follow<T extends Message>(
+export async function followProgress<T extends Message>(
   stream: NodeJS.ReadableStream,
   onMessage?: (message: T) => void,
 ): Promise<void> {

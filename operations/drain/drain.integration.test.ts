@@ -8,9 +8,9 @@ import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vi
 import type { MarathonProcess } from "../../services/marathon/test/marathon-process";
 import { TestCluster, webServer } from "../../services/marathon/test/test-cluster";
 import { drain } from "./drain";
-import { refuseToTakeLastSlave } from "./last-slave";
-import { giveUpLostAgents } from "./lost-agents";
+import { assertNotLastActiveSlave } from "./last-slave";
 import { MesosOperator } from "./mesos-operator";
+import { markUnreachableAgentsGone } from "./unreachable-agents";
 import { readVolumeInventory, volumesOnSlave } from "./volume-inventory";
 
 const core = [{ hostname: "ops100", address: "127.0.0.10" }];
@@ -89,9 +89,9 @@ test("in an upgrade a slave stays, and takes tasks again, when its app fails on 
   await marathon.call("POST", "/v2/apps", { id: "/picky", cmd, ...small, healthChecks });
   await marathon.settled();
   const before = await marathon.running("/picky");
-  await expect(refuseToTakeLastSlave(mesos, one, [two])).rejects.toThrow("`drover undrain slave-002` first");
+  await expect(assertNotLastActiveSlave(mesos, one, [two])).rejects.toThrow("`drover undrain slave-002` first");
   await mesos.reactivate(await idOf(two));
-  await refuseToTakeLastSlave(mesos, one, [two]);
+  await assertNotLastActiveSlave(mesos, one, [two]);
 
   const upgrade = drain({ cluster: workplace(), core, slave: one, timeoutSeconds: 4, isUpgrade: true }, () => {});
   await expect(upgrade).rejects.toThrow(/slave-001 was left as it is.*: picky has failed on 127.0.0.2/);
@@ -196,6 +196,6 @@ test("when Mesos has given that slave up and lists it no more, its app with a vo
   await expect.poll(states, { timeout: 60_000 }).toEqual(["TASK_UNREACHABLE"]);
   expect((await drainIt(one, 600)).drained).toBeUndefined();
   expect(await volumesOn(one)).toMatchObject([dbVolume]);
-  await giveUpLostAgents(client, mesos, one);
+  await markUnreachableAgentsGone(client, mesos, one);
   await expect.poll(states).toEqual([]);
 }, 70_000);

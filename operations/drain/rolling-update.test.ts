@@ -29,7 +29,7 @@ const comesBack = ({ hostname, address }: Slave) => agents.set(address, `${hostn
 function ask(rolling: RollingUpdate, ...asking: Slave[]): Promise<unknown>[] {
   return asking.map((slave) =>
     rolling
-      .turn(slave, look, () => {})
+      .waitForTurn(slave, look, () => {})
       .then(
         () => {
           gone.push(slave.hostname);
@@ -107,7 +107,7 @@ it("nobody waits for the return of a slave that stays after all", async () => {
   const rolling = update(1);
   const [, second] = ask(rolling, zero, one);
   await seconds(5);
-  rolling.endAt(zero);
+  rolling.abortAt(zero);
   await seconds(5);
   expect(await second).toBe("slave-001 was left as it is: the update ends at slave-000");
 });

@@ -27,7 +27,7 @@ export function rollingPlan(environment: Environment): RollingPlan {
 export type ActiveAgents = ReadonlyMap<string, string>;
 
 /** What a slave that waits its turn asks about the others. */
-export interface Looks {
+export interface SlaveProbes {
   agents(): Promise<ActiveAgents>;
   /** Whether its proxy answers, without which tasks there reach no other app. */
   serves(slave: Member): Promise<boolean>;
@@ -51,12 +51,12 @@ export class RollingUpdate {
   }
 
   /** True for a slave that has had its turn. */
-  hasLetGo({ address }: Member): boolean {
+  hasHadTurn({ address }: Member): boolean {
     return this.left.has(address);
   }
 
   /** A slave stays after all, so the update fails: those that wait their turn stop at once. */
-  endAt({ hostname }: Member): void {
+  abortAt({ hostname }: Member): void {
     this.failedAt ??= hostname;
   }
 
@@ -64,7 +64,7 @@ export class RollingUpdate {
    * Waits until a slave may go. One that is broken goes at once, and so before those that ask with it: they look twice.
    * @throws Error when one before it has not come back, so that a broken change costs no more than `maxUnavailable`
    */
-  async turn(slave: Member, looks: Looks, tell: Progress): Promise<void> {
+  async waitForTurn(slave: Member, looks: SlaveProbes, tell: Progress): Promise<void> {
     const { maxUnavailable, timeoutSeconds } = this.plan;
     let awaited = "";
     let sinceMs = Date.now();
@@ -92,7 +92,7 @@ export class RollingUpdate {
     }
   }
 
-  private async look(looks: Looks): Promise<ActiveAgents> {
+  private async look(looks: SlaveProbes): Promise<ActiveAgents> {
     const agents = await looks.agents();
     await Promise.all(
       this.plan.slaves.map(async (slave) => {

@@ -3,10 +3,10 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { connect, createServer } from "node:tls";
 import { expect, it } from "vitest";
-import { issueServerCertificate, makeAuthority } from "./certificates";
+import { createCertificateAuthority, issueServerCertificate } from "./certificates";
 
 it("makes a certificate that TLS accepts for the domain and its names, and for nothing else", async () => {
-  const authority = await makeAuthority("a, strange=name");
+  const authority = await createCertificateAuthority("a, strange=name");
   const server = await issueServerCertificate(authority, "drover.localhost");
   const certificate = new X509Certificate(server.serverCertificate);
   expect(certificate.verify(new X509Certificate(authority.caCertificate).publicKey)).toBe(true);
@@ -29,7 +29,7 @@ it("makes a certificate that TLS accepts for the domain and its names, and for n
 });
 
 it("gives a new certificate under the same authority when it is issued again", async () => {
-  const authority = await makeAuthority("cluster");
+  const authority = await createCertificateAuthority("cluster");
   const [first, second] = await Promise.all(
     ["a.test", "b.test"].map((domain) => issueServerCertificate(authority, domain)),
   );

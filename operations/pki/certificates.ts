@@ -3,7 +3,7 @@ import { webcrypto } from "node:crypto";
 import * as x509 from "@peculiar/x509";
 
 /** The cluster's certificate authority, PEM. */
-export interface Authority {
+export interface CertificateAuthority {
   caCertificate: string;
   /** PKCS #8. */
   caKey: string;
@@ -48,7 +48,7 @@ function nameValue(text: string): string {
 }
 
 /** Makes a certificate authority for one cluster. */
-export async function makeAuthority(cluster: string): Promise<Authority> {
+export async function createCertificateAuthority(cluster: string): Promise<CertificateAuthority> {
   const keys = await webcrypto.subtle.generateKey(curve, true, ["sign", "verify"]);
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
@@ -76,7 +76,7 @@ export interface Issued {
 
 /** Issues a certificate. It ends with the authority at the latest. */
 async function issue(
-  authority: Authority,
+  authority: CertificateAuthority,
   commonName: string,
   usages: x509.ExtendedKeyUsage[],
   { days, names }: { days: number; names: string[] },
@@ -111,7 +111,10 @@ async function issue(
 }
 
 /** Issues a certificate for `domain` and every name directly below it. */
-export async function issueServerCertificate(authority: Authority, domain: string): Promise<ServerCertificate> {
+export async function issueServerCertificate(
+  authority: CertificateAuthority,
+  domain: string,
+): Promise<ServerCertificate> {
   const usages = [x509.ExtendedKeyUsage.serverAuth];
   const issued = await issue(authority, domain, usages, { days: serverDays, names: [domain, `*.${domain}`] });
   return {
@@ -125,7 +128,7 @@ export async function issueServerCertificate(authority: Authority, domain: strin
  * Issues a certificate by which members of the cluster know each other.
  * @param name of the member: its host name where it has one
  */
-export function issueMemberCertificate(authority: Authority, name: string): Promise<Issued> {
+export function issueMemberCertificate(authority: CertificateAuthority, name: string): Promise<Issued> {
   const usages = [x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth];
   return issue(authority, name, usages, { days: memberDays, names: [name] });
 }

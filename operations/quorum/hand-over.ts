@@ -1,7 +1,7 @@
 import type { Progress } from "../progress";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
-import { obstacles } from "./obstacles";
+import { quorumProblems } from "./health";
 import { waitUntilStable } from "./stability";
 import { copy, type Store, start, stop, stores } from "./stores";
 
@@ -17,9 +17,9 @@ export interface Ensemble {
 }
 
 /** Starts what a hand-over has stopped, and waits until all members are in step. */
-export async function settle(ensemble: Ensemble, tell: Progress): Promise<void> {
+export async function startEnsemble(ensemble: Ensemble, tell: Progress): Promise<void> {
   await start(ensemble.core, ensemble.restart);
-  await waitUntilStable(() => obstacles(ensemble), ensemble.timeoutSeconds * 1000, tell);
+  await waitUntilStable(() => quorumProblems(ensemble), ensemble.timeoutSeconds * 1000, tell);
 }
 
 /**
@@ -50,7 +50,7 @@ async function freeze(store: Store, { core, timeoutSeconds }: Ensemble, tell: Pr
  */
 export async function handOver(former: Ensemble, next: readonly SshTarget[], tell: Progress): Promise<void> {
   const size = former.core.length;
-  await settle(former, (wrong) => tell(`the core keeps its size until all of it is healthy: ${wrong}`)).catch(
+  await startEnsemble(former, (wrong) => tell(`the core keeps its size until all of it is healthy: ${wrong}`)).catch(
     (error: Error) => {
       throw new Error(
         `the core changes its size only while all of it is healthy, since a member that is missed could come back with another majority: ${error.message}. Mend that, or put drover:core back to ${size}, and run the update again`,
@@ -67,7 +67,7 @@ export async function handOver(former: Ensemble, next: readonly SshTarget[], tel
       }
     }
   } catch (error) {
-    await start(former.core, former.restart).catch((other: Error) => tell(other.message, "lasting"));
+    await start(former.core, former.restart).catch((other: Error) => tell(other.message, "warning"));
     throw new Error(`the core stays one of ${size}: ${(error as Error).message}. Run the update again`);
   }
 }

@@ -47,7 +47,7 @@ async function asRoot(machine: SshTarget, script: string, input?: PassThrough, o
 }
 
 /** How many members the container on a machine is set up for; undefined when there is none. */
-export async function sizeOn(machine: SshTarget, { name, sizeIn }: Store): Promise<number | undefined> {
+export async function configuredSize(machine: SshTarget, { name, sizeIn }: Store): Promise<number | undefined> {
   const variables = await asRoot(
     machine,
     `id=$(docker ps -aq -f 'name=^${name}$')
@@ -71,7 +71,7 @@ export async function stop(machines: readonly SshTarget[], { name }: Store): Pro
  */
 export async function start(core: readonly SshTarget[], restart: string): Promise<void> {
   const startOne = async (machine: SshTarget, store: Store) => {
-    if ((await sizeOn(machine, store)) !== core.length) {
+    if ((await configuredSize(machine, store)) !== core.length) {
       throw new Error(`${store.name} on ${machine.hostname} is not set up as one of ${core.length} yet`);
     }
     await asRoot(machine, `docker update --restart=${restart} ${store.name}; docker start ${store.name}`);
@@ -94,3 +94,6 @@ export async function copy(folder: string, from: SshTarget, to: SshTarget): Prom
     `find ${fresh} -exec sync {} +; mv ${folder} ${former}; mv ${fresh} ${folder}; sync ${folder}/..; rm -rf ${former}`,
   );
 }
+
+/** A core machine that has this file erases its data disk when it is deleted, so its replacement starts empty. */
+export const eraseMarkerFile = "/disk/ssd/come-back-empty";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { slaveProxiesAnswer, slavesRegistered } from "./checks";
+import { checkSlaveProxies, slavesRegistered } from "./checks";
 
 /** A machine's port 5050 or 80, which answers what it is told to. */
 async function serve(answer: () => { status: number; body?: unknown }): Promise<number> {
@@ -27,7 +27,7 @@ it("a slave that is registered and whose proxy is dead is named, also one that A
   const leader = { hostname: "ops100", address: "10.0.0.10" };
   const found = await slavesRegistered(dial, leader, [{ hostname: "slave-000", address: "10.0.0.20" }], 2);
   expect(found.map(({ hostname }) => hostname)).toEqual(["slave-000", "10.0.0.21"]);
-  await expect(slaveProxiesAnswer(dial, found)).rejects.toThrow("the proxy on 10.0.0.21 does not serve: ");
+  await expect(checkSlaveProxies(dial, found)).rejects.toThrow("the proxy on 10.0.0.21 does not serve: ");
   ports["10.0.0.21"] = proxy;
-  await slaveProxiesAnswer(dial, found);
+  await checkSlaveProxies(dial, found);
 });

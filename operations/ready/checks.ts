@@ -13,7 +13,7 @@ export interface Member {
 }
 
 /** Thrown while something is not as it must be yet. */
-export class NotYet extends Error {
+export class NotReadyError extends Error {
   constructor(
     message: string,
     /** The machine it is about, when there is one. */
@@ -29,7 +29,7 @@ export class NotYet extends Error {
 const questionLimitMs = 3_000;
 
 /** @throws Error that names `what` when the work takes longer than it may, by default than one question may */
-export function within<T>(what: string, work: Promise<T>, limitMs = questionLimitMs): Promise<T> {
+export function withTimeout<T>(what: string, work: Promise<T>, limitMs = questionLimitMs): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error(`${what}: no answer in ${limitMs / 1000} s`)), limitMs);
@@ -57,8 +57,8 @@ function ask(stream: Duplex, question: Buffer | string, enough: (got: Buffer) =>
 
 /** What a member of ZooKeeper is: `leader`, `follower`, or `standalone`. @throws Error when it serves nobody */
 export async function zooKeeperMode(dial: Dial, { hostname, address }: Member): Promise<string> {
-  const stream = await within(hostname, dial(address, zooKeeperPort));
-  const answer = await within(
+  const stream = await withTimeout(hostname, dial(address, zooKeeperPort));
+  const answer = await withTimeout(
     hostname,
     ask(stream, "srvr", () => false),
   );
@@ -72,7 +72,7 @@ export async function zooKeeperQuorum(dial: Dial, core: readonly Member[]): Prom
   await Promise.all(
     core.map((member) =>
       zooKeeperMode(dial, member).catch((error: Error) => {
-        throw new NotYet(`ZooKeeper on ${member.hostname}: ${error.message}`, member.hostname, "zookeeper");
+        throw new NotReadyError(`ZooKeeper on ${member.hostname}: ${error.message}`, member.hostname, "zookeeper");
       }),
     ),
   );
@@ -91,7 +91,7 @@ export async function electedMaster(dial: Dial, core: readonly Member[]): Promis
       problems.push(`${member.hostname}: ${(error as Error).message}`);
     }
   }
-  throw new NotYet(`no elected Mesos master (${problems.join("; ")})`, core[0]?.hostname, "mesos-master");
+  throw new NotReadyError(`no elected Mesos master (${problems.join("; ")})`, core[0]?.hostname, "mesos-master");
 }
 
 /**
@@ -106,7 +106,7 @@ export async function slavesRegistered(
 ): Promise<Member[]> {
   const { status, body } = await get(dial, leader.address, mesosMasterPort, "/slaves", questionLimitMs);
   if (status !== 200)
-    throw new NotYet(`Mesos on ${leader.hostname} answers ${status}`, leader.hostname, "mesos-master");
+    throw new NotReadyError(`Mesos on ${leader.hostname} answers ${status}`, leader.hostname, "mesos-master");
   const answer = JSON.parse(body) as { slaves: { hostname: string; active: boolean; deactivated?: boolean }[] };
   // One that was drained for maintenance is there, and keeps nobody waiting.
   const there = answer.slaves.filter(({ active, deactivated }) => active || deactivated);
@@ -115,24 +115,24 @@ export async function slavesRegistered(
   const missing = slaves.filter(({ address }) => !active.has(address)).map(({ hostname }) => hostname);
   if (missing.length > 0) {
     const shown = missing.slice(0, 5).join(", ") + (missing.length > 5 ? `, … ${missing.length} in all` : "");
-    throw new NotYet(`slaves not registered yet: ${shown}`, missing[0], "mesos-agent");
+    throw new NotReadyError(`slaves not registered yet: ${shown}`, missing[0], "mesos-agent");
   }
   if (active.size < wanted) {
     const log = "mesos-master";
-    throw new NotYet(`${active.size} of ${wanted} slaves are registered`, leader.hostname, log);
+    throw new NotReadyError(`${active.size} of ${wanted} slaves are registered`, leader.hostname, log);
   }
   const names = new Map(slaves.map(({ address, hostname }) => [address, hostname]));
   return [...active].map((address) => ({ address, hostname: names.get(address) ?? address }));
 }
 
 /** HAProxy on every slave answers: without it, tasks there reach no other app. */
-export async function slaveProxiesAnswer(dial: Dial, slaves: readonly Member[]): Promise<void> {
+export async function checkSlaveProxies(dial: Dial, slaves: readonly Member[]): Promise<void> {
   await Promise.all(
     slaves.map(async ({ hostname, address }) => {
       const answer = await get(dial, address, 80, HEALTH_PATH, questionLimitMs).catch((error: Error) => error);
       if (answer instanceof Error || answer.status !== 200) {
         const why = answer instanceof Error ? answer.message : `it answers ${answer.status}`;
-        throw new NotYet(`the proxy on ${hostname} does not serve: ${why}`, hostname, "haproxy");
+        throw new NotReadyError(`the proxy on ${hostname} does not serve: ${why}`, hostname, "haproxy");
       }
     }),
   );
@@ -170,14 +170,14 @@ async function leaderKnown(
       const answer = await get(dial, address, port, path, questionLimitMs).catch((error: Error) => error);
       if (answer instanceof Error || answer.status !== 200) {
         const why = answer instanceof Error ? answer.message : `it answers ${answer.status}`;
-        throw new NotYet(`${name} on ${hostname} has no leader: ${why}`, hostname, container);
+        throw new NotReadyError(`${name} on ${hostname} has no leader: ${why}`, hostname, container);
       }
     }),
   );
 }
 
 /** DNS: every core machine's BIND resolves a name of the cluster's domain and one of Mesos's. */
-export async function dnsAnswers(dial: Dial, core: readonly Member[], domain: string): Promise<void> {
+export async function checkDns(dial: Dial, core: readonly Member[], domain: string): Promise<void> {
   const names = [`marathon.${domain}`, "leader.mesos"];
   await Promise.all(
     core.map(async ({ hostname, address }) => {
@@ -189,12 +189,12 @@ export async function dnsAnswers(dial: Dial, core: readonly Member[], domain: st
             flags: dns.RECURSION_DESIRED,
             questions: [{ type: "A", name }],
           });
-          const stream = await within(hostname, dial(address, 53));
+          const stream = await withTimeout(hostname, dial(address, 53));
           const complete = (got: Buffer) => got.length >= 2 && got.length >= 2 + got.readUInt16BE(0);
-          const got = await within(hostname, ask(stream, question, complete));
+          const got = await withTimeout(hostname, ask(stream, question, complete));
           if (!complete(got) || !dns.streamDecode(got).answers?.length) throw new Error("no address");
         } catch (error) {
-          throw new NotYet(
+          throw new NotReadyError(
             `DNS on ${hostname} does not resolve ${name}: ${(error as Error).message}`,
             hostname,
             "bind",
@@ -206,7 +206,7 @@ export async function dnsAnswers(dial: Dial, core: readonly Member[], domain: st
 }
 
 /** The front door: TLS with the cluster's certificate, and a front proxy behind it that has masters and Marathons. */
-export async function frontDoorAnswers(door: FrontDoor): Promise<void> {
+export async function checkLoadBalancer(door: FrontDoor): Promise<void> {
   const where = `https://${door.address}:${door.httpsPort}`;
   const status = await new Promise<number>((resolve, reject) => {
     const asked = request(
@@ -229,9 +229,9 @@ export async function frontDoorAnswers(door: FrontDoor): Promise<void> {
     asked.on("error", reject);
     asked.end();
   }).catch((error: Error) => {
-    throw new NotYet(`the front door at ${where} does not answer: ${error.message}`, undefined, "haproxy");
+    throw new NotReadyError(`the front door at ${where} does not answer: ${error.message}`, undefined, "haproxy");
   });
-  if (status !== 200) throw new NotYet(`the front door at ${where} answers ${status}`, undefined, "haproxy");
+  if (status !== 200) throw new NotReadyError(`the front door at ${where} answers ${status}`, undefined, "haproxy");
 }
 
 /** Where the front door is. */

@@ -1,5 +1,5 @@
 import type { Dial } from "@drover/lib/http/ask";
-import { masterProblem } from "../quorum/obstacles";
+import { masterProblem } from "../quorum/health";
 import { chronosLeader, type Member, marathonLeader } from "./checks";
 
 async function masterInSync(dial: Dial, member: Member): Promise<void> {

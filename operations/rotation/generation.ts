@@ -1,9 +1,9 @@
 import { randomBytes, randomInt } from "node:crypto";
-import { type Authority, makeAuthority } from "../pki/certificates";
-import { makeKeyPair } from "../ssh/key-pair";
+import { type CertificateAuthority, createCertificateAuthority } from "../pki/certificates";
+import { generateKeyPair } from "../ssh/key-pair";
 
 /** The secrets by which a cluster is known and entered. */
-export interface Keys extends Authority {
+export interface Keys extends CertificateAuthority {
   sshPublicKey: string;
   sshPrivateKey: string;
   password: string;
@@ -24,20 +24,20 @@ function makePassword(): string {
 }
 
 /** 256 bits, in hexadecimal. */
-export const makeSeed = () => randomBytes(32).toString("hex");
+export const generateSeed = () => randomBytes(32).toString("hex");
 
 /** New secrets, none of which follows from an older one. */
-export async function makeGeneration(cluster: string, generation: number): Promise<Generation> {
+export async function createGeneration(cluster: string, generation: number): Promise<Generation> {
   // Some clients look for an authority by its name alone, and two are trusted at once.
   const name = generation === 0 ? cluster : `${cluster}.${generation}`;
-  const ssh = makeKeyPair(name);
+  const ssh = generateKeyPair(name);
   return {
     generation,
-    ...(await makeAuthority(name)),
+    ...(await createCertificateAuthority(name)),
     sshPublicKey: ssh.public.trim(),
     sshPrivateKey: ssh.private,
     password: makePassword(),
-    seed: makeSeed(),
+    seed: generateSeed(),
   };
 }
 

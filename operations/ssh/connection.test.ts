@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { Server as SshServer } from "ssh2";
 import { expect, it, onTestFinished } from "vitest";
 import { SshConnection, type SshTarget } from "./connection";
-import { makeKeyPair } from "./key-pair";
+import { generateKeyPair } from "./key-pair";
 
 async function targetAt(server: Server): Promise<SshTarget> {
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -18,7 +18,7 @@ async function targetAt(server: Server): Promise<SshTarget> {
   const { port } = server.address() as AddressInfo;
   return {
     ...{ hostname: "ops100", stack: "ci", address: "127.0.0.1", port, user: "drover" },
-    ...{ privateKey: makeKeyPair().private, hostKeyAlias: "ops100", knownHostsFile: join(folder, "known_hosts") },
+    ...{ privateKey: generateKeyPair().private, hostKeyAlias: "ops100", knownHostsFile: join(folder, "known_hosts") },
   };
 }
 
@@ -28,7 +28,7 @@ it("a server that stops in the middle of a login keeps nobody waiting", async ()
 });
 
 it("nor does a tunnel that is neither made nor refused", async () => {
-  const server = new SshServer({ hostKeys: [makeKeyPair().private] }, (client) => {
+  const server = new SshServer({ hostKeys: [generateKeyPair().private] }, (client) => {
     client.on("authentication", (login) => login.accept()).on("tcpip", () => {});
   });
   const connection = await SshConnection.connect(await targetAt(server));

@@ -10,15 +10,15 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { hostKeyAlias, knownHosts, sshArgs } from "../../components/machines/ssh-options";
 import { DockerHost } from "../docker/docker-host";
 import { SshConnection } from "./connection";
-import { makeKeyPair } from "./key-pair";
+import { generateKeyPair } from "./key-pair";
 
 type KeyPair = { public: string; private: string };
 
-const ed25519 = makeKeyPair();
-const otherEd25519 = makeKeyPair();
+const ed25519 = generateKeyPair();
+const otherEd25519 = generateKeyPair();
 const ecdsa = utils.generateKeyPairSync("ecdsa", { bits: 256 });
 const rsa = utils.generateKeyPairSync("rsa", { bits: 2048 });
-const loginKey = makeKeyPair().private;
+const loginKey = generateKeyPair().private;
 
 /** A checkout's SSH files, and the machine to connect to. */
 interface Login {
@@ -128,7 +128,7 @@ it("the fallback Docker plugin connects only to the server with the pinned key",
   const version = async (port: number) => {
     const host = new DockerHost(`ssh://drover@127.0.0.1:${port}`, openSshArgs({ root, port, instance: "first" }));
     onTestFinished(() => host.close());
-    return host.use("brief", new AbortController().signal, async ({ apiVersion }) => apiVersion);
+    return host.use("short", new AbortController().signal, async ({ apiVersion }) => apiVersion);
   };
   expect(await version(await listen(ed25519, ecdsa))).toBe("1.41");
   await expect(version(await listen(ed25519))).rejects.toThrow(rejected);

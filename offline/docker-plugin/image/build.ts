@@ -1,6 +1,6 @@
 import type { ImageBuildOptions } from "dockerode";
 import { engineMessage } from "../../../operations/docker/engine-errors";
-import { follow } from "../../../operations/docker/progress";
+import { followProgress } from "../../../operations/docker/progress";
 import { requestBody } from "../../../operations/docker/request-body";
 import type { Operation } from "../resources/resource";
 import type { BuildInputs, ImageInputs } from "../schema/image";
@@ -20,7 +20,7 @@ export async function buildImage(operation: Operation, inputs: ImageInputs, cont
       buildOptions(inputs.imageName, inputs.build ?? {}, context) as Record<string, string>,
     );
     const stream = await docker.buildImage(archive(context), options);
-    await follow<BuildMessage>(stream, (message) => {
+    await followProgress<BuildMessage>(stream, (message) => {
       const lines = logLines(message);
       log.push(...lines);
       const last = lines.at(-1);

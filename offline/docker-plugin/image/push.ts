@@ -1,6 +1,6 @@
 import { engineMessage } from "../../../operations/docker/engine-errors";
 import { repository, tagOf } from "../../../operations/docker/image-name";
-import { follow } from "../../../operations/docker/progress";
+import { followProgress } from "../../../operations/docker/progress";
 import type { Operation } from "../resources/resource";
 import type { ImageInputs } from "../schema/image";
 
@@ -15,7 +15,7 @@ export async function pushImage(operation: Operation, { imageName, registry }: I
   try {
     operation.log("status", `pushing ${imageName}`);
     const stream = await docker.getImage(repository(imageName)).push({ authconfig, tag: tagOf(imageName) });
-    await follow(stream);
+    await followProgress(stream);
   } catch (error) {
     throw new Error(
       `image ${imageName} was built on ${operation.host}, but its registry does not take it: ${engineMessage(error)}; check the name and \`registry\`, or set \`skipPush: true\` to keep the image on that host`,

@@ -1,5 +1,5 @@
 import type { Container, ContainerInspectInfo } from "dockerode";
-import { explain, unlessMissing } from "../../../operations/docker/engine-errors";
+import { explainEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
 import { requestBody } from "../../../operations/docker/request-body";
 import { requireApi } from "../container/api-features";
 import { checkContainer } from "../container/check";
@@ -62,7 +62,7 @@ export const container: ResourceType<ContainerInputs> = {
     try {
       return await make(operation, inputs, labels);
     } catch (error) {
-      throw explain(`cannot create container "${inputs.name}"`, host, error);
+      throw explainEngineError(`cannot create container "${inputs.name}"`, host, error);
     }
   },
 
@@ -91,7 +91,7 @@ export const container: ResourceType<ContainerInputs> = {
         await waitUntilRunning(container, news, signal);
       }
     } catch (error) {
-      throw explain(`cannot update container "${news.name}"`, host, error);
+      throw explainEngineError(`cannot update container "${news.name}"`, host, error);
     }
     return (await settle(operation, container, news)).outputs;
   },
@@ -103,7 +103,7 @@ export const container: ResourceType<ContainerInputs> = {
       }
       await remove(docker, id, removeVolumes !== false, signal);
     } catch (error) {
-      throw explain(`cannot remove container "${name}"`, host, error);
+      throw explainEngineError(`cannot remove container "${name}"`, host, error);
     }
   },
 };

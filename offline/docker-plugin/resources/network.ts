@@ -1,5 +1,5 @@
 import type { NetworkInspectInfo } from "dockerode";
-import { explain, isEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
+import { explainEngineError, isEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
 import { requestBody } from "../../../operations/docker/request-body";
 import { poll } from "../../../operations/docker/wait";
 import { labelList, labelMap } from "../schema/labels";
@@ -62,7 +62,7 @@ export const network: ResourceType<NetworkInputs> = {
       );
       return stateOf(await docker.getNetwork(created.id).inspect(), inputs);
     } catch (error) {
-      throw explain(`cannot create network "${name}"`, host, error);
+      throw explainEngineError(`cannot create network "${name}"`, host, error);
     }
   },
 
@@ -87,7 +87,7 @@ export const network: ResourceType<NetworkInputs> = {
     if (removed) return;
     const { Containers = {} } = await docker.getNetwork(id).inspect();
     const names = Object.values(Containers).map(({ Name }) => Name);
-    throw explain(`cannot remove network "${name}", which still has ${names.join(", ")}`, host, refusal);
+    throw explainEngineError(`cannot remove network "${name}", which still has ${names.join(", ")}`, host, refusal);
   },
 };
 

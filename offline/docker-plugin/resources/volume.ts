@@ -1,5 +1,5 @@
 import type { VolumeInspectInfo } from "dockerode";
-import { explain, isEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
+import { explainEngineError, isEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
 import { requestBody } from "../../../operations/docker/request-body";
 import { poll } from "../../../operations/docker/wait";
 import { labelList, labelMap } from "../schema/labels";
@@ -39,7 +39,7 @@ export const volume: ResourceType<VolumeInputs> = {
       );
       return stateOf(await docker.getVolume(name).inspect(), inputs);
     } catch (error) {
-      throw explain(`cannot create volume "${name}"`, host, error);
+      throw explainEngineError(`cannot create volume "${name}"`, host, error);
     }
   },
 
@@ -61,7 +61,7 @@ export const volume: ResourceType<VolumeInputs> = {
         return undefined;
       }
     });
-    if (removed === undefined) throw explain(`cannot remove volume "${id}"`, host, refusal);
+    if (removed === undefined) throw explainEngineError(`cannot remove volume "${id}"`, host, refusal);
   },
 };
 

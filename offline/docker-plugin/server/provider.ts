@@ -1,4 +1,4 @@
-import { DockerHost, type Patience } from "../../../operations/docker/docker-host";
+import { type ConnectTimeout, DockerHost } from "../../../operations/docker/docker-host";
 import { HostUnreachable } from "../../../operations/docker/unreachable";
 import { resourceType } from "../resources/registry";
 import { type Operation, previewOutputs, type ResourceType, type State } from "../resources/resource";
@@ -96,7 +96,7 @@ export class Provider {
     const type = resourceType(subject.type);
     const wanted = withoutMarks(inputs);
     if (preview) return { id: "", outputs: previewOutputs(wanted, type.computed) };
-    return this.operate(subject, "patient", timeoutSeconds, (operation) => type.create(operation, wanted));
+    return this.operate(subject, "long", timeoutSeconds, (operation) => type.create(operation, wanted));
   }
 
   /** Undefined when the resource is gone, which it is as well when its whole machine cannot be reached any more. */
@@ -108,7 +108,7 @@ export class Provider {
   ): Promise<(State & { inputs: Values }) | undefined> {
     const type = resourceType(subject.type);
     try {
-      const found = await this.operate(subject, "brief", READ_LIMIT_SECONDS, (operation) =>
+      const found = await this.operate(subject, "short", READ_LIMIT_SECONDS, (operation) =>
         type.read(operation, id, knownState(state)),
       );
       return found && { ...found, inputs: inputsAsRead(inputs, found.outputs, type.inputs) };
@@ -131,13 +131,13 @@ export class Provider {
     const [known, wanted] = [knownState(state), withoutMarks(news)];
     if (preview || type.update === undefined) return { ...computedOf(type, known), ...wanted };
     const update = type.update.bind(type);
-    return this.operate(subject, "patient", timeoutSeconds, (operation) => update(operation, id, known, wanted));
+    return this.operate(subject, "long", timeoutSeconds, (operation) => update(operation, id, known, wanted));
   }
 
   async delete(subject: Subject, id: string, state: Values, timeoutSeconds: number): Promise<void> {
     const type = resourceType(subject.type);
     try {
-      await this.operate(subject, "brief", timeoutSeconds, (operation) => type.delete(operation, id, state));
+      await this.operate(subject, "short", timeoutSeconds, (operation) => type.delete(operation, id, state));
     } catch (error) {
       if (!isMachineGone(error)) throw error;
       this.log.write("warning", `${error.message}. Nothing was removed there`, subject.urn);
@@ -147,7 +147,7 @@ export class Provider {
   /** Runs `work` against the engine, within the limits of the operation. */
   private async operate<T>(
     subject: Subject,
-    patience: Patience,
+    connectTimeout: ConnectTimeout,
     timeoutSeconds: number,
     work: (operation: Operation) => Promise<T>,
   ): Promise<T> {
@@ -163,9 +163,7 @@ export class Provider {
     const log = (severity: Severity, message: string) => this.log.write(severity, message, subject.urn);
     try {
       return await raceAbort(
-        host.use(patience, signal, (connection) =>
-          work({ urn: subject.urn, connection, host: host.name, signal, log }),
-        ),
+        host.use(connectTimeout, signal, (connection) => work({ urn: subject.urn, connection, host: host.name, signal, log })),
         signal,
       );
     } finally {

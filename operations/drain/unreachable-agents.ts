@@ -7,7 +7,7 @@ import { type MesosOperator, MesosRefusal } from "./mesos-operator";
  * Marks agents gone that Mesos has given up and lists no more. Marathon still knows them by their tasks, and would wait for
  * ever for those with persistent volumes.
  */
-export async function giveUpLostAgents(marathon: MarathonClient, mesos: MesosOperator, { address }: Member) {
+export async function markUnreachableAgentsGone(marathon: MarathonClient, mesos: MesosOperator, { address }: Member) {
   const { tasks } = await marathon.call<{ tasks: Task[] }>("GET", "/v2/tasks");
   await markAllGone(
     mesos,

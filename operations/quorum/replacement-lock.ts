@@ -1,7 +1,7 @@
 import { waitUntilStable } from "./stability";
 
 /** Lets core machines go one by one. */
-export class OneAtATime {
+export class ReplacementLock {
   /** Was let go and is not made again yet. It may look healthy until the moment that it is removed. */
   private away: string | undefined;
 
@@ -10,7 +10,7 @@ export class OneAtATime {
    * @param look gives what the others lack
    * @throws Error with what was wrong last
    */
-  async turn(hostname: string, look: () => Promise<string[]>, limitMs: number, tell: (wrong: string) => void) {
+  async acquire(hostname: string, look: () => Promise<string[]>, limitMs: number, tell: (wrong: string) => void) {
     const lookAtAll = async () => (this.away ? [`${this.away} is being made again`] : look());
     while (this.away !== hostname) {
       await waitUntilStable(lookAtAll, limitMs, tell);
@@ -19,7 +19,7 @@ export class OneAtATime {
   }
 
   /** From now on looks at this machine tell the truth again. */
-  isBack(hostname: string): void {
+  release(hostname: string): void {
     if (this.away === hostname) this.away = undefined;
   }
 }

@@ -1,15 +1,15 @@
 import { freePort } from "@drover/lib/test/port";
 import { expect, it } from "vitest";
-import { reach } from "./reach";
+import { waitForSsh } from "./wait-for-ssh";
 
 it("a machine that does not let in is named, with the reason and the log to read", async () => {
   const port = await freePort();
   const target = { hostname: "ops100", stack: "prod", address: "127.0.0.1", port, user: "drover", privateKey: "" };
   const told: string[] = [];
-  const probe = { command: "docker version", shows: "Docker" };
+  const probe = { command: "docker version", label: "Docker" };
   const machine = { ...target, hostKeyAlias: "ops100", knownHostsFile: "/nonexistent" };
   await expect(
-    reach(machine, probe, "openstack console log show drover-prod-ops100", 0.5, (line) => told.push(line)),
+    waitForSsh(machine, probe, "openstack console log show drover-prod-ops100", 0.5, (line) => told.push(line)),
   ).rejects.toThrow(
     /^ops100 is not ready after 0\.5 s: SSH to drover@127.* failed: .*ECONNREFUSED.* Its boot log: openstack console log show drover-prod-ops100$/,
   );

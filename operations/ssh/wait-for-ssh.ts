@@ -5,17 +5,17 @@ import { SshConnection, type SshTarget } from "./connection";
 const pollMs = 300;
 
 /** After so long a wait the user is told which log to read. */
-export const longMs = 60_000;
+export const logHintAfterMs = 60_000;
 
 /**
  * A connection to a machine that may still be booting.
- * @param probe a command that must succeed on it, and what it shows: "waiting for SSH and …"
+ * @param probe a command that must succeed on it, and what it label: "waiting for SSH and …"
  * @param bootLog the command that shows how the machine boots
  * @throws Error that names the machine, the last reason and the log, after the limit
  */
-export async function reach(
+export async function waitForSsh(
   machine: SshTarget,
-  probe: { command: string; shows: string },
+  probe: { command: string; label: string },
   bootLog: string,
   timeoutSeconds: number,
   progress: Progress,
@@ -38,7 +38,9 @@ export async function reach(
           `${machine.hostname} is not ready after ${timeoutSeconds} s: ${why}. Is it running? Its boot log: ${bootLog}`,
         );
       }
-      progress(`waiting for SSH and ${probe.shows}: ${why}${waitedMs > longMs ? `. Its boot log: ${bootLog}` : ""}`);
+      progress(
+        `waiting for SSH and ${probe.label}: ${why}${waitedMs > logHintAfterMs ? `. Its boot log: ${bootLog}` : ""}`,
+      );
       await delay(pollMs);
     }
   }

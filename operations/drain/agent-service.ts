@@ -10,7 +10,7 @@ const commandLimitMs = 30_000;
  * back as a new one once Mesos has been told that it is gone. What fails keeps nobody: the machine goes, and volumes can
  * be taken from one that is gone.
  */
-export async function leave(slave: SshTarget, tell: Progress): Promise<void> {
+export async function shutDownAgent(slave: SshTarget, tell: Progress): Promise<void> {
   let connection: SshConnection | undefined;
   try {
     connection = await SshConnection.connect(slave);
@@ -29,7 +29,7 @@ export async function leave(slave: SshTarget, tell: Progress): Promise<void> {
 }
 
 /** Starts the agent of a slave that was about to go; one that runs runs on. */
-export async function comeBack(slave: SshTarget): Promise<void> {
+export async function startAgent(slave: SshTarget): Promise<void> {
   const connection = await SshConnection.connect(slave);
   try {
     await connection.exec("sudo systemctl start mesos-agent", commandLimitMs);

@@ -83,7 +83,7 @@ export interface Quorum {
  * @param spared name of the machine that is to go: whether it is well does not matter
  * @returns what is not as it must be; nothing when the others are healthy and in step
  */
-export async function obstacles({ core, members = core, volume }: Quorum, spared?: string): Promise<string[]> {
+export async function quorumProblems({ core, members = core, volume }: Quorum, spared?: string): Promise<string[]> {
   const others = members.filter(({ hostname }) => hostname !== spared);
   if (others.length === 0) return [`${spared} is the only core machine: all that the cluster knows is on it`];
   const ways = [...core].sort((a, b) => Number(a.hostname === spared) - Number(b.hostname === spared));

@@ -4,7 +4,7 @@ import { mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
 import type { Member } from "../ready/checks";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
-import { masterProblem, zooKeeperProblem } from "./obstacles";
+import { masterProblem, zooKeeperProblem } from "./health";
 
 /** One member of ZooKeeper, or one master. */
 export interface Voter {
@@ -32,7 +32,7 @@ const problemOf = (container: string) => (container === "zookeeper" ? zooKeeperP
  * @param ways machines through which the members can be asked
  * @returns what they lack to do without it; nothing when it is out itself, and so costs nothing by going
  */
-export async function othersLack(
+export async function peerProblems(
   { container, hostname }: Voter,
   members: readonly Member[],
   ways: readonly SshTarget[],
@@ -49,7 +49,7 @@ export async function othersLack(
 }
 
 /** Whether a member serves in a quorum. @throws Error when the cluster cannot be reached */
-export function stillVotes(container: string, member: Member, ways: readonly SshTarget[]): Promise<boolean> {
+export function isInQuorum(container: string, member: Member, ways: readonly SshTarget[]): Promise<boolean> {
   return withLink(ways, async (dial) => (await problemOf(container)(dial, member)) === undefined);
 }
 
@@ -57,7 +57,7 @@ export function stillVotes(container: string, member: Member, ways: readonly Ssh
  * Whether the service accepts connections on all of the other machines, with or without a leader.
  * @throws Error when the cluster cannot be reached within the limit
  */
-export async function othersListen(
+export async function peersAreListening(
   container: string,
   others: readonly Member[],
   ways: readonly SshTarget[],
