@@ -2,12 +2,12 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { issueServerCertificate, makeAuthority } from "../../operations/pki/certificates";
+import { createCertificateAuthority, issueServerCertificate } from "../../operations/pki/certificates";
 import type { Outputs } from "../pulumi/stack";
 import { Cluster } from "./cluster";
 
 it("asks by the cluster's own names, certificate and password, which no resolver and no store needs to know", async () => {
-  const authority = await makeAuthority("test");
+  const authority = await createCertificateAuthority("test");
   const { serverCertificate, serverKey } = await issueServerCertificate(authority, "test.invalid");
   const server = createServer({ cert: serverCertificate, key: serverKey }, ({ method, url, headers }, response) => {
     response.end(JSON.stringify({ asked: `${method} ${headers.host} ${url}`, login: headers.authorization }));

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { copiedVolume } from "../../components/storage/gluster-options";
 import { describeVolume } from "../../operations/drain/volume-inventory";
-import { obstacles, type Quorum } from "../../operations/quorum/obstacles";
+import { type Quorum, quorumProblems } from "../../operations/quorum/health";
 import { waitUntilStable } from "../../operations/quorum/stability";
 import { runningOutputs } from "../cluster/outputs";
 import { persistentVolumesOn } from "../cluster/slave-volumes";
@@ -59,7 +59,7 @@ async function replace(stack: string, hostname: string, isSure: boolean): Promis
   const quorum = (now: Outputs): Quorum => ({ core: coreTargets(stack, now), volume: copiedVolume(environment) });
   if (isCore) {
     say(`${hostname}: looking whether the others are healthy without it`);
-    await waitUntilStable(() => obstacles(quorum(outputs), hostname), 0).catch((error: Error) => {
+    await waitUntilStable(() => quorumProblems(quorum(outputs), hostname), 0).catch((error: Error) => {
       throw new Error(`${hostname} cannot be replaced now, and nothing was done: ${error.message}`);
     });
   }
@@ -81,7 +81,7 @@ async function replace(stack: string, hostname: string, isSure: boolean): Promis
     );
   }
   await waitUntilStable(
-    () => obstacles(quorum(now)),
+    () => quorumProblems(quorum(now)),
     environment.readyTimeoutSeconds * 1000,
     (wrong) => say(`${hostname}: ${wrong}`),
   );

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { comeBack } from "../../operations/drain/leave";
+import { startAgent } from "../../operations/drain/agent-service";
 import { MesosOperator } from "../../operations/drain/mesos-operator";
 import { withCluster } from "../cluster/cluster";
 import { findSlave } from "../cluster/slave";
@@ -20,7 +20,7 @@ export function addUndrain(drover: Command): void {
 function undrain(hostname: string, { environment }: { environment: string }): Promise<number> {
   return withCluster(environment, async (cluster) => {
     const slave = await findSlave(cluster, hostname);
-    await comeBack(slave);
+    await startAgent(slave);
     const mesos = new MesosOperator(cluster.link.dial, coreTargets(environment, cluster.outputs));
     const agent = await mesos.agentOf(slave);
     if (agent?.isDeactivated) await mesos.reactivate(agent.id);

@@ -2,7 +2,7 @@ import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { pack } from "tar-stream";
-import { within } from "../../operations/ready/checks";
+import { withTimeout } from "../../operations/ready/checks";
 
 /** The most that is kept of one text, in characters: its end. */
 const mostKept = 4_000_000;
@@ -17,7 +17,7 @@ export class Notes {
   /** Keeps what `look` finds. What fails, or takes longer than it may, is noted as missing, and never thrown. */
   async take(file: string, limitMs: number, look: () => Promise<string>): Promise<void> {
     try {
-      const text = await within(file, look(), limitMs);
+      const text = await withTimeout(file, look(), limitMs);
       this.texts.set(file, this.withoutSecrets(text.slice(-mostKept)));
     } catch (error) {
       this.miss(file, error as Error);

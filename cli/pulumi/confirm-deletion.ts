@@ -1,4 +1,4 @@
-import { type DataLoss, describeLoss, refusal } from "../../operations/data/losses";
+import { type DataLoss, dataLossMessage, describeLoss } from "../../operations/data/losses";
 import { allowsDeleting, type DataName, type DeletePermission } from "../../stacks/delete-data";
 import { exitCodes } from "../command-line";
 import { isConfirmed } from "../terminal/ask";
@@ -23,7 +23,7 @@ export async function confirmDeletion(
   const unnamed = losses.filter(({ name }) => !allowsDeleting(given, name));
   if (unnamed.length > 0 && !canAsk) {
     // The suggested command has to repeat the names that were given.
-    print("", refusal(stack, losses));
+    print("", dataLossMessage(stack, losses));
     return { exitCode: exitCodes.refused };
   }
   if (losses.length > 0) print(`This update of ${stack} permanently deletes:`, ...losses.map(describeLoss));

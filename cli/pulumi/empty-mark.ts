@@ -1,4 +1,4 @@
-import { emptyMark } from "../../operations/quorum/empty-mark";
+import { eraseMarkerFile } from "../../operations/quorum/stores";
 import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
 import { say } from "../terminal/progress";
 
@@ -11,7 +11,7 @@ async function on(machine: SshTarget, command: string): Promise<string> {
 
 /** The disk outlives its machine: whoever empties it must be told before the machine goes. */
 export async function markAsEmpty(machine: SshTarget): Promise<void> {
-  await on(machine, `sudo touch ${emptyMark}`).catch((error: Error) =>
+  await on(machine, `sudo touch ${eraseMarkerFile}`).catch((error: Error) =>
     say(`${machine.hostname} does not answer, so what is on its data disk comes back with it: ${error.message}`),
   );
 }
@@ -19,10 +19,10 @@ export async function markAsEmpty(machine: SshTarget): Promise<void> {
 /** Takes the mark away, so that no later replacement empties the disk unasked. @returns true when one was there */
 export async function unmark(machine: SshTarget): Promise<boolean> {
   try {
-    return (await on(machine, `sudo rm -fv ${emptyMark}`)) !== "";
+    return (await on(machine, `sudo rm -fv ${eraseMarkerFile}`)) !== "";
   } catch (error) {
     say(
-      `${machine.hostname} does not answer (${(error as Error).message}). If it has the file ${emptyMark}, remove it, or its data disk is emptied when it is next made again`,
+      `${machine.hostname} does not answer (${(error as Error).message}). If it has the file ${eraseMarkerFile}, remove it, or its data disk is emptied when it is next made again`,
     );
     return false;
   }

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { makeKeyPair } from "../../operations/ssh/key-pair";
+import { generateKeyPair } from "../../operations/ssh/key-pair";
 import type { Outputs } from "../pulumi/stack";
 import { anApp } from "../test/app";
 import { coreFindings, failingContainers, volumeFinding } from "./core-machines";
@@ -132,7 +132,7 @@ it("times out on a cluster that accepts connections and never answers", async ()
     frontDoorAddress: "127.0.0.1",
     credentials: { username: "admin", password: "" },
     machines: [{ hostname: "ops100", role: "core", address: "127.0.0.1", instance: "i", zone: "a" }],
-    ssh: { user: "drover", privateKey: makeKeyPair().private },
+    ssh: { user: "drover", privateKey: generateKeyPair().private },
   } as unknown as Outputs);
   expect(findings.filter(({ ok }) => ok).map(({ what }) => what)).toEqual([]);
 });

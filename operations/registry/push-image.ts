@@ -2,7 +2,7 @@ import type Docker from "dockerode";
 import { DockerHost } from "../docker/docker-host";
 import { engineMessage, unlessMissing } from "../docker/engine-errors";
 import { registryServer, repository, tagOf } from "../docker/image-name";
-import { follow } from "../docker/progress";
+import { followProgress } from "../docker/progress";
 
 /** Time between two lines of progress. */
 const progressPauseMs = 2_000;
@@ -40,7 +40,7 @@ async function pushed(stream: NodeJS.ReadableStream, tell: (line: string) => voi
   const layers = new Map<string, { current: number; total: number }>();
   let told = Date.now();
   let digest = "";
-  await follow<Message>(stream, ({ id, progressDetail: { current, total } = {}, aux }) => {
+  await followProgress<Message>(stream, ({ id, progressDetail: { current, total } = {}, aux }) => {
     digest = aux?.Digest ?? digest;
     if (!id || !current || !total) return;
     // Compressed layers end smaller than they began.
@@ -65,7 +65,7 @@ export async function pushImage(
 ): Promise<string> {
   const host = new DockerHost(undefined);
   try {
-    return await host.use("brief", new AbortController().signal, async ({ docker }) => {
+    return await host.use("short", new AbortController().signal, async ({ docker }) => {
       const name = await nameOf(docker, image);
       const [repo, tag] = [`${registry}/${repository(name)}`, tagOf(name)];
       await docker.getImage(image).tag({ repo, tag });

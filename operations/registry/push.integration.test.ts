@@ -9,7 +9,7 @@ import { dirname, join } from "node:path";
 import { docker } from "@drover/lib/test/image";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { removeTestRegistry, startTestRegistry, type TestRegistry } from "../../images/registry/test/test-registry";
-import { issueServerCertificate, makeAuthority } from "../pki/certificates";
+import { createCertificateAuthority, issueServerCertificate } from "../pki/certificates";
 import { openRegistryDoor } from "./door";
 import { pushImage } from "./push-image";
 
@@ -23,7 +23,7 @@ afterAll(() => removeTestRegistry(registry));
 
 /** In the place of the front door: speaks TLS, and passes on what is for the registry by its name. */
 async function frontDoor(): Promise<{ url: string; door: Parameters<typeof openRegistryDoor>[1] }> {
-  const authority = await makeAuthority("test");
+  const authority = await createCertificateAuthority("test");
   const { serverCertificate, serverKey } = await issueServerCertificate(authority, "test.invalid");
   const server = createServer({ cert: serverCertificate, key: serverKey }, (asked, reply) => {
     const { method, url: path, headers } = asked;

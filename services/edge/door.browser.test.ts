@@ -19,7 +19,7 @@ import { addLogs } from "../../cli/commands/logs";
 import { addRemove } from "../../cli/commands/remove";
 import { bundle } from "../../cli/images/bundle";
 import { anApp } from "../../cli/test/app";
-import { issueServerCertificate, makeAuthority } from "../../operations/pki/certificates";
+import { createCertificateAuthority, issueServerCertificate } from "../../operations/pki/certificates";
 import { oidc } from "../../stacks/oidc-schema";
 import { PING } from "../../templates/haproxy/alias";
 import { startBrowser, visit } from "../console/test/browser";
@@ -57,7 +57,7 @@ beforeAll(async () => {
   mkdirSync(join(clone, "stacks"), { recursive: true });
   writeFileSync(join(clone, "stacks/Pulumi.local.yaml"), `config:\n  drover:frontDoor: { httpsPort: ${httpsPort} }\n`);
   const provider = await startProvider(`${frontDoor}${oidcPath}/callback`, accounts);
-  const authority = await makeAuthority("test");
+  const authority = await createCertificateAuthority("test");
   const { serverCertificate, serverKey } = await issueServerCertificate(authority, domain);
   ca = authority.caCertificate;
   writeFileSync(join(dir, "ca.pem"), ca);

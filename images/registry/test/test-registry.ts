@@ -1,7 +1,7 @@
 import { buildTestImage, docker, testNetwork } from "@drover/lib/test/image";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { hashSync } from "bcryptjs";
-import { issueMemberCertificate, makeAuthority } from "../../../operations/pki/certificates";
+import { createCertificateAuthority, issueMemberCertificate } from "../../../operations/pki/certificates";
 
 /** Host name of the registry's certificate. */
 export const registryName = "docker.marathon.mesos";
@@ -17,7 +17,7 @@ export interface TestRegistry {
 
 /** @param name of the test, for the container's label */
 export async function startTestRegistry(name: string): Promise<TestRegistry> {
-  const authority = await makeAuthority("test");
+  const authority = await createCertificateAuthority("test");
   const { certificate, key } = await issueMemberCertificate(authority, registryName);
   const env = {
     CERTIFICATE_FILE: certificate,

@@ -163,7 +163,9 @@ export class Provider {
     const log = (severity: Severity, message: string) => this.log.write(severity, message, subject.urn);
     try {
       return await raceAbort(
-        host.use(connectTimeout, signal, (connection) => work({ urn: subject.urn, connection, host: host.name, signal, log })),
+        host.use(connectTimeout, signal, (connection) =>
+          work({ urn: subject.urn, connection, host: host.name, signal, log }),
+        ),
         signal,
       );
     } finally {

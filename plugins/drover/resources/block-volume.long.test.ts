@@ -63,7 +63,7 @@ it("warns that an ext4 volume in use grows at the next start, and it does", asyn
   await slave.run("ext", "sleep 600", "-d", "--name=user");
   const progress = vi.fn();
   await blockVolume.update(before, { ...before, sizeGb: 2 }, progress);
-  expect(progress).toHaveBeenCalledWith(expect.stringContaining("Restart its app"), "lasting");
+  expect(progress).toHaveBeenCalledWith(expect.stringContaining("Restart its app"), "warning");
   await slave.sh("docker restart -t 0 user");
   const sizeMb = await slave.sh("docker exec user busybox df -m /data | awk 'END { print $2 }'");
   expect(Number(sizeMb)).toBeGreaterThan(1900);

@@ -54,7 +54,7 @@ export const blockVolume: ResourceHandler<BlockVolumeInputs, object> = {
     if (slave && news.fs === "ext4" && news.sizeGb > olds.sizeGb) {
       progress(
         `block volume ${news.name} now has ${news.sizeGb} GB, but a local cluster cannot grow ext4 while it is in use on ${slave}. Restart its app to use the space: drover restart <app>`,
-        "lasting",
+        "warning",
       );
     }
     return {};

@@ -1,24 +1,24 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Progress } from "../../../operations/progress";
-import { obstacles } from "../../../operations/quorum/obstacles";
+import { quorumProblems } from "../../../operations/quorum/health";
 import { waitUntilStable } from "../../../operations/quorum/stability";
 import {
+  checkDns,
+  checkLoadBalancer,
+  checkSlaveProxies,
   chronosLeader,
-  dnsAnswers,
   electedMaster,
   type FrontDoor,
-  frontDoorAnswers,
   type Member,
   marathonLeader,
-  NotYet,
-  slaveProxiesAnswer,
+  NotReadyError,
   slavesRegistered,
   zooKeeperQuorum,
 } from "../../../operations/ready/checks";
 import { ClusterLink } from "../../../operations/ready/link";
 import type { SshTarget } from "../../../operations/ssh/connection";
-import { coreLog, slaveLog } from "../../../operations/ssh/log-command";
-import { longMs } from "../../../operations/ssh/reach";
+import { coreLogCommand, slaveLogCommand } from "../../../operations/ssh/log-command";
+import { logHintAfterMs } from "../../../operations/ssh/wait-for-ssh";
 import type { ResourceHandler } from "../server/resource";
 
 export interface ClusterReadyInputs {
@@ -46,7 +46,7 @@ export interface ClusterReadyOutputs {
 const pollMs = 500;
 const sayEveryMs = 4_000;
 
-/** One look at everything, in the order in which things come up. Throws {@link NotYet} at the first that is missing. */
+/** One look at everything, in the order in which things come up. Throws {@link NotReadyError} at the first that is missing. */
 async function look(inputs: ClusterReadyInputs, link: ClusterLink): Promise<void> {
   const core: Member[] = inputs.core;
   await zooKeeperQuorum(link.dial, core);
@@ -54,17 +54,17 @@ async function look(inputs: ClusterReadyInputs, link: ClusterLink): Promise<void
   await marathonLeader(link.dial, core);
   if (inputs.chronos === "core") await chronosLeader(link.dial, core);
   const slaves = await slavesRegistered(link.dial, leader, inputs.slaves, inputs.slaveCount);
-  await slaveProxiesAnswer(link.dial, slaves);
-  await dnsAnswers(link.dial, core, inputs.frontDoor.domain);
-  await frontDoorAnswers(inputs.frontDoor);
+  await checkSlaveProxies(link.dial, slaves);
+  await checkDns(link.dial, core, inputs.frontDoor.domain);
+  await checkLoadBalancer(inputs.frontDoor);
 }
 
 /** The command that shows the log of what a check is about. */
-function logCommand({ hostname, container }: NotYet, { core, slaves }: ClusterReadyInputs): string {
+function logCommand({ hostname, container }: NotReadyError, { core, slaves }: ClusterReadyInputs): string {
   const [first] = core;
   const target = { stack: first?.stack ?? "", hostname: hostname ?? first?.hostname ?? "" };
   const isSlave = slaves.some((slave) => slave.hostname === target.hostname);
-  return isSlave ? slaveLog(target, container) : coreLog(target, container);
+  return isSlave ? slaveLogCommand(target, container) : coreLogCommand(target, container);
 }
 
 async function waitReady(inputs: ClusterReadyInputs, progress: Progress): Promise<ClusterReadyOutputs> {
@@ -81,13 +81,13 @@ async function waitReady(inputs: ClusterReadyInputs, progress: Progress): Promis
         const error = problem as Error;
         const waited = (Date.now() - started) / 1000;
         if (error.message !== waitsFor.text) waitsFor = { text: error.message, sinceMs: Date.now() };
-        const log = error instanceof NotYet ? `. Its log: ${logCommand(error, inputs)}` : "";
+        const log = error instanceof NotReadyError ? `. Its log: ${logCommand(error, inputs)}` : "";
         if (waited > inputs.timeoutSeconds) {
           throw new Error(`the cluster is not ready after ${inputs.timeoutSeconds} s: ${error.message}${log}`);
         }
         if (Date.now() - said > sayEveryMs) {
           said = Date.now();
-          const isLong = Date.now() - waitsFor.sinceMs > longMs;
+          const isLong = Date.now() - waitsFor.sinceMs > logHintAfterMs;
           const more = isLong ? log : "";
           progress(`${Math.round(waited)} s of ${inputs.timeoutSeconds} s, waiting: ${error.message}${more}`);
         }
@@ -102,7 +102,7 @@ async function waitReady(inputs: ClusterReadyInputs, progress: Progress): Promis
 /** One look says that the cluster works, not that a core machine which was made again has its votes back. */
 async function waitInStep({ core, timeoutSeconds }: ClusterReadyInputs, progress: Progress): Promise<void> {
   await waitUntilStable(
-    () => obstacles({ core }),
+    () => quorumProblems({ core }),
     timeoutSeconds * 1000,
     (wrong) => progress(`waiting for the core to be in step: ${wrong}`),
   ).catch((error: Error) => {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Ensemble, handOver, settle } from "../../../operations/quorum/hand-over";
-import { type CoreMember, membershipProblem } from "../../../operations/quorum/membership";
-import { sizeOn, stores } from "../../../operations/quorum/stores";
+import { type CoreMember, membershipProblem } from "../../../operations/quorum/allowed-changes";
+import { type Ensemble, handOver, startEnsemble } from "../../../operations/quorum/hand-over";
+import { configuredSize, stores } from "../../../operations/quorum/stores";
 import type { ResourceHandler } from "../server/resource";
 
 export interface CoreSizeInputs {
@@ -33,7 +33,7 @@ export const coreHandOver: ResourceHandler<Ensemble, object> = {
   changed: (olds, news) => !isDeepStrictEqual(olds.core, news.core),
   // A cluster may be older than this resource.
   async create({ core }) {
-    const sizes = await Promise.all(core.flatMap((machine) => stores.map((store) => sizeOn(machine, store))));
+    const sizes = await Promise.all(core.flatMap((machine) => stores.map((store) => configuredSize(machine, store))));
     const other = sizes.find((size) => size !== undefined && size !== core.length);
     if (other === undefined) return {};
     throw new Error(`the core is one of ${other}, which the state does not say yet: run the update with those first`);
@@ -53,7 +53,7 @@ export const coreSettled: ResourceHandler<CoreSettledInputs, object> = {
   changed: (olds, news) => olds.resizes !== news.resizes,
   create: async () => ({}),
   async update(_olds, news, progress) {
-    await settle(news, progress).catch((error: Error) => {
+    await startEnsemble(news, progress).catch((error: Error) => {
       throw new Error(`the core of ${news.core.length} is not in step: ${error.message}. Run the update again`);
     });
     return {};

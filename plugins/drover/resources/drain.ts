@@ -1,15 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Dial } from "@drover/lib/http/ask";
+import { shutDownAgent } from "../../../operations/drain/agent-service";
 import { type DrainArgs, drain } from "../../../operations/drain/drain";
-import { refuseToTakeLastSlave } from "../../../operations/drain/last-slave";
-import { leave } from "../../../operations/drain/leave";
-import { giveUpLostAgents, markAllGone } from "../../../operations/drain/lost-agents";
+import { assertNotLastActiveSlave } from "../../../operations/drain/last-slave";
 import { MesosOperator } from "../../../operations/drain/mesos-operator";
-import { type Looks, RollingUpdate, rollingPlan } from "../../../operations/drain/rolling-update";
+import { RollingUpdate, rollingPlan, type SlaveProbes } from "../../../operations/drain/rolling-update";
+import { markAllGone, markUnreachableAgentsGone } from "../../../operations/drain/unreachable-agents";
 import { SlaveVolumeGuard } from "../../../operations/drain/volume-guard";
 import type { Progress } from "../../../operations/progress";
 import type { CoreRoutes } from "../../../operations/quorum/core-routes";
-import { slaveProxiesAnswer } from "../../../operations/ready/checks";
+import { checkSlaveProxies } from "../../../operations/ready/checks";
 import type { SshTarget } from "../../../operations/ssh/connection";
 import { withMarathon } from "../../../operations/workloads/marathon";
 import type { ResourceHandler } from "../server/resource";
@@ -24,11 +24,11 @@ export interface DrainInputs {
   timeoutSeconds: number;
 }
 
-function looksAt(dial: Dial, mesos: MesosOperator): Looks {
+function looksAt(dial: Dial, mesos: MesosOperator): SlaveProbes {
   return {
     agents: () => mesos.activeAgents(),
     serves: (slave) =>
-      slaveProxiesAnswer(dial, [slave]).then(
+      checkSlaveProxies(dial, [slave]).then(
         () => true,
         () => false,
       ),
@@ -39,8 +39,8 @@ function looksAt(dial: Dial, mesos: MesosOperator): Looks {
 async function takeOut(args: DrainArgs & { slave: SshTarget }, mesos: MesosOperator, progress: Progress) {
   const { cluster, slave } = args;
   const drained = await drain(args, progress);
-  if (!drained) return giveUpLostAgents(cluster.marathon, mesos, slave);
-  if (drained.isAlive) await leave(slave, progress);
+  if (!drained) return markUnreachableAgentsGone(cluster.marathon, mesos, slave);
+  if (drained.isAlive) await shutDownAgent(slave, progress);
   await mesos.markGone(drained.agentId);
   progress(`${slave.hostname}: gone from Mesos`);
 }
@@ -75,19 +75,19 @@ export function drainBeforeRemoval(routes: CoreRoutes): ResourceHandler<DrainInp
         try {
           let lost = await volumeGuard.check(sources, slave, operation);
           if (isUpgrade) {
-            await update?.turn(slave, looksAt(dial, mesos), progress);
+            await update?.waitForTurn(slave, looksAt(dial, mesos), progress);
             // The slave took tasks while it waited.
             lost = await volumeGuard.check(sources, slave, operation);
           }
-          const staying = update?.plan.slaves.filter((other) => !update?.hasLetGo(other)) ?? [];
-          await refuseToTakeLastSlave(mesos, slave, staying);
+          const staying = update?.plan.slaves.filter((other) => !update?.hasHadTurn(other)) ?? [];
+          await assertNotLastActiveSlave(mesos, slave, staying);
           await takeOut({ cluster, core, slave, timeoutSeconds, isUpgrade }, mesos, progress);
           await markAllGone(
             mesos,
             lost.flatMap(({ agentId }) => agentId ?? []),
           );
         } catch (error) {
-          update?.endAt(slave);
+          update?.abortAt(slave);
           throw error;
         }
       });

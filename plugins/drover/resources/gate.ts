@@ -3,13 +3,13 @@ import { isDeepStrictEqual } from "node:util";
 import type { Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
 import type { CoreRoutes } from "../../../operations/quorum/core-routes";
-import { othersLack, othersListen, stillVotes } from "../../../operations/quorum/other-voters";
+import { isInQuorum, peerProblems, peersAreListening } from "../../../operations/quorum/peers";
 import { waitUntilStable } from "../../../operations/quorum/stability";
 import type { Member } from "../../../operations/ready/checks";
 import { inSync } from "../../../operations/ready/in-sync";
 import { ClusterLink } from "../../../operations/ready/link";
 import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
-import { coreLog } from "../../../operations/ssh/log-command";
+import { coreLogCommand } from "../../../operations/ssh/log-command";
 import { shellCommand } from "../../../operations/ssh/shell";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
@@ -56,7 +56,7 @@ async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void
       }
       if (Date.now() > until) {
         throw new Error(
-          `${container} on ${machine.hostname} is not healthy (${problem}) ${inputs.timeoutSeconds} s after its change, so on the other machines it was left as it is. To go back, restore the former value and run \`npm run up -- ${machine.stack}\`. Its log: ${coreLog(machine, container)}`,
+          `${container} on ${machine.hostname} is not healthy (${problem}) ${inputs.timeoutSeconds} s after its change, so on the other machines it was left as it is. To go back, restore the former value and run \`npm run up -- ${machine.stack}\`. Its log: ${coreLogCommand(machine, container)}`,
         );
       }
       progress(`waiting for ${container} on ${machine.hostname}: not healthy (${problem})`);
@@ -78,7 +78,7 @@ async function waitForOthers(
   const { machine, container, timeoutSeconds } = inputs;
   const { hostname, stack } = machine;
   await waitUntilStable(
-    () => othersLack({ container, hostname }, members, ways),
+    () => peerProblems({ container, hostname }, members, ways),
     timeoutSeconds * 1000,
     (wrong) => progress(`${container} on ${hostname} stays until the others do without it: ${wrong}`),
   ).catch((error: Error) => {
@@ -110,7 +110,7 @@ async function assertStoppedForResize({ container, machine }: GateInputs, ways: 
     new Error(
       `cannot change ${container} on ${machine.hostname} while drover:core differs from the running core: ${cause}. ${machine.hostname} was not changed. Resize the core without --target: drover up ${machine.stack}`,
     );
-  const votes = await stillVotes(container, machine, ways).catch((error: Error) => {
+  const votes = await isInQuorum(container, machine, ways).catch((error: Error) => {
     throw refusal(error.message);
   });
   if (votes) throw refusal("it is still a member of the old quorum");
@@ -148,7 +148,7 @@ export function gate(routes: CoreRoutes): ResourceHandler<GateInputs, Record<str
       const { container, machine, timeoutSeconds } = news;
       const members = news.members ?? configuredMembers(operation) ?? [];
       const others = members.filter(({ hostname }) => hostname !== machine.hostname);
-      if (await othersListen(container, others, routes.with([machine]), timeoutSeconds * 1000)) {
+      if (await peersAreListening(container, others, routes.with([machine]), timeoutSeconds * 1000)) {
         await waitHealthy(news, progress);
       }
       return {};

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { restoreSharedVolume, saveSharedVolume } from "../../../cli/backup/shared-volume";
 import { brickFolder, storageNames, volumeOptions } from "../../../components/storage/gluster-options";
-import { issueMemberCertificate, makeAuthority } from "../../../operations/pki/certificates";
+import { createCertificateAuthority, issueMemberCertificate } from "../../../operations/pki/certificates";
 import { environmentOf } from "../../../stacks/environment";
 import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
 import { glusterServer, tlsFiles, tlsReaders } from "../../../templates/storage/glusterd";
@@ -20,7 +20,7 @@ vi.setConfig({ testTimeout: 120_000 });
 const folder = mkdtempSync(join(tmpdir(), "drover-volume-"));
 let machines: Machines;
 
-type Authority = Awaited<ReturnType<typeof makeAuthority>>;
+type Authority = Awaited<ReturnType<typeof createCertificateAuthority>>;
 let other: Authority;
 
 const sideOf = (number: number) => (number === server ? "server" : "client");
@@ -41,8 +41,8 @@ async function boot(number: number, by: Authority) {
 
 beforeAll(async () => {
   machines = await Machines.make("tls");
-  const authority = await makeAuthority("test");
-  other = await makeAuthority("other");
+  const authority = await createCertificateAuthority("test");
+  other = await createCertificateAuthority("other");
   await Promise.all([boot(server, authority), boot(client, authority), boot(stranger, other)]);
   await until("SSH and glusterd", 120, () =>
     machines.run(server, "systemctl is-active ssh && systemctl is-active glusterd"),

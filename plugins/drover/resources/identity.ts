@@ -1,7 +1,13 @@
 import { issueServerCertificate, type ServerCertificate } from "../../../operations/pki/certificates";
 import { isDue } from "../../../operations/pki/renewal";
-import { switchProblem } from "../../../operations/quorum/auth-switch";
-import { type Generation, type Keys, keysOf, makeGeneration, makeSeed } from "../../../operations/rotation/generation";
+import { authChangeProblem } from "../../../operations/quorum/allowed-changes";
+import {
+  createGeneration,
+  type Generation,
+  generateSeed,
+  type Keys,
+  keysOf,
+} from "../../../operations/rotation/generation";
 import { generationsAt, stepProblem } from "../../../operations/rotation/steps";
 import type { ResourceHandler } from "../server/resource";
 
@@ -41,13 +47,13 @@ export interface IdentityOutputs extends Keys, ServerCertificate {
 /** What a state has. One from before there were generations has one set of keys, which stays in use. */
 function generationsIn(olds: IdentityOutputs, rotation: number): Generation[] {
   const [generation] = generationsAt(rotation);
-  return olds.generations ?? [{ ...keysOf(olds), generation, seed: olds.seeds?.[0]?.secret ?? makeSeed() }];
+  return olds.generations ?? [{ ...keysOf(olds), generation, seed: olds.seeds?.[0]?.secret ?? generateSeed() }];
 }
 
 /** The secrets after a step: what is known and still wanted stays, what is missing is made. */
 async function secretsAt({ cluster, rotation }: IdentityInputs, known: readonly Generation[]) {
   const take = (wanted: number) =>
-    known.find(({ generation }) => generation === wanted) ?? makeGeneration(cluster, wanted);
+    known.find(({ generation }) => generation === wanted) ?? createGeneration(cluster, wanted);
   const [first, ...others] = generationsAt(rotation);
   const generations = await Promise.all([take(first), ...others.map(take)]);
   const [inUse, other = inUse] = generations;
@@ -69,7 +75,7 @@ async function secretsAt({ cluster, rotation }: IdentityInputs, known: readonly 
  */
 export const identity: ResourceHandler<IdentityInputs, IdentityOutputs> = {
   check({ rotation: before = 0, domain, internalAuth: had = false }, { rotation, internalAuth = false }) {
-    const flipped = domain !== undefined && switchProblem(had, internalAuth);
+    const flipped = domain !== undefined && authChangeProblem(had, internalAuth);
     if (flipped) return [{ property: "internalAuth", reason: flipped }];
     const reason = domain === undefined ? undefined : stepProblem(before, rotation);
     return reason ? [{ property: "rotation", reason }] : [];

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { SshConnection } from "../../../operations/ssh/connection";
-import { makeKeyPair } from "../../../operations/ssh/key-pair";
+import { generateKeyPair } from "../../../operations/ssh/key-pair";
 import { registryAuthorityFile } from "../../../templates/cloud-init/app-registry";
 import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
 import { Machines } from "../test/machines";
@@ -51,7 +51,7 @@ it("has a unit wait for its secret, which is root's alone, and start again when 
 
 it("a running machine is told whom to trust: both keys, then only the new one", async () => {
   const old = machines.target(number);
-  const key = makeKeyPair();
+  const key = generateKeyPair();
   const fresh = { ...old, privateKey: key.private };
   const tell = (machine: typeof old, authorizedKeys: string) =>
     machineTrust.create({ machine, authorizedKeys, authorities: "new", bootLog: "", timeoutSeconds: 60 }, () => {});

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { isDeepStrictEqual } from "node:util";
 import type { Progress } from "../../../operations/progress";
 import type { SshTarget } from "../../../operations/ssh/connection";
-import { reach } from "../../../operations/ssh/reach";
+import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import { renderDelivery, type SecretFiles } from "../../../templates/cloud-init/secret-files";
 import type { ResourceHandler } from "../server/resource";
 
@@ -17,11 +17,11 @@ export interface MachineFilesInputs {
   timeoutSeconds: number;
 }
 
-const booted = { command: "sudo -n test -d /etc/drover", shows: "cloud-init" };
+const booted = { command: "sudo -n test -d /etc/drover", label: "cloud-init" };
 
 async function copyFiles(inputs: MachineFilesInputs, progress: Progress): Promise<object> {
   const { machine, secrets, bootLog, timeoutSeconds } = inputs;
-  const connection = await reach(machine, booted, bootLog, timeoutSeconds, progress);
+  const connection = await waitForSsh(machine, booted, bootLog, timeoutSeconds, progress);
   try {
     await connection.exec("sudo sh", timeoutSeconds * 1000, Readable.from([renderDelivery(secrets)]));
   } finally {

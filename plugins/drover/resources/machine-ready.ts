@@ -1,7 +1,7 @@
 import type { Progress } from "../../../operations/progress";
 import type { SshTarget } from "../../../operations/ssh/connection";
 import { copyImages } from "../../../operations/ssh/copy-images";
-import { reach } from "../../../operations/ssh/reach";
+import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import type { ResourceHandler } from "../server/resource";
 
 export interface MachineReadyInputs {
@@ -15,10 +15,10 @@ export interface MachineReadyInputs {
   timeoutSeconds: number;
 }
 
-const engine = { command: "docker version -f '{{.Server.Version}}'", shows: "Docker" };
+const engine = { command: "docker version -f '{{.Server.Version}}'", label: "Docker" };
 
 async function makeReady(inputs: MachineReadyInputs, progress: Progress): Promise<Record<string, never>> {
-  const connection = await reach(inputs.machine, engine, inputs.bootLog, inputs.timeoutSeconds, progress);
+  const connection = await waitForSsh(inputs.machine, engine, inputs.bootLog, inputs.timeoutSeconds, progress);
   try {
     await copyImages(connection, inputs.images, progress);
   } finally {

@@ -1,8 +1,8 @@
 import { Readable } from "node:stream";
 import type { Progress } from "../../../operations/progress";
 import type { SshTarget } from "../../../operations/ssh/connection";
-import { reach } from "../../../operations/ssh/reach";
 import { shellWord } from "../../../operations/ssh/shell";
+import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import { registryAuthorityFile } from "../../../templates/cloud-init/app-registry";
 import type { ResourceHandler } from "../server/resource";
 
@@ -35,8 +35,8 @@ put ~${user}/.ssh/authorized_keys ${shellWord(authorizedKeys)}
 
 async function tell(inputs: MachineTrustInputs, progress: Progress): Promise<object> {
   const { machine, bootLog, timeoutSeconds } = inputs;
-  const probe = { command: "sudo -n true", shows: "sudo" };
-  const connection = await reach(machine, probe, bootLog, timeoutSeconds, progress);
+  const probe = { command: "sudo -n true", label: "sudo" };
+  const connection = await waitForSsh(machine, probe, bootLog, timeoutSeconds, progress);
   try {
     await connection.exec("sudo sh", commandLimitMs, Readable.from([script(inputs)]));
   } finally {

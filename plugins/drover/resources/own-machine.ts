@@ -4,7 +4,7 @@ import type { Progress } from "../../../operations/progress";
 import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
 import { copyImages } from "../../../operations/ssh/copy-images";
 import { copyPins, hostKeyAlias } from "../../../operations/ssh/known-hosts";
-import { reach } from "../../../operations/ssh/reach";
+import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import { instanceFile, leaveScript, setUpScript } from "../own-machine/scripts";
 import type { ResourceHandler } from "../server/resource";
 
@@ -56,13 +56,13 @@ function booted(sudo: string) {
   const isBooted = `test "$(systemctl is-system-running)" != stopping && systemctl is-active --quiet ${boot}`;
   return {
     command: `{ ${isBooted} && ${sudo}docker version >/dev/null; } || { ${last} >&2; exit 1; }`,
-    shows: "the end of its set-up",
+    label: "the end of its set-up",
   };
 }
 
 async function setUp(inputs: OwnMachineInputs, progress: Progress): Promise<OwnMachineOutputs> {
   const { login, userData, images, bootLog, timeoutSeconds } = inputs;
-  const first = await reach(login, { command: "true", shows: "a shell" }, bootLog, answerLimitSeconds, progress);
+  const first = await waitForSsh(login, { command: "true", label: "a shell" }, bootLog, answerLimitSeconds, progress);
   let instance: string;
   try {
     progress("setting it up");
@@ -72,7 +72,7 @@ async function setUp(inputs: OwnMachineInputs, progress: Progress): Promise<OwnM
   }
   copyPins(login.knownHostsFile, login.hostKeyAlias, hostKeyAlias(login.hostname, instance));
   const sudo = asRoot(login);
-  const second = await reach(login, booted(sudo), bootLog, timeoutSeconds, progress);
+  const second = await waitForSsh(login, booted(sudo), bootLog, timeoutSeconds, progress);
   try {
     await copyImages(second, images, progress, `${sudo}docker`);
   } finally {
@@ -120,7 +120,7 @@ export const ownMachine: ResourceHandler<OwnMachineInputs, OwnMachineOutputs> = 
     } catch (error) {
       progress(
         `the cluster was not taken off ${login.hostname}: ${(error as Error).message}. Run ${leaveScript} there when it is back`,
-        "lasting",
+        "warning",
       );
       return;
     }

@@ -1,10 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Operation } from "../../../operations/operation";
 import type { CoreRoutes } from "../../../operations/quorum/core-routes";
-import { emptyMark } from "../../../operations/quorum/empty-mark";
-import { obstacles, type Quorum } from "../../../operations/quorum/obstacles";
-import { OneAtATime } from "../../../operations/quorum/one-at-a-time";
-import { sizeOn, stores } from "../../../operations/quorum/stores";
+import { type Quorum, quorumProblems } from "../../../operations/quorum/health";
+import { ReplacementLock } from "../../../operations/quorum/replacement-lock";
+import { configuredSize, eraseMarkerFile, stores } from "../../../operations/quorum/stores";
 import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
@@ -29,8 +28,8 @@ if [ -n "$bound" ]; then docker stop -t 30 $bound; else systemctl stop docker.so
 systemctl stop glusterd 2>/dev/null || true
 pkill -x glusterfsd || true
 pkill -x glusterfs || true
-[ ! -e ${emptyMark} ] || find /disk/ssd -mindepth 1 -maxdepth 1 ! -path ${emptyMark} -exec rm -rf {} +
-rm -f ${emptyMark}'`;
+[ ! -e ${eraseMarkerFile} ] || find /disk/ssd -mindepth 1 -maxdepth 1 ! -path ${eraseMarkerFile} -exec rm -rf {} +
+rm -f ${eraseMarkerFile}'`;
 
 /** Where there is no shared volume, glusterd may be there, but is not enabled. */
 const startScript = `sudo sh -euc '
@@ -64,7 +63,7 @@ async function look(ofState: QuorumGuardInputs, routes: CoreRoutes): Promise<str
     if (failure && /ended with code 3:|EHOSTUNREACH/.test(failure.message)) return [];
     if (failure) return [`${failure.message}. If it is dead, delete it and run \`pulumi refresh\``];
   }
-  return obstacles(inputs, inputs.hostname);
+  return quorumProblems(inputs, inputs.hostname);
 }
 
 /**
@@ -76,7 +75,7 @@ async function hasLeftQuorum({ core, hostname }: QuorumGuardInputs, operation?: 
   const staying = operation.environment.core.map((member) => member.hostname);
   const witness = core.find((machine) => staying.includes(machine.hostname));
   if (!witness || staying.includes(hostname)) return false;
-  const sizes = await Promise.all(stores.map((store) => sizeOn(witness, store)));
+  const sizes = await Promise.all(stores.map((store) => configuredSize(witness, store)));
   return sizes.every((size) => size === staying.length);
 }
 
@@ -84,7 +83,7 @@ type Guard = ResourceHandler<QuorumGuardInputs, object>;
 
 /** The two guards of core machines. They share one order, so that only one machine is away at a time. */
 export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard: Guard } {
-  const order = new OneAtATime();
+  const order = new ReplacementLock();
 
   /** Stands before a core machine that is recreated: only while the others are healthy without it. */
   const quorumGuard: Guard = {
@@ -105,7 +104,7 @@ export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard
       const { core, members = core, hostname, timeoutSeconds } = olds;
       try {
         if (members.length > 1 && !(await hasLeftQuorum(withRoutes(olds, routes), operation))) {
-          await order.turn(
+          await order.acquire(
             hostname,
             () => look(olds, routes),
             timeoutSeconds * 1000,
@@ -140,7 +139,7 @@ export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard
       return quorumGuard.changed(olds, news);
     },
     async create({ hostname }) {
-      order.isBack(hostname);
+      order.release(hostname);
       return {};
     },
   };

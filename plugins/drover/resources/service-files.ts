@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import type { Progress } from "../../../operations/progress";
 import type { SshTarget } from "../../../operations/ssh/connection";
-import { reach } from "../../../operations/ssh/reach";
 import { shellWord } from "../../../operations/ssh/shell";
+import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import type { ResourceHandler } from "../server/resource";
 
 /** What a container mounts of its machine. */
@@ -65,8 +65,8 @@ function digestOf({ machineId, home, uploads, folders, owner }: ServiceFilesInpu
 }
 
 async function place(inputs: ServiceFilesInputs, progress: Progress): Promise<Placed> {
-  const probe = { command: "true", shows: "a shell" };
-  const connection = await reach(inputs.machine, probe, inputs.bootLog, limitSeconds, progress);
+  const probe = { command: "true", label: "a shell" };
+  const connection = await waitForSsh(inputs.machine, probe, inputs.bootLog, limitSeconds, progress);
   try {
     await connection.exec("sudo sh", limitSeconds * 1000, Readable.from([placingScript(inputs)]));
   } finally {

@@ -1,4 +1,4 @@
-import { deletedData, type RecordedResource, refusal } from "../../../operations/data/losses";
+import { dataLossMessage, deletedData, type RecordedResource } from "../../../operations/data/losses";
 import type { DataPlan } from "../../../operations/data/plan";
 import type { Operation } from "../../../operations/operation";
 import { declaredIn } from "../../../operations/workloads/declared";
@@ -32,5 +32,5 @@ export async function checkData(args: CheckDataArgs, operation?: Operation): Pro
     };
   }
   const refused = deletedData(resources, plan).filter(({ name }) => !allowsDeleting(permission, name));
-  return { refusal: refused.length > 0 ? refusal(stack, refused) : "" };
+  return { refusal: refused.length > 0 ? dataLossMessage(stack, refused) : "" };
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { stringify } from "yaml";
 import type { SshTarget } from "../../../operations/ssh/connection";
-import { makeKeyPair } from "../../../operations/ssh/key-pair";
+import { generateKeyPair } from "../../../operations/ssh/key-pair";
 import { adminUser, renderMetaData, renderUserData, type UserDataArgs } from "../../../templates/cloud-init/user-data";
 
 const room = "drover.test=gluster";
@@ -24,7 +24,7 @@ export class Machines {
   private readonly network: string;
   private readonly label: string;
   private readonly folder = mkdtempSync(join(tmpdir(), "drover-machines-"));
-  private readonly key = makeKeyPair();
+  private readonly key = generateKeyPair();
 
   private constructor(
     private readonly image: string,
