@@ -7,7 +7,7 @@ import { configFile, stackExists } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "./support/cli";
 import { dockerObjectsOf } from "./support/engine";
 
-/** An environment of the tests' own, so that no shipped file is touched. */
+/** A generated environment, so that no shipped file is edited. */
 const stack = "wrong";
 const usable = { "drover:domain": "wrong.drover.localhost", "drover:network": { subnet: "10.79.0.0/24" } };
 
@@ -31,7 +31,7 @@ it.each([
     { "drover:network": { subnet: "10.79.0.0/27" }, "drover:slaves": 12 },
     "10.79.0.0/27 is too small: it has addresses for 11 slaves beside the core machines, drover:slaves asks for 12",
   ],
-])("%s is refused before anything is made", async (_what, config, message) => {
+])("rejects %s before creating anything", async (_what, config, message) => {
   configure(config);
   const { code, output } = await npm("up", [stack]);
   expect(output).toContain("stacks/Pulumi.wrong.yaml cannot be used:");
@@ -42,7 +42,7 @@ it.each([
   expect(await dockerObjectsOf(stack)).toEqual([]);
 });
 
-it("plain `pulumi up` refuses it alike, and its state stays empty", async () => {
+it("plain `pulumi up` rejects an invalid setting and leaves the state empty", async () => {
   configure({ "drover:frontDoor": { htpPort: 1 } });
   await succeeded(pulumi(["stack", "init", stack]));
   const { code, output } = await pulumi(["up", "--yes", "--skip-preview", "-s", stack]);
@@ -55,7 +55,7 @@ it("plain `pulumi up` refuses it alike, and its state stays empty", async () => 
   expect(await dockerObjectsOf(stack)).toEqual([]);
 });
 
-it("a port that is taken is named, with the command to choose another", async () => {
+it("names a port that is in use, and the command to choose another", async () => {
   const holder = createServer().listen(0, "127.0.0.1");
   await once(holder, "listening");
   const { port } = holder.address() as AddressInfo;
@@ -71,7 +71,7 @@ it("a port that is taken is named, with the command to choose another", async ()
   }
 });
 
-it("a Docker engine that cannot be reached is named, with what to do", async () => {
+it("explains an unreachable Docker engine", async () => {
   configure({});
   const { code, output } = await npm("up", [stack], { env: { DOCKER_HOST: "unix:///nonexistent.sock" } });
   expect(output).toContain(
@@ -82,7 +82,7 @@ it("a Docker engine that cannot be reached is named, with what to do", async () 
   expect(await dockerObjectsOf(stack)).toEqual([]);
 });
 
-it("a cloud's account is looked at before anything is made, also for a shipped environment", async () => {
+it("checks the cloud account before creating anything", async () => {
   const account = { OS_USERNAME: "me", OS_PASSWORD: "secret", OS_PROJECT_NAME: "drover" };
   const { code, output } = await npm("up", ["openstack"], {
     env: { ...account, OS_AUTH_URL: "http://127.0.0.1:1/v3" },
@@ -92,7 +92,7 @@ it("a cloud's account is looked at before anything is made, also for a shipped e
   expect(await stackExists("openstack")).toBe(false);
 });
 
-it("an environment there is not is refused with those there are", async () => {
+it("rejects an unknown environment and lists the existing ones", async () => {
   const { code, output } = await npm("up", ["mars"]);
   expect(output).toMatch(/there is no environment "mars".* stacks\/ has .*local/);
   expect(code).toBe(2);

@@ -16,7 +16,7 @@ beforeAll(async () => {
   cluster = await LocalCluster.running();
 });
 
-it("`npm run up` ends with how to reach and use the cluster, and shows no secret", () => {
+it("`npm run up` prints the endpoints and next steps, and no secret", () => {
   const block = up.output.slice(up.output.lastIndexOf("Cluster selftest: front door answers"));
   for (const words of [
     "https://selftest.drover.localhost:8453",
@@ -36,13 +36,13 @@ it("`npm run up` ends with how to reach and use the cluster, and shows no secret
 
 it.each([
   ["a second `pulumi up`", []],
-  ["one that looks at all that is there", ["--refresh"]],
-])("%s finds nothing to do", async (what, options) => {
+  ["`pulumi up --refresh`", ["--refresh"]],
+])("%s changes nothing", async (what, options) => {
   const { output } = await updated(what, pulumi(["up", ...options, "--yes", "--skip-preview", "-s", stack]));
   expect(output).toMatch(/Resources:\s+\d+ unchanged\s/);
 });
 
-it("`npm run status -- --json` tells programs the same, without the password", async () => {
+it("`status --json` reports the outputs without the password", async () => {
   const { stdout } = await succeeded(npm("status", ["--json", "--timeout", "30"]));
   const { endpoints, machines, zookeeper, dnsServers, credentials } = cluster.outputs;
   expect(JSON.parse(stdout)).toEqual({
@@ -63,37 +63,37 @@ it("`npm run ssh` runs a command on a machine", async () => {
   expect(stdout.trim()).toBe("ops100");
 });
 
-it("Mesos is Apache's last release, and has a page", async () => {
-  const ask = async (path: string) => (await cluster.frontDoor.request("mesos", path, { password: true })).body;
-  expect(JSON.parse(await ask("/version"))).toMatchObject({ version: "1.11.0" });
-  expect(await ask("/")).toContain("<h2>Frameworks</h2>");
+it("runs Mesos 1.11.0 with its web UI", async () => {
+  const get = async (path: string) => (await cluster.frontDoor.request("mesos", path, { password: true })).body;
+  expect(JSON.parse(await get("/version"))).toMatchObject({ version: "1.11.0" });
+  expect(await get("/")).toContain("<h2>Frameworks</h2>");
 });
 
-describe("the front door", () => {
+describe("the load balancer", () => {
   it.each([
     ["mesos", "/version"],
     ["marathon", "/v2/info"],
     ["chronos", "/v1/scheduler/jobs"],
     ["console", "/"],
-  ])("opens %s with TLS and the password only", async (name, path) => {
+  ])("requires the password for %s", async (name, path) => {
     const closed = await cluster.frontDoor.request(name, path);
     expect(closed.status).toBe(401);
     expect(closed.headers["www-authenticate"]).toContain("Basic");
     expect((await cluster.frontDoor.request(name, path, { password: true })).status).toBe(200);
   });
 
-  it("sends plain HTTP to HTTPS", async () => {
+  it("redirects HTTP to HTTPS", async () => {
     const { status, headers } = await cluster.frontDoor.requestPlain("marathon", "/v2/apps?id=a", 8090);
     expect(status).toBe(308);
     expect(headers.location).toBe("https://marathon.selftest.drover.localhost:8453/v2/apps?id=a");
   });
 
-  it("knows no other host", async () => {
+  it("returns 404 for an unknown host", async () => {
     expect((await cluster.frontDoor.request("nobody", "/")).status).toBe(404);
   });
 });
 
-it("Mesos has the slaves with what the environment gives them", async () => {
+it("slaves register with the configured resources and attributes", async () => {
   const { slaves } = await cluster.frontDoor.mesos<{
     slaves: { hostname: string; active: boolean; resources: { cpus: number; mem: number }; attributes: object }[];
   }>("/slaves");
@@ -122,7 +122,7 @@ it("ZooKeeper has one leader and two followers", async () => {
   expect(modes.sort()).toEqual(["follower", "follower", "leader"]);
 });
 
-it("every core machine's DNS server knows the cluster's names and Mesos's", async () => {
+it("every DNS server resolves the cluster domain and Mesos names", async () => {
   const core = cluster.core().map(({ address }) => address);
   for (const server of core) {
     expect(await resolve(server, "ops110.selftest.drover.localhost")).toEqual(["10.76.0.11"]);

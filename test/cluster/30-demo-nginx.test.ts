@@ -25,7 +25,7 @@ async function containersOn(hostname: string): Promise<string[]> {
   return ids.split("\n").filter((id) => id !== "");
 }
 
-it("an app is posted with curl, and its two tasks get healthy on slaves", async () => {
+it("an app posted with curl gets two healthy tasks on slaves", async () => {
   const { username, password } = cluster.outputs.credentials;
   const words = ["-sS", "--cacert", ca, "-u", `${username}:${password}`, "-H", "Content-Type: application/json"];
   const posted = await succeeded(
@@ -36,7 +36,7 @@ it("an app is posted with curl, and its two tasks get healthy on slaves", async 
   for (const { host } of tasks) expect(cluster.hostnameOf(host)).toMatch(/^slave-/);
 });
 
-it("both tasks serve through the front door, without a password", async () => {
+it("both tasks serve through the load balancer without a password", async () => {
   const seen = new Set<string>();
   await until("pages from two tasks", 30, async () => {
     const { stdout, output } = await run("curl", [
@@ -52,11 +52,11 @@ it("both tasks serve through the front door, without a password", async () => {
     return true;
   });
   const ids = await Promise.all([...new Set(tasks.map(({ host }) => cluster.hostnameOf(host)))].map(containersOn));
-  // A container's host name is the beginning of its id.
+  // A container's hostname is the prefix of its id.
   expect(ids.flat().sort()).toEqual([...seen].sort());
 });
 
-it("its name is known to every DNS server, and inside the cluster", async () => {
+it("the app's name resolves on every DNS server, on slaves and in tasks", async () => {
   const hosts = [...new Set(tasks.map(({ host }) => host))].sort();
   for (const { address } of cluster.core()) {
     await until(`demo-nginx.marathon.mesos at ${address}`, 30, async () => {
@@ -73,7 +73,7 @@ it("its name is known to every DNS server, and inside the cluster", async () => 
   expect(hosts).toContain(seen.split(/\s+/)[0]);
 });
 
-it("a container that is killed by hand is replaced", async () => {
+it("a killed container is replaced", async () => {
   const victim = tasks[0];
   const hostname = cluster.hostnameOf(victim?.host ?? "");
   const [id = ""] = await containersOn(hostname);

@@ -6,7 +6,7 @@ import { run, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
 import { stack } from "./support/environment";
 
-/** A page's code blocks, as a reader would copy them, with the test cluster's address and name in place of `local`'s. */
+/** A page's shell blocks, with the test cluster's address and name instead of `local`'s. */
 function blocksOf(page: string): string[] {
   const text = readFileSync(join(root, page), "utf8")
     .replaceAll("drover.localhost:8443", `${stack}.drover.localhost:8453`)
@@ -29,7 +29,7 @@ it("the README's first commands lead to a running app", async () => {
 
 it("the commands of docs/getting-started.md work as written", async () => {
   const commands = blocksOf("docs/getting-started.md");
-  // Fails where somebody has such a folder, which then stays.
+  // Fails instead of overwriting a developer's folder of that name.
   mkdirSync(join(root, "web"));
   onTestFinished(async () => {
     for (const made of ["web", "ca.pem"]) rmSync(join(root, made), { recursive: true, force: true });

@@ -15,7 +15,7 @@ import { ensure, until } from "./support/until";
 
 const name = "of-console";
 
-it("an app's whole life in a browser, through the front door", async () => {
+it("the console creates, scales, rolls back and removes an app", async () => {
   const { frontDoor: door, outputs } = await LocalCluster.running();
   const browser = await startBrowser();
   onTestFinished(async () => {

@@ -15,7 +15,7 @@ let cluster: LocalCluster;
 
 const drover = (...words: string[]): Promise<CommandResult> => run("./drover", words, { timeoutSeconds: 120 });
 
-/** The file of an app like demo-nginx. */
+/** Writes a definition based on demo-nginx, and returns its path. */
 function appFile(changes: object): string {
   const file = join(folder, "app.json");
   const demo = JSON.parse(readFileSync(demoNginxFile, "utf8"));
@@ -33,7 +33,7 @@ afterAll(async () => {
   if (apps.apps.some(({ id }) => id === `/${name}`)) await succeeded(drover("remove", name, "--yes"));
 });
 
-it("`deploy` says what an app waits for, and `status` that it does", async () => {
+it("`deploy` and `status` explain why an app cannot be placed", async () => {
   const waiting = await drover("deploy", appFile({ cpus: 1000 }), "--timeout", "3");
   expect(waiting.output).toContain(`${name} is not up after 3 s: 0 of 1 healthy: no slave has 1000 cpus free.`);
   expect(waiting.code).toBe(1);
@@ -44,13 +44,13 @@ it("`deploy` says what an app waits for, and `status` that it does", async () =>
   expect(status.code).toBe(1);
 });
 
-it("a better definition takes its place, and its address serves at once", async () => {
+it("a corrected definition replaces the waiting one and serves immediately", async () => {
   const { stdout } = await succeeded(drover("deploy", appFile({})));
   expect(stdout).toBe(`${cluster.outputs.endpoints.frontDoor?.replace("//", `//${name}.`)}\n`);
   expect((await cluster.frontDoor.request(name, "/?from=a-test")).status).toBe(200);
 });
 
-it("`scale`, `apps`, `logs`, `exec` and `status` know its instances", async () => {
+it("`scale`, `apps`, `logs`, `exec` and `status` work on the app", async () => {
   await succeeded(drover("scale", name, "2"));
   const words = ["printf", "%s|", "two  words", "it's $HOME"];
   const [apps, logs, inTask, status] = await Promise.all(
@@ -74,14 +74,14 @@ it("`scale`, `apps`, `logs`, `exec` and `status` know its instances", async () =
   expect(status?.stdout).toContain("Cluster selftest: all is well");
 });
 
-it("`open` prints an address, and nothing else where no terminal reads it", async () => {
+it("`open` only prints the URL without a terminal", async () => {
   const { frontDoor } = cluster.outputs.endpoints;
   const [service, app] = await Promise.all([succeeded(drover("open")), succeeded(drover("open", name))]);
   expect(service.stdout).toBe(`${frontDoor}\n`);
   expect(app.stdout).toBe(`${frontDoor?.replace("//", `//${name}.`)}\n`);
 });
 
-it("`logs` has a service from all its machines, and the journal of one machine", async () => {
+it("`logs` shows a service on all machines, and a machine's journal", async () => {
   const [service, machine] = await Promise.all(
     ["zookeeper", "slave-000"].map((wanted) => succeeded(drover("logs", wanted, "-n", "5"))),
   );
@@ -91,7 +91,7 @@ it("`logs` has a service from all its machines, and the journal of one machine",
   expect(machine?.stdout).toMatch(/^slave-000 \| \w{3} \d\d \d\d:\d\d:\d\d /m);
 });
 
-it("`run` starts a job before its time, and `jobs` tells how that went", async () => {
+it("`run` starts a job immediately, and `jobs` reports the result", async () => {
   const schedule = "R/2099-01-01T00:00:00Z/P1D";
   const ask = (method: string, path: string, body?: object) =>
     cluster.frontDoor.request("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
@@ -108,14 +108,14 @@ it("`run` starts a job before its time, and `jobs` tells how that went", async (
   expect(job).toEqual({ name, runs: schedule, state: "idle", lastSuccess: expect.any(String), lastError: null });
 });
 
-it("`remove` leaves nothing of it", async () => {
+it("`remove` deletes the app and its tasks", async () => {
   await succeeded(drover("remove", name, "--yes"));
   const { tasks } = await cluster.frontDoor.marathon<{ tasks: { appId: string }[] }>("/v2/tasks");
   expect(tasks.filter(({ appId }) => appId === `/${name}`)).toEqual([]);
   expect((await drover("logs", name)).output).toContain(`there is no app ${name}`);
 });
 
-it("`audit` tells who has removed it, and every core machine has that on its disk", async () => {
+it("`audit` reports who removed the app, and every core machine stores the entry", async () => {
   const last = JSON.parse((await succeeded(drover("audit", name, "-n", "1", "--json"))).stdout);
   expect(last).toMatchObject([{ user: "admin", method: "DELETE", path: `/v2/apps/${name}`, status: 200 }]);
   const find = `sudo grep -rl ${Date.parse(last[0].time)} /disk/ssd/data/edge/audit`;

@@ -17,13 +17,13 @@ let cluster: LocalCluster;
 
 const drover = (...words: string[]): Promise<CommandResult> => run("./drover", words);
 
-/** The app's tasks, by the image that their containers run. */
+/** The app's tasks, keyed by image. */
 const running = (image: string) =>
   onMachine(stack, cluster.outputs, slave, `docker ps --quiet --no-trunc --filter ancestor=${image}`);
 
 beforeAll(async () => {
   cluster = await LocalCluster.running();
-  // The smallest image there is: its program only waits.
+  // A minimal image whose program only sleeps.
   const folder = join(scratch, name);
   mkdirSync(folder);
   copyFileSync(join(await mesosPrograms(), "libexec/pod-network.tar"), join(folder, "program.tar"));
@@ -40,7 +40,7 @@ afterAll(async () => {
   await docker("rmi", inCluster);
 });
 
-it("a folder becomes an image that slaves pull, and that starts there while the registry is away", async () => {
+it("slaves pull a pushed image, and start it while the registry is down", async () => {
   const { stdout } = await succeeded(drover("push", join(scratch, name)));
   const image = stdout.trim();
   expect(image).toMatch(new RegExp(`^${inCluster}@sha256:[0-9a-f]{64}$`));
@@ -48,7 +48,7 @@ it("a folder becomes an image that slaves pull, and that starts there while the 
     id: name,
     cpus: 0.1,
     mem: 32,
-    // Nothing that the front door could wait for.
+    // No port, so `deploy` does not wait for a route.
     portDefinitions: [],
     constraints: [["machine", "CLUSTER", slave]],
     container: { type: "DOCKER", docker: { image } },

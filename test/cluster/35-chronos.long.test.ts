@@ -25,10 +25,10 @@ const ask = async (method: string, path: string, body?: unknown) => {
   return answer.body;
 };
 
-/** Where the leader has just gone, the next one leads within its session's 10 s. */
+/** After a leader stops, the election can take until its 10 s session expires. */
 const answers = () =>
   until("Chronos behind the front door", 30, async () => {
-    // Not /ping, which an instance answers without a leader.
+    // /ping would succeed without a leader.
     const answer = await cluster.frontDoor.request("chronos", "/v1/scheduler/jobs", { password: true });
     ensure(answer.status === 200, answer);
     return true;
@@ -42,12 +42,12 @@ const hasRun = (name: string, count: number) =>
     return job;
   });
 
-it("jobs are posted through the front door and run on slaves, in a shell and in a container", async () => {
+it("shell and container jobs posted through the load balancer run on slaves", async () => {
   const small = { cpus: 0.1, mem: 32, disk: 1 };
   await ask("POST", "iso8601", {
     name: "in-shell",
     command: "test $HOST",
-    // Longer than an offer may be waited for, so that no run waits for the one before.
+    // Longer than the wait for an offer, so that runs do not overlap.
     schedule: "R2//PT8S",
     concurrent: true,
     ...small,
@@ -61,7 +61,7 @@ it("jobs are posted through the front door and run on slaves, in a shell and in 
   expect(await hasRun("in-shell", 2)).toMatchObject({ errorCount: 0 });
 });
 
-it("moves to Marathon, where three instances share the same jobs under the same name, and back", async () => {
+it("Chronos keeps its jobs and host name when it moves to Marathon and back", async () => {
   await succeeded(pulumi(["config", "set", "--path", "chronos.placement", "marathon", "-s", stack]));
   const moved = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
   const { tasks } = await cluster.frontDoor.marathon<{ tasks: { host: string }[] }>("/v2/apps/chronos/tasks");

@@ -14,7 +14,7 @@ beforeAll(async () => {
   cluster = await LocalCluster.running();
 });
 
-it("`drover verify` finds all in order, also after one that was killed, and leaves nothing", async () => {
+it("`drover verify` passes after an interrupted run, and cleans up", async () => {
   const killed = new RunningCommand("./drover", ["verify"]);
   await until("the app of a verification", 60, async () => {
     const { status } = await cluster.frontDoor.request("marathon", "/v2/apps/drover-verify", { password: true });
@@ -34,7 +34,7 @@ it("`drover verify` finds all in order, also after one that was killed, and leav
   expect(apps.map(({ id }) => id)).not.toContain("/drover-verify");
 });
 
-it("`drover diagnose` has every machine's logs, and none of the state's secrets", async () => {
+it("`drover diagnose` collects every machine's logs and no secret", async () => {
   const { stdout, seconds } = await succeeded(run("./drover", ["diagnose"]));
   const archive = stdout.trim();
   onTestFinished(() => rmSync(archive));

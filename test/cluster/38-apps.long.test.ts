@@ -13,7 +13,7 @@ import { ensure, until } from "./support/until";
 const config = readFileSync(configFile(stack), "utf8");
 let cluster: LocalCluster;
 
-/** Has the environment run these definitions, and nothing else. */
+/** Declares exactly these definitions in the environment file. */
 function declare(definitions: Record<string, object>, settings: object = {}): void {
   const apps = Object.entries(definitions).map(([name, definition]) => {
     const file = join(stateDir, `test-${name}.json`);
@@ -48,7 +48,7 @@ afterAll(async () => {
   await succeeded(up());
 });
 
-it("an app that runs already is taken over as it is", async () => {
+it("adopts a running app without restarting it", async () => {
   await cluster.frontDoor.marathon("/v2/apps", { method: "POST", body: web() });
   const running = () =>
     until("its task", 30, async () => {
@@ -64,7 +64,7 @@ it("an app that runs already is taken over as it is", async () => {
   expect(await running()).toBe(before);
 });
 
-it("apps and jobs of the environment come up with it, and a preview shows the one field that changes", async () => {
+it("deploys declared apps and jobs, and previews a changed field", async () => {
   const app = web({ cmd: 'test "$TOKEN" = hidden-token && exec sleep 10000', labels: { old: "yes" } });
   const both = group(web({ id: "a" }), web({ id: "b" }));
   declare({ web: app, job, group: both }, { secrets: { TOKEN: "hidden-token" } });
@@ -77,7 +77,7 @@ it("apps and jobs of the environment come up with it, and a preview shows the on
   expect(changes.map((line) => line.trim().replace(/\s+/g, ""))).toEqual(["~definition:{", "~mem:32=>48"]);
 });
 
-it("a wrong definition is refused by preview and by `up`, and changes nothing", async () => {
+it("preview and `up` reject an invalid definition and change nothing", async () => {
   declare({ web: web({ cpus: "much" }), job });
   const { code, output } = await preview();
   expect(code).not.toBe(0);
@@ -88,7 +88,7 @@ it("a wrong definition is refused by preview and by `up`, and changes nothing", 
   expect(await found()).toMatchObject({ cpus: 0.1 });
 });
 
-it("what a definition no longer has goes, of an app and of a group; the service port stays", async () => {
+it("removes fields and members that a definition drops, and keeps the service port", async () => {
   const { portDefinitions } = await found();
   declare({ web: web({ id: "declared/web" }), job, group: group(web({ id: "a", mem: 48 })) });
   await succeeded(up());
@@ -98,7 +98,7 @@ it("what a definition no longer has goes, of an app and of a group; the service 
   await expect(found("declared-group/b")).rejects.toThrow("404");
 });
 
-it("what was changed by hand is found by a refresh and put right", async () => {
+it("a refresh detects a manual change, and `up` reverts it", async () => {
   declare({ web: web(), job });
   const change = { method: "POST", body: { ...job, command: "false" }, password: true };
   expect((await cluster.frontDoor.request("chronos", "/v1/scheduler/iso8601", change)).status).toBeLessThan(300);
@@ -108,7 +108,7 @@ it("what was changed by hand is found by a refresh and put right", async () => {
   expect(await found()).toMatchObject({ cpus: 0.1 });
 });
 
-it("a change that cannot work says why, with the end of its log, and is taken back where that is asked for", async () => {
+it("a failing change reports its cause and log, and rolls back if configured", async () => {
   const cmd = "echo no such table >&2; exit 3";
   declare({ web: web({ cmd, backoffSeconds: 0 }), job }, { rollBack: true, timeoutSeconds: 15 });
   const { code, output } = await up();
@@ -118,14 +118,14 @@ it("a change that cannot work says why, with the end of its log, and is taken ba
   expect(await found()).toMatchObject({ cmd: "exec sleep 10000" });
 });
 
-it("a change to an image that is not there is taken back", async () => {
+it("a change to a missing image is rolled back", async () => {
   const container = { type: "DOCKER", docker: { image: "docker.marathon.mesos:5000/none" } };
   declare({ web: web({ container }), job }, { rollBack: true, timeoutSeconds: 10 });
   expect((await up()).output).toContain("It is taken back");
   expect(await found()).not.toHaveProperty("container.docker");
 });
 
-it("what the environment no longer lists goes", async () => {
+it("removes apps and jobs that the environment stops declaring", async () => {
   writeFileSync(configFile(stack), config);
   await succeeded(up());
   expect((await cluster.frontDoor.request("marathon", "/v2/apps/declared/web", { password: true })).status).toBe(404);

@@ -4,6 +4,7 @@ import { configFile } from "../../cli/pulumi/stack";
 import { pulumi, succeeded } from "./support/cli";
 import { type ContainerStart, runningContainers } from "./support/engine";
 import { stack } from "./support/environment";
+import { Load } from "./support/load";
 import { LocalCluster } from "./support/local";
 import { registeredSlaves, setSlaves } from "./support/slaves";
 import { updated } from "./support/update";
@@ -15,7 +16,7 @@ interface Preview {
 const config = readFileSync(configFile(stack), "utf8");
 const up = (what: string) => updated(what, pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
 
-/** What an update would do, as `operation type name`, without what stays the same. */
+/** The previewed changes, as `operation type name`. */
 async function preview(): Promise<string[]> {
   const { stdout } = await succeeded(pulumi(["preview", "--json", "-s", stack]));
   return (JSON.parse(stdout) as Preview).steps
@@ -29,19 +30,22 @@ beforeAll(async () => {
   await LocalCluster.withDemo();
   before = await runningContainers(stack);
 });
-afterAll(() => writeFileSync(configFile(stack), config));
+afterAll(async () => {
+  writeFileSync(configFile(stack), config);
+  await (await LocalCluster.running()).scaleDemo(2);
+});
 
 describe("slaves 2 -> 3", () => {
   beforeAll(() => setSlaves(3));
 
-  it("the preview shows creations only, besides the wait for the cluster", async () => {
+  it("the preview only creates the slave and updates the readiness check", async () => {
     const steps = await preview();
     expect(steps).toContain("create docker:index/container:Container slave-002");
     const others = steps.filter((step) => !/^create \S+ slave-002/.test(step));
     expect(others).toEqual(["update drover:index:ClusterReady ready"]);
   });
 
-  it("no machine that was there is restarted or made anew", async () => {
+  it("no existing machine is restarted or replaced", async () => {
     await up("one slave more");
     const { "slave-002": added, ...others } = await runningContainers(stack);
     expect(others).toEqual(before);
@@ -51,15 +55,13 @@ describe("slaves 2 -> 3", () => {
   it("the new slave registers and gets tasks", async () => {
     const cluster = await LocalCluster.running();
     expect(await registeredSlaves(cluster)).toEqual(["10.76.0.20", "10.76.0.21", "10.76.0.22"]);
-    // As many as leave room on no two slaves alone.
-    const tasks = await cluster.scaleDemo(9);
-    expect(tasks.map(({ host }) => host)).toContain("10.76.0.22");
+    const tasks = await cluster.scaleDemo(6);
+    expect(tasks.filter(({ host }) => host === "10.76.0.22")).toHaveLength(2);
   });
 });
 
 describe("slaves 3 -> 2", () => {
   it("the preview removes exactly slave-002", async () => {
-    await (await LocalCluster.running()).scaleDemo(2);
     await setSlaves(2);
     const steps = await preview();
     expect(steps).toContain("delete docker:index/container:Container slave-002");
@@ -67,14 +69,20 @@ describe("slaves 3 -> 2", () => {
     expect(others).toEqual(["update drover:index:ClusterReady ready"]);
   });
 
-  it("the other machines stay as they are, and Mesos forgets the slave", async () => {
-    await up("one slave less");
+  it("the slave is drained with no failed request, and the other machines are unchanged", async () => {
+    const cluster = await LocalCluster.running();
+    const load = new Load(cluster.frontDoor, "demo-nginx", 120);
+    await up("one slave less").finally(() => load.stop());
+    expect(load.failures).toEqual([]);
     expect(await runningContainers(stack)).toEqual(before);
-    expect(await registeredSlaves(await LocalCluster.running())).toEqual(["10.76.0.20", "10.76.0.21"]);
+    expect(await registeredSlaves(cluster)).toEqual(["10.76.0.20", "10.76.0.21"]);
+    // No wait: the replacements were healthy before the slave was deleted.
+    const tasks = await cluster.healthyTasks(6, 1);
+    expect(new Set(tasks.map(({ host }) => host))).toEqual(new Set(["10.76.0.20", "10.76.0.21"]));
   });
 });
 
-it("a value that is not allowed stops the update, and the cluster stays", async () => {
+it("an invalid value stops the update and leaves the cluster unchanged", async () => {
   await setSlaves(-1);
   const { code, output } = await pulumi(["up", "--yes", "--skip-preview", "-s", stack]);
   expect(code).not.toBe(0);

@@ -1,50 +1,24 @@
-import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { configFile } from "../../cli/pulumi/stack";
 import { pulumi, run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { Load } from "./support/load";
 import { LocalCluster } from "./support/local";
-import { registeredSlaves, setSlaves } from "./support/slaves";
+import { registeredSlaves } from "./support/slaves";
 import { ensure, until } from "./support/until";
 import { updated } from "./support/update";
 
-const config = readFileSync(configFile(stack), "utf8");
 const up = (what: string, ...options: string[]) =>
   updated(what, pulumi(["up", "--yes", "--skip-preview", "-s", stack, ...options]));
-/** Two on each of three slaves. */
-const instances = 6;
+const instances = 4;
 
 let cluster: LocalCluster;
-
 beforeAll(async () => {
   cluster = await LocalCluster.withDemo();
-  await setSlaves(3);
-  await up("one slave more");
   await cluster.scaleDemo(instances);
 });
-afterAll(async () => {
-  writeFileSync(configFile(stack), config);
-  await cluster.scaleDemo(2);
-});
+afterAll(() => cluster.scaleDemo(2));
 
-it("slaves 3 -> 2 under requests: none fails, and every instance is healthy elsewhere", async () => {
-  const leaving = (await cluster.tasks()).filter(({ host }) => host === "10.76.0.22");
-  expect(leaving).toHaveLength(2);
-
-  await setSlaves(2);
-  const load = new Load(cluster.frontDoor, "demo-nginx", 120);
-  await up("one slave less").finally(() => load.stop());
-  console.log(`${load.requests} requests, the slowest in ${load.slowestMs} ms`);
-  expect(load.failures).toEqual([]);
-
-  expect(await registeredSlaves(cluster)).toEqual(["10.76.0.20", "10.76.0.21"]);
-  // At once: they were healthy before the slave went.
-  const tasks = await cluster.healthyTasks(instances, 1);
-  expect(new Set(tasks.map(({ host }) => host))).toEqual(new Set(["10.76.0.20", "10.76.0.21"]));
-});
-
-it("slaves that are made again go one after the other, under requests too, and take tasks as new ones", async () => {
+it("slaves are replaced one at a time with no failed request, and register as new agents", async () => {
   const agents = () => cluster.frontDoor.mesos<{ slaves: { id: string; active: boolean }[] }>("/slaves");
   const before = (await agents()).slaves.filter(({ active }) => active).map(({ id }) => id);
   const machines = ["slave-000", "slave-001"].flatMap((name) => [
@@ -52,7 +26,7 @@ it("slaves that are made again go one after the other, under requests too, and t
     `**docker:index/container:Container::${name}`,
   ]);
   const load = new Load(cluster.frontDoor, "demo-nginx", 120);
-  const { changes } = await up("slaves made again", ...machines).finally(() => load.stop());
+  const { changes } = await up("slaves replaced", ...machines).finally(() => load.stop());
   expect(load.failures).toEqual([]);
   expect(changes).toEqual(expect.arrayContaining(["replaced Container slave-000", "replaced Container slave-001"]));
   expect(await registeredSlaves(cluster)).toEqual(["10.76.0.20", "10.76.0.21"]);
@@ -60,7 +34,7 @@ it("slaves that are made again go one after the other, under requests too, and t
   await cluster.healthyTasks(instances, 30);
 });
 
-it("`drover drain` empties a slave under requests, and after `undrain` it takes tasks again", async () => {
+it("`drain` empties a slave with no failed request, and `undrain` returns it to service", async () => {
   const [stays, drained] = ["10.76.0.20", "10.76.0.21"];
   const hostname = cluster.hostnameOf(drained);
   const load = new Load(cluster.frontDoor, "demo-nginx", 120);

@@ -26,7 +26,7 @@ async function seen(): Promise<{ id: string; memoryMb: number }[]> {
   });
 }
 
-it("a changed limit reaches the containers that run, up and down again, and none is made anew", async () => {
+it("raising and lowering a memory limit updates containers in place", async () => {
   const before = await seen();
   await succeeded(pulumi(["config", "set", "--path", `drover:limits.${service}.memoryMb`, "160", "-s", stack]));
   for (const [what, memoryMb] of [

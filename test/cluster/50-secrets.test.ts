@@ -11,10 +11,10 @@ import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
 
 let cluster: LocalCluster;
-/** What must not be found, by what it is. Of keys one line from the middle, which no wrapping of lines hides. */
+/** Secrets by name. A key is represented by one of its middle lines, which line wrapping cannot hide. */
 let secrets: Record<string, string>;
 
-/** Which secrets a text has. */
+/** Names of the secrets that occur in the text. */
 function leaks(text: string): string[] {
   return Object.keys(secrets).filter((which) => text.includes(secrets[which] ?? ""));
 }
@@ -45,29 +45,29 @@ beforeAll(async () => {
   for (const [which, text] of Object.entries(secrets)) if (text.length < 16) throw new Error(`no ${which} was found`);
 });
 
-it("are in no file of the state or of Pulumi's home", () => {
+it("no secret is readable in the state or in Pulumi's home", () => {
   const files = [...filesBelow(backendDir), ...filesBelow(pulumiHome)];
   expect(files.some((file) => file.endsWith(`${stack}.json`))).toBe(true);
   for (const file of files) expect(leaks(readFileSync(file, "latin1")), file).toEqual([]);
 });
 
-it("are in no command line while an update runs, nor in what it prints", async () => {
+it("no secret appears in a command line or the output of an update", async () => {
   const update = npm("up");
   let running = true;
   const ended = update.finally(() => {
     running = false;
   });
-  let looks = 0;
+  let samples = 0;
   while (running) {
     expect(leaks(await exec("ps", ["-eww", "-o", "args"], { limitMs: 10_000 }))).toEqual([]);
-    looks++;
+    samples++;
     await delay(100);
   }
-  expect(looks).toBeGreaterThan(5);
+  expect(samples).toBeGreaterThan(5);
   expect(leaks((await succeeded(ended)).output)).toEqual([]);
 });
 
-it("are in no log, environment or command line of a container", async () => {
+it("no secret appears in a container's log, environment or command line", async () => {
   for (const { hostname } of cluster.outputs.machines) {
     const name = `drover-${stack}-${hostname}`;
     expect(leaks(await docker("logs", name)), hostname).toEqual([]);

@@ -9,7 +9,7 @@ import { expectDocumentedPorts, type Listening, listeningPorts } from "./support
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
 
-/** Prints those of its arguments, "address:port", where a connection is taken. */
+/** Prints the "address:port" arguments that accept a connection. */
 const scan = `
 import socket, sys
 from concurrent.futures import ThreadPoolExecutor
@@ -27,7 +27,7 @@ let listening: Listening[];
 
 const run = (hostname: string, command: string) => onMachine(stack, cluster.outputs, hostname, command);
 
-/** Addresses and TCP ports of everything that listens, and for which `isWanted` holds. */
+/** Listening TCP endpoints that satisfy `isWanted`. */
 function places(isWanted: (found: Listening) => boolean = () => true): string[] {
   return listening
     .filter((found) => !found.port.endsWith("/udp") && isWanted(found))
@@ -43,15 +43,15 @@ beforeAll(async () => {
   listening = await listeningPorts(stack, cluster.outputs);
 });
 
-it("machines listen at the ports of the table, and at no other", () => expectDocumentedPorts(stack, cluster.outputs));
+it("machines listen on exactly the documented ports", () => expectDocumentedPorts(stack, cluster.outputs));
 
-it.each(["core", "slave"])("a %s machine reaches its own, and those that the table says", async (role) => {
+it.each(["core", "slave"])("a %s machine reaches its own ports and the documented ones", async (role) => {
   const { hostname = "", address } = cluster.outputs.machines.find((machine) => machine.role === role) ?? {};
   const seen = await run(hostname, shellCommand(["python3", "-c", scan, ...places()]));
   expect(words(seen)).toEqual(places((found) => role === "core" || found.address === address || !isFor(found, "core")));
 });
 
-it("a task in a container reaches those that the table says", async () => {
+it("a task reaches only the documented ports", async () => {
   const [task] = await cluster.tasks();
   const container = `$(docker ps -q --filter publish=${task?.ports[0]})`;
   const inTask = `sudo nsenter --net --target "$(docker inspect --format '{{.State.Pid}}' ${container})"`;
@@ -62,7 +62,7 @@ it("a task in a container reaches those that the table says", async () => {
   expect(words(seen)).toEqual(places((found) => isFor(found, "outside", "tasks")));
 });
 
-it("outside there is the front door, and no machine", async () => {
+it("only the load balancer is reachable from outside", async () => {
   const published = await docker("ps", "--filter", `label=drover.stack=${stack}`, "--format", "{{.Ports}}");
   const outside = openPorts.filter(({ reachedFrom }) => reachedFrom === "outside");
   expect([...published.matchAll(/->(\d+)\//g)].map(([, port]) => port).sort()).toEqual(

@@ -55,7 +55,8 @@ it("runs with internal authentication", async () => {
   expect(status).toBe("401");
 });
 
-it("Marathon's standby takes over, keeps the running tasks and deploys", async () => {
+// Most of a failover is the wait for a ZooKeeper session to expire, so the two run at once.
+it.concurrent("Marathon's standby takes over, keeps the running tasks and deploys", async () => {
   const before = (await cluster.healthyTasks(2)).map(({ id }) => id);
   await failOver("marathon");
   const after = await cluster.scaleDemo(3);
@@ -63,7 +64,7 @@ it("Marathon's standby takes over, keeps the running tasks and deploys", async (
   await cluster.scaleDemo(2);
 });
 
-it("Chronos' standby takes over, keeps a job's history and runs it", async () => {
+it.concurrent("Chronos' standby takes over, keeps a job's history and runs it", async ({ onTestFinished }) => {
   const name = "failover";
   const succeeded = (count: number) =>
     until(`run ${count} of the job`, 120, async () => {

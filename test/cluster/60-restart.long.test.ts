@@ -6,7 +6,7 @@ import { fourLetterWord, onMachine, resolve } from "./support/machine";
 import { agentIds, expectRestarted } from "./support/restarted";
 import { ensure, until } from "./support/until";
 
-/** How long a machine may take from its restart until everything on it works again, in seconds. */
+/** Timeout for a restarted machine's services to recover. */
 const timeoutSeconds = 90;
 
 let cluster: LocalCluster;
@@ -17,7 +17,7 @@ beforeAll(async () => {
   before = await runningContainers(stack);
 });
 
-it("a slave that restarts comes back as the agent it was, with its services, and the app gets whole", async () => {
+it("a restarted slave keeps its agent id, and its services and tasks recover", async () => {
   const id = (await agentIds(cluster))["10.76.0.21"];
   await docker("restart", "-t", "20", `drover-${stack}-slave-001`);
   await expectRestarted(cluster, before, "slave-001", timeoutSeconds);
@@ -34,7 +34,7 @@ it("a slave that restarts comes back as the agent it was, with its services, and
   await cluster.healthyTasks(2, timeoutSeconds);
 });
 
-it("a core machine that restarts comes back with its member, its data and its services", async () => {
+it("a restarted core machine rejoins ZooKeeper with its data and services", async () => {
   const { hostname, address } = cluster.machine("ops120");
   const zxid = (text: string) => BigInt(/^Zxid: (0x[0-9a-f]+)/m.exec(text)?.[1] ?? "0");
   const written = zxid(await fourLetterWord(address, "srvr"));

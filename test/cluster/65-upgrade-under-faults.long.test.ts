@@ -5,12 +5,12 @@ import { LocalCluster, type Task } from "./support/local";
 import { onMachine } from "./support/machine";
 import { ensure, until } from "./support/until";
 
-// An app of ten tasks is upgraded again and again, each time while another process of the engine is killed.
+// Upgrades an app of ten tasks repeatedly, and kills a different cluster process during each upgrade.
 
 const name = "upgraded";
 const instances = 10;
 
-/** How long one upgrade may take, the loss of a leader included, in seconds. */
+/** Timeout of one upgrade, including a leader election. */
 const upgradeTimeoutSeconds = 120;
 
 const definition = (version: string) => ({
@@ -37,7 +37,7 @@ let load: Load;
 const app = async () => (await cluster.frontDoor.marathon<App>(`/v2/apps/${name}`)).app;
 const on = (hostname: string, command: string) => onMachine(stack, cluster.outputs, hostname, command);
 
-/** SIGKILL to a service's process, as a crash would end it: its restart policy brings it back. */
+/** Simulates a crash with SIGKILL. The restart policy restarts the service. */
 async function kill(hostname: string, service: string): Promise<void> {
   const main = service === "mesos-agent" ? "pgrep -x mesos-agent" : `docker inspect -f '{{.State.Pid}}' ${service}`;
   await on(hostname, `sudo kill -KILL $(${main})`);
@@ -55,7 +55,7 @@ async function upgraded(version: string): Promise<App["app"]> {
   });
 }
 
-/** The app's containers that run on the slaves, each with the version it was started with and Mesos's task id. */
+/** The app's running containers, each with its app version and task id. */
 async function containers(): Promise<{ task: string; version: string }[]> {
   const inspect =
     "docker ps -q | xargs -r docker inspect -f '{{range .Config.Env}}{{println .}}{{end}}' | grep -E '^(MESOS_TASK_ID|VERSION)=.'";

@@ -22,11 +22,11 @@ const declare = (sizeGb: number) =>
   succeeded(pulumi(["config", "set", "--path", "blockVolumes.postgis.sizeGb", String(sizeGb), "-s", stack]));
 
 const machineOf = (hostname: string) => `drover-${stack}-${hostname}`;
-/** A mount is refused only after the grace, and 15 s more. */
+/** A mount fails only after the lease's grace period plus 15 s. */
 const on = (hostname: string, command: string) =>
   onMachine(stack, cluster.outputs, hostname, command, { timeoutSeconds: 60 });
 
-/** The one task of the database that has an address, other than those given. */
+/** The database's running task, ignoring the given ones. */
 async function task(others: readonly string[] = []): Promise<Task> {
   const { tasks } = await cluster.frontDoor.marathon<{ tasks: Task[] }>("/v2/apps/postgis/tasks");
   const [found] = tasks.filter(({ id, state }) => state === "TASK_RUNNING" && !others.includes(id));
@@ -34,7 +34,7 @@ async function task(others: readonly string[] = []): Promise<Task> {
   return found;
 }
 
-/** Runs SQL as the system's user postgres inside the task's container. */
+/** Runs SQL as the user postgres in the task's container. */
 async function sql(hostname: string, statement: string): Promise<string> {
   const container = "$(docker ps -q --filter ancestor=postgis:15-3.3 | head -n1)";
   return (await on(hostname, `docker exec -u postgres ${container} psql -qAtc "${statement}"`)).trim();
@@ -56,7 +56,7 @@ afterAll(async () => {
   await removeVolume(cluster, "postgis");
 });
 
-it("a declared volume is there as declared, and a preview refuses to shrink it", async () => {
+it("creates a declared volume, and a preview refuses to shrink it", async () => {
   const shown = "docker volume inspect --format '{{.Driver}} {{.Status.sizeGb}}' postgis";
   await until("the slaves' drivers to have it", 30, async () => {
     for (const { hostname, role } of cluster.outputs.machines) {

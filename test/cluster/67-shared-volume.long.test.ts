@@ -37,7 +37,7 @@ afterAll(async () => {
   await onSlave("rm -rf /mnt/gv0/apache2 /mnt/gv0/load");
 });
 
-/** Puts a site on the shared volume, as its owner would: its files, then its vhost. */
+/** Writes a site to the shared volume: first its files, then its vhost. */
 async function addSite(name: string): Promise<void> {
   const host = `${name}.${cluster.frontDoor.domain}`;
   const vhost = `<VirtualHost *:80>\nServerName ${host}\nDocumentRoot /srv/${name}\n</VirtualHost>`;
@@ -46,7 +46,7 @@ echo 'site ${name}' > /mnt/gv0/apache2/srv/${name}/index.html
 echo '${vhost}' > ${sitesEnabled}/${name}.conf`);
 }
 
-/** The app's definition with these sites at the front door. */
+/** The app's definition, with routes for these sites. */
 function apache2(sites: readonly string[]): Record<string, unknown> {
   const app = JSON.parse(readFileSync(join(root, "apps", "apache2", "app.json"), "utf8")) as { labels: object };
   const hosts = sites.map((site) => `${site}.${cluster.frontDoor.domain}`).join(",");
@@ -95,7 +95,7 @@ it("a web farm serves its sites from the shared volume on two slaves", async () 
   }
 });
 
-it("a new site and the rolling restart that shows it interrupt no other site", async () => {
+it("adding a site with a rolling restart interrupts no other site", async () => {
   const before = (await farm()).tasks.map(({ id }) => id);
   const load = new Load(cluster.frontDoor, "one", 240);
   await addSite("two");
@@ -108,13 +108,13 @@ it("a new site and the rolling restart that shows it interrupt no other site", a
   expect(after.tasks.filter(({ id }) => before.includes(id))).toEqual([]);
 });
 
-it("a core machine killed under a writing load: no write fails, reads go on, and it heals when it is back", async () => {
+it("reads and writes continue while a core machine is down, and its brick heals", async () => {
   const script = `set -e; mkdir -p /mnt/gv0/load; i=0
 until [ -e /mnt/gv0/load/enough ]; do
   i=$((i + 1))
   dd if=/dev/urandom of=/mnt/gv0/load/$i bs=32k count=1 conv=fsync status=none
 done; echo $i`;
-  // docker() limits a command to a minute, so the load ends itself when its last file is there.
+  // docker() times out after a minute, so the load stops by itself at the last file.
   const writing = onSlave(script);
   await until("the first files", 30, () => onSlave("ls /mnt/gv0/load/20"));
   await docker("kill", machine("ops110"));
@@ -157,13 +157,13 @@ it("all machines restarted in random order: the volume is mounted before any tas
     onSlave(`systemctl show -p ExecMainStartTimestampMonotonic --value ${unit}`, slave).then(Number);
   for (const slave of slaves) {
     expect(await started("mesos-agent", slave)).toBeGreaterThan(await started("drover-shared-volume", slave));
-    // A container that had been started before the mount would see what lies below it: nothing.
+    // A container started before the mount would see an empty directory.
     expect(await inTask(slave, "cat /srv/two/index.html")).toBe("site two\n");
     expect(await onSlave("grep -c ' /mnt/gv0 tmpfs ro' /proc/mounts", slave)).toBe("1\n");
   }
 });
 
-it("a file that was removed comes back from a backup, and the farm serves on", async () => {
+it("a restore brings back a deleted file while the farm keeps serving", async () => {
   const saved = mkdtempSync(join(tmpdir(), "drover-saved-volume-"));
   onTestFinished(() => rmSync(saved, { recursive: true }));
   await succeeded(npm("backup", [saved]));

@@ -24,7 +24,7 @@ async function leaders(): Promise<{ marathon: string; mesos: string }> {
   };
 }
 
-it("a core machine that is lost takes at most the request inside it along, and comes back with the next update", async () => {
+it("losing a core machine fails at most the request in flight, and `up` recreates it", async () => {
   const before = await runningContainers(stack);
   const lost = (await leaders()).mesos;
   const tasks = (await cluster.tasks()).map(({ id }) => id).sort();
@@ -58,12 +58,12 @@ it("a core machine that is lost takes at most the request inside it along, and c
     `demo-nginx: ${load.requests} requests, ${load.failures.length} failed, slowest ${load.slowestMs} ms`,
     load.failures,
   );
-  // A request that is inside the machine when it goes is lost with it, and no other.
+  // Only a request in flight on the killed machine may fail.
   expect(load.failures.slice(1)).toEqual([]);
   expect((await cluster.tasks()).map(({ id }) => id).sort()).toEqual(tasks);
 });
 
-it("nothing is left to do after that", async () => {
+it("a further update changes nothing", async () => {
   const { output } = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
   expect(output).toMatch(/Resources:\s+\d+ unchanged\s/);
 });

@@ -6,10 +6,10 @@ import { fourLetterWord } from "./support/machine";
 import { agentIds, expectRestarted } from "./support/restarted";
 import { ensure, until } from "./support/until";
 
-/** How long everything may take to work again, in seconds. */
+/** Timeout for the whole cluster to recover. */
 const timeoutSeconds = 90;
 
-it("all machines at once, as when this computer's Docker restarts, come back as they were", async () => {
+it("the cluster recovers after all machines restart at once", async () => {
   const cluster = await LocalCluster.withDemo();
   const known = await until("all agents", timeoutSeconds, async () => {
     const ids = await agentIds(cluster);

@@ -16,8 +16,8 @@ import { demoNginxFile, LocalCluster } from "./support/local";
 import { ensure, until } from "./support/until";
 import { updated } from "./support/update";
 
-// While `local` runs and is used, `ci` is brought up beside it, killed in the middle three times, saved, taken down, and
-// a new one gets what was saved.
+// While the test cluster serves requests, `ci` is created, interrupted three times, backed up, destroyed,
+// and restored into a new cluster.
 
 let cluster: LocalCluster;
 let local: Record<string, ContainerStart>;
@@ -45,7 +45,7 @@ const app = {
 };
 const job = { name: "kept", command: "true", schedule: "R/2035-01-01T00:00:00Z/P1D", cpus: 0.1, mem: 32, disk: 1 };
 
-/** What `ci` runs: ids of Marathon's apps and names of Chronos' jobs; the one app's task must be healthy. */
+/** Ids of the apps and names of the jobs in `ci`. The app's task must be healthy. */
 async function runs(door: FrontDoor) {
   const { apps } = await door.marathon<{ apps: { id: string; tasksHealthy: number }[] }>("/v2/apps");
   const { status, body } = await door.request("chronos", "/v1/scheduler/jobs", { password: true });
@@ -53,7 +53,7 @@ async function runs(door: FrontDoor) {
   return { apps: apps.map(({ id }) => id), jobs: (JSON.parse(body) as { name: string }[]).map(({ name }) => name) };
 }
 
-/** Processes that Pulumi starts for this clone: language hosts, plugins, programs. */
+/** Processes that Pulumi starts for this checkout: language hosts, plugins and programs. */
 async function pulumiProcesses(): Promise<string[]> {
   const lines = (await exec("ps", ["-eww", "-o", "pid,args"], { limitMs: 10_000 })).split("\n");
   const started = [`${binDir}/`, `${pulumiHome}/`, `-root=${root} `, `--pwd ${root} `];
@@ -64,7 +64,7 @@ it.each([
   ["the first machine is being made", /docker:index:Container ops100 creating/],
   ["the first core service is being made", /docker:index:Container zookeeper-ops100 creating/],
   ["it waits for the cluster", /drover:index:ClusterReady ready (creating|updating)/],
-])("`npm run up -- ci` is killed while %s, and no plugin is left", async (_when, moment) => {
+])("killing `up` while %s leaves no plugin running", async (_when, moment) => {
   const log = updateLog("ci");
   rmSync(log, { force: true });
   const up = new RunningCommand("npm", ["run", "--silent", "up", "--", "ci"]);
@@ -72,14 +72,14 @@ it.each([
   up.kill();
   await up.ended;
   await until("the end of what the killed update had started", 20, async () => {
-    // The language host asks after its CLI every 5 minutes; the next command ends it before.
+    // The language host polls its CLI only every 5 minutes; the next command stops it sooner.
     const left = (await pulumiProcesses()).filter((line) => !line.includes("pulumi-language-nodejs"));
     ensure(left.length === 0, left.join("\n"));
     return true;
   });
 });
 
-it("the next `npm run up -- ci` says what it found, and finishes the work without duplicates", async () => {
+it("the next `up` reports the interruption and finishes without duplicates", async () => {
   const { output } = await updated("npm run up -- ci after three kills", npm("up", ["ci"]), updateLog("ci"));
   expect(output).toMatch(/ci: removed the lock of an update that was killed \(process \d+, /);
   expect(output).toContain("Cluster ci: front door answers");
@@ -89,10 +89,10 @@ it("the next `npm run up -- ci` says what it found, and finishes the work withou
   expect(second.output).toMatch(/Resources:\s+\d+ unchanged\s/);
 });
 
-it("another clone neither brings up a `ci` beside it nor takes it down", async () => {
+it("another checkout can neither create a second `ci` nor destroy this one", async () => {
   const folder = mkdtempSync(join(tmpdir(), "drover-clone-"));
   const ours = readFileSync(configFile("ci"), "utf8");
-  // What makes a clone another one is its state.
+  // A different state directory simulates another checkout.
   const env = {
     DROVER_STATE_DIR: folder,
     PULUMI_BACKEND_URL: `file://${folder}/backend?metadata=skip`,
@@ -111,7 +111,7 @@ it("another clone neither brings up a `ci` beside it nor takes it down", async (
   }
 });
 
-it("`npm run backup` saves its app and its job, and refuses a folder with something in it", async () => {
+it("`backup` saves the app and the job, and rejects a non-empty folder", async () => {
   const door = new FrontDoor(await outputs("ci"));
   const secret = { method: "POST", body: { value: "kept-secret" } };
   const { source } = await door.marathon<{ source: string }>("/v2/secrets", secret);
@@ -125,7 +125,7 @@ it("`npm run backup` saves its app and its job, and refuses a folder with someth
   expect(again.output).toContain(`${saved} is not empty`);
 });
 
-it("`npm run down -- ci` leaves nothing but the cache and the clone's own state", async () => {
+it("`down` leaves only the cache and the checkout's state directory", async () => {
   const { seconds } = await succeeded(npm("down", ["ci", "--yes"]));
   console.log(`npm run down -- ci: ${seconds.toFixed(1)} s`);
   expect(await dockerObjectsOf("ci")).toEqual([]);
@@ -139,7 +139,7 @@ it("`npm run down -- ci` leaves nothing but the cache and the clone's own state"
   expect(readFileSync(configFile("ci"), "utf8")).toBe(config);
 });
 
-it("a new `ci` gets the same app and job from the backup, and nothing from half of one", async () => {
+it("a new `ci` restores the app and the job, and rejects an incomplete backup", async () => {
   await succeeded(npm("up", ["ci"]));
   const door = new FrontDoor(await outputs("ci"));
   const nothing = { apps: [], jobs: [] };
@@ -159,7 +159,7 @@ it("a new `ci` gets the same app and job from the backup, and nothing from half 
   expect(await until("the app and the job", 90, () => runs(door))).toEqual({ apps: ["/kept"], jobs: ["kept"] });
 });
 
-it("`local` has not noticed: the same machines, and its app answered throughout", async () => {
+it("the first cluster kept its machines and served every request", async () => {
   await load.stop();
   console.log(`demo-nginx: ${load.requests} requests, ${load.failures.length} failed, slowest ${load.slowestMs} ms`);
   expect(await runningContainers(stack)).toEqual(local);

@@ -9,13 +9,13 @@ let cluster: ExistingServersCluster;
 beforeAll(async () => {
   cluster = await ExistingServersCluster.boot(3, 2);
   await Promise.all(cluster.hostnames.map((_, number) => cluster.seedImages(number)));
-  // One of them is not there yet, as none would be anywhere else.
+  // One machine starts without images, as a real server would.
   const { edge = "" } = readLocalSetUp().images;
   await cluster.machines.run(4, `systemctl start docker; docker rmi ${edge}; systemctl stop docker docker.socket`);
 });
 afterAll(() => cluster?.remove());
 
-it("`drover up` makes a cluster of five machines that somebody has made, and an app answers", async () => {
+it("`drover up` creates a cluster on five existing servers, and an app responds", async () => {
   const { output, seconds } = await succeeded(npm("up", [cluster.stack], { timeoutSeconds: 550 }));
   console.log(`npm run up on own machines: ${seconds.toFixed(1)} s`);
   expect(output).toMatch(/ok {2}ops100 \S+ +debian 12, \d+ MB of memory/);
@@ -24,12 +24,12 @@ it("`drover up` makes a cluster of five machines that somebody has made, and an 
   expect((await (await cluster.frontDoor()).request("demo-nginx", "/")).status).toBe(200);
 });
 
-it("its slaves share a volume", async () => {
+it("the slaves share a volume", async () => {
   await cluster.machines.run(3, "echo shared >/mnt/gv0/file");
   expect(await cluster.machines.run(4, "cat /mnt/gv0/file")).toBe("shared");
 });
 
-it("a second update finds nothing to do, also after a look at the machines", async () => {
+it("a second update with a refresh changes nothing", async () => {
   const { output } = await succeeded(pulumi(["up", "--refresh", "--yes", "--skip-preview", "-s", cluster.stack]));
   expect(output).toMatch(/Resources:\s+\d+ unchanged\s/);
 });

@@ -6,7 +6,7 @@ import { npm, run, succeeded } from "./support/cli";
 import { dockerObjectsOf } from "./support/engine";
 import { stack } from "./support/environment";
 
-it("`drover down` says what goes, and after a no everything is there", async () => {
+it("`drover down` lists what it deletes, and deletes nothing after a no", async () => {
   const before = await dockerObjectsOf(stack);
   // `script` gives it a terminal.
   const { code, output } = await run("script", ["-qec", "./drover down", "/dev/null"], { input: "no\n" });
@@ -18,7 +18,7 @@ it("`drover down` says what goes, and after a no everything is there", async () 
   expect(await dockerObjectsOf(stack)).toEqual(before);
 });
 
-it("`npm run down` leaves nothing of the stack, and a second one finds nothing to do", async () => {
+it("`npm run down` deletes the whole stack and is idempotent", async () => {
   await succeeded(npm("down", ["--yes"]));
   expect(await dockerObjectsOf(stack)).toEqual([]);
   expect(await stackExists(stack)).toBe(false);
@@ -26,12 +26,12 @@ it("`npm run down` leaves nothing of the stack, and a second one finds nothing t
   expect((await npm("down", ["--yes"])).code).toBe(0);
 });
 
-it("no mount of a machine is left on this computer", async () => {
+it("no machine's mount is left on the host", async () => {
   const mounts = await exec("cat", ["/proc/self/mounts"], { limitMs: 10_000 });
   expect(mounts).not.toMatch(/drover-selftest-/);
 });
 
-it("no loop device of the database's volume is left on this computer", async () => {
+it("no loop device of the database's volume is left on the host", async () => {
   const devices = await exec("losetup", ["--list", "--noheadings", "--output", "BACK-FILE"], { limitMs: 10_000 });
   expect(devices).not.toContain("/volumes/postgis/");
 });

@@ -7,7 +7,7 @@ export async function isMounted(cluster: LocalCluster, hostname: string, volume:
   return (await onMachine(stack, cluster.outputs, hostname, "cat /proc/mounts")).includes(`/volumes/${volume} `);
 }
 
-/** Removes a block volume whose app was deleted, once it is mounted nowhere. */
+/** Waits until a deleted app's block volume is unmounted, then removes it. */
 export async function removeVolume(cluster: LocalCluster, volume: string): Promise<void> {
   await until(`the volume ${volume} to be mounted nowhere`, 60, async () => {
     for (const hostname of cluster.slaves()) {

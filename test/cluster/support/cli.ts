@@ -3,45 +3,44 @@ import { root } from "../../../cli/host/paths";
 import { pulumiEnv, toolPath } from "../../../cli/pulumi/pulumi-env";
 import { stack } from "./environment";
 
-/** What a command did. */
 export interface CommandResult {
   code: number | null;
   stdout: string;
-  /** Standard output and error together, in the order they came. */
+  /** Standard output and error, interleaved. */
   output: string;
   seconds: number;
 }
 
 export interface RunOptions {
-  /** Limit in seconds, after which the command and its children are killed and the test fails. Default 240. */
+  /** Kills the command and its children, and fails the test. Default 240. */
   timeoutSeconds?: number;
   env?: Record<string, string>;
   input?: string;
 }
 
-/** Runs a command line of a user in the clone, with the toolchain on PATH. Fails only when it passes its limit. */
+/** Runs a command in the checkout with the toolchain on PATH. Rejects only on timeout. */
 export function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<CommandResult> {
   return new RunningCommand(command, args, options).ended;
 }
 
-/** `npm run <command> [-- words]`, and the words `npm run` itself prints are not in the way. */
+/** `npm run <command> -- <words>`, without npm's own output. */
 export function npm(command: string, words: readonly string[] = [], options: RunOptions = {}): Promise<CommandResult> {
   return run("npm", ["run", "--silent", command, "--", ...words], options);
 }
 
-/** The Pulumi CLI on the clone's stacks. */
+/** Runs the Pulumi CLI on the checkout's stacks. */
 export function pulumi(args: readonly string[], options: RunOptions = {}): Promise<CommandResult> {
   return run("pulumi", ["--non-interactive", ...args], options);
 }
 
-/** Throws, with the end of the output, unless the command ended with 0. */
+/** Throws with the end of the output unless the command exits with 0. */
 export async function succeeded(running: Promise<CommandResult>): Promise<CommandResult> {
   const ran = await running;
   if (ran.code !== 0) throw new Error(`ended with code ${ran.code}:\n${ran.output.slice(-6000)}`);
   return ran;
 }
 
-/** A command that runs, in a process group of its own. */
+/** A command running in its own process group. */
 export class RunningCommand {
   readonly ended: Promise<CommandResult>;
   private readonly child: ChildProcess;
@@ -82,7 +81,7 @@ export class RunningCommand {
     });
   }
 
-  /** SIGKILL to the whole process group: nothing of it gets a chance to tidy up. */
+  /** Sends SIGKILL to the process group, so that nothing can clean up. */
   kill(): void {
     if (this.child.pid !== undefined) process.kill(-this.child.pid, "SIGKILL");
   }

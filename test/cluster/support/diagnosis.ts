@@ -2,21 +2,20 @@ import { stack } from "./environment";
 import type { LocalCluster } from "./local";
 import { onMachine } from "./machine";
 
-/** The last lines that are shown of each log. */
 const logLines = 40;
 
-/** What is looked at on each kind of machine. */
+/** The command that prints the logs of each kind of machine. */
 const logs = {
   core: `docker logs --tail ${logLines} mesos-master 2>&1; docker logs --tail ${logLines} marathon 2>&1`,
   slave: `sudo journalctl -n ${logLines} -u mesos-agent; docker logs --tail ${logLines} volumes 2>&1`,
 } as const;
 
 /**
- * Throws the error with what Marathon waits for, what Mesos has on offer, and what the services have logged last: for
- * waits whose failure cannot be understood once the cluster has gone on.
+ * Rethrows the error with Marathon's queue, Mesos' agents and the services' latest logs. Some timeouts cannot be
+ * diagnosed later, when the cluster has moved on.
  */
 export async function withDiagnosis(cluster: LocalCluster, error: Error): Promise<never> {
-  const looks: [string, () => Promise<unknown>][] = [
+  const probes: [string, () => Promise<unknown>][] = [
     ["Marathon's queue", () => cluster.frontDoor.marathon("/v2/queue?embed=lastUnusedOffers")],
     ["Marathon's deployments", () => cluster.frontDoor.marathon("/v2/deployments")],
     ["agents", () => cluster.frontDoor.mesos("/slaves")],
@@ -26,8 +25,8 @@ export async function withDiagnosis(cluster: LocalCluster, error: Error): Promis
     }),
   ];
   const seen: string[] = [];
-  for (const [what, look] of looks) {
-    const found = await look().catch((failure: Error) => failure.message);
+  for (const [what, probe] of probes) {
+    const found = await probe().catch((failure: Error) => failure.message);
     seen.push(`${what}: ${typeof found === "string" ? found : JSON.stringify(found)}`);
   }
   throw new Error([error.message, ...seen].join("\n"));

@@ -1,19 +1,19 @@
 import { exec } from "../../../cli/host/exec";
 
-/** What is kept of a container between two looks: another id is another container, another start is a restart. */
+/** A different id means that the container was replaced; a different start time, that it restarted. */
 export interface ContainerStart {
   id: string;
   startedAt: string;
 }
 
-/** Runs the Docker CLI against this computer's engine. */
+/** Runs the Docker CLI against the host's engine. */
 export function docker(...args: string[]): Promise<string> {
   return exec("docker", args, { limitMs: 60_000 });
 }
 
 const lines = (text: string) => text.split("\n").filter((line) => line !== "");
 
-/** All of a stack on this computer's engine: "container NAME", "network NAME", "volume NAME". */
+/** A stack's Docker objects, as "container NAME", "network NAME" and "volume NAME". */
 export async function dockerObjectsOf(stack: string): Promise<string[]> {
   const filter = `label=drover.stack=${stack}`;
   const kinds = {
@@ -28,7 +28,7 @@ export async function dockerObjectsOf(stack: string): Promise<string[]> {
   return found.sort();
 }
 
-/** The running containers of a stack, machines and front door, by name without the stack's prefix. */
+/** A stack's running containers, keyed by name without the stack prefix. */
 export async function runningContainers(stack: string): Promise<Record<string, ContainerStart>> {
   const ids = lines(await docker("ps", "-q", "--no-trunc", "--filter", `label=drover.stack=${stack}`));
   if (ids.length === 0) return {};

@@ -10,7 +10,7 @@ export interface Listening {
   port: string;
 }
 
-/** What listens on a machine to others than itself. */
+/** A machine's listening ports, except those on loopback. */
 async function portsOf(
   stack: string,
   outputs: Outputs,
@@ -25,15 +25,15 @@ async function portsOf(
   return [...new Set(ports)].map((port) => ({ machine: role, address, port }));
 }
 
-/** The same of all machines. */
+/** The listening ports of all machines. */
 export async function listeningPorts(stack: string, outputs: Outputs): Promise<Listening[]> {
   return (await Promise.all(outputs.machines.map((machine) => portsOf(stack, outputs, machine)))).flat();
 }
 
-/** Fails where a port more listens than the table has, or one less. */
+/** Fails unless the listening ports are exactly the documented ones. */
 export async function expectDocumentedPorts(stack: string, outputs: Outputs): Promise<void> {
   const table = openPorts.map(({ machine, port }) => `${machine} ${port}`).sort();
-  // A name server's question to another one is a socket of its own for a moment.
+  // An outgoing DNS query briefly opens an extra socket.
   await until("the ports of the table", 20, async () => {
     const found = (await listeningPorts(stack, outputs)).map(
       ({ machine, port }) => `${machine} ${rowOf(machine, port)?.port ?? port}`,

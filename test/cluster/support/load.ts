@@ -1,13 +1,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { FrontDoor } from "./front-door";
 
-/** Time between two requests, in milliseconds. */
 const pauseMs = 100;
 
-/** How long a user would wait for a page, in seconds. */
+/** Timeout of one request. */
 const patienceSeconds = 10;
 
-/** A user who asks for an app again and again, through the front door, each time on a new connection. */
+/** Requests an app repeatedly through the load balancer, each time on a new connection. */
 export class Load {
   readonly failures: string[] = [];
   requests = 0;
@@ -34,7 +33,7 @@ export class Load {
     }
   }
 
-  /** Ends the load, after the request that is under way. */
+  /** Stops after the request in flight. */
   async stop(): Promise<void> {
     this.stopped = true;
     await this.running;

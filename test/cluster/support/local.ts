@@ -7,7 +7,7 @@ import { stack } from "./environment";
 import { FrontDoor } from "./front-door";
 import { ensure, until } from "./until";
 
-/** A task of Marathon's, as far as the tests look at it. */
+/** The fields of a Marathon task that the tests read. */
 export interface Task {
   id: string;
   host: string;
@@ -16,7 +16,6 @@ export interface Task {
   healthCheckResults?: { alive: boolean }[];
 }
 
-/** How long an app may take from its definition until its tasks are healthy. */
 const healthyTimeoutSeconds = 60;
 
 /** The cluster that the tests share. Each file finds it as the previous one left it, or creates it. */
@@ -52,7 +51,7 @@ export class LocalCluster {
     return (await this.frontDoor.marathon<{ tasks: Task[] }>("/v2/apps/demo-nginx/tasks")).tasks;
   }
 
-  /** The tasks of demo-nginx, once exactly `count` of them are healthy and answer, and no other is left. */
+  /** Waits until demo-nginx has exactly `count` tasks, all healthy and responding. */
   async healthyTasks(count: number, timeoutSeconds = healthyTimeoutSeconds): Promise<Task[]> {
     return until(`${count} healthy tasks of demo-nginx`, timeoutSeconds, async () => {
       const tasks = await this.tasks();

@@ -12,7 +12,7 @@ interface CommandOptions {
   input?: NodeJS.ReadableStream;
 }
 
-/** Runs a command on a machine over SSH and gives its standard output. */
+/** Runs a command on a machine over SSH and returns its standard output. */
 export async function onMachine(
   stack: string,
   outputs: Outputs,
@@ -38,14 +38,14 @@ export async function onMachine(
   }
 }
 
-/** Addresses that the DNS server of a machine gives for a name; none when there is no such name. */
+/** Resolves a name with a machine's DNS server. */
 export async function resolve(server: string, name: string): Promise<string[]> {
   const resolver = new Resolver({ timeout: 2_000, tries: 1 });
   resolver.setServers([server]);
   return (await resolver.resolve4(name)).sort();
 }
 
-/** What ZooKeeper's member at an address says to a four-letter word. */
+/** Sends a four-letter command to a ZooKeeper server. */
 export function fourLetterWord(address: string, word: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: address, port: 2181, timeout: 3_000 });

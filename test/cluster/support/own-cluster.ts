@@ -10,15 +10,15 @@ import { npm } from "./cli";
 import { docker } from "./engine";
 import { FrontDoor } from "./front-door";
 
-/** A cluster on machines that were made by hand, and know nothing of Drover. */
+/** A cluster on servers that Drover did not create. */
 export class ExistingServersCluster {
   readonly stack = "own";
 
   private constructor(
     readonly machines: Machines,
-    /** Names in the cluster, by the machines' numbers. */
+    /** Host names, indexed by machine number. */
     readonly hostnames: readonly string[],
-    /** What was on each machine before. */
+    /** Each machine's contents before Drover. */
     readonly before: readonly string[],
   ) {}
 
@@ -41,7 +41,7 @@ export class ExistingServersCluster {
         user: login[0]?.user,
         key: machines.keyFile,
       },
-      // Of the Docker engine that the machines are containers of.
+      // Docker's embedded DNS server: the machines are containers.
       dns: { forwarders: ["127.0.0.11"] },
       frontDoor: { httpPort: 80, httpsPort: 443 },
       limits: { zookeeper: { memoryMb: 256 } },
@@ -52,7 +52,7 @@ export class ExistingServersCluster {
     return cluster;
   }
 
-  /** Gives a machine the images that this computer's own start with, without SSH, which takes a minute for all. */
+  /** Seeds a machine from the host's image store. Copying the images over SSH takes about a minute. */
   async seedImages(number: number): Promise<void> {
     const { store, images } = readLocalSetUp();
     const format = '{{range .Mounts}}{{if eq .Destination "/var/lib/docker"}}{{.Name}} {{.Source}}{{end}}{{end}}';
@@ -68,7 +68,7 @@ export class ExistingServersCluster {
     return new FrontDoor(await outputs(this.stack));
   }
 
-  /** Takes everything away, whatever has become of the cluster. */
+  /** Removes the cluster and its machines, whatever their state. */
   async remove(): Promise<void> {
     await npm("down", [this.stack, "--yes"]);
     rmSync(configFile(this.stack), { force: true });

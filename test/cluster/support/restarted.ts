@@ -13,7 +13,7 @@ export async function agentIds(cluster: LocalCluster): Promise<Record<string, st
   return Object.fromEntries(slaves.filter(({ active }) => active).map(({ id, hostname }) => [hostname, id]));
 }
 
-/** The machine that runs again is the one from before: same container, same address. */
+/** Checks that the machine restarted in the same container, with the same address. */
 export async function expectRestarted(
   cluster: LocalCluster,
   before: Record<string, ContainerStart>,

@@ -7,7 +7,7 @@ export function setSlaves(count: number): Promise<CommandResult> {
   return succeeded(pulumi(["config", "set", "slaves", "-s", stack, "--", String(count)]));
 }
 
-/** Addresses of the agents that may be given tasks. */
+/** Addresses of the active agents. */
 export async function registeredSlaves({ frontDoor: door }: LocalCluster): Promise<string[]> {
   const { slaves } = await door.mesos<{ slaves: { hostname: string; active: boolean }[] }>("/slaves");
   return slaves

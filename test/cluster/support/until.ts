@@ -1,28 +1,26 @@
-import { setTimeout as delay } from "node:timers/promises";
-
-/** Time between two looks, in milliseconds. */
-const pollMs = 200;
+import { poll } from "@drover/lib/poll";
 
 /**
- * Looks until `look` gives something, and gives that. `look` throws, or gives undefined, while it is not so yet.
- * @param what completes "waited for …" in the error, which also tells what was last seen
+ * Polls `check` until it returns a value instead of throwing or returning undefined.
+ * @param what completes "waited for …" in the timeout error, which also quotes the last failure
  */
-export async function until<T>(what: string, timeoutSeconds: number, look: () => Promise<T | undefined>): Promise<T> {
-  const end = Date.now() + timeoutSeconds * 1000;
-  let last = "nothing";
-  for (;;) {
+export async function until<T>(what: string, timeoutSeconds: number, check: () => Promise<T | undefined>): Promise<T> {
+  let lastFailure = "none";
+  const attempt = async () => {
     try {
-      const found = await look();
-      if (found !== undefined) return found;
+      const value = await check();
+      return value === undefined ? undefined : { value };
     } catch (error) {
-      last = (error as Error).message;
+      lastFailure = (error as Error).message;
+      return undefined;
     }
-    if (Date.now() > end) throw new Error(`waited ${timeoutSeconds} s for ${what}; last seen: ${last}`);
-    await delay(pollMs);
-  }
+  };
+  const result = await poll(attempt, { timeoutMs: timeoutSeconds * 1000, intervalMs: 200 });
+  if (!result) throw new Error(`waited ${timeoutSeconds} s for ${what}; last failure: ${lastFailure}`);
+  return result.value;
 }
 
-/** Throws what was seen unless `holds`: for the looks of {@link until}. */
-export function ensure(holds: boolean, seen: unknown): void {
-  if (!holds) throw new Error(typeof seen === "string" ? seen : JSON.stringify(seen));
+/** For checks in {@link until}: throws the observed value unless the condition holds. */
+export function ensure(condition: boolean, observed: unknown): void {
+  if (!condition) throw new Error(typeof observed === "string" ? observed : JSON.stringify(observed));
 }

@@ -4,7 +4,7 @@ import { type CommandResult, succeeded } from "./cli";
 /** " +-  docker:index:Container zookeeper-ops100 replaced (3s)" */
 const done = /^ *[+~-]{1,2} +(?:docker:index|pulumi:providers):(\w+) (\S+) ([a-z ]+) \(/gm;
 
-/** What an update has done to things on Docker engines and their providers, as `updated Container zookeeper-ops100`. */
+/** An update's changes to Docker resources and providers, such as `updated Container zookeeper-ops100`. */
 export function changesIn(output: string): string[] {
   return [...output.matchAll(done)]
     .map(([, type, name, what]) => `${what} ${type} ${name}`)
@@ -13,8 +13,8 @@ export function changesIn(output: string): string[] {
 }
 
 /**
- * Waits for the end of an update that must succeed, and prints what it replaced.
- * @param log the file that has what Pulumi printed; default: the output has it
+ * Waits for an update to succeed, and logs what it replaced.
+ * @param log the file with Pulumi's output, if it is not in the command's output
  */
 export async function updated(
   what: string,
