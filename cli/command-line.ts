@@ -1,63 +1,97 @@
 import { nearest } from "@drover/lib/nearest";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
-import { environments } from "./pulumi/stack";
+import { defaultEnvironment, environments } from "./environments";
 
-/** What a script may conclude from `drover`'s exit code. 0: done, and all is well. */
+/** Exit codes other than 0. */
 export const exitCodes = {
-  /** It was tried and failed, or what was asked about is not well. */
+  /** The command failed, or found the cluster unhealthy. */
   failed: 1,
-  /** The command line was not understood, or not enough: nothing was done. */
+  /** The command line is invalid or incomplete; nothing was changed. */
   refused: 2,
 };
 
-/** Reads the name of an environment. @throws InvalidArgumentError that names the one that was probably meant */
-export function anEnvironment(name: string): string {
+/** Validates the name of an environment. @throws InvalidArgumentError that suggests the nearest name */
+export function parseEnvironment(name: string): string {
   const known = environments();
   if (known.includes(name)) return name;
   const meant = nearest(name, known);
+  const hint = known.length > 0 ? `stacks/ has ${known.join(", ")}` : "`drover init` creates one";
   throw new InvalidArgumentError(
-    `there is no environment ${JSON.stringify(name)}${meant ? `, did you mean ${meant}?` : ":"} stacks/ has ${known.join(", ")}`,
+    `there is no environment ${JSON.stringify(name)}${meant ? `, did you mean ${meant}?` : ":"} ${hint}`,
   );
 }
 
-/** The environment of a command that names none. */
-export function defaultEnvironment(): string {
-  return process.env.DROVER_ENV || "local";
-}
-
-/** Rejects a `DROVER_ENV` that names no environment, unless the command was given another one. */
-export function checkDefaultEnvironment(command: Command): void {
-  const name = process.env.DROVER_ENV;
-  const position = command.registeredArguments.findIndex((argument) => argument.name() === "environment");
-  if (!name || ![command.processedArgs[position], command.opts().environment].includes(name)) return;
-  try {
-    anEnvironment(name);
-  } catch (error) {
-    command.error(`error: DROVER_ENV is invalid: ${(error as Error).message}`);
-  }
-}
-
-/** An argument that names one of the environments in stacks/. */
+/** The environment as a positional argument. The program adds `-e` to every command that has this argument. */
 export function environmentArgument(): Argument {
-  return new Argument("[environment]", "one of stacks/")
-    .default(defaultEnvironment(), "$DROVER_ENV or local")
-    .argParser(anEnvironment);
+  return new Argument("[environment]", "same as -e").argParser(parseEnvironment);
 }
 
-/** The same for commands whose arguments name something within a cluster. */
+/** `-e`. The action always receives a value: see {@link resolveEnvironment}. */
 export function environmentOption(): Option {
-  return new Option("-e, --environment <name>", "one of stacks/")
-    .default(defaultEnvironment(), "$DROVER_ENV or local")
-    .argParser(anEnvironment);
+  const description = "the environment (default: $DROVER_ENV, the selected environment, or local)";
+  return new Option("-e, --environment <name>", description).argParser(parseEnvironment);
 }
 
-/** Reads an argument that counts something. */
+const positionOfEnvironment = (command: Command): number =>
+  command.registeredArguments.findIndex((argument) => argument.name() === "environment");
+
+const hasEnvironmentOption = (command: Command): boolean =>
+  command.options.some(({ long }) => long === "--environment");
+
+/** Adds `-e` to a command and its subcommands wherever the environment is a positional argument. */
+export function addEnvironmentOptions(command: Command): void {
+  if (positionOfEnvironment(command) >= 0 && !hasEnvironmentOption(command)) command.addOption(environmentOption());
+  command.commands.forEach(addEnvironmentOptions);
+}
+
+/** Options that destroy something without a prompt. They never apply to the selected environment. */
+const unattendedOptions = ["--yes", "--force", "--delete-data"];
+
+/** The default environment, after checking that the command may use it. */
+function checkedDefault(command: Command): string {
+  const { name, source } = defaultEnvironment();
+  try {
+    parseEnvironment(name);
+  } catch (error) {
+    const what = {
+      variable: "DROVER_ENV is invalid",
+      selection: "the selected environment is invalid (see `drover use`)",
+      "built-in": "name an environment with -e, or select one with `drover use`",
+    }[source];
+    command.error(`error: ${what}: ${(error as Error).message}`);
+  }
+  if (source !== "selection") return name;
+  // A selection is easily forgotten, and scripts written without it expect `local`.
+  const unattended = command.options.find(
+    (option) => unattendedOptions.includes(option.long ?? "") && command.getOptionValue(option.attributeName()),
+  );
+  if (unattended && name !== "local") {
+    command.error(`error: ${unattended.long} does not apply to the selected environment. Name it: -e ${name}`);
+  }
+  process.stderr.write(`Environment: ${name} (selected)\n`);
+  return name;
+}
+
+/** Decides which environment a command acts on, and passes it to the action as both the option and the argument. */
+export function resolveEnvironment(command: Command): void {
+  if (!hasEnvironmentOption(command)) return;
+  const position = positionOfEnvironment(command);
+  const given: (string | undefined)[] = [command.processedArgs[position]];
+  for (let each: Command | null = command; each; each = each.parent) given.push(each.opts().environment);
+  const names = [...new Set(given.flatMap((name) => name ?? []))];
+  if (names.length > 1) command.error(`error: more than one environment is named: ${names.join(", ")}`);
+  const name = names[0] ?? checkedDefault(command);
+  command.setOptionValue("environment", name);
+  if (position >= 0) command.processedArgs[position] = name;
+}
+
+/** Parses a count. */
 export function wholeNumber(text: string): number {
   if (/^\d{1,6}$/.test(text)) return Number(text);
   throw new InvalidArgumentError("it must be a whole number from 0");
 }
 
-/** How long a command waits. */
+/** `--timeout`, in seconds. */
 export function timeoutOption(seconds = 300, description = "how long to wait"): Option {
   return new Option("-t, --timeout <seconds>", description).default(seconds).argParser((text) => {
     const seconds = Number(text);
@@ -66,12 +100,12 @@ export function timeoutOption(seconds = 300, description = "how long to wait"): 
   });
 }
 
-/** Lines for the end of a command's help. */
+/** The examples at the end of a command's help. */
 export function examples(...lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  $ drover ${line}`).join("\n")}`;
 }
 
-/** Makes what a command gives the exit code of the process. */
+/** Wraps an action so that its result becomes the exit code. */
 export function exitsWith<Args extends unknown[]>(run: (...args: Args) => Promise<number>) {
   return async (...args: Args): Promise<void> => {
     process.exitCode = await run(...args);

@@ -1,3 +1,5 @@
+// Commands are loaded with require().
+import "tsx/cjs";
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { scripts } from "../package.json";

@@ -1,3 +1,5 @@
+// Commands are loaded with require().
+import "tsx/cjs";
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { completionScript } from "./completion";

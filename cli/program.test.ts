@@ -1,6 +1,7 @@
+// Commands are loaded with require().
+import "tsx/cjs";
 import type { Command } from "commander";
 import { expect, it } from "vitest";
-import { scripts } from "../package.json";
 import { program } from "./program";
 
 /** What `--help` prints in a terminal of 100 columns. */
@@ -16,19 +17,31 @@ function helpOf(command: Command): string {
   return `\`\`\`\n${text.trim()}\n\`\`\`\n`;
 }
 
+const pathOf = (command: Command) => `${command.parent?.parent ? `${command.parent.name()} ` : ""}${command.name()}`;
+
 it("docs/commands.md is the program's own help; `npx vitest run --project unit cli/program -u` writes it", async () => {
   const drover = program();
-  const parts = drover.commands.map((command) => `## drover ${command.name()}\n\n${helpOf(command)}`);
-  const page = `# Commands\n\nMade from the program's own help, which a test compares.\n\n${helpOf(drover)}\n${parts.join("\n")}`;
+  const commands = drover
+    .createHelp()
+    .visibleCommands(drover)
+    .flatMap((command) => [command, ...command.commands]);
+  const parts = commands.map((command) => `## drover ${pathOf(command)}\n\n${helpOf(command)}`);
+  const page = `# Commands\n\nGenerated from the built-in help.\n\n${helpOf(drover)}\n${parts.join("\n")}`;
   await expect(page).toMatchFileSnapshot("../docs/commands.md");
 });
 
-it("every command shows how it is used", () => {
+it("every command has an example", () => {
   const silent = program().commands.filter((command) => !/\nExamples?.*:\n {2}\$ /.test(helpOf(command)));
   expect(silent.map((command) => command.name())).toEqual([]);
 });
 
-it("every command is one of npm's scripts, too", () => {
-  const names = program().commands.map((command) => command.name());
-  expect(Object.keys(scripts)).toEqual(expect.arrayContaining(names));
+it("the help is the same whether or not the commands are loaded, and hides contributor commands", () => {
+  const help = helpOf(program(["--help"]));
+  expect(help).toBe(helpOf(program()));
+  expect(help).not.toMatch(/^ {2}(test|bench) /m);
+});
+
+it.each([["down"], ["-e", "up", "down"], ["help", "down"]])("loads only the command in %s %s", (...args) => {
+  const loaded = program(args).commands.filter((command) => command.description() !== "");
+  expect(loaded.map((command) => command.name())).toEqual(["down"]);
 });

@@ -1,94 +1,107 @@
 import { Command } from "commander";
 import { version } from "../package.json";
-import { checkDefaultEnvironment } from "./command-line";
-import { addApps } from "./commands/apps";
-import { addAudit } from "./commands/audit";
-import { addAutoscale } from "./commands/autoscale";
-import { addBackup } from "./commands/backup";
-import { addBench } from "./commands/bench";
-import { addCompletion } from "./commands/completion";
-import { addDeploy } from "./commands/deploy";
-import { addDiagnose } from "./commands/diagnose";
-import { addDown } from "./commands/down";
-import { addDrain } from "./commands/drain";
-import { addEnv } from "./commands/env";
-import { addExec } from "./commands/exec";
-import { addImages } from "./commands/images";
-import { addInit } from "./commands/init";
-import { addJobs } from "./commands/jobs";
-import { addLogin } from "./commands/login";
-import { addLogout } from "./commands/logout";
-import { addLogs } from "./commands/logs";
-import { addOpen } from "./commands/open";
-import { addPush } from "./commands/push";
-import { addRemove } from "./commands/remove";
-import { addReplace } from "./commands/replace";
-import { addRestart } from "./commands/restart";
-import { addRestore } from "./commands/restore";
-import { addRotate } from "./commands/rotate";
-import { addRun } from "./commands/run";
-import { addSbom } from "./commands/sbom";
-import { addScale } from "./commands/scale";
-import { addSetup } from "./commands/setup";
-import { addSsh } from "./commands/ssh";
-import { addStatus } from "./commands/status";
-import { addTest } from "./commands/test";
-import { addUndrain } from "./commands/undrain";
-import { addUp } from "./commands/up";
-import { addVerify } from "./commands/verify";
+import { addEnvironmentOptions, environmentOption, resolveEnvironment } from "./command-line";
 
-/** Every command, in the order of the help. */
-const commands = [
-  addUp,
-  addStatus,
-  addDown,
-  addApps,
-  addPush,
-  addDeploy,
-  addScale,
-  addRestart,
-  addRemove,
-  addLogs,
-  addExec,
-  addJobs,
-  addRun,
-  addOpen,
-  addLogin,
-  addLogout,
-  addAudit,
-  addSsh,
-  addDrain,
-  addUndrain,
-  addVerify,
-  addDiagnose,
-  addReplace,
-  addAutoscale,
-  addRotate,
-  addBackup,
-  addRestore,
-  addInit,
-  addEnv,
-  addCompletion,
-  addSetup,
-  addImages,
-  addSbom,
-  addTest,
-  addBench,
-];
+/** A command's line in the help, and a loader for the function that defines the command. */
+type Entry = readonly [summary: string, load: () => (drover: Command) => void];
 
-/** The command line of `drover`. What it does not understand is a `CommanderError`, thrown before anything is done. */
-export function program(): Command {
+/** The group that the help omits. */
+const contributors = "Contributors";
+
+/** Every command by topic, in the order of the help. Only the command that runs is loaded, to keep start-up fast. */
+const groups: Record<string, Record<string, Entry>> = {
+  Clusters: {
+    init: ["Create an environment file", () => require("./commands/init").addInit],
+    up: ["Create or update a cluster", () => require("./commands/up").addUp],
+    status: ["Show a cluster's health and endpoints", () => require("./commands/status").addStatus],
+    verify: ["Run a smoke test on a cluster", () => require("./commands/verify").addVerify],
+    down: ["Destroy a cluster", () => require("./commands/down").addDown],
+  },
+  "Apps and jobs": {
+    apps: ["List apps", () => require("./commands/apps").addApps],
+    deploy: ["Deploy an app and wait until it is healthy", () => require("./commands/deploy").addDeploy],
+    push: ["Push an image to the cluster's registry", () => require("./commands/push").addPush],
+    scale: ["Set an app's number of instances", () => require("./commands/scale").addScale],
+    restart: ["Restart an app's instances", () => require("./commands/restart").addRestart],
+    remove: ["Remove an app", () => require("./commands/remove").addRemove],
+    logs: ["Print the logs of an app, service or machine", () => require("./commands/logs").addLogs],
+    exec: ["Run a command in an app's instance", () => require("./commands/exec").addExec],
+    jobs: ["List Chronos jobs", () => require("./commands/jobs").addJobs],
+    run: ["Start a Chronos job now", () => require("./commands/run").addRun],
+  },
+  Machines: {
+    ssh: ["Log in to a machine", () => require("./commands/ssh").addSsh],
+    drain: ["Move a slave's tasks away for maintenance", () => require("./commands/drain").addDrain],
+    undrain: ["Return a drained slave to service", () => require("./commands/undrain").addUndrain],
+    replace: ["Recreate a machine and erase its data", () => require("./commands/replace").addReplace],
+    autoscale: ["Adjust the number of slaves to the load", () => require("./commands/autoscale").addAutoscale],
+    diagnose: ["Collect logs and state into an archive", () => require("./commands/diagnose").addDiagnose],
+  },
+  Backups: {
+    backup: ["Back up a cluster", () => require("./commands/backup").addBackup],
+    restore: ["Restore a backup", () => require("./commands/restore").addRestore],
+  },
+  Access: {
+    open: ["Open the console, a service or an app", () => require("./commands/open").addOpen],
+    login: ["Log in with single sign-on", () => require("./commands/login").addLogin],
+    logout: ["End the single sign-on session", () => require("./commands/logout").addLogout],
+    audit: ["Show the audit log", () => require("./commands/audit").addAudit],
+    rotate: ["Rotate the CA, keys and passwords", () => require("./commands/rotate").addRotate],
+  },
+  "Environments and state": {
+    environments: ["List environments", () => require("./commands/environments").addEnvironments],
+    use: ["Select the default environment", () => require("./commands/environments").addUse],
+    env: ["Print shell variables for plain `pulumi`", () => require("./commands/env").addEnv],
+  },
+  Tools: {
+    setup: ["Install tools and build images", () => require("./commands/setup").addSetup],
+    images: ["List or pin the services' images", () => require("./commands/images").addImages],
+    sbom: ["Write a software bill of materials", () => require("./commands/sbom").addSbom],
+    completion: ["Print shell completion", () => require("./commands/completion").addCompletion],
+  },
+  [contributors]: {
+    test: ["Run Drover's tests", () => require("./commands/test").addTest],
+    bench: ["Run Drover's benchmarks", () => require("./commands/bench").addBench],
+  },
+};
+
+/** The command that the arguments name, or ask help for. */
+function commandIn(args: readonly string[]): string | undefined {
+  const isValue = (index: number) => ["-e", "--environment"].includes(args[index - 1] ?? "");
+  return args.find((arg, index) => !arg.startsWith("-") && arg !== "help" && !isValue(index));
+}
+
+/**
+ * The command line of `drover`. Invalid usage throws a `CommanderError` before anything is changed.
+ * @param args if given, only the command that they name is loaded; the others get their line in the help
+ */
+export function program(args?: readonly string[]): Command {
   const drover = new Command("drover")
-    .description("Mesos clusters without pets: bring one up, look after it, take it down.")
+    .description("Provision and operate Apache Mesos clusters.")
     .version(version)
+    .addOption(environmentOption())
     .enablePositionalOptions()
     .exitOverride()
-    .hook("preAction", (_, command) => checkDefaultEnvironment(command))
-    .showHelpAfterError("Nothing was done. --help shows what there is.")
+    .hook("preAction", (_, command) => resolveEnvironment(command))
+    .showHelpAfterError("Nothing was changed. Add --help for usage.")
     .addHelpText(
       "after",
-      "\n`npm run <command> -- <arguments>` is the same. Exit codes: 0 done, 1 failed, 2 not understood and nothing done.",
+      "\nRun `drover <command> --help` for details.\nExit codes: 0 success, 1 failure, 2 invalid usage (nothing was changed).",
     );
-  for (const add of commands) add(drover);
-  return drover;
+  const wanted = args && commandIn(args);
+  // A word that is not listed may be an alias, which only its command knows.
+  const isUnlisted = wanted !== undefined && !Object.values(groups).some((group) => wanted in group);
+  const loadsAll = !args || wanted === "completion" || isUnlisted;
+  for (const [group, entries] of Object.entries(groups)) {
+    for (const [name, [summary, load]] of Object.entries(entries)) {
+      if (loadsAll || name === wanted) load()(drover);
+      const command = drover.commands.find((each) => each.name() === name) ?? drover.command(name);
+      command.summary(summary).helpGroup(`${group}:`);
+    }
+  }
+  addEnvironmentOptions(drover);
+  return drover.configureHelp({
+    subcommandTerm: (command) => command.name(),
+    visibleCommands: () => drover.commands.filter((command) => command.helpGroup() !== `${contributors}:`),
+  });
 }

@@ -1,33 +1,39 @@
-import type { Command } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import { shellCommand } from "../../operations/ssh/shell";
 import { runningOutputs } from "../cluster/outputs";
 import { sshInTerminal } from "../cluster/ssh-terminal";
-import { anEnvironment, defaultEnvironment, examples, exitsWith } from "../command-line";
+import { environmentOption, examples, exitsWith, parseEnvironment } from "../command-line";
 
 export function addSsh(drover: Command): void {
-  drover
-    .command("ssh")
+  const command = drover.command("ssh");
+  const setEnvironment = (name: string) => {
+    const other = command.opts().environment ?? name;
+    if (other !== name) throw new InvalidArgumentError(`more than one environment is named: ${other}, ${name}`);
+    command.setOptionValue("environment", parseEnvironment(name));
+  };
+  const parseMachine = (text: string) => {
+    const [first = "", second] = text.split("/");
+    if (second !== undefined) setEnvironment(first);
+    return second ?? first;
+  };
+  // Options after the machine belong to the remote command, but no command is called `-e`.
+  const parseWord = (word: string, words: readonly string[] = []) => {
+    if (!["-e", "--environment"].includes(words.join(" "))) return [...words, word];
+    setEnvironment(word);
+    return [];
+  };
+  command
     .description("Log in to a machine, or run a command there.")
-    .argument("<machine>", "`<machine>` or `<environment>/<machine>`", aMachine)
-    .argument("[command...]", "one argument is a line for the machine's shell; several reach the command as they are")
+    .argument("<machine>", "a machine's name, or <environment>/<machine>", parseMachine)
+    .argument("[command...]", "one argument is run by the machine's shell; several are passed unchanged", parseWord)
+    .addOption(environmentOption())
     .passThroughOptions()
-    .addHelpText("after", examples("ssh ops100", "ssh ci/ops100 docker ps --all", "ssh ops100 'dmesg | tail'"))
+    .addHelpText("after", examples("ssh ops100", "ssh -e ci ops100 docker ps --all", "ssh ops100 'dmesg | tail'"))
     .action(exitsWith(ssh));
 }
 
-/** A machine of an environment, by their names. */
-interface Target {
-  stack: string;
-  hostname: string;
-}
-
-function aMachine(text: string): Target {
-  const [first = "", second] = text.split("/");
-  if (second === undefined) return { stack: anEnvironment(defaultEnvironment()), hostname: first };
-  return { stack: anEnvironment(first), hostname: second };
-}
-
-async function ssh({ stack, hostname }: Target, command: readonly string[]): Promise<number> {
+async function ssh(hostname: string, command: readonly string[], options: { environment: string }): Promise<number> {
+  const stack = options.environment;
   const outputs = await runningOutputs(stack);
   const machine = outputs.machines.find((candidate) => candidate.hostname === hostname);
   if (!machine) {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Login } from "@drover/lib/access";
 import type { Environment } from "../../stacks/environment";
@@ -23,13 +23,6 @@ export function configFile(stack: string): string {
 /** What the configuration file of a stack says. @throws ConfigurationError when it cannot be used */
 export function stackEnvironment(stack: string): Environment {
   return environmentIn(stack, readFileSync(configFile(stack), "utf8"));
-}
-
-/** The environments there are: one for each file in stacks/. */
-export function environments(): string[] {
-  return readdirSync(join(root, "stacks"))
-    .map((file) => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? "")
-    .filter((name) => name !== "");
 }
 
 export async function stackExists(stack: string): Promise<boolean> {
