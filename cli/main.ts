@@ -5,7 +5,7 @@ import { program } from "./program";
 /** Runs `drover` with these arguments. A problem that the user can solve is told in one message, without a trace. */
 export async function main(args: readonly string[]): Promise<void> {
   try {
-    await program().parseAsync([...args], { from: "user" });
+    await program(args).parseAsync([...args], { from: "user" });
   } catch (error) {
     if (error instanceof CommanderError) {
       // It has told what is wrong, or shown the help that was asked for.

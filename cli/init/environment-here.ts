@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Environment } from "../../stacks/environment";
-import { configFile, environments, stackEnvironment, withoutEncryptionSalt } from "../pulumi/stack";
+import { environments } from "../environments";
+import { configFile, stackEnvironment, withoutEncryptionSalt } from "../pulumi/stack";
 import { at } from "./account";
 import { EnvironmentFile } from "./environment-file";
 import { freePlace } from "./free-place";

@@ -4,7 +4,8 @@ import Ajv from "ajv";
 import ts from "typescript";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { configFile, environments } from "../../cli/pulumi/stack";
+import { environments } from "../../cli/environments";
+import { configFile } from "../../cli/pulumi/stack";
 import { rules } from "../../policy/rules";
 import { describedSettings, fileSchema, flatten, type Schema } from "./settings";
 
