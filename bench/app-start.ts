@@ -1,18 +1,18 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { computer } from "./computer";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
 const rounds = 9;
 const pollMs = 20;
 const limitMs = 60_000;
 
-/** Limits in seconds. */
+/** Targets in seconds. */
 const limits = { command: 0.8, twenty: 5 };
 
 const small = { cpus: 0.05, mem: 16, cmd: "exec sleep 1000" };
 
-/** Milliseconds from the POST of an app until all its instances run; it is removed afterwards. */
+/** Milliseconds from posting an app until all its instances run. Removes the app afterwards. */
 export async function startMs({ marathon }: Cluster, app: { id: string; instances?: number }): Promise<number> {
   const started = performance.now();
   await marathon.createApp({ ...small, ...app });
@@ -26,7 +26,7 @@ export async function startMs({ marathon }: Cluster, app: { id: string; instance
   return taken;
 }
 
-/** The middle one of several starts, one after the other. */
+/** The median of several sequential starts. */
 async function medianMs(cluster: Cluster, name: string, more: object): Promise<number> {
   const times: number[] = [];
   for (let round = 0; round < rounds; round++) {
@@ -35,7 +35,7 @@ async function medianMs(cluster: Cluster, name: string, more: object): Promise<n
   return times.sort((a, b) => a - b)[Math.floor(rounds / 2)] ?? 0;
 }
 
-/** From the POST of an app to its tasks, on the running cluster `local`: `npm run bench -- app-start`. */
+/** Measures task start latency on the running cluster `local`. */
 export function appStart(): Promise<number> {
   return withCluster("local", async (cluster) => {
     const container = { type: "DOCKER", docker: { image: "nginx:latest" } };
@@ -51,6 +51,6 @@ export function appStart(): Promise<number> {
       row("20 commands on two slaves", twenty, limits.twenty),
     ];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   });
 }

@@ -7,17 +7,17 @@ import { catalogue } from "../cli/images/catalogue";
 import { storeLabel } from "../cli/images/store";
 import { say } from "../cli/terminal/progress";
 import { computer } from "./computer";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
-/** What a user was promised for a clean clone and cold caches on 2 cores, in seconds. */
+/** Targets in seconds, for a fresh clone with cold caches on 2 cores. */
 const limits = { ready: 9 * 60, toolchain: 7 * 60 };
 
 const baseImage = "debian:bookworm-slim";
 
-/** One progress line of the commands: seconds since that process began, then what it says. */
+/** A progress line: seconds since the process started, then the message. */
 const progressLine = /^\[\s*([\d.]+)s\] (.*)$/;
 
-/** Removes every image and store that set-up made, as a user may at any time. Fails while a cluster uses them. */
+/** Removes the images and image stores that set-up built. Fails while a cluster uses them. */
 async function forgetImages(): Promise<void> {
   const listed = await exec("docker", ["image", "ls", "--format", "{{.Repository}}:{{.Tag}}"], { limitMs: 30_000 });
   const tags = [baseImage, ...catalogue.map(({ tag }) => tag)];
@@ -31,8 +31,8 @@ async function forgetImages(): Promise<void> {
 }
 
 /**
- * Measures `npm run up` in a clean clone with cold caches: node modules, toolchain, base image, images, and the start.
- * Takes away the documented cache of images; the caches of npm, Go and the toolchain are replaced by empty folders.
+ * Measures `npm run up` in a fresh clone with cold caches.
+ * Deletes Drover's cached images, and points the npm, Go and toolchain caches at empty folders.
  */
 export async function coldStart(): Promise<number> {
   if (await tryExec("docker", ["network", "inspect", "drover-local-network"])) {
@@ -75,7 +75,7 @@ export async function coldStart(): Promise<number> {
       row("npm run up, all of it", ready, limits.ready),
     ];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   } finally {
     await tryExec("npm", ["run", "--silent", "--prefix", clone, "down", "--", "--yes"], 120_000);
     rmSync(folder, { recursive: true, force: true });

@@ -1,6 +1,6 @@
 import { cpus, release, totalmem } from "node:os";
 
-/** What figures were measured on, and when: the line above every table. */
+/** The hardware and date, printed above every table. */
 export function computer(): string {
   const [cpu] = cpus();
   const memoryGb = (totalmem() / 1e9).toFixed(1);

@@ -1,7 +1,7 @@
 import { appOf, startBigCluster } from "../services/console/test/big-cluster";
 import { visit } from "../services/console/test/browser";
 import { computer } from "./computer";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
 const rounds = 9;
 
@@ -41,7 +41,7 @@ export async function consolePages(): Promise<number> {
     });
     const rows = [paint, change, event];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   } finally {
     await stop();
   }

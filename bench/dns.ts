@@ -5,7 +5,7 @@ import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { exec, tryExec } from "../cli/host/exec";
 import { installPackages } from "../cli/host/packages";
 import { computer } from "./computer";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 import { until } from "./until";
 
 const app = { id: "/bench-dns", cpus: 0.05, mem: 16, cmd: "exec sleep 1000" };
@@ -13,7 +13,7 @@ const appName = "bench-dns.marathon.mesos";
 const moves = 20;
 
 const load = { perSecond: 10_000, seconds: 10, sockets: 8 };
-/** An answer that takes longer counts as lost. */
+/** A slower response counts as lost. */
 const answerLimitMs = 1_000;
 
 function question(name: string): Buffer {
@@ -25,7 +25,7 @@ function openSocket(server: string): Promise<Socket> {
   return new Promise((resolve) => socket.connect(53, server, () => resolve(socket)));
 }
 
-/** The addresses that a name has now; none also where nobody answers. */
+/** The addresses that a name resolves to. Empty if the query fails. */
 async function addressesOf(server: string, name: string): Promise<string[]> {
   const socket = await openSocket(server);
   try {
@@ -42,7 +42,7 @@ async function addressesOf(server: string, name: string): Promise<string[]> {
   }
 }
 
-/** When a condition first held, in milliseconds since 1970. */
+/** The Unix time in milliseconds at which a condition first held. */
 const whenTrue = (what: string, isTrue: () => Promise<boolean>) =>
   until(what, async () => ((await isTrue()) ? Date.now() : undefined));
 
@@ -50,7 +50,7 @@ interface Tasks {
   tasks: { name: string; statuses: { state: string; timestamp: number }[] }[];
 }
 
-/** When an executor first told such a state of the app. Not by Marathon: it calls a task ended while proxies drain it. */
+/** When an executor first reported this state. Marathon reports a task as ended earlier, while proxies drain it. */
 function firstStatusMs(cluster: Cluster, state: RegExp, sinceMs: number): Promise<number> {
   return until(`a status ${state}`, async () => {
     const { tasks } = await cluster.ask<Tasks>("mesos", "/tasks");
@@ -60,7 +60,7 @@ function firstStatusMs(cluster: Cluster, state: RegExp, sinceMs: number): Promis
   });
 }
 
-/** Moves a task to and fro between two slaves, and compares when that happens and when BIND tells of it. */
+/** Moves a task between two slaves repeatedly, and measures how long BIND takes to follow. */
 async function staleness(cluster: Cluster, server: string): Promise<Measured[]> {
   const { marathon, outputs } = cluster;
   const slaves = outputs.machines.filter(({ role }) => role === "slave").map(({ address }) => address);
@@ -92,7 +92,7 @@ async function staleness(cluster: Cluster, server: string): Promise<Measured[]> 
   return [row("from a running task to its name", found), row("from its end to the name's", gone)];
 }
 
-/** Questions at a steady rate, by dnsperf. */
+/** Sends queries at a steady rate with dnsperf. */
 async function answerTimes(server: string, names: readonly string[]): Promise<Measured[]> {
   if (!(await tryExec("sh", ["-c", "command -v dnsperf"]))) await installPackages("dnsperf", ["dnsperf"], "only these");
   const all = load.perSecond * load.seconds;
@@ -109,7 +109,7 @@ async function answerTimes(server: string, names: readonly string[]): Promise<Me
     "-t",
     answerLimitMs / 1000,
   ];
-  // Through files, so that this process sleeps meanwhile.
+  // Uses files, so that this process stays idle meanwhile.
   const script = 'f=$(mktemp); cat >"$f"; dnsperf -v -d "$f" "$@" >"$f.out"; cat "$f.out"; rm "$f" "$f.out"';
   const printed = await exec("sh", ["-ec", script, "sh", ...options.map(String)], { input, limitMs: 60_000 });
   const times = [...printed.matchAll(/^> NOERROR .* ([\d.]+)$/gm)].map(([, time]) => Number(time) * 1000);
@@ -122,17 +122,17 @@ async function answerTimes(server: string, names: readonly string[]): Promise<Me
   ];
 }
 
-/** How fast names follow tasks, and how fast BIND answers, on the running cluster `local`: `npm run bench -- dns`. */
+/** Measures DNS propagation and query latency on the running cluster `local`. */
 export function dns(): Promise<number> {
   return withCluster("local", async (cluster) => {
     const [server = ""] = cluster.outputs.dnsServers;
     const { hostname } = new URL(cluster.outputs.endpoints.frontDoor ?? "");
     const rows = [
-      // First: when an app goes, five proxies reload, and here they share their cores with BIND.
+      // Runs first: removing an app reloads five proxies, which share their cores with BIND here.
       ...(await answerTimes(server, ["leader.mesos", hostname, `marathon.${hostname}`, "slave.mesos"])),
       ...(await staleness(cluster, server)),
     ];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   });
 }

@@ -4,13 +4,13 @@ import { coreTargets } from "../cli/cluster/ssh-targets";
 import { SshConnection } from "../operations/ssh/connection";
 import { ELECTED_MASTER } from "../templates/haproxy/alias";
 import { computer } from "./computer";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 import { until } from "./until";
 
 const kills = 10;
 const limitMs = 60_000;
 
-/** Whether a master answers a path with 200, asked at its own port. */
+/** Whether a master returns 200 for a path on its own port. */
 function answers(address: string, path: string): Promise<boolean> {
   const url = `http://${address}:${mesosMasterPort}${path}`;
   return fetch(url, { redirect: "manual", signal: AbortSignal.timeout(500) }).then(
@@ -19,10 +19,10 @@ function answers(address: string, path: string): Promise<boolean> {
   );
 }
 
-/** Ends the process, so that Docker starts it again as after a crash. */
+/** Simulates a crash. Docker restarts the process. */
 const kill = "sudo kill -9 $(docker inspect --format '{{.State.Pid}}' mesos-master)";
 
-/** Kills the elected master, and gives how long after the next one's election the alias leads there. */
+/** Kills the leading master, and returns the time from the next election until the alias follows. */
 async function killMaster(cluster: Cluster, addresses: readonly string[]): Promise<{ ms: number; wrong: number }> {
   const elected = async (others: readonly string[]) => {
     const each = await Promise.all(others.map((address) => answers(address, ELECTED_MASTER)));
@@ -39,7 +39,7 @@ async function killMaster(cluster: Cluster, addresses: readonly string[]): Promi
   const [electedMs, aliasMs] = await Promise.all([
     until("another master's election", () => elected(others)).then(() => performance.now()),
     until("the alias", async () => {
-      // Every master tells its own figures, elected or not.
+      // Standby masters report their metrics too.
       const path = "/metrics/snapshot";
       const figures = await cluster.ask<Record<string, number>>("mesos", path).catch(() => undefined);
       if (figures && figures["master/elected"] !== 1) wrong++;
@@ -50,7 +50,7 @@ async function killMaster(cluster: Cluster, addresses: readonly string[]): Promi
   return { ms: Math.max(0, aliasMs - electedMs), wrong };
 }
 
-/** How soon `mesos.<domain>` follows an election, on the running cluster `local`: `npm run bench -- elected-master`. */
+/** Measures how soon `mesos.<domain>` follows an election on the running cluster `local`. */
 export function electedMaster(): Promise<number> {
   return withCluster("local", async (cluster) => {
     const core = cluster.outputs.machines.filter(({ role }) => role === "core").map(({ address }) => address);
@@ -63,6 +63,6 @@ export function electedMaster(): Promise<number> {
       { what: "answers of a master that is not elected", unit: "requests", drover: wrong, limit: 0 },
     ];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   });
 }

@@ -9,11 +9,11 @@ import { say } from "../cli/terminal/progress";
 import { computer } from "./computer";
 import { totalMb } from "./memory";
 import { type StateResource, writePlainInputs } from "./plain-inputs";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
 const stack = "local";
 
-/** Limits of the result: what a user was promised. */
+/** The targets. */
 const limits = {
   readySeconds: 40,
   readyRatio: 1.15,
@@ -23,10 +23,9 @@ const limits = {
   memoryMb: 1400,
 };
 
-/** How long one measured command may take before the bench gives up. */
+/** Timeout of one measured command. */
 const commandLimitMs = 10 * 60_000;
 
-/** Seconds that something takes. */
 async function seconds(what: string, work: () => Promise<unknown>): Promise<number> {
   say(`bench: ${what}`);
   const started = performance.now();
@@ -39,7 +38,7 @@ const pulumiUp = () => pulumi(["up", "--yes", "--skip-preview", "-s", stack], { 
 const plain = (command: string, folder: string) =>
   exec(join(__dirname, "plain.sh"), [command, folder], { limitMs: commandLimitMs });
 
-/** Measures the stack's life, and leaves in the folder what plain.sh needs to make the same. */
+/** Measures the stack's life cycle, and writes the inputs of plain.sh into the folder. */
 async function measureDrover(folder: string) {
   const config = readFileSync(configFile(stack), "utf8");
   try {
@@ -62,7 +61,7 @@ async function measureDrover(folder: string) {
   }
 }
 
-/** The same cluster by a shell script. */
+/** Measures the same cluster created by a shell script. */
 async function measurePlain(folder: string) {
   try {
     const ready = await seconds("plain script: up", () => plain("up", folder));
@@ -72,14 +71,14 @@ async function measurePlain(folder: string) {
     await plain("down", folder).catch(() => {});
     throw error;
   } finally {
-    // What the script could not remove carries the stack's label.
+    // Anything that the script left behind has the stack's label.
     await npm("down", "--", "--yes");
   }
 }
 
 /**
- * Measures the life of the stack `local` next to a plain script that makes the same containers, and prints a table:
- * `npm run bench -- first-light`. The stack must be down before, and is down afterwards. Gives 1 when a limit is broken.
+ * Compares the life cycle of `local` with a shell script that creates the same containers.
+ * The stack must be down before, and is down afterwards.
  */
 export async function firstLight(): Promise<number> {
   await setUp();
@@ -110,7 +109,7 @@ export async function firstLight(): Promise<number> {
       row("memory of the machines", drover.memory, script.memory, limits.memoryMb),
     ];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   } finally {
     rmSync(folder, { recursive: true });
   }

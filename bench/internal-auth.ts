@@ -8,7 +8,7 @@ import { demoNginxFile } from "../test/cluster/support/local";
 import { startMs } from "./app-start";
 import { computer } from "./computer";
 
-/** The environment with the switch, and a copy without it: that of a cluster that is there cannot change. */
+/** Two environments, because `internalAuth` cannot be switched on an existing cluster. */
 const stacks = { off: "secure-off", on: "secure" };
 const clients = 8;
 const roundMs = 2_000;
@@ -16,7 +16,7 @@ const rounds = 7;
 
 const drover = (...words: string[]) => succeeded(run("./drover", words, { timeoutSeconds: 900 }));
 
-/** Answers a second, of clients that each ask again at once. */
+/** Responses per second, with closed-loop clients. */
 async function perSecond(ask: () => Promise<unknown>): Promise<number> {
   const end = performance.now() + roundMs;
   let answered = 0;
@@ -32,7 +32,7 @@ async function page(cluster: Cluster): Promise<void> {
   if (status !== 200) throw new Error(`demo-nginx answers ${status}`);
 }
 
-/** One round of each figure, of a cluster that runs demo-nginx; all through its front door. */
+/** One sample of each figure, through the load balancer of a cluster that runs demo-nginx. */
 const figures: Record<string, (cluster: Cluster, round: number) => Promise<number>> = {
   "an app's page, requests/s": (cluster) => perSecond(() => page(cluster)),
   "Marathon's apps, requests/s": (cluster) => perSecond(() => cluster.marathon.apps()),
@@ -44,13 +44,13 @@ const figures: Record<string, (cluster: Cluster, round: number) => Promise<numbe
 const sorted = (values: readonly number[]) => [...values].sort((a, b) => a - b);
 const median = (values: readonly number[]) => sorted(values)[Math.floor(values.length / 2)] ?? Number.NaN;
 
-/** The two take turns, so that what else keeps this computer busy meets both alike. */
+/** Alternates between the clusters, so that background load affects both equally. */
 async function compare(off: Cluster, on: Cluster): Promise<string[][]> {
   const rows: string[][] = [];
   for (const [what, measure] of Object.entries(figures)) {
     const pairs: [number, number][] = [];
     for (let round = 0; round <= rounds; round++) pairs.push([await measure(off, round), await measure(on, round)]);
-    // The first round only warms them up.
+    // The first round is a warm-up.
     const counted = pairs.slice(1);
     const ratios = sorted(counted.map(([without, withIt]) => withIt / without));
     const sides = [0, 1].map((side) => median(counted.map((pair) => pair[side] ?? 0)).toFixed(0));
@@ -68,7 +68,7 @@ function writeCopy(): void {
   writeFileSync(configFile(stacks.off), copy.toString());
 }
 
-/** The price of `drover:internalAuth`: the environment `secure` without it and with it. `npm run bench -- internal-auth`. */
+/** Measures the cost of `drover:internalAuth`. */
 export async function internalAuth(): Promise<number> {
   await drover("setup");
   if (await stackExists(stacks.on)) throw new Error(`this makes ${stacks.on} anew: \`drover down ${stacks.on}\` first`);

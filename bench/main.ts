@@ -17,7 +17,7 @@ import { scaling } from "./scaling";
 import { sharedVolume } from "./shared-volume";
 import { volume } from "./volume";
 
-/** The benchmarks by name. Each prints a table and gives 1 when a limit is broken. */
+/** Each benchmark prints a table, and returns 1 if a target is missed. */
 const benches: Record<string, () => Promise<number>> = {
   "first-light": firstLight,
   "cold-start": coldStart,
@@ -42,8 +42,8 @@ const benches: Record<string, () => Promise<number>> = {
 async function main(names: readonly string[]): Promise<number> {
   const unknown = names.filter((name) => !benches[name]);
   if (names.length === 0 || unknown.length > 0) {
-    const asked = unknown.length > 0 ? `no benchmark is called ${unknown.join(", ")}` : "which benchmark";
-    throw new Error(`${asked}: npm run bench -- <one or more of ${Object.keys(benches).join(", ")}>`);
+    const problem = unknown.length > 0 ? `unknown benchmark ${unknown.join(", ")}` : "name a benchmark";
+    throw new Error(`${problem}: drover bench <one or more of ${Object.keys(benches).join(", ")}>`);
   }
   let code = 0;
   for (const name of names) code = Math.max(code, (await benches[name]?.()) ?? 0);

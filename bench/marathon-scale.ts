@@ -8,18 +8,18 @@ import { startZookeeper } from "@drover/lib/test/zookeeper";
 import { bundleMarathon, MarathonProcess } from "../services/marathon/test/marathon-process";
 import { computer } from "./computer";
 import { ports, SimulatedAgent, scalar } from "./mesos-agents/simulated-agent";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
 const agentCount = 200;
-/** Instances of an app, and how many seconds they may take from the POST until all of them run. */
+/** Instance counts, each with the target in seconds for all of them to run. */
 const sizes: [instances: number, timeoutSeconds: number][] = [
   [100, 2],
   [1000, 20],
 ];
 
 /**
- * How long an app takes to run on simulated agents, which speak the real protocol and start nothing: a real ZooKeeper,
- * three masters and a Marathon, each in a process of its own, with the defaults that an operator gets.
+ * Measures app start time on simulated agents, which speak the real protocol and start nothing. ZooKeeper,
+ * three masters and Marathon are real and use their default settings.
  */
 export async function marathonScale(): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), "marathon-scale-"));
@@ -44,7 +44,7 @@ export async function marathonScale(): Promise<number> {
     const rows: Measured[] = [];
     for (const [instances, limit] of sizes) rows.push(...(await measure(marathon, instances, limit)));
     process.stdout.write(`\n${computer()}, ${agentCount} simulated agents\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   } finally {
     await marathon?.end("SIGKILL");
     await Promise.all(agents.map((agent) => agent.stop()));

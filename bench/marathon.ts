@@ -3,16 +3,16 @@ import type { MarathonProcess } from "../services/marathon/test/marathon-process
 import { TestCluster } from "../services/marathon/test/test-cluster";
 import { computer } from "./computer";
 import { residentMb } from "./resident";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
-/** As components/core/marathon.ts starts it, with the session that an operator gets. */
+/** The production settings of components/core/marathon.ts. */
 const settings = {
   MARATHON_ZK_SESSION_TIMEOUT: "10000",
   MARATHON_MIN_REVIVE_OFFERS_INTERVAL: "250",
   MARATHON_FAILOVER_TIMEOUT: "600",
 };
 const small = { cmd: "exec sleep 1000", cpus: 0.01, mem: 4, portDefinitions: [] };
-/** Instances of an app, and how many seconds they may take from the POST until all of them run. */
+/** Instance counts, each with the target in seconds for all of them to run. */
 const sizes: [instances: number, timeoutSeconds: number][] = [
   [100, 5],
   [500, 15],
@@ -20,8 +20,8 @@ const sizes: [instances: number, timeoutSeconds: number][] = [
 const crowd = 3_000;
 
 /**
- * Drover's Marathon on a real Mesos, a master and two agents that start every task: how soon large apps run, how soon the
- * next instance leads when the leader is killed, and what many apps take of memory.
+ * Measures Marathon on a real master and two real agents: the start time of large apps, leader failover, and
+ * memory with many apps.
  */
 export async function marathon(): Promise<number> {
   const cluster = await TestCluster.start("bench");
@@ -38,7 +38,7 @@ export async function marathon(): Promise<number> {
     rows.push(...(await takeover(first, second)));
     rows.push({ what: `${crowd} apps: memory`, unit: "MB", drover: await crowded(second), limit: 300 });
     process.stdout.write(`\n${computer()}, two agents\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   } finally {
     await cluster.mesos.remove();
   }

@@ -3,14 +3,14 @@ import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { coreTargets } from "../cli/cluster/ssh-targets";
 import { SshConnection, type SshTarget } from "../operations/ssh/connection";
 import { computer } from "./computer";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 import { until } from "./until";
 
 const rounds = 20;
 const commandLimitMs = 60_000;
 const app = { id: "/bench-failover", cpus: 0.01, mem: 16, cmd: "exec sleep 3600", instances: 10 };
 
-/** How a leader ends, and how many seconds it may take until all is back. */
+/** Ways to stop the leader, each with the recovery target in seconds. */
 const ends = [
   { how: "killed", command: "kill", limit: 5 },
   { how: "stopped", command: "stop", limit: 2 },
@@ -22,7 +22,7 @@ interface Framework {
   tasks: { id: string; state: string }[];
 }
 
-/** Ids of the connected frameworks and their running tasks; undefined where the master does not lead. */
+/** Ids of the connected frameworks and their running tasks. Undefined on a standby master. */
 async function work({ address }: SshTarget): Promise<string | undefined> {
   const options = { redirect: "manual", signal: AbortSignal.timeout(500) } as const;
   const answer = await fetch(`http://${address}:${mesosMasterPort}/frameworks`, options).catch(() => undefined);
@@ -36,13 +36,13 @@ async function work({ address }: SshTarget): Promise<string | undefined> {
     .join();
 }
 
-/** The master that leads, with what it has. */
+/** The leading master, with its frameworks and tasks. */
 async function leaderAmong(masters: readonly SshTarget[]) {
   const all = await Promise.all(masters.map(async (master) => ({ master, has: await work(master) })));
   return all.find(({ has }) => has !== undefined);
 }
 
-/** Ends the leader, and gives the seconds until another one has the same frameworks and tasks. */
+/** Stops the leader, and returns the seconds until the next one has the same frameworks and tasks. */
 async function failOver(masters: readonly SshTarget[], command: string): Promise<number> {
   const { master, has } = await until("a leading master", () => leaderAmong(masters));
   const others = masters.filter((other) => other !== master);
@@ -76,12 +76,12 @@ async function measure({ name, outputs, marathon }: Cluster): Promise<Measured[]
   return rows;
 }
 
-/** How soon the next master has every framework and task, on the running cluster `local`: `npm run bench -- master-failover`. */
+/** Measures master failover on the running cluster `local`. */
 export function masterFailover(): Promise<number> {
   return withCluster("local", async (cluster) => {
     await cluster.marathon.createApp(app);
     const rows = await measure(cluster).finally(() => cluster.marathon.deleteApp(app.id));
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   });
 }

@@ -4,19 +4,19 @@ import { exec } from "../cli/host/exec";
 
 const cgroups = "/sys/fs/cgroup";
 
-/** The control group of a container of this computer's engine: a folder that knows its memory. */
+/** The folder of a container's memory cgroup. */
 function memoryGroup(containerId: string, pid: string): string {
   const lines = readFileSync(`/proc/${pid}/cgroup`, "utf8").split("\n");
-  // Version 1 has a hierarchy for memory alone, version 2 has one for all, whose line begins with "0::".
+  // cgroup v1 has a memory hierarchy. v2 has a unified one, whose line starts with "0::".
   const version1 = lines.find((line) => line.split(":")[1]?.split(",").includes("memory"));
   const line = version1 ?? lines.find((candidate) => candidate.startsWith("0::")) ?? "";
-  // A machine's systemd moves itself into a group below the container's.
+  // A machine's systemd moves itself into a child cgroup.
   const parts = line.split(":").slice(2).join(":").split("/");
   const own = parts.slice(0, parts.findIndex((part) => part.includes(containerId)) + 1);
   return join(cgroups, version1 ? "memory" : "", ...own);
 }
 
-/** The working set of a control group in bytes: its use without the page cache that can be dropped at once. */
+/** A cgroup's working set in bytes: its usage minus the inactive page cache. */
 function workingSet(group: string): number {
   const version1 = existsSync(join(group, "memory.usage_in_bytes"));
   const used = Number(readFileSync(join(group, version1 ? "memory.usage_in_bytes" : "memory.current"), "utf8"));
@@ -27,9 +27,8 @@ function workingSet(group: string): number {
 }
 
 /**
- * Memory of each machine of a local stack in MB, by host name, counted as `docker stats` does. It is read from the
- * control groups, since an engine in a sandbox may have no figures. What runs in a machine's own containers is below
- * the machine's group, and so part of its figure.
+ * Each machine's working set in MB, as `docker stats` computes it. Reads the cgroups directly, because a
+ * sandboxed engine may report no statistics. A machine's figure includes its nested containers.
  */
 export async function workingSetMb(stack: string): Promise<Record<string, number>> {
   const filters = ["--filter", `label=drover.stack=${stack}`];

@@ -10,16 +10,16 @@ import { startZookeeper } from "@drover/lib/test/zookeeper";
 import { computer } from "./computer";
 import { ports, SimulatedAgent, scalar } from "./mesos-agents/simulated-agent";
 import { residentMb } from "./resident";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
 const TASKS_PER_AGENT = 20;
 const SIZES = [100, 1000];
 const LIMIT_MS = 300_000;
-/** Upstream's default is 10 s; nothing else decides how soon the next master may lead after a kill. */
+/** The session timeout determines failover time after a kill. Upstream's default is 10 s. */
 const SESSION_SECONDS = 4;
 const STATE_SAMPLES = 3;
 
-/** `growth`: how many times what it costs at the smallest size one agent or one task may cost at the largest. */
+/** `growth` is the allowed ratio of the cost per agent or task at the largest size to that at the smallest. */
 const limits = { stateSeconds: 1, failoverSeconds: 10, memoryMb: 1024, growth: 2 };
 
 interface Measurement {
@@ -29,7 +29,7 @@ interface Measurement {
   memory: number;
 }
 
-/** Agents by the real protocol, without containers, and one framework whose tasks fill them. */
+/** Simulated agents, and one framework whose tasks fill them. */
 class Load {
   readonly agents: SimulatedAgent[] = [];
   readonly framework: TestFramework;
@@ -52,7 +52,7 @@ class Load {
     await waitFor(`${size} agents`, () => this.agents.every(({ isRegistered }) => isRegistered), LIMIT_MS);
   }
 
-  /** Launches on every agent that is offered whole, until as many tasks run as there is room for. */
+  /** Launches tasks on every fully offered agent until the cluster is full. */
   async fill(): Promise<void> {
     const wanted = this.agents.length * TASKS_PER_AGENT;
     await waitFor(
@@ -86,7 +86,7 @@ class Load {
     }
   }
 
-  /** Over several connections, as other people's libraries do: the order of acknowledgements does not matter. */
+  /** Uses several connections, like other client libraries. The order of acknowledgements does not matter. */
   private acknowledge({ agent_id, task_id, uuid }: TaskStatus): void {
     const { driver } = this.framework;
     if (uuid !== undefined && driver.masterUrl !== undefined) {
@@ -121,7 +121,7 @@ async function seconds(work: () => Promise<unknown>): Promise<number> {
   return (performance.now() - startMs) / 1000;
 }
 
-/** The median of some samples, so that one collection of garbage does not decide. */
+/** The median of several samples, so that one garbage collection does not dominate. */
 async function stateSeconds(master: MesosMaster): Promise<number> {
   const samples: number[] = [];
   for (let index = 0; index < STATE_SAMPLES; index++) {
@@ -137,7 +137,7 @@ async function measure(load: Load, master: MesosMaster, size: number): Promise<M
   return { registered, running, state: await stateSeconds(master), memory: residentMb(master.pid) };
 }
 
-/** Kills the leader; until the next one has all agents and all tasks back. */
+/** Kills the leader, and measures until the next one has recovered all agents and tasks. */
 async function failOver(masters: MesosMasters, size: number): Promise<number> {
   process.stderr.write("failover\n");
   return seconds(async () => {
@@ -160,8 +160,7 @@ async function failOver(masters: MesosMasters, size: number): Promise<number> {
 }
 
 /**
- * Measures a master with simulated agents that speak the real protocol, and prints a table:
- * `npm run bench -- mesos-scale`. Gives 1 when a limit is broken.
+ * Measures a real master with simulated agents.
  */
 export async function mesosScale(): Promise<number> {
   const zookeeper = await startZookeeper("bench");
@@ -186,7 +185,7 @@ export async function mesosScale(): Promise<number> {
       limit: limits.failoverSeconds,
     });
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   } finally {
     await load.stop();
     await masters.remove();
@@ -205,7 +204,7 @@ function rowsOf(size: number, { registered, running, state, memory }: Measuremen
   ];
 }
 
-/** What one agent or one task more costs at the largest size, as a multiple of the smallest: 1 is linear growth. */
+/** The marginal cost of an agent or task at the largest size, relative to the smallest. 1 is linear growth. */
 function growthRows(results: ReadonlyMap<number, Measurement>): Measured[] {
   const [smallest, largest] = [Math.min(...SIZES), Math.max(...SIZES)];
   const [few, many] = [results.get(smallest), results.get(largest)];

@@ -10,29 +10,27 @@ import { computer } from "./computer";
 import { renderPlot, type Series } from "./plot";
 
 const workers = 5;
-/** Events a second. Five workers that wait 50 ms for each event could do 100. */
+/** Events per second. Five workers at 50 ms per event can handle at most 100. */
 const rates = [10, 20, 40, 60, 80];
 const seconds = 10;
 
-/** What is compared. */
+/** The service variants to compare. */
 const services = [
   { name: "5 single-threaded services", program: "single.py", copies: 5 },
   { name: "1 multi-threaded service", program: "multi.py", copies: 1 },
 ];
 
-/** Where the result is kept, without the extension. */
+/** Path of the result files, without the extension. */
 const result = join(root, "docs", "microservices");
 
-/** How long the broker may take to start on a busy computer. */
 const patienceSeconds = 180;
 
 const prefix = "drover-bench";
-/** Where workers and the load find the others. */
 const addresses = ["--env", "BROKER_URL=amqp://jobs:jobs@broker:5672", "--env", "MARATHON_URL=http://marathon:8080"];
 const docker = (...args: string[]) => exec("docker", args, { limitMs: 240_000 });
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 
-/** Starts a container that the others know by its name. */
+/** Starts a container that the others can reach by name. */
 async function start(name: string, options: readonly string[], image: string, ...command: string[]): Promise<void> {
   const network = ["--network", prefix, "--network-alias", name];
   await docker("run", "--detach", "--name", `${prefix}-${name}`, ...network, ...options, image, ...command);
@@ -45,19 +43,19 @@ async function removeAll(): Promise<void> {
   await tryExec("docker", ["network", "rm", prefix]);
 }
 
-/** Broker, workers, and what a worker asks Marathon for, as a file in this folder. */
+/** Starts the broker and the workers. A file in this folder replaces Marathon's task list. */
 async function startAround(images: Record<string, string>, folder: string): Promise<void> {
   const { rabbitmq = "", mywebservice = "", rabbitworker = "" } = images;
   await docker("network", "create", prefix);
   const user = ["--env", "RABBITMQ_DEFAULT_USER=jobs", "--env", "RABBITMQ_DEFAULT_PASS=jobs"];
-  // In memory: a disk that is slow to confirm events would hold back their publisher.
+  // In memory, because slow disk confirmations would throttle the publisher.
   await start("broker", [...user, "--tmpfs", "/var/lib/rabbitmq"], rabbitmq);
   const files = ["--volume", `${folder}:/srv/v2/apps/mywebservice:ro`];
   await start("marathon", files, mywebservice, "python3", "-m", "http.server", "--directory", "/srv", "8080");
   for (const worker of numbers(workers)) await start(`worker-${worker}`, addresses, rabbitworker);
 }
 
-/** One way to serve, at all rates. */
+/** Measures one variant at all rates. */
 async function measure({ name, program, copies }: (typeof services)[number], images: Record<string, string>) {
   const { mywebservice = "", rabbitworker = "" } = images;
   for (const copy of numbers(copies)) await start(`service-${copy}`, [], mywebservice, "python3", program);
@@ -66,7 +64,7 @@ async function measure({ name, program, copies }: (typeof services)[number], ima
     const load = ["load", String(events), "--rate", String(rate), "--patience", String(patienceSeconds)];
     return JSON.parse(await docker("run", ...options, rabbitworker, ...load));
   };
-  // Until all have found each other.
+  // Waits for service discovery.
   await publish(50, 10);
   const points: Series["points"][number][] = [];
   for (const rate of rates) {
@@ -79,8 +77,8 @@ async function measure({ name, program, copies }: (typeof services)[number], ima
 }
 
 /**
- * Five workers with five single-threaded services and with a multi-threaded one, over rising rates, without a cluster:
- * `npm run bench -- microservices`. Writes the figures and their plot into docs/. For the record: no limit.
+ * Compares five single-threaded services with one multi-threaded service at rising rates, without a cluster.
+ * Writes the figures and their plot into docs/. There is no target.
  */
 export async function microservices(): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), "drover-microservices-"));

@@ -13,7 +13,7 @@ export interface StateResource {
   provider?: string;
 }
 
-/** Inputs of a container that the program uses; another one is an error, so that nothing is left out unseen. */
+/** The supported container inputs. Any other is an error, so that none is dropped silently. */
 interface ContainerInputs {
   name: string;
   image: string;
@@ -49,7 +49,7 @@ interface ContainerInputs {
 
 const secretKey = "4dabf18193072939515e22adb298388d";
 
-/** Takes the wrappers of secrets off, and leaves out what the provider has filled in. */
+/** Unwraps secrets, and omits the provider's defaults. */
 function plain(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(plain);
   if (typeof value !== "object" || value === null) return value;
@@ -63,12 +63,12 @@ function plain(value: unknown): unknown {
   );
 }
 
-/** One word for a POSIX shell. */
+/** Quotes a word for a POSIX shell. */
 function quoted(word: string): string {
   return `'${word.replace(/'/g, `'\\''`)}'`;
 }
 
-/** What each input becomes on the command line of `docker create`. */
+/** Maps each input to its `docker create` arguments. */
 const flags: { [Key in keyof Required<ContainerInputs>]: (value: Required<ContainerInputs>[Key]) => string[] } = {
   name: (name) => [`--name=${name}`],
   hostname: (name) => [`--hostname=${name}`],
@@ -127,7 +127,7 @@ export function createArgs(inputs: ContainerInputs): string {
   return [...options, inputs.image, ...(inputs.command ?? [])].map(quoted).join(" ");
 }
 
-/** Writes what plain.sh reads, from the resources of a stack that runs. */
+/** Writes the inputs of plain.sh from a running stack's resources. */
 export function writePlainInputs(folder: string, resources: readonly StateResource[], outputs: Outputs): void {
   const write = (file: string, text: string, mode = 0o600) => {
     mkdirSync(dirname(join(folder, file)), { recursive: true });

@@ -7,12 +7,12 @@ import { say } from "../cli/terminal/progress";
 import { Project, type Run } from "../test/engine/support/project";
 import { computer } from "./computer";
 
-/** What was promised: against a bare program in the same run, against growth, and for a plan without changes. */
+/** Targets: relative to a bare program, for growth, and for a preview without changes. */
 const limits = { ratio: 1.3, growth: 1.3, nothingToDoSeconds: 6 };
 
 const sizes = [10, 100, 1000];
 const unchangedSlaves = 20;
-/** The middle one counts. */
+/** The median is reported. */
 const unchangedRuns = 3;
 
 type Config = Record<string, unknown>;
@@ -27,7 +27,7 @@ function created(output: string): number {
   return Number(/\+ (\d+) to create/.exec(output)?.[1] ?? 0);
 }
 
-/** A bare program is run as Pulumi itself runs programs; tsx aside, which compiles quicker than the SDK. */
+/** Runs the bare program with Pulumi's default runtime, except for tsx, which compiles faster. */
 const bareNodeArgs = "--require tsx/cjs";
 
 interface Plan {
@@ -39,7 +39,7 @@ interface Plan {
   quickBareSeconds: number;
 }
 
-/** How long a preview of a program takes that declares so many resources and nothing else. */
+/** The preview time of a program that only declares this many resources. */
 async function bareSeconds(resources: number, nodeargs?: string): Promise<number> {
   const project = await Project.make(
     "bare",
@@ -92,8 +92,7 @@ async function nothingToDo(config: Config): Promise<number> {
 }
 
 /**
- * Measures plans of clusters on OpenStack with doubles of its provider: `npm run bench -- plan`. Gives 1 when a limit is
- * broken.
+ * Measures previews of OpenStack clusters with mock providers.
  */
 export async function benchPlans(): Promise<number> {
   await setUpTools();
@@ -119,16 +118,16 @@ export async function benchPlans(): Promise<number> {
   if (!hundred || !thousand) throw new Error("the bench needs two sizes");
   const ratio = thousand.seconds / thousand.bareSeconds;
   const growth = thousand.seconds / thousand.resources / (hundred.seconds / hundred.resources);
-  const kept = (value: number, limit: number) =>
-    `${value.toFixed(2)} (${value <= limit ? "kept" : "BROKEN"}, ${limit})`;
+  const verdict = (value: number, limit: number) =>
+    `${value.toFixed(2)} (${value <= limit ? "met" : "MISSED"}, ${limit})`;
   process.stdout.write(
     [
       `${computer()}\n`,
       line(["slaves", "resources", "preview s", "bare s", "ratio", "bare quick", "ratio"]),
       ...rows,
-      `\nratio to the bare program at ${thousand.slaves}: ${kept(ratio, limits.ratio)}\n`,
-      `time a resource at ${thousand.slaves} against ${hundred.slaves}: ${kept(growth, limits.growth)}\n`,
-      `seconds of a plan without changes, ${unchangedSlaves} slaves: ${kept(unchanged, limits.nothingToDoSeconds)}\n`,
+      `\nratio to the bare program at ${thousand.slaves}: ${verdict(ratio, limits.ratio)}\n`,
+      `time a resource at ${thousand.slaves} against ${hundred.slaves}: ${verdict(growth, limits.growth)}\n`,
+      `seconds of a plan without changes, ${unchangedSlaves} slaves: ${verdict(unchanged, limits.nothingToDoSeconds)}\n`,
     ].join(""),
   );
   return ratio <= limits.ratio && growth <= limits.growth && unchanged <= limits.nothingToDoSeconds ? 0 : 1;

@@ -1,7 +1,7 @@
-/** One way to serve, measured at several rates. */
+/** One variant, measured at several rates. */
 export interface Series {
   name: string;
-  /** Events a second, and how long half of them waited for their result at most. */
+  /** Events per second, and the median latency. */
   points: readonly { published: number; done: number; medianMs: number }[];
 }
 
@@ -12,7 +12,7 @@ const steps = 4;
 
 const escaped = (text: string) => text.replace(/&/g, "&amp;").replace(/</g, "&lt;");
 
-/** Draws what was done over what was published, as SVG. Both axes begin at 0 and end alike. */
+/** Plots completed against published events as SVG, on equal axes. */
 export function renderPlot(series: readonly Series[]): string {
   const end = Math.max(...series.flatMap(({ points }) => points.flatMap(({ published, done }) => [published, done])));
   const most = { x: end, y: end };

@@ -12,23 +12,23 @@ import { slaveProxyPort } from "../components/machines/slave";
 import { SshConnection } from "../operations/ssh/connection";
 import { computer } from "./computer";
 import { underLoad } from "./steady-load";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
 const perSecond = 2_000;
 const reloads = 50;
 const appId = "/bench-load";
-/** Has no tasks: each new host name of it is a reload. */
+/** An app without tasks. Changing its host name causes a reload. */
 const otherId = "/bench-reload";
 const limitMs = 180_000;
-/** The load goes on so long before and after a phase's work: connections are to stand, and late harm is to show. */
+/** Load runs this long before and after each phase, to establish connections and to catch late failures. */
 const marginMs = 3_000;
 
-/** Looks seldom, so as to be no load itself. An error counts as not yet: leaders are killed here. */
+/** Polls slowly to add no load. Errors are ignored, because leaders are killed here. */
 async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
   await waitFor(what, isTrue, limitMs, 250);
 }
 
-/** demo-nginx under another id, and checked more often: its 20 s would be most of every deployment. */
+/** A copy of demo-nginx with faster health checks: its 20 s interval would dominate every deployment. */
 function nginx(id: string, changes: AppRequest): AppRequest {
   const demo = JSON.parse(readFileSync(join(root, "apps/demo-nginx/app.json"), "utf8"));
   const healthChecks = [{ ...demo.healthChecks[0], intervalSeconds: 2, gracePeriodSeconds: 60 }];
@@ -48,7 +48,7 @@ async function change(cluster: Cluster, changes: AppRequest & { instances: numbe
   await healthy(cluster, changes.instances);
 }
 
-/** Ends a container's process as a crash would, and waits until another has taken its place. */
+/** Simulates a crash, and waits until the process has restarted. */
 async function kill({ name, outputs }: Cluster, host: string | undefined, container: string): Promise<void> {
   const machine = outputs.machines.find(({ address, hostname }) => host === address || host === hostname);
   if (!machine) throw new Error(`${container} is to be killed on ${host}, which is no machine of the cluster`);
@@ -70,7 +70,7 @@ async function reloadsAt(slave: string): Promise<number> {
   return Number(/^drover_edge_reloads_total (\d+)/m.exec(await answer.text())?.[1]);
 }
 
-/** In order: each begins with the instances that the one before has left, the first with 4. */
+/** The phases run in order. The first starts with 4 instances. */
 function phases(cluster: Cluster, slave: string): Record<string, () => Promise<void>> {
   const { marathon } = cluster;
   const master = async () =>
@@ -96,7 +96,7 @@ function phases(cluster: Cluster, slave: string): Record<string, () => Promise<v
     "Mesos's leader killed": async () => {
       await kill(cluster, await master(), "mesos-master");
       await until("an elected master", async () => Boolean(await master()));
-      // Only a new task shows that Marathon and the slaves have found it.
+      // Only a new task proves that Marathon and the slaves have found the new leader.
       await healthy(cluster, 2);
       await change(cluster, { instances: 3 });
     },
@@ -112,7 +112,7 @@ function counted(reasons: readonly string[]): string {
   return [...new Set(reasons)].map((one) => `; ${reasons.filter((reason) => reason === one).length} ${one}`).join("");
 }
 
-/** Whether a slave's proxy loses requests to changes and crashes, on the running cluster `local`: `npm run bench -- route-load`. */
+/** Counts requests that a slave's proxy loses during changes and crashes on the running cluster `local`. */
 export function routeLoad(): Promise<number> {
   return withCluster("local", async (cluster) => {
     const { marathon, outputs } = cluster;
@@ -141,13 +141,13 @@ export function routeLoad(): Promise<number> {
         const what = `${name}, at ${load.perSecond.toFixed(0)} a second: failed${counted(load.failures)}`;
         rows.push({ what, unit: "requests", drover: load.failures.length, limit: 0 });
       }
-      // No failures under a smaller load would show nothing.
+      // Zero failures mean nothing if the target rate was not reached.
       const what = `slowest phase: short of ${perSecond} a second by`;
       rows.push({ what, unit: "requests", drover: perSecond - slowest, limit: perSecond / 20 });
     } finally {
       process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
       for (const id of [appId, otherId]) await marathon.deleteApp(id);
     }
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   });
 }

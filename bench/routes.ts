@@ -12,12 +12,12 @@ import { routeTable } from "../services/edge/routes/route-table";
 import { testApp } from "../services/edge/test/marathon";
 import { SmallSlave } from "../services/edge/test/small-slave";
 import { computer } from "./computer";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
 const options = { domain: "c.example", serves: () => true, addressOf: () => undefined, wasUsable: () => true };
 const servicePorts = { first: 10_000, last: 20_000 };
 
-/** `count` apps with as many servers each, none of which is there. */
+/** `count` apps whose servers do not exist. */
 function manyApps(count: number, servers: number): App[] {
   return Array.from({ length: count }, (_, n) => {
     const addresses = Array.from({ length: servers }, (_, i) => `10.${n >> 8}.${n & 255}.${i + 1}:31000`);
@@ -29,7 +29,7 @@ function quantile(values: readonly number[], share: number): number {
   return [...values].sort((a, b) => a - b)[Math.ceil(values.length * share) - 1] ?? Number.NaN;
 }
 
-/** From Marathon's apps to the files that HAProxy reads: all of 1,000, then one of them again. */
+/** Measures rendering HAProxy's files for 1,000 apps, then after one app changes. */
 async function rendering(): Promise<Measured[]> {
   const dir = mkdtempSync(join(tmpdir(), "routes-bench-"));
   try {
@@ -61,7 +61,7 @@ async function rendering(): Promise<Measured[]> {
   }
 }
 
-/** From Marathon's event to an answer of the new server, which takes the place of the one before. */
+/** Measures from Marathon's event until the replacement server responds. */
 async function newServers(slave: SmallSlave): Promise<Measured[]> {
   const servers = [await slave.startTask("even"), await slave.startTask("odd")];
   const others = manyApps(99, 2);
@@ -76,7 +76,7 @@ async function newServers(slave: SmallSlave): Promise<Measured[]> {
     slave.marathons[0].change(appWith(servers[n % 2]), "/web");
     while ((await slave.get("web", { agent })).body !== wanted) await pause(1);
     times.push(performance.now() - startMs);
-    // Until the former server is out it may answer as well, and the next turn would begin with it in place.
+    // Waits until the old server is removed, so that the next round does not start with it.
     await waitFor("the former server to go", async () => {
       const answers = await Promise.all([0, 1, 2].map(() => slave.get("web", { agent })));
       return answers.every(({ body }) => body === wanted);
@@ -89,7 +89,7 @@ async function newServers(slave: SmallSlave): Promise<Measured[]> {
   ];
 }
 
-/** What the edge and HAProxy of a slave take for changes: `npm run bench -- routes`. */
+/** Measures how fast the route controller and HAProxy apply changes. */
 export async function routes(): Promise<number> {
   const rows = await rendering();
   const slave = new SmallSlave();
@@ -100,5 +100,5 @@ export async function routes(): Promise<number> {
     await slave.stop();
   }
   process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-  return rows.some(isBroken) ? 1 : 0;
+  return rows.some(missesTarget) ? 1 : 0;
 }

@@ -3,7 +3,7 @@ import { pulumi, stackEnvironment } from "../cli/pulumi/stack";
 import { slaveName } from "../stacks/addresses";
 import { startMs } from "./app-start";
 import { computer } from "./computer";
-import { isBroken, type Measured, renderTable } from "./table";
+import { missesTarget, type Measured, renderTable } from "./table";
 
 const stack = "local";
 
@@ -31,6 +31,6 @@ export function scaling(): Promise<number> {
       add("back to the original size", await scaleTo(before));
     }
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
-    return rows.some(isBroken) ? 1 : 0;
+    return rows.some(missesTarget) ? 1 : 0;
   });
 }

@@ -4,20 +4,20 @@ import { Machines } from "../plugins/drover/test/machines";
 import { until } from "../test/cluster/support/until";
 import { computer } from "./computer";
 
-/** How much is written and read at a stretch in MiB, and how many small files are made. */
+/** The sequential transfer size in MiB, and the number of small files. */
 const mebibytes = 256;
 const smallFiles = 200;
 
-/** How often; the best of each side is shown. */
+/** The best round of each side is reported. */
 const rounds = 3;
 
 /** How long a write may hang when a server is lost: `network.ping-timeout` and a margin. */
 const stallTimeoutSeconds = 15;
 
-/** Where the two sides write, on the client's machine: to three bricks over the network, and to the disk itself. */
+/** Target folders on the client: the three-brick volume, and the local disk. */
 const folders = { shared: "/mnt/gv0", local: "/disk/ssd" } as const;
 
-/** What is measured, and the commands that do it in a folder of their own. Everything is on the disk when they end. */
+/** The workloads and their commands. Each one syncs before it exits. */
 const works = {
   "sequential write": {
     unit: "MiB/s",
@@ -29,7 +29,7 @@ const works = {
     amount: mebibytes,
     script: `dd if=big of=/dev/null bs=1M iflag=direct status=none`,
   },
-  "small files made": {
+  "small files created": {
     unit: "files/s",
     amount: smallFiles,
     script: `for i in $(seq ${smallFiles}); do dd if=/dev/zero of=small.$i bs=4k count=1 conv=fsync status=none; done`,
@@ -41,7 +41,7 @@ async function seconds(machines: Machines, folder: string, script: string): Prom
   return Number(await machines.run(client, timed)) / 1e6;
 }
 
-/** The shared volume of three core machines, as a slave sees it, beside the slave's own disk. Only the stall has a limit. */
+/** Compares the shared volume with a slave's local disk. Only the stall has a target. */
 export async function sharedVolume(): Promise<number> {
   const machines = await Machines.make("bench");
   try {

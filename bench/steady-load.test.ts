@@ -3,7 +3,7 @@ import { waitFor } from "@drover/lib/test/wait";
 import { expect, it } from "vitest";
 import { underLoad } from "./steady-load";
 
-it("counts an error and half an answer as failures, and not a connection that ends in order", async () => {
+it("counts errors and truncated responses as failures, but not a clean close", async () => {
   let requests = 0;
   const server = await listen(
     ({ socket }, response) => {

@@ -1,9 +1,9 @@
 import { connect, type Socket } from "node:net";
 import { waitFor } from "@drover/lib/test/wait";
 
-/** One request in so many has a connection of its own; many more would use up this computer's ports. */
+/** Every nth request opens a new connection. Many more would exhaust the host's ports. */
 const newEvery = 10;
-/** Further requests wait, which shows in the rate. */
+/** Further requests queue, which lowers the measured rate. */
 const mostUnderWay = 200;
 const silenceLimitMs = 10_000;
 
@@ -15,15 +15,15 @@ export interface LoadTarget {
 }
 
 export interface LoadResult {
-  /** Requests that ended, well or not. */
+  /** Completed requests, including failed ones. */
   perSecond: number;
-  /** A reason for each request that got no whole answer with status 200. */
+  /** The reason for each request without a complete 200 response. */
   failures: string[];
 }
 
 /**
- * Sends GET at a steady rate for as long as `work` takes, and tries nothing twice. On bare sockets, since the client shares
- * its processors with the cluster.
+ * Sends GET requests at a steady rate while `work` runs, without retries. Uses raw sockets, because the client shares
+ * its cores with the cluster.
  */
 export async function underLoad(target: LoadTarget, work: () => Promise<unknown>): Promise<LoadResult> {
   const head = `GET / HTTP/1.1\r\nHost: ${target.hostName}\r\n`;
@@ -45,7 +45,7 @@ export async function underLoad(target: LoadTarget, work: () => Promise<unknown>
       const answer = text.slice(0, headEnd);
       if (!answer.startsWith("HTTP/1.1 200")) return end(answer.slice(0, 12));
       const length = /^content-length: *(\d+)/im.exec(answer)?.[1];
-      // Without a length it comes in chunks, as demo-nginx's page does, and the last one is empty.
+      // Without Content-Length the response is chunked, and ends with an empty chunk.
       const isWhole = length ? text.length >= headEnd + 4 + Number(length) : text.endsWith("\r\n0\r\n\r\n");
       if (!isWhole) return;
       text = "";

@@ -1,21 +1,21 @@
 type Unit = "s" | "ms" | "MB" | "times" | "requests";
 
-/** Digits behind the point. */
+/** Decimal places. */
 const digits: Readonly<Record<Unit, number>> = { s: 1, ms: 1, MB: 0, times: 2, requests: 0 };
 
-/** One line of the result. */
+/** One row of the result. */
 export interface Measured {
   what: string;
   unit: Unit;
   drover: number;
-  /** The same by plain.sh, where it has a counterpart. */
+  /** The same measurement for plain.sh, if it has one. */
   plain?: number;
-  /** What `drover` must not pass, where there is a limit. */
+  /** The target: the highest acceptable value of `drover`. */
   limit?: number;
 }
 
-/** True when a limit is broken, or has one and could not be measured. */
-export function isBroken({ drover, limit }: Measured): boolean {
+/** True when a target is missed or could not be measured. */
+export function missesTarget({ drover, limit }: Measured): boolean {
   return limit !== undefined && !(drover <= limit);
 }
 
@@ -28,9 +28,9 @@ export function renderTable(rows: readonly Measured[]): string {
     number(row.drover, row.unit),
     number(row.plain, row.unit),
     row.plain === undefined ? "" : (row.drover / row.plain).toFixed(2),
-    row.limit === undefined ? "" : `${isBroken(row) ? "BROKEN" : "kept"}, ${number(row.limit, row.unit)}`,
+    row.limit === undefined ? "" : `${missesTarget(row) ? "MISSED" : "met"}, ${number(row.limit, row.unit)}`,
   ]);
-  const head = ["", "drover", "plain script", "ratio", "limit"];
+  const head = ["", "drover", "plain script", "ratio", "target"];
   const widths = head.map((title, column) => Math.max(title.length, ...cells.map((row) => row[column]?.length ?? 0)));
   const line = (row: readonly string[]) => `| ${row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(" | ")} |\n`;
   return [line(head), line(widths.map((width) => "-".repeat(width))), ...cells.map(line)].join("");

@@ -1,14 +1,14 @@
 import { VolumeSlaves } from "../services/volumes/test/slaves";
 import type { TestSlave } from "../services/volumes/test/test-slave";
 
-/** How much is written each time, and how often; the best of each side is compared. */
+/** The write size and number of rounds. The best round of each side is compared. */
 const megabytes = 256;
 const rounds = 5;
 
-/** What a volume of the driver must reach of the raw loop device's throughput. */
+/** The target, as a fraction of the raw loop device's throughput. */
 const leastRatio = 0.95;
 
-/** Writes with direct I/O, so that the page cache is out of the picture on both sides; gives MB a second. */
+/** Returns MB/s. Direct I/O bypasses the page cache on both sides. */
 async function write(slave: TestSlave, target: string): Promise<number> {
   const flags = "bs=4M oflag=direct conv=fsync,notrunc";
   const report = await slave.sh(`dd if=/dev/zero of=${target} count=${megabytes / 4} ${flags} 2>&1`);
@@ -17,7 +17,7 @@ async function write(slave: TestSlave, target: string): Promise<number> {
   return Number(bytes) / 1e6 / Number(seconds);
 }
 
-/** Sequential writes through a volume of the driver beside those to a raw loop device of the same storage. */
+/** Compares sequential writes to a driver volume and to a raw loop device on the same storage. */
 export async function volume(): Promise<number> {
   const all = await VolumeSlaves.start(["bench"], 10);
   const slave = all.first;
@@ -30,7 +30,7 @@ export async function volume(): Promise<number> {
     await slave.sh(`test -e ${device} || mknod ${device} b 7 ${device.replace(/\D/g, "")}; losetup ${device} ${raw}`);
     const best = { raw: 0, volume: 0 };
     try {
-      // The first round of each allocates, and does not count.
+      // The first round allocates blocks, and is discarded.
       for (let round = 0; round <= rounds; round++) {
         const rates = { raw: await write(slave, device), volume: await write(slave, `${Mountpoint}/file`) };
         if (round === 0) continue;
@@ -41,7 +41,7 @@ export async function volume(): Promise<number> {
       await slave.sh(`losetup --detach ${device}`);
     }
     const ratio = best.volume / best.raw;
-    const verdict = ratio >= leastRatio ? "kept" : "BROKEN";
+    const verdict = ratio >= leastRatio ? "met" : "MISSED";
     process.stdout.write(
       `sequential writes, best of ${rounds} x ${megabytes} MB: volume ${best.volume.toFixed(0)} MB/s, ` +
         `raw loop device ${best.raw.toFixed(0)} MB/s, ratio ${ratio.toFixed(2)} (${verdict}: at least ${leastRatio})\n`,

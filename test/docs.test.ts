@@ -10,7 +10,7 @@ const files = (...patterns: string[]) =>
     .split("\n")
     .filter((file) => file !== "" && existsSync(file));
 
-/** What GitHub calls the place of a heading. */
+/** GitHub's anchor for a heading. */
 const anchorOf = (heading: string) =>
   heading
     .toLowerCase()
@@ -18,7 +18,7 @@ const anchorOf = (heading: string) =>
     .trim()
     .replace(/\s/g, "-");
 
-it("every link between pages leads somewhere, to its heading, too", () => {
+it("every link between pages resolves, including its anchor", () => {
   const anchors = (page: string) =>
     [...readFileSync(page, "utf8").matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) => anchorOf(heading));
   const broken = files("*.md").flatMap((page) =>
@@ -32,7 +32,7 @@ it("every link between pages leads somewhere, to its heading, too", () => {
   expect(broken).toEqual([]);
 });
 
-it("every page of docs/ is in the README's table, or in a page that is", () => {
+it("every page of docs/ is linked from the README or from a page that is", () => {
   const linked = (page: string) =>
     [...readFileSync(page, "utf8").matchAll(/\]\(([^)#:\s]+\.md)/g)].map(([, path = ""]) => join(dirname(page), path));
   const found = new Set(["README.md"]);
@@ -40,7 +40,7 @@ it("every page of docs/ is in the README's table, or in a page that is", () => {
   expect(files("docs/*.md", "docs/design/*.md").filter((page) => !found.has(page))).toEqual([]);
 });
 
-it("the messages in docs/troubleshooting.md are the program's own", () => {
+it("the messages in docs/troubleshooting.md occur in the source", () => {
   const [ours = ""] = readFileSync("docs/troubleshooting.md", "utf8").split("## Plain Pulumi");
   const messages = [
     ...ours.matchAll(/^\| (?!Message |Symptom |---|\d{3} |A certificate warning|The name does)(.+?) \|/gm),

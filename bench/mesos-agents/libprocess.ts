@@ -19,20 +19,20 @@ export function decode<T>(type: string, body: Uint8Array): T {
   return reader.toObject(reader.decode(body), { enums: String }) as T;
 }
 
-/** One party of Mesos's own protocol: protobuf messages, each posted to the other's address. */
+/** An endpoint of Mesos' internal protocol, which posts protobuf messages over HTTP. */
 export class Party {
   private readonly server = createServer({ requireHostHeader: false }, (message, response) => {
     this.hear(message).catch(() => {}); // a connection that broke: who sent it sends again
     response.writeHead(202).end();
   });
-  /** One connection to each address, so that messages arrive in their order. */
+  /** One connection per address keeps messages in order. */
   private readonly connections = new Map<string, Socket>();
 
   private constructor(
     private readonly name: string,
     private readonly onMessage: Listener,
   ) {
-    // An idle connection that is closed would tell the master that the agent has gone.
+    // The master would treat a closed idle connection as a disconnected agent.
     Object.assign(this.server, { keepAliveTimeout: 0, headersTimeout: 0, requestTimeout: 0 });
   }
 
@@ -48,7 +48,7 @@ export class Party {
     return `${this.name}@127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  /** Sends a message, which nobody answers; one that is lost on the way is not sent again. */
+  /** Sends a message at most once. The protocol has no responses. */
   send(to: string, type: string, message: Message): void {
     const [name, address = ""] = to.split("@");
     const writer = schema.lookupType(type);

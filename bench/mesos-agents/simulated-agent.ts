@@ -5,7 +5,7 @@ import { decode, type Message, Party } from "./libprocess";
 
 const VERSION = "1.11.0";
 const CAPABILITIES = ["MULTI_ROLE", "HIERARCHICAL_ROLE", "RESERVATION_REFINEMENT"].map((type) => ({ type }));
-/** As upstream's agents: the first try within a second, each later one within twice the time of the one before. */
+/** Upstream's registration back-off: up to a second at first, then doubling. */
 const FIRST_BACKOFF_MS = 1000;
 
 interface Id {
@@ -17,14 +17,14 @@ interface RunTask {
   task: { name: string; taskId: Id; resources: Uint8Array[] };
 }
 
-/** What the agent keeps of a task: the master's own description, and updates that it has not acknowledged. */
+/** A task as the master described it, with its unacknowledged updates. */
 interface Task {
   description: Message;
   frameworkId: Id;
   updates: { state: string; uuid: Uint8Array }[];
 }
 
-/** An agent as the master sees it, by the agents' own protocol; its tasks run at once, and until they are killed. */
+/** An agent that speaks the real protocol. Its tasks report running immediately, until they are killed. */
 export class SimulatedAgent {
   isRegistered = false;
   private id: Id | undefined;
@@ -87,7 +87,7 @@ export class SimulatedAgent {
         this.id = decode<{ agentId: Id }>(type, body).agentId;
         this.isRegistered = true;
         return this.repeatUpdates();
-      // The framework is back with a new master, which has dropped what came for it before.
+      // The framework resubscribed to a new master, which dropped the updates sent before that.
       case "UpdateFrameworkMessage":
         return this.repeatUpdates();
       case "RunTaskMessage":
