@@ -30,10 +30,13 @@ function serial(name: string, timeoutSeconds: number, options: Options): TestPro
   return project(name, timeoutSeconds, { fileParallelism: false, ...options });
 }
 
-/** Sorts files by name: each cluster test builds on what the earlier ones left running. */
+/**
+ * Sorts files by project, then by name. The slow `engine` files start before `integration`, and each cluster test
+ * builds on what the earlier ones left running.
+ */
 class ByName extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return files.sort((a, b) => a.moduleId.localeCompare(b.moduleId));
+    return files.sort((a, b) => a.project.name.localeCompare(b.project.name) || a.moduleId.localeCompare(b.moduleId));
   }
 }
 

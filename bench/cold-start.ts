@@ -7,7 +7,7 @@ import { catalogue } from "../cli/images/catalogue";
 import { storeLabel } from "../cli/images/store";
 import { say } from "../cli/terminal/progress";
 import { computer } from "./computer";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 
 /** Targets in seconds, for a fresh clone with cold caches on 2 cores. */
 const limits = { ready: 9 * 60, toolchain: 7 * 60 };

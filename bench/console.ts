@@ -1,7 +1,7 @@
 import { appOf, startBigCluster } from "../services/console/test/big-cluster";
 import { visit } from "../services/console/test/browser";
 import { computer } from "./computer";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 
 const rounds = 9;
 

@@ -5,7 +5,7 @@ import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { exec, tryExec } from "../cli/host/exec";
 import { installPackages } from "../cli/host/packages";
 import { computer } from "./computer";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 import { until } from "./until";
 
 const app = { id: "/bench-dns", cpus: 0.05, mem: 16, cmd: "exec sleep 1000" };

@@ -4,7 +4,7 @@ import { coreTargets } from "../cli/cluster/ssh-targets";
 import { SshConnection } from "../operations/ssh/connection";
 import { ELECTED_MASTER } from "../templates/haproxy/alias";
 import { computer } from "./computer";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 import { until } from "./until";
 
 const kills = 10;

@@ -9,7 +9,7 @@ import { say } from "../cli/terminal/progress";
 import { computer } from "./computer";
 import { totalMb } from "./memory";
 import { type StateResource, writePlainInputs } from "./plain-inputs";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 
 const stack = "local";
 

@@ -8,7 +8,7 @@ import { startZookeeper } from "@drover/lib/test/zookeeper";
 import { bundleMarathon, MarathonProcess } from "../services/marathon/test/marathon-process";
 import { computer } from "./computer";
 import { ports, SimulatedAgent, scalar } from "./mesos-agents/simulated-agent";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 
 const agentCount = 200;
 /** Instance counts, each with the target in seconds for all of them to run. */

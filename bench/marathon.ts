@@ -3,7 +3,7 @@ import type { MarathonProcess } from "../services/marathon/test/marathon-process
 import { TestCluster } from "../services/marathon/test/test-cluster";
 import { computer } from "./computer";
 import { residentMb } from "./resident";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 
 /** The production settings of components/core/marathon.ts. */
 const settings = {

@@ -3,7 +3,7 @@ import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { coreTargets } from "../cli/cluster/ssh-targets";
 import { SshConnection, type SshTarget } from "../operations/ssh/connection";
 import { computer } from "./computer";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 import { until } from "./until";
 
 const rounds = 20;

@@ -10,7 +10,7 @@ import { startZookeeper } from "@drover/lib/test/zookeeper";
 import { computer } from "./computer";
 import { ports, SimulatedAgent, scalar } from "./mesos-agents/simulated-agent";
 import { residentMb } from "./resident";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 
 const TASKS_PER_AGENT = 20;
 const SIZES = [100, 1000];

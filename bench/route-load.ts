@@ -12,7 +12,7 @@ import { slaveProxyPort } from "../components/machines/slave";
 import { SshConnection } from "../operations/ssh/connection";
 import { computer } from "./computer";
 import { underLoad } from "./steady-load";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 
 const perSecond = 2_000;
 const reloads = 50;

@@ -12,7 +12,7 @@ import { routeTable } from "../services/edge/routes/route-table";
 import { testApp } from "../services/edge/test/marathon";
 import { SmallSlave } from "../services/edge/test/small-slave";
 import { computer } from "./computer";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 
 const options = { domain: "c.example", serves: () => true, addressOf: () => undefined, wasUsable: () => true };
 const servicePorts = { first: 10_000, last: 20_000 };

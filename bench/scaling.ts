@@ -3,7 +3,7 @@ import { pulumi, stackEnvironment } from "../cli/pulumi/stack";
 import { slaveName } from "../stacks/addresses";
 import { startMs } from "./app-start";
 import { computer } from "./computer";
-import { missesTarget, type Measured, renderTable } from "./table";
+import { type Measured, missesTarget, renderTable } from "./table";
 
 const stack = "local";
 

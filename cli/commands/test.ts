@@ -8,7 +8,7 @@ import { setUp } from "../setup";
 import { say } from "../terminal/progress";
 import { runInTerminal } from "../terminal/run";
 
-/** What vitest's JSON report says of a run. */
+/** The fields of vitest's JSON report that are read here. */
 interface Report {
   numPassedTests: number;
   testResults: {
@@ -19,7 +19,7 @@ interface Report {
   }[];
 }
 
-/** What a run counts: how many passed, and a line for each that failed. */
+/** The number of passed tests, and a line for each failure. */
 interface Result {
   passed: number;
   failures: string[];
@@ -37,26 +37,27 @@ function failuresOf({ testResults }: Report): string[] {
 
 const binaries = join(root, "node_modules", ".bin");
 
-/** One run of vitest over one of vitest.config.ts's projects. */
-async function vitest(project: string, args: readonly string[]): Promise<Result> {
+/** Runs projects of vitest.config.mts in one worker pool. */
+async function vitest(projects: readonly string[], args: readonly string[]): Promise<Result> {
+  const project = projects.join("+");
   const file = join(stateDir, `test-${project}.json`);
   rmSync(file, { force: true });
   say(`tests: ${project}`);
   const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${file}`];
   const code = await runInTerminal(
     join(binaries, "vitest"),
-    ["run", "--project", project, "--passWithNoTests=false", ...reporters, ...args],
+    ["run", ...projects.flatMap((name) => ["--project", name]), "--passWithNoTests=false", ...reporters, ...args],
     { ...pulumiEnv(), PATH: toolPath() },
   );
   if (!existsSync(file)) return { passed: 0, failures: [`${project}: vitest wrote no report`] };
   const report = JSON.parse(readFileSync(file, "utf8")) as Report;
   const failures = failuresOf(report);
-  if (code !== 0 && failures.length === 0) failures.push(`${project}: vitest ended with code ${code}`);
+  if (code !== 0 && failures.length === 0) failures.push(`${project}: vitest exited with code ${code}`);
   return { passed: report.numPassedTests, failures };
 }
 
-/** The projects of vitest.config.mts in each tier. */
-const standardTier = ["unit", "integration", "browser", "engine", "cluster"];
+/** The projects of each tier. Those joined by "+" share a worker pool, so that no core idles behind one slow file. */
+const standardTier = ["unit", "engine+integration", "browser", "cluster"];
 const longFiles = ["long", "cluster-long"];
 const longTier = [...longFiles, "upgrade", "workloads", "faults", "openstack"];
 
@@ -102,7 +103,7 @@ async function test(options: readonly string[], selection: TestOptions): Promise
     await check("types", "tsc", ["--noEmit"]);
     await check("types of the console's page", "tsc", ["--noEmit", "-p", "services/console/page"]);
   }
-  for (const project of projectsOf(selection)) results.push(await vitest(project, options));
+  for (const project of projectsOf(selection)) results.push(await vitest(project.split("+"), options));
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failures = results.flatMap((result) => result.failures);
   process.stdout.write(
