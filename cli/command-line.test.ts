@@ -1,5 +1,3 @@
-// Commands are loaded with require().
-import "tsx/cjs";
 import { rmSync } from "node:fs";
 import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest";
 import { selectEnvironment } from "./environments";

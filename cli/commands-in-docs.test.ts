@@ -1,5 +1,3 @@
-// Commands are loaded with require().
-import "tsx/cjs";
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { scripts } from "../package.json";

@@ -1,5 +1,3 @@
-// Commands are loaded with require().
-import "tsx/cjs";
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { completionScript } from "./completion";

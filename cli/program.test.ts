@@ -1,5 +1,3 @@
-// Commands are loaded with require().
-import "tsx/cjs";
 import type { Command } from "commander";
 import { expect, it } from "vitest";
 import { program } from "./program";

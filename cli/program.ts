@@ -1,6 +1,42 @@
 import { Command } from "commander";
 import { version } from "../package.json";
 import { addEnvironmentOptions, environmentOption, resolveEnvironment } from "./command-line";
+import { addApps } from "./commands/apps";
+import { addAudit } from "./commands/audit";
+import { addAutoscale } from "./commands/autoscale";
+import { addBackup } from "./commands/backup";
+import { addBench } from "./commands/bench";
+import { addCompletion } from "./commands/completion";
+import { addDeploy } from "./commands/deploy";
+import { addDiagnose } from "./commands/diagnose";
+import { addDown } from "./commands/down";
+import { addDrain } from "./commands/drain";
+import { addEnv } from "./commands/env";
+import { addEnvironments, addUse } from "./commands/environments";
+import { addExec } from "./commands/exec";
+import { addImages } from "./commands/images";
+import { addInit } from "./commands/init";
+import { addJobs } from "./commands/jobs";
+import { addLogin } from "./commands/login";
+import { addLogout } from "./commands/logout";
+import { addLogs } from "./commands/logs";
+import { addOpen } from "./commands/open";
+import { addPush } from "./commands/push";
+import { addRemove } from "./commands/remove";
+import { addReplace } from "./commands/replace";
+import { addRestart } from "./commands/restart";
+import { addRestore } from "./commands/restore";
+import { addRotate } from "./commands/rotate";
+import { addRun } from "./commands/run";
+import { addSbom } from "./commands/sbom";
+import { addScale } from "./commands/scale";
+import { addSetup } from "./commands/setup";
+import { addSsh } from "./commands/ssh";
+import { addStatus } from "./commands/status";
+import { addTest } from "./commands/test";
+import { addUndrain } from "./commands/undrain";
+import { addUp } from "./commands/up";
+import { addVerify } from "./commands/verify";
 
 /** A command's line in the help, and a loader for the function that defines the command. */
 type Entry = readonly [summary: string, load: () => (drover: Command) => void];
@@ -8,60 +44,63 @@ type Entry = readonly [summary: string, load: () => (drover: Command) => void];
 /** The group that the help omits. */
 const contributors = "Contributors";
 
-/** Every command by topic, in the order of the help. Only the command that runs is loaded, to keep start-up fast. */
+/**
+ * Every command by topic, in the order of the help.
+ * The compiler makes imports lazy, so only a loader that is called loads its file.
+ */
 const groups: Record<string, Record<string, Entry>> = {
   Clusters: {
-    init: ["Create an environment file", () => require("./commands/init").addInit],
-    up: ["Create or update a cluster", () => require("./commands/up").addUp],
-    status: ["Show a cluster's health and endpoints", () => require("./commands/status").addStatus],
-    verify: ["Run a smoke test on a cluster", () => require("./commands/verify").addVerify],
-    down: ["Destroy a cluster", () => require("./commands/down").addDown],
+    init: ["Create an environment file", () => addInit],
+    up: ["Create or update a cluster", () => addUp],
+    status: ["Show a cluster's health and endpoints", () => addStatus],
+    verify: ["Run a smoke test on a cluster", () => addVerify],
+    down: ["Destroy a cluster", () => addDown],
   },
   "Apps and jobs": {
-    apps: ["List apps", () => require("./commands/apps").addApps],
-    deploy: ["Deploy an app and wait until it is healthy", () => require("./commands/deploy").addDeploy],
-    push: ["Push an image to the cluster's registry", () => require("./commands/push").addPush],
-    scale: ["Set an app's number of instances", () => require("./commands/scale").addScale],
-    restart: ["Restart an app's instances", () => require("./commands/restart").addRestart],
-    remove: ["Remove an app", () => require("./commands/remove").addRemove],
-    logs: ["Print the logs of an app, service or machine", () => require("./commands/logs").addLogs],
-    exec: ["Run a command in an app's instance", () => require("./commands/exec").addExec],
-    jobs: ["List Chronos jobs", () => require("./commands/jobs").addJobs],
-    run: ["Start a Chronos job now", () => require("./commands/run").addRun],
+    apps: ["List apps", () => addApps],
+    deploy: ["Deploy an app and wait until it is healthy", () => addDeploy],
+    push: ["Push an image to the cluster's registry", () => addPush],
+    scale: ["Set an app's number of instances", () => addScale],
+    restart: ["Restart an app's instances", () => addRestart],
+    remove: ["Remove an app", () => addRemove],
+    logs: ["Print the logs of an app, service or machine", () => addLogs],
+    exec: ["Run a command in an app's instance", () => addExec],
+    jobs: ["List Chronos jobs", () => addJobs],
+    run: ["Start a Chronos job now", () => addRun],
   },
   Machines: {
-    ssh: ["Log in to a machine", () => require("./commands/ssh").addSsh],
-    drain: ["Move a slave's tasks away for maintenance", () => require("./commands/drain").addDrain],
-    undrain: ["Return a drained slave to service", () => require("./commands/undrain").addUndrain],
-    replace: ["Recreate a machine and erase its data", () => require("./commands/replace").addReplace],
-    autoscale: ["Adjust the number of slaves to the load", () => require("./commands/autoscale").addAutoscale],
-    diagnose: ["Collect logs and state into an archive", () => require("./commands/diagnose").addDiagnose],
+    ssh: ["Log in to a machine", () => addSsh],
+    drain: ["Move a slave's tasks away for maintenance", () => addDrain],
+    undrain: ["Return a drained slave to service", () => addUndrain],
+    replace: ["Recreate a machine and erase its data", () => addReplace],
+    autoscale: ["Adjust the number of slaves to the load", () => addAutoscale],
+    diagnose: ["Collect logs and state into an archive", () => addDiagnose],
   },
   Backups: {
-    backup: ["Back up a cluster", () => require("./commands/backup").addBackup],
-    restore: ["Restore a backup", () => require("./commands/restore").addRestore],
+    backup: ["Back up a cluster", () => addBackup],
+    restore: ["Restore a backup", () => addRestore],
   },
   Access: {
-    open: ["Open the console, a service or an app", () => require("./commands/open").addOpen],
-    login: ["Log in with single sign-on", () => require("./commands/login").addLogin],
-    logout: ["End the single sign-on session", () => require("./commands/logout").addLogout],
-    audit: ["Show the audit log", () => require("./commands/audit").addAudit],
-    rotate: ["Rotate the CA, keys and passwords", () => require("./commands/rotate").addRotate],
+    open: ["Open the console, a service or an app", () => addOpen],
+    login: ["Log in with single sign-on", () => addLogin],
+    logout: ["End the single sign-on session", () => addLogout],
+    audit: ["Show the audit log", () => addAudit],
+    rotate: ["Rotate the CA, keys and passwords", () => addRotate],
   },
   "Environments and state": {
-    environments: ["List environments", () => require("./commands/environments").addEnvironments],
-    use: ["Select the default environment", () => require("./commands/environments").addUse],
-    env: ["Print shell variables for plain `pulumi`", () => require("./commands/env").addEnv],
+    environments: ["List environments", () => addEnvironments],
+    use: ["Select the default environment", () => addUse],
+    env: ["Print shell variables for plain `pulumi`", () => addEnv],
   },
   Tools: {
-    setup: ["Install tools and build images", () => require("./commands/setup").addSetup],
-    images: ["List or pin the services' images", () => require("./commands/images").addImages],
-    sbom: ["Write a software bill of materials", () => require("./commands/sbom").addSbom],
-    completion: ["Print shell completion", () => require("./commands/completion").addCompletion],
+    setup: ["Install tools and build images", () => addSetup],
+    images: ["List or pin the services' images", () => addImages],
+    sbom: ["Write a software bill of materials", () => addSbom],
+    completion: ["Print shell completion", () => addCompletion],
   },
   [contributors]: {
-    test: ["Run Drover's tests", () => require("./commands/test").addTest],
-    bench: ["Run Drover's benchmarks", () => require("./commands/bench").addBench],
+    test: ["Run Drover's tests", () => addTest],
+    bench: ["Run Drover's benchmarks", () => addBench],
   },
 };
 
