@@ -1,5 +1,3 @@
-// Commands are loaded with require().
-import "tsx/cjs";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
