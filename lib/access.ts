@@ -1,34 +1,33 @@
 import { createHash, createHmac } from "node:crypto";
 
-/** What somebody may do with the cluster: change it, or only look at it. */
+/** A user's access level. */
 export type Access = "write" | "read";
 
-/** The request header by which the front proxies tell services what the user may do: "write" or "read". */
+/** The request header in which the ingress proxies pass the user's access level to services. */
 export const accessHeader = "x-drover-access";
 
-/** A user's name and password. */
 export interface Login {
   username: string;
   password: string;
 }
 
-/** What the front proxies know of the cluster's users: enough to recognise them, and not their passwords. */
+/** What the ingress proxies need to authenticate users. Contains no passwords. */
 export interface AccessSecrets {
-  /** SHA-256, in hexadecimal, of each Authorization header that opens the door. */
+  /** The hex SHA-256 of each accepted Authorization header. */
   headers: Readonly<Record<Access, readonly string[]>>;
-  /** Signs sessions; Base64. */
+  /** The Base64 key that signs sessions. */
   sessionKey: string;
 }
 
-/** Nothing leads back from it to the password, which cannot be guessed either: it is generated, and long. */
+/** One-way derivation. A fast hash is enough because the password is long and generated. */
 const derive = ({ password }: Login, purpose: string) => createHmac("sha256", password).update(purpose);
 
-/** The user who may only look. The cluster's own password gives this one's, and not the other way round. */
+/** The read-only user. Its password is derived from the admin's and does not reveal it. */
 export function viewerOf(owner: Login): Login {
   return { username: "viewer", password: derive(owner, "viewer").digest("base64url") };
 }
 
-/** Who writes to the cluster's registry. That runs on a slave, which must not learn the cluster's own password. */
+/** The user who pushes to the registry. The registry runs on a slave, which must not learn the admin password. */
 export function pusherOf(owner: Login): Login {
   return { username: owner.username, password: derive(owner, "registry").digest("base64url") };
 }
@@ -36,8 +35,8 @@ export function pusherOf(owner: Login): Login {
 const sessionKeyOf = (owner: Login) => derive(owner, "session").digest("base64");
 
 /**
- * What the front proxies need to know of the cluster's user, and of the one who may only look.
- * @param formerPassword of the cluster's user, which works, too. Default: no other does
+ * The secrets with which the ingress proxies authenticate the admin and the read-only user.
+ * @param formerPassword a second valid admin password, during a rotation
  */
 export function accessSecrets(owner: Login, formerPassword = owner.password): AccessSecrets {
   const digest = ({ username, password }: Login) =>
@@ -49,40 +48,40 @@ export function accessSecrets(owner: Login, formerPassword = owner.password): Ac
   return { headers, sessionKey: sessionKeyOf(owner) };
 }
 
-/** Somebody who has logged in. */
+/** A logged-in user. */
 export interface User {
   name: string;
   access: Access;
 }
 
-/** How long a login lasts. */
+/** The lifetime of a session. */
 export const sessionSeconds = 12 * 3600;
 
-/** What session cookies of all clusters begin with: one domain may be below another's, and then both are sent. */
+/** Shared by all clusters: if one cluster's domain is below another's, browsers send both session cookies. */
 export const cookiePrefix = "__Secure-drover";
 
-/** The header Set-Cookie that gives a browser a session. */
+/** The Set-Cookie value for a session. */
 export function sessionCookie(domain: string, token: string, seconds = sessionSeconds): string {
   return `${cookiePrefix}.${domain}=${token}; Domain=${domain}; Path=/; Max-Age=${seconds}; Secure; HttpOnly; SameSite=Lax`;
 }
 
-/** `<kind>:<end>:<name>.<HMAC-SHA256 of what is before>`: the end in seconds since 1970, the name in Base64 for URLs. */
-function sealed(sessionKey: string, kind: Access | "ticket", name: string, lifeSeconds: number): string {
+/** `<kind>:<expiry in Unix seconds>:<base64url name>.<HMAC-SHA256 of the preceding text>` */
+function signedToken(sessionKey: string, kind: Access | "ticket", name: string, lifeSeconds: number): string {
   const claim = `${kind}:${Math.floor(Date.now() / 1000) + lifeSeconds}:${Buffer.from(name).toString("base64url")}`;
   return `${claim}.${createHmac("sha256", Buffer.from(sessionKey, "base64")).update(claim).digest("hex")}`;
 }
 
-/** A session as the front proxies make them for a password: a browser's cookie, a command's bearer token. */
+/** A session token in the ingress proxies' format. Browsers send it as a cookie, the CLI as a bearer token. */
 export function sessionToken(sessionKey: string, { name, access }: User): string {
-  return sealed(sessionKey, access, name, sessionSeconds);
+  return signedToken(sessionKey, access, name, sessionSeconds);
 }
 
-/** Lets a browser log in within some seconds: the front proxies take it in the place of a user and password. */
+/** A short-lived ticket that the ingress proxies accept from a browser instead of a user and password. */
 export function loginTicket(owner: Login, lifeSeconds: number): string {
-  return sealed(sessionKeyOf(owner), "ticket", owner.username, lifeSeconds);
+  return signedToken(sessionKeyOf(owner), "ticket", owner.username, lifeSeconds);
 }
 
-/** What a command that logs in tells of its secret beforehand, as in PKCE. */
+/** The PKCE-style challenge that the CLI sends when it starts a login. */
 export function challengeOf(verifier: string): string {
   return createHash("sha256").update(verifier).digest("base64url");
 }

@@ -1,2 +1,2 @@
-/** The largest managed disk of Azure, in GB. */
+/** Azure's largest managed disk, in GB. */
 export const maxSizeGb = 32_767;

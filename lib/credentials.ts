@@ -1,4 +1,3 @@
-/** A user's name and password. */
 export interface Credentials {
   user: string;
   password: string;
@@ -9,14 +8,14 @@ export function pairOf({ user, password }: Credentials): string {
   return `${user}:${password}`;
 }
 
-/** The value of the header Authorization. */
+/** The Authorization header for basic authentication. */
 export function basicHeader(credentials: Credentials): string {
   return `Basic ${Buffer.from(pairOf(credentials)).toString("base64")}`;
 }
 
 /**
- * Reads `user:password`, one a line. There are several while passwords change: a server takes each, a client shows the first.
- * @throws Error that never names a password
+ * Parses one `user:password` per line. During a rotation there are several: servers accept all, clients send the first.
+ * @throws Error that never contains a password
  */
 export function parseCredentials(text: string): Credentials[] {
   return text.split("\n").map((line) => {

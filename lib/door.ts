@@ -1,20 +1,20 @@
 import type { Credentials } from "./credentials";
 
-/** What a front proxy, the edge beside it and the command agree on, for logins at a provider and for the audit log. */
+/** The auth and audit API, shared by the ingress proxy, its route controller (the edge) and the CLI. */
 
-/** GET with `lines`, and `match` where not all are wanted: the last {@link AuditEntry}s. For admins. */
+/** GET returns the last `lines` {@link AuditEntry}s, optionally filtered by `match`. Admins only. */
 export const auditPath = "/_drover/audit";
 
-/** Answers 204 where there is a provider; the steps of a login are below it. */
+/** Returns 204 if an OIDC provider is configured. The login routes are below this path. */
 export const oidcPath = "/_drover/oidc";
 
-/** By it a command shows `<code> <verifier>`: an address would be in logs. */
+/** Carries the CLI's `<code> <verifier>`. A header is used because URLs are logged. */
 export const proofHeader = "x-drover-proof";
 
-/** In the folder of HAProxy's sockets: where the edge answers its own proxy, and nobody else. */
+/** In HAProxy's socket directory: the socket on which the edge serves only its own proxy. */
 export const doorSocket = "door.sock";
 
-/** In the folder of the routes: the audit log, and in that the link to the file which this machine's proxy writes. */
+/** The audit log directory within the routes directory, and the link in it to this machine's log file. */
 export const auditFolder = "audit";
 export const ownAuditFile = "own";
 
@@ -22,21 +22,21 @@ export const ownAuditFile = "own";
 export interface AuditEntry {
   /** ISO 8601, by the clock of the proxy's machine. */
   time: string;
-  /** The user of a password, or `oidc:` and the name that the provider tells. */
+  /** The user name, or `oidc:` plus the name from the provider. */
   user: string;
   /** The client's address as the proxy sees it. */
   from: string;
   method: string;
   host: string;
-  /** Without its query. */
+  /** Without the query string. */
   path: string;
-  /** `id`, `name` or `type` of the body; empty where it has none. */
+  /** The request body's `id`, `name` or `type`; empty if it has none. */
   subject: string;
-  /** Absent where no answer was seen. */
+  /** Absent if no response was logged. */
   status?: number;
 }
 
-/** `drover:oidc`, which says what each is. */
+/** See `drover:oidc` for each field. */
 export interface OidcSettings {
   issuer: string;
   clientId: string;
@@ -48,11 +48,11 @@ export interface OidcSettings {
   readers: readonly string[];
 }
 
-/** What the edge of a front proxy is told. */
+/** The auth and audit settings of an ingress proxy's edge. */
 export interface DoorSettings {
   /** The edges of the other core machines. */
   peers: readonly string[];
-  /** By which they know each other: the first is shown, all are taken. */
+  /** Authenticate the edges to each other. The first is sent; all are accepted. */
   credentials: readonly Credentials[];
   oidc?: OidcSettings & { frontDoor: string; sessionKey: string };
 }

@@ -7,44 +7,44 @@ interface Client {
 }
 
 /**
- * Something that a server has only so much of: connections, bytes. While there is enough an address may have all of it,
- * since a proxy is one address for many clients. When there is not, the address that has most loses connections.
+ * Shares a limited server resource, such as connections or bytes, between client addresses. One address may use all of
+ * it, because a proxy is one address for many clients. When it runs out, the heaviest address loses connections.
  */
 export class FairShare {
   private readonly clients = new Map<string, Client>();
-  /** A socket that is closed does not tell its address any more. */
+  /** A closed socket no longer reports its address. */
   private readonly addresses = new WeakMap<Socket, string>();
   private total = 0;
 
-  /** @param choose which of an address's connections goes; they come oldest first */
+  /** @param choose picks which of an address's connections to close; they are listed oldest first */
   constructor(
-    private readonly most: number,
+    private readonly capacity: number,
     private readonly choose: (amounts: ReadonlyMap<Socket, number>) => Socket | undefined,
   ) {}
 
-  /** Notes how much a connection has from now on, until it closes, and closes what is too much: maybe this one. */
+  /** Records a connection's usage until it closes, then closes connections, possibly this one, to meet the limit. */
   hold(socket: Socket, amount: number): void {
     if (socket.destroyed) return;
     if (!this.addresses.has(socket)) {
       this.addresses.set(socket, socket.remoteAddress ?? "");
-      socket.once("close", () => this.note(socket, 0));
+      socket.once("close", () => this.record(socket, 0));
     }
-    // One alone is never too much: an answer must not be too large to be had at all.
-    this.note(socket, Math.min(amount, Math.ceil(this.most / 2)));
-    while (this.total > this.most) {
-      const greediest = [...this.clients.values()].reduce((a, b) => (b.total > a.total ? b : a));
-      const lost = this.choose(greediest.amounts);
-      if (!lost) return;
-      this.note(lost.destroy(), 0);
+    // Cap the amount so that a single large response can always be served.
+    this.record(socket, Math.min(amount, Math.ceil(this.capacity / 2)));
+    while (this.total > this.capacity) {
+      const heaviest = [...this.clients.values()].reduce((a, b) => (b.total > a.total ? b : a));
+      const victim = this.choose(heaviest.amounts);
+      if (!victim) return;
+      this.record(victim.destroy(), 0);
     }
   }
 
-  private note(socket: Socket, amount: number): void {
+  private record(socket: Socket, amount: number): void {
     const address = this.addresses.get(socket) ?? "";
     const client = this.clients.get(address) ?? { total: 0, amounts: new Map<Socket, number>() };
-    const more = amount - (client.amounts.get(socket) ?? 0);
-    client.total += more;
-    this.total += more;
+    const delta = amount - (client.amounts.get(socket) ?? 0);
+    client.total += delta;
+    this.total += delta;
     if (amount > 0) client.amounts.set(socket, amount);
     else client.amounts.delete(socket);
     if (client.total > 0) this.clients.set(address, client);

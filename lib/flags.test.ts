@@ -13,7 +13,7 @@ const table = {
 };
 const parse = (environment: Record<string, string>) => parseFlags(table, environment, { prefix: "MESOS_" });
 
-test("values have their types, defaults fill the rest, other variables do not matter", () => {
+test("parses values, applies defaults and ignores variables without the prefix", () => {
   const { values, texts } = parse({ MESOS_ZK: "zk://a/b", MESOS_PORT: "5051", PATH: "/bin" });
   expect(values).toEqual({
     zk: "zk://a/b",
@@ -24,23 +24,23 @@ test("values have their types, defaults fill the rest, other variables do not ma
   expect(texts.port).toBe("5051");
 });
 
-test("booleans are switched off in both forms", () => {
+test("disables a boolean flag with false or with the negated name", () => {
   expect(parse({ MESOS_ZK: "x", MESOS_HOSTNAME_LOOKUP: "false" }).values.hostname_lookup).toBe(false);
   expect(parse({ MESOS_ZK: "x", MESOS_NO_HOSTNAME_LOOKUP: "" }).values.hostname_lookup).toBe(false);
 });
 
-test("all faults are told at once, an unknown variable with the nearest known one", () => {
+test("reports all errors at once and suggests the nearest name for an unknown variable", () => {
   expect(() => parse({ MESOS_PORTS: "1", MESOS_PORT: "0", MESOS_REGISTRY: "disk" })).toThrow(
     [
-      "MESOS_PORTS is no flag of this program; the nearest one is MESOS_PORT",
-      "MESOS_ZK is missing: it has no default",
+      "MESOS_PORTS is not a known flag; did you mean MESOS_PORT?",
+      "MESOS_ZK is required",
       "MESOS_PORT: '0' is not a whole number from 1 to 65535",
       "MESOS_REGISTRY: 'disk' is not one of replicated_log, in_memory",
     ].join("\n"),
   );
 });
 
-test("a value can be in a file", () => {
+test("reads a value from a file:// URL", () => {
   const folder = mkdtempSync(join(tmpdir(), "flags-"));
   writeFileSync(join(folder, "zk"), "zk://a:1/b\n");
   expect(parse({ MESOS_ZK: `file://${folder}/zk` }).values.zk).toBe("zk://a:1/b");

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { nearest } from "./nearest";
 
-/** How one flag is read. `initial` is its default as text, parsed like a value that was given. */
+/** Defines a flag. `initial` is the default, as text that is parsed like any other value. */
 export interface Flag<T> {
   parse(text: string): T;
   initial?: string;
@@ -18,20 +18,20 @@ export type FlagValues<Table extends Record<string, Flag<unknown>>> = { [Name in
 
 export interface ParsedFlags<Table extends Record<string, Flag<unknown>>> {
   values: FlagValues<Table>;
-  /** Every flag that has a value, as text, by its name in lower case. */
+  /** The text of every flag that has a value, by lower-case name. */
   texts: Record<string, string>;
 }
 
 export interface FlagOptions {
-  /** For instance `MESOS_`. */
+  /** For example `MESOS_`. */
   prefix: string;
-  /** Between prefix and name of a flag that is switched off: Mesos says `NO_`, Marathon `DISABLE_`. */
+  /** The infix that disables a flag: `NO_` for Mesos, `DISABLE_` for Marathon. */
   negation?: string;
-  /** Variables with the prefix that are no flags, in full. */
+  /** Full names of variables that have the prefix but are not flags. */
   others?: string[];
 }
 
-/** One problem a line, all of them at once. */
+/** Lists all problems, one per line. */
 export class FlagError extends Error {
   constructor(problems: string[]) {
     super(problems.join("\n"));
@@ -42,7 +42,7 @@ export class FlagError extends Error {
 /**
  * Reads flags from environment variables: the flag `zk_session_timeout` is `<PREFIX>ZK_SESSION_TIMEOUT`. A value
  * `file:///path` stands for the file's content. Names in the table are lower case with underscores.
- * @throws FlagError for unknown variables with the prefix, for values that cannot be read, for missing ones
+ * @throws FlagError for unknown variables with the prefix, invalid values and missing required flags
  */
 export function parseFlags<Table extends Record<string, Flag<unknown>>>(
   table: Table,
@@ -61,14 +61,14 @@ export function parseFlags<Table extends Record<string, Flag<unknown>>>(
   for (const [name, flag] of Object.entries(table)) {
     const variable = variableOf(name);
     const negated = flag.negatable ? environment[negationOf(name)] : undefined;
-    const given = negated === undefined ? environment[variable] : String(!truth(negated, negationOf(name), problems));
+    const given = negated === undefined ? environment[variable] : String(!booleanOrReport(negated, negationOf(name), problems));
     if (negated !== undefined && environment[variable] !== undefined) {
-      problems.push(`${negationOf(name)} and ${variable} contradict each other: set one of them`);
+      problems.push(`${negationOf(name)} and ${variable} conflict: set only one of them`);
     }
     const text = given ?? flag.initial;
     if (text === undefined) {
       if (flag.required) {
-        problems.push(`${variable} is missing: it has no default`);
+        problems.push(`${variable} is required`);
       }
       continue;
     }
@@ -86,7 +86,7 @@ export function parseFlags<Table extends Record<string, Flag<unknown>>>(
   return { values: values as FlagValues<Table>, texts };
 }
 
-function truth(text: string, variable: string, problems: string[]): boolean {
+function booleanOrReport(text: string, variable: string, problems: string[]): boolean {
   try {
     return parseBoolean(text);
   } catch (error) {
@@ -103,8 +103,8 @@ function unknownVariables(
   return Object.keys(environment)
     .filter((variable) => variable.startsWith(prefix) && !known.has(variable) && !others.includes(variable))
     .map((variable) => {
-      const meant = nearest(variable, [...known]);
-      return `${variable} is no flag of this program${meant ? `; the nearest one is ${meant}` : ""}`;
+      const suggestion = nearest(variable, [...known]);
+      return `${variable} is not a known flag${suggestion ? `; did you mean ${suggestion}?` : ""}`;
     });
 }
 
@@ -118,39 +118,39 @@ function parseBoolean(text: string): boolean {
   throw new Error(`'${text}' is neither true nor false`);
 }
 
-/** Text; without a default and not required it may be absent. */
+/** A text flag; optional if it has no default. */
 export function textFlag(initial: string): Flag<string>;
 export function textFlag(): Flag<string | undefined>;
 export function textFlag(initial?: string): Flag<string | undefined> {
   return { parse: (text) => text, initial };
 }
 
-/** A value that has to be given, read by `parse`, which throws when it is wrong. */
+/** A required flag. `parse` throws for an invalid value. */
 export function requiredFlag<T>(parse: (text: string) => T): Flag<T> {
   return { parse, required: true };
 }
 
-/** A value that may be absent, read by `parse`, which throws when it is wrong. */
+/** An optional flag. `parse` throws for an invalid value. */
 export function optionalFlag<T>(parse: (text: string) => T): Flag<T | undefined> {
   return { parse };
 }
 
-/** A path, left as it is apart from a leading `file://`. */
+/** A path flag. A leading `file://` is stripped. */
 export function pathFlag(): Flag<string | undefined> {
   return { parse: (text) => text.replace(/^file:\/\//, ""), isPath: true };
 }
 
-/** `true`, `1` or nothing; `false` or `0`; also as `<prefix><negation><NAME>`. */
+/** Accepts `true`, `1` or an empty value, and `false` or `0`. `<prefix><negation><NAME>` disables it. */
 export function booleanFlag(initial: boolean): Flag<boolean> {
   return { parse: parseBoolean, initial: String(initial), negatable: true };
 }
 
-/** A whole number within bounds (both included). */
+/** An integer flag with inclusive bounds. */
 export function integerFlag(initial: number, minimum = 0, maximum = Number.MAX_SAFE_INTEGER): Flag<number> {
   return { parse: (text) => parseInteger(text, minimum, maximum), initial: String(initial) };
 }
 
-/** Reads a whole number within bounds (both included). */
+/** Parses an integer with inclusive bounds. */
 export function parseInteger(text: string, minimum: number, maximum: number): number {
   const number = /^-?\d+$/.test(text) ? Number(text) : Number.NaN;
   if (!(number >= minimum && number <= maximum)) {
@@ -159,7 +159,7 @@ export function parseInteger(text: string, minimum: number, maximum: number): nu
   return number;
 }
 
-/** One of a few words. */
+/** An enum flag. */
 export function choiceFlag<const Word extends string>(words: readonly Word[], initial: Word): Flag<Word> {
   const parse = (text: string) => {
     const word = words.find((candidate) => candidate === text);
@@ -171,18 +171,18 @@ export function choiceFlag<const Word extends string>(words: readonly Word[], in
   return { parse, initial };
 }
 
-/** Reads base URLs that are joined by commas. */
+/** Parses comma-separated base URLs. */
 export function parseUrls(text: string): string[] {
   const urls = text.split(",").map((url) => url.trim());
   for (const url of urls) {
     if (!/^https?:\/\/[^/\s]+/.test(url) || !URL.canParse(url)) {
-      throw new Error(`'${url}' is no URL: write http://host:port, several joined by commas`);
+      throw new Error(`'${url}' is not a valid URL: use http://host:port, and separate several with commas`);
     }
   }
   return urls;
 }
 
-/** Reads `address:port`, where a server listens. */
+/** Parses a listen address, `address:port`. */
 export function parseListen(text: string): { host: string; port: number } {
   const colon = text.lastIndexOf(":");
   if (colon < 1) throw new Error(`'${text}' is not address:port`);

@@ -1,28 +1,28 @@
-/** What the edge of a front proxy is told about certificates: JSON, with PEM in it. */
+/** The certificate settings of an ingress proxy's edge, passed as JSON. */
 export interface FrontDoorCertificates {
   /**
-   * Certificate, chain and key in one text each. The first is the cluster's own, for everybody who asks for a name that no
-   * other has, or for none.
+   * PEM bundles of certificate, chain and key. The first is the cluster's default, used when SNI is absent or matches
+   * no other certificate.
    */
   given: readonly string[];
-  /** Where certificates are ordered for the names that the given ones lack. */
+  /** The account that orders certificates for hosts that `given` does not cover. */
   acme?: AcmeAccount;
 }
 
-/** An account with a certificate authority that speaks ACME (RFC 8555). */
+/** An account with an ACME certificate authority (RFC 8555). */
 export interface AcmeAccount {
-  /** URL of the authority's directory. */
+  /** The CA's directory URL. */
   directory: string;
-  /** PEM of who has signed the directory's own certificate, where that is no public authority. */
+  /** The PEM CA certificate to trust for the directory, if it is not publicly trusted. */
   ca?: string;
-  /** Where the authority writes to. */
+  /** The account's contact address. */
   email: string;
-  /** PEM; certificates are sealed with it, too, where the proxies share them. */
+  /** The PEM account key. It also encrypts the certificates that the proxies share. */
   key: string;
-  /** During a rotation: the key of the account before or after this one, which may have sealed them, too. */
+  /** During a rotation: the previous or next account key, which may also have encrypted shared certificates. */
   otherKey?: string;
-  /** `zk://…`: the place where they share them. */
+  /** The `zk://` URL under which the proxies share certificates. */
   zookeeper: string;
-  /** Names of the cluster's own services; those of apps come from their routes. */
+  /** The host names of the cluster's own services. App host names come from the routes. */
   hosts: readonly string[];
 }

@@ -6,7 +6,7 @@ export type { Logger };
  * A logger that writes JSON lines to stdout.
  * @param name the program, in the field `name` of every line
  * @param level pino's level; default: the environment variable LOG_LEVEL, else `info`
- * @param file gets the same lines, appended; its folder is made
+ * @param file a file to append the same lines to; its directory is created
  */
 export function createLogger(name: string, level: string = process.env.LOG_LEVEL ?? "info", file?: string): Logger {
   if (!(level in pino.levels.values) && level !== "silent") {

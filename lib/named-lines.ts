@@ -1,7 +1,7 @@
 import { Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 
-/** Takes a log as it comes, and prints whole lines of it, each behind the name of where it comes from. */
+/** Prints a log stream line by line, each prefixed with the name of its source. */
 export class NamedLines extends Writable {
   private readonly decoder = new StringDecoder("utf8");
   private rest = "";

@@ -1,4 +1,4 @@
-/** Levenshtein distance: how many letters to change, add or drop. */
+/** The Levenshtein distance. */
 export function distance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
@@ -12,7 +12,7 @@ export function distance(a: string, b: string): number {
   return row[b.length] ?? 0;
 }
 
-/** The known word that a misspelt one probably means, or undefined when none is near (a third of its letters, at least two). */
+/** The closest known word, if it is within two edits or a third of the word's length. */
 export function nearest(word: string, known: readonly string[]): string | undefined {
   const [best] = known
     .map((candidate) => ({ candidate, off: distance(word.toLowerCase(), candidate.toLowerCase()) }))

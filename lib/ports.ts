@@ -1,4 +1,4 @@
-/** Where the services of a cluster listen, on the addresses of their machines. */
+/** The ports of the cluster's services. */
 
 export const zooKeeperPort = 2181;
 export const mesosMasterPort = 5050;
@@ -9,5 +9,5 @@ export const mesosDnsPort = 8053;
 export const configServerPort = 8090;
 export const edgePort = 8091;
 export const consolePort = 8092;
-/** On slaves: what the volume driver tells of the cluster's volumes. */
+/** The volume driver's report API, on slaves. */
 export const volumesPort = 8093;

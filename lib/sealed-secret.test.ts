@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { keyRing, seal, unseal } from "./sealed-secret";
 
-test("any value comes back with its key only, and the same value gives the same text", () => {
+test("sealing is deterministic, and only the same key unseals", () => {
   fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), fc.string(), (value, key) => {
       const sealed = seal(key, value);
@@ -13,7 +13,7 @@ test("any value comes back with its key only, and the same value gives the same 
   );
 });
 
-test("a ring seals with its first key, and opens with any", () => {
+test("a key ring seals with its first key and unseals with any", () => {
   const [first, second] = ["a".repeat(64), "b".repeat(64)];
   const ring = keyRing([first, second]);
   expect(seal(ring, "value")).toBe(seal(first, "value"));
@@ -22,6 +22,6 @@ test("a ring seals with its first key, and opens with any", () => {
 });
 
 test.each(["sealed:", "sealed:AAAA", `${seal("key", "value")}AAAA`, seal("key", "value").slice(0, -4)])(
-  "%s is damaged",
+  "does not unseal the corrupt value %s",
   (text) => expect(unseal("key", text)).toBeUndefined(),
 );

@@ -1,2 +1,2 @@
-/** Name of the shared volume, and where every slave has it. */
+/** The shared volume's name and its mount point on every slave. */
 export const sharedVolume = { name: "gv0", mountPoint: "/mnt/gv0" } as const;

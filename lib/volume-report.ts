@@ -1,8 +1,8 @@
-/** What each slave's volume driver tells of the whole cluster's volumes, as JSON of `GET /volumes`. */
+/** The response to `GET /volumes`. Each slave's volume driver reports the whole cluster's volumes. */
 export interface VolumeReport {
   volumes: ReportedVolume[];
   snapshots: ReportedSnapshot[];
-  /** The shared volume as this slave sees it; absent where it has none, or gets no answer. */
+  /** The shared volume as this slave sees it; absent if it is not configured or is unresponsive. */
   shared?: SharedVolumeState;
 }
 
@@ -14,13 +14,13 @@ export interface ReportedVolume {
   encrypted: boolean;
   /** ISO 8601. */
   createdAt?: string;
-  /** The slave that may write to it now, and since when, in ISO 8601. */
+  /** The slave that holds the write lease, and since when (ISO 8601). */
   holder?: { slave: string; since: string };
 }
 
 export interface ReportedSnapshot {
   name: string;
-  /** Of which volume; undefined where the cloud does not know any more. */
+  /** The source volume; undefined if the cloud no longer records it. */
   volume?: string;
   sizeGb: number;
   /** ISO 8601. */
@@ -30,8 +30,8 @@ export interface ReportedSnapshot {
 export interface SharedVolumeState {
   sizeGb: number;
   usedGb: number;
-  /** Copies that there are to be. */
+  /** The configured replica count. */
   copies: number;
-  /** Those that this slave reaches. */
+  /** The number of replicas that this slave can reach. */
   reached: number;
 }

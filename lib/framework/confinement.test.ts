@@ -4,7 +4,7 @@ import { beyondConfinement, type Wishes } from "./confinement";
 const parameter = (key: string, value: string) => ({ parameters: [{ key, value }] });
 
 const confinement = { confine_tasks: true, unconfined: [], volume_users: ["media:pg", "logs:other"] };
-const refused = (wishes: Wishes, name = "/pg/main") => beyondConfinement(name, wishes, confinement);
+const violations = (request: Wishes, name = "/pg/main") => beyondConfinement(name, request, confinement);
 
 it.each<Wishes>([
   ...["/run/docker.sock", "/mnt/gv0", "/mnt/gv0/.//", "/mnt/gv0x/a", "/mnt/gv0/pg/../b", "../a"].map((path) => ({
@@ -19,8 +19,8 @@ it.each<Wishes>([
   parameter("pid", "host"),
   parameter("volume=/:/host", ""),
   parameter("volume", "/:/host"),
-])("%j is refused", (wishes) => {
-  expect(refused(wishes)).toHaveLength(1);
+])("rejects %j", (request) => {
+  expect(violations(request)).toHaveLength(1);
 });
 
 it.each<Wishes>([
@@ -30,29 +30,29 @@ it.each<Wishes>([
   { uris: ["file:///mnt/gv0/docker/a"] },
   parameter("volume", "other:/data"),
   parameter("volume", "/mnt/gv0/docker:/data"),
-])("%j is another's", (wishes) => {
-  expect(refused(wishes)).toEqual([expect.stringContaining("drover:volumeUsers")]);
+])("rejects %j, which belongs to another owner", (request) => {
+  expect(violations(request)).toEqual([expect.stringContaining("drover:volumeUsers")]);
 });
 
 it.each(["/pg", "/pg/a/b", "pg", "pg_backup"])(
-  "%s has what is named after pg, and what is shared with that",
+  "allows %s to use volumes named after pg or shared with pg",
   (name) => {
     const blockVolumes = ["pg", "PG_2", "media"].map((name) => ({ name, options: [] }));
-    expect(refused({ blockVolumes, hostPaths: ["/mnt/gv0/pg_old/a", "/mnt/gv0/media"] }, name)).toEqual([]);
+    expect(violations({ blockVolumes, hostPaths: ["/mnt/gv0/pg_old/a", "/mnt/gv0/media"] }, name)).toEqual([]);
   },
 );
 
 it.each(["LD_PRELOAD", "GCONV_PATH", "OPENSSL_CONF", "DOCKER_CONFIG", "MESOS_SLAVE_PID", "HOME", "PATH", "PATH=/tmp:"])(
-  "the variable %s would steer root's programs",
-  (name) => expect(refused({ imageVariables: [name] })).toHaveLength(1),
+  "rejects the variable %s, which affects root processes",
+  (name) => expect(violations({ imageVariables: [name] })).toHaveLength(1),
 );
 
-it("others would not", () => {
-  expect(refused({ imageVariables: ["JAVA_HOME", "PATH_PREFIX", "HOMEPAGE", "LDAP_URL", "TZ"] })).toEqual([]);
+it("allows variables that only resemble blocked ones", () => {
+  expect(violations({ imageVariables: ["JAVA_HOME", "PATH_PREFIX", "HOMEPAGE", "LDAP_URL", "TZ"] })).toEqual([]);
 });
 
-it("block volumes, folders of the shared one, the sandbox and downloads are not", () => {
+it("allows block volumes, shared volume directories, the sandbox and downloads", () => {
   const uris = ["https://example.org/a", "file:///mnt/gv0/pg/a.sh"];
-  const wishes = { hostPaths: ["/mnt/gv0/pg/", "data"], drivers: ["rexray"], uris, ...parameter("volume", "pg:/data") };
-  expect(refused(wishes)).toEqual([]);
+  const request = { hostPaths: ["/mnt/gv0/pg/", "data"], drivers: ["rexray"], uris, ...parameter("volume", "pg:/data") };
+  expect(violations(request)).toEqual([]);
 });

@@ -1,7 +1,7 @@
-/** So many requests are on their way at once: each has its time limit from the moment it is sent. */
+/** Limits concurrency, because each request's timeout starts when it is sent. */
 const chunkSize = 256;
 
-/** Does something for each item, many at a time but not all; gives the results in order. */
+/** Maps items concurrently, one chunk at a time, and returns the results in order. */
 export async function inChunks<Item, Result>(
   items: readonly Item[],
   work: (item: Item) => Promise<Result>,

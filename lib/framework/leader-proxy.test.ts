@@ -14,17 +14,17 @@ async function serve(listener: RequestListener): Promise<string> {
   return `127.0.0.1:${server.port}`;
 }
 
-test("it says whether the leader may have got what it does not answer", async () => {
+test("reports whether a failed request may have reached the leader", async () => {
   const proxy = new LeaderProxy({
     ...{ address: "standby:80", viaHeader: "x-via", connectMs: 1_000, readMs: 200 },
     fail: (response, _problem, wasSent) => response.writeHead(wasSent ? 504 : 502).end(),
     log: createLogger("proxy", "silent"),
   });
-  const silent = await serve(() => {});
+  const unresponsive = await serve(() => {});
   const dying = await serve((request) => request.socket.destroy());
   const absent = `127.0.0.1:${await freePort()}`;
   const statuses = [];
-  for (const leader of [undefined, absent, silent, dying]) {
+  for (const leader of [undefined, absent, unresponsive, dying]) {
     const standby = await serve((request, response) => proxy.handle(request, response, leader));
     statuses.push((await fetch(`http://${standby}`, { method: "POST", body: "x" })).status);
   }

@@ -4,18 +4,18 @@ import type { Logger } from "../log";
 export interface ProxyOptions {
   /** `host:port` of this instance. */
   address: string;
-  /** Header that names the instances a request has come through, so that none goes in circles. */
+  /** The header that lists the instances a request has passed through, to detect loops. */
   viaHeader: string;
-  /** Limit of the connection. */
+  /** The connect timeout. */
   connectMs: number;
-  /** How long the leader may be silent. */
+  /** The read timeout. */
   readMs: number;
-  /** Answers a request that cannot go on. @param wasSent the leader may have got it, and done what it asks for */
+  /** Responds to a request that cannot be forwarded. @param wasSent the leader may have received and applied it */
   fail: (response: ServerResponse, problem: string, wasSent: boolean) => void;
   log: Logger;
 }
 
-/** Headers that concern one connection only (RFC 9110, 7.6.1). */
+/** Hop-by-hop headers (RFC 9110, 7.6.1). */
 const hopByHop = new Set([
   "connection",
   "keep-alive",
@@ -28,20 +28,20 @@ const hopByHop = new Set([
 
 type OnLost = (leader: string) => void;
 
-interface Way {
+interface Forwarding {
   leader: string;
-  /** The instances that the request has come through, this one included. */
+  /** The instances that the request has passed through, including this one. */
   via: string;
   onLost: OnLost | undefined;
 }
 
-/** Hands a standby's requests on to the leader, and its answers back, as they are. */
+/** Proxies a standby's requests to the leader. */
 export class LeaderProxy {
   constructor(private readonly options: ProxyOptions) {}
 
   /**
-   * @param leader `host:port`; undefined while nobody leads
-   * @param onLost told of a read that the leader did not answer, which may be asked again elsewhere
+   * @param leader `host:port`; undefined while there is no leader
+   * @param onLost called instead of `fail` when a read request fails, so that the caller can retry it elsewhere
    */
   handle(request: IncomingMessage, response: ServerResponse, leader: string | undefined, onLost?: OnLost): void {
     const { address, fail } = this.options;
@@ -57,41 +57,41 @@ export class LeaderProxy {
     return text.split(",").flatMap((each) => each.trim() || []);
   }
 
-  private forward(request: IncomingMessage, response: ServerResponse, { leader, via, onLost }: Way): void {
+  private forward(request: IncomingMessage, response: ServerResponse, { leader, via, onLost }: Forwarding): void {
     const { viaHeader, connectMs, readMs, fail, log } = this.options;
     const url = new URL(`http://${leader}`);
-    const onward = open({
+    const upstream = open({
       host: url.hostname,
       port: url.port,
       method: request.method,
       path: request.url,
       headers: { ...endToEnd(request.headers), [viaHeader]: via },
     });
-    const connecting = setTimeout(() => onward.destroy(new Error(`no connection within ${connectMs} ms`)), connectMs);
+    const connecting = setTimeout(() => upstream.destroy(new Error(`no connection within ${connectMs} ms`)), connectMs);
     let wasSent = false;
     const onConnected = () => {
       clearTimeout(connecting);
       wasSent = true;
     };
-    onward.on("socket", (socket) => {
+    upstream.on("socket", (socket) => {
       if (socket.connecting) socket.once("connect", onConnected);
       else onConnected();
     });
-    onward.setTimeout(readMs, () => onward.destroy(new Error(`nothing heard for ${readMs} ms`)));
-    onward.on("error", (error) => {
+    upstream.setTimeout(readMs, () => upstream.destroy(new Error(`no data for ${readMs} ms`)));
+    upstream.on("error", (error) => {
       clearTimeout(connecting);
-      log.warn({ leader, error: error.message }, "leader could not be asked");
+      log.warn({ leader, error: error.message }, "request to the leader failed");
       if (response.headersSent || response.destroyed) response.destroy();
       else if (onLost && isRead(request)) onLost(leader);
       else fail(response, `Could not reach the leader ${leader}: ${error.message}`, wasSent);
     });
-    onward.on("response", (answer) => {
-      response.writeHead(answer.statusCode ?? 502, endToEnd(answer.headers));
-      answer.on("error", () => response.destroy());
-      answer.pipe(response);
+    upstream.on("response", (reply) => {
+      response.writeHead(reply.statusCode ?? 502, endToEnd(reply.headers));
+      reply.on("error", () => response.destroy());
+      reply.pipe(response);
     });
-    response.once("close", () => onward.destroy());
-    request.pipe(onward);
+    response.once("close", () => upstream.destroy());
+    request.pipe(upstream);
   }
 }
 

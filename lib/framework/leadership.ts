@@ -1,25 +1,23 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { poll } from "../poll";
 
-/** Who leads, as one instance knows it. */
+/** One instance's view of the leadership. */
 export interface Leadership<Leader> {
-  /** Present once this instance leads and has read its state. */
+  /** Set once this instance is the leader and has loaded its state. */
   leader?: Leader;
-  /** `host:port` of whoever leads. */
+  /** The leader's `host:port`. */
   address?: string;
 }
 
-/** How long a request is held back while nobody who could answer is known: upstream Marathon looks ten times, every 250 ms. */
+/** How long a request waits for a leader. Upstream Marathon checks ten times, every 250 ms. */
 const settleMs = 2_500;
-const pollMs = 50;
 
 /**
- * Resolves once this instance leads or knows another that does, at the latest after 2.5 s: at its start, and while the
- * leadership goes from one to another, an instance knows neither for a moment.
+ * Waits up to 2.5 s until this instance is the leader or knows another leader. There is briefly none at startup and
+ * during a failover.
  * @param own `host:port` of this instance
- * @param lost a leader that did not answer, so another is waited for
+ * @param lost an unresponsive leader to ignore
  */
 export async function leadershipSettled(leadership: Leadership<unknown>, own: string, lost?: string): Promise<void> {
-  const endMs = Date.now() + settleMs;
   const isSettled = () => leadership.leader !== undefined || ![undefined, own, lost].includes(leadership.address);
-  while (!isSettled() && Date.now() < endMs) await delay(pollMs);
+  await poll(isSettled, { timeoutMs: settleMs, intervalMs: 50 });
 }

@@ -1,9 +1,8 @@
 export interface ListPageOptions {
-  /** Name of the service. */
   service: string;
-  /** Of what is listed, in the plural. */
+  /** The plural noun for the listed items. */
   items: string;
-  /** Path that answers with an object whose field `field` is the list. */
+  /** The API path. It returns an object with the list in `field`. */
   path: string;
   field: string;
   columns: readonly Column[];
@@ -11,14 +10,14 @@ export interface ListPageOptions {
 
 export interface Column {
   heading: string;
-  /** Expression in the browser's JavaScript about `item`. */
+  /** A browser-side JavaScript expression over `item`. */
   value: string;
   isNumber?: boolean;
 }
 
 /**
- * A page that lists things and keeps up with them; it reads the API as the browser's user. At `<service>.<domain>` it leads to
- * the console, which is at the domain itself.
+ * A self-refreshing list page that calls the API as the browser's user. When served at `<service>.<domain>`, it links
+ * to the console at `<domain>`.
  */
 export function listPage({ service, items, path, field, columns }: ListPageOptions): string {
   const classOf = ({ isNumber }: Column) => (isNumber ? ' class="number"' : "");
@@ -47,9 +46,9 @@ td.number, th.number { text-align: right; }
 <script>
 const own = "//${service.toLowerCase()}.";
 if (location.origin.includes(own)) {
-  const way = document.getElementById("console");
-  way.firstChild.href = location.origin.replace(own, "//");
-  way.hidden = false;
+  const link = document.getElementById("console");
+  link.firstChild.href = location.origin.replace(own, "//");
+  link.hidden = false;
 }
 const cell = (text, isNumber) => {
   const td = document.createElement("td");
@@ -67,10 +66,10 @@ const row = (item) => {
 const refresh = async () => {
   const state = document.getElementById("state");
   try {
-    // Without user and password, which an address may carry and a request may not.
-    const answer = await fetch(location.origin + "${path}");
-    if (!answer.ok) throw new Error("${service} answered " + answer.status);
-    const items = (await answer.json()).${field};
+    // fetch rejects URLs with credentials, and location.origin omits them.
+    const response = await fetch(location.origin + "${path}");
+    if (!response.ok) throw new Error("${service} returned " + response.status);
+    const items = (await response.json()).${field};
     document.getElementById("items").replaceChildren(...items.map(row));
     state.textContent = items.length + " ${items}";
   } catch (error) {

@@ -1,8 +1,8 @@
 import { setFlagsFromString } from "node:v8";
 import { translateJavaPattern } from "./java-pattern";
 
-// A pattern such as `(.*)*x` would stop a leader for hours, and the next one too. V8 then goes on with an engine that takes
-// linear time; that knows neither back references nor look-arounds.
+// A pattern such as `(.*)*x` would block the leader for hours, and then its successor. With this flag V8 falls back to
+// a linear-time engine, which supports neither backreferences nor lookarounds.
 setFlagsFromString("--enable-experimental-regexp-engine-on-excessive-backtracks");
 
 /** Whether all of a text matches the regular expression of a constraint. An invalid pattern matches nothing. */

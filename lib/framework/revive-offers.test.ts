@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { OfferInterest } from "./revive-offers";
 
-test("offers are asked for when something new waits, not too often, and refused when nothing does", () => {
+test("revives offers for new work at a limited rate, and suppresses them when idle", () => {
   vi.useFakeTimers();
   try {
     const calls: string[] = [];

@@ -4,28 +4,28 @@ export interface OfferFlow {
   suppress(): Promise<void>;
 }
 
-/** Asks for offers when something waits for them, not more often than allowed, and for none when nothing will need them. */
+/** Revives offers, at a limited rate, while work is waiting, and suppresses them when there is none. */
 export class OfferInterest {
   private waiting: ReadonlySet<string> = new Set();
   private isBusy = false;
-  /** Declined offers have to come again: something new waits, or an agent has more room. */
+  /** Declined offers are needed again: new work is waiting, or an agent has more free resources. */
   private isStale = false;
   private isSuppressed = true;
   private revivedAtMs = 0;
   private timer: NodeJS.Timeout | undefined;
 
-  /** @param minIntervalMs between two revives, `--min_revive_offers_interval` */
+  /** @param minIntervalMs the minimum time between two revives, `--min_revive_offers_interval` */
   constructor(
     private readonly flow: OfferFlow,
     private readonly minIntervalMs: number,
   ) {}
 
   /**
-   * Says what waits for an offer now: ids of apps or runs.
-   * @param isBusy more will wait soon, so offers may go on coming
+   * Sets the ids of the apps or runs that are waiting for an offer.
+   * @param isBusy more work is expected soon, so do not suppress offers
    */
   update(waiting: readonly string[], isBusy = false): void {
-    // While it is busy offers come all the time; those declined before have to be brought back once.
+    // Offers keep arriving while busy, so one revive at the start is enough.
     const isNew = this.isBusy ? false : isBusy || waiting.some((id) => !this.waiting.has(id));
     this.waiting = new Set(waiting);
     this.isBusy = isBusy;
@@ -33,7 +33,7 @@ export class OfferInterest {
     this.act();
   }
 
-  /** Offers declined before may fit now. */
+  /** Call when previously declined offers may now match. */
   refresh(): void {
     this.isStale = true;
     this.act();
@@ -60,7 +60,7 @@ export class OfferInterest {
       this.isStale = false;
       this.revivedAtMs = Date.now();
     }
-    // Without a subscription it fails; the next one begins with a refresh.
+    // This fails without a subscription. The next subscription starts with a refresh.
     this.flow[call]().catch(() => {
       this.isStale = true;
     });

@@ -1,18 +1,18 @@
 const names = [
   // The loader and glibc: libraries to load, files to read or write.
   ...["LD_\\w*", "GLIBC_\\w*", "GCONV_PATH", "LOCPATH", "NLSPATH", "MALLOC_TRACE", "HOSTALIASES", "RESOLV_HOST_CONF"],
-  // The executor: where its agent is, and OpenSSL's modules for health checks.
+  // The executor: its agent's address, and the OpenSSL modules for health checks.
   ...["MESOS_\\w*", "OPENSSL_\\w*"],
-  // Which `docker` it starts, and that one's configuration, which names further programs.
+  // Which `docker` the executor runs, and its configuration, which can name other programs.
   ...["PATH", "HOME", "DOCKER_\\w*"],
 ];
 
-/** Not to the name's end: to a process `PATH=/a` with the value `b` is `PATH`. */
+/** Not anchored at the end: a process reads the name `PATH=/a` with the value `b` as `PATH`. */
 const pattern = new RegExp(`^(${names.join("|")})\\b`);
 
 /**
- * Whether a variable of a task with an image would change what root does on the slave: an app's or job's executor is
- * started with all of them, and a pod's gives `docker` those that fit no line.
+ * Whether a variable of a task with an image could affect root processes on the slave. An app's or job's executor
+ * inherits all variables. A pod's executor passes those that do not fit on one line to `docker`.
  */
 export function steersRoot(variable: string): boolean {
   return pattern.test(variable);

@@ -1,6 +1,6 @@
 import { isIPv6, type LookupFunction } from "node:net";
 
-/** Finds every host name at one address, whatever a resolver knows. */
+/** A `lookup` function that resolves every host name to one address, bypassing DNS. */
 export function alwaysAt(address: string): LookupFunction {
   const family = isIPv6(address) ? 6 : 4;
   return (_host, { all }, found) => {

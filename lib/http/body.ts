@@ -1,10 +1,10 @@
 import type { IncomingMessage } from "node:http";
 import { HttpError } from "./reply";
 
-/** Event of a message whose body is being read: so many bytes are kept of it. */
+/** Emitted on a message while its body is read, with the number of bytes buffered. */
 export const bodyHeld = Symbol("bodyHeld");
 
-/** What keeping a chunk costs beside its bytes: a body may come byte by byte. */
+/** The memory overhead of a chunk. It matters because a body may arrive byte by byte. */
 const CHUNK_BYTES = 256;
 
 /**
@@ -23,7 +23,7 @@ export async function readBody(message: IncomingMessage, limitBytes: number): Pr
       }
     }
   } catch (error) {
-    throw new HttpError(400, `the body was cut off: ${(error as Error).message}`);
+    throw new HttpError(400, `the body is incomplete: ${(error as Error).message}`);
   }
   if (bytes > limitBytes) {
     throw new HttpError(413, `the body has ${bytes} bytes, at most ${limitBytes} are accepted`);

@@ -1,5 +1,5 @@
 /**
- * Compiles a path pattern: `:name` stands for one segment, `*name` for one or more, everything else for itself.
+ * Compiles a path pattern: `:name` matches one segment, `*name` one or more, and everything else is literal.
  * `/v2/apps/*app/tasks` matches `/v2/apps/shop/web/tasks` with app = `shop/web`.
  */
 export function compilePattern(pattern: string): (path: string) => Record<string, string> | undefined {
@@ -24,6 +24,6 @@ function decodeAll(groups: Record<string, string>): Record<string, string> | und
   try {
     return Object.fromEntries(Object.entries(groups).map(([name, value]) => [name, decodeURIComponent(value)]));
   } catch {
-    return undefined; // a broken percent escape names nothing
+    return undefined; // invalid percent-encoding matches no route
   }
 }

@@ -11,7 +11,7 @@ async function serve(router: Router): Promise<string> {
   return `http://127.0.0.1:${server.port}`;
 }
 
-test("a request goes to the first route that fits its method and path", async () => {
+test("dispatches to the first route that matches the method and path", async () => {
   const base = await serve(
     new Router()
       .on("GET", "/v2/apps/*app/tasks", ({ params }) => json({ tasks: params.app }))
@@ -22,29 +22,29 @@ test("a request goes to the first route that fits its method and path", async ()
   expect(await (await fetch(`${base}/v2/apps/shop/web?embed=x`)).json()).toEqual({ app: "shop/web", embed: "x" });
   expect((await fetch(`${base}/v2/apps/shop`, { method: "PUT" })).status).toBe(204);
   expect((await fetch(`${base}/v2/apps/shop`, { method: "HEAD" })).status).toBe(200);
-  const refused = await fetch(`${base}/v2/apps/shop`, { method: "DELETE" });
-  expect([refused.status, refused.headers.get("allow")]).toEqual([405, "GET, PUT, HEAD, OPTIONS"]);
+  const rejected = await fetch(`${base}/v2/apps/shop`, { method: "DELETE" });
+  expect([rejected.status, rejected.headers.get("allow")]).toEqual([405, "GET, PUT, HEAD, OPTIONS"]);
   const options = await fetch(`${base}/v2/apps/shop`, { method: "OPTIONS" });
   expect([options.status, options.headers.get("allow")]).toEqual([200, "GET, PUT, HEAD, OPTIONS"]);
   expect((await fetch(`${base}/v3`)).status).toBe(404);
 });
 
-test("bad and large bodies, refusals and faults each have their status", async () => {
-  const faults: unknown[] = [];
+test("maps invalid bodies, large bodies, HttpErrors and unexpected errors to their statuses", async () => {
+  const errors: unknown[] = [];
   const base = await serve(
     new Router({
       bodyLimitBytes: 10,
       translate: (error) => (error instanceof RangeError ? new HttpError(503, "later") : undefined),
-      onFault: (error) => faults.push(error),
+      onFault: (error) => errors.push(error),
     })
       .on("POST", "/json", async (context) => json(await context.json()))
-      .on("POST", "/refuse", () => {
+      .on("POST", "/reject", () => {
         throw new HttpError(422, "no");
       })
       .on("POST", "/later", () => {
         throw new RangeError("secret detail");
       })
-      .on("POST", "/fault", () => {
+      .on("POST", "/crash", () => {
         throw new Error("secret detail");
       }),
   );
@@ -52,11 +52,11 @@ test("bad and large bodies, refusals and faults each have their status", async (
   expect((await post("/json", '{"a":1}')).status).toBe(200);
   expect((await post("/json", "{")).status).toBe(400);
   expect((await post("/json", " ".repeat(11))).status).toBe(413);
-  expect((await post("/refuse", "")).status).toBe(422);
+  expect((await post("/reject", "")).status).toBe(422);
   const later = await post("/later", "");
   expect([later.status, await later.text()]).toEqual([503, "later"]);
-  const fault = await post("/fault", "");
-  expect([fault.status, await fault.text(), faults.length]).toEqual([500, "internal error", 1]);
+  const crashed = await post("/crash", "");
+  expect([crashed.status, await crashed.text(), errors.length]).toEqual([500, "internal error", 1]);
 });
 
 test.each([
@@ -64,4 +64,4 @@ test.each([
   ["http://marathon:8080/v2/apps?u=http://x/y", "/v2/apps?u=http://x/y"],
   ["HTTPS://[::1]:8443", "/"],
   ["http://marathon?a=b", "/?a=b"],
-])("the request target %s asks for %s", (target, path) => expect(originForm(target)).toBe(path));
+])("normalizes the request target %s to %s", (target, path) => expect(originForm(target)).toBe(path));

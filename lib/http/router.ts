@@ -4,16 +4,16 @@ import { checkJsonSize } from "./json-size";
 import { compilePattern } from "./pattern";
 import { empty, HttpError, type Reply, text } from "./reply";
 
-/** What a handler gets. */
+/** A handler's argument. */
 export interface Context {
   request: IncomingMessage;
   /** For streams and proxies: a handler that writes here returns undefined. */
   response: ServerResponse;
   method: string;
-  /** Path without the query, as it was sent. */
+  /** The raw path, without the query string. */
   path: string;
   query: URLSearchParams;
-  /** Decoded parts of the path, by their names in the pattern. */
+  /** The decoded path parameters. */
   params: Record<string, string>;
   /** Reads the body. @throws HttpError 413 above the router's limit */
   body(): Promise<Buffer>;
@@ -21,19 +21,19 @@ export interface Context {
   json(): Promise<unknown>;
 }
 
-/** No route fits: 404, or 405 with the header Allow. */
+/** No route matches: 404, or 405 with an Allow header. */
 export class NoRouteError extends HttpError {}
 
 export type Handler = (context: Context) => Reply | undefined | Promise<Reply | undefined>;
 
 export interface RouterOptions {
-  /** Default 1 MiB. A body may have one value of JSON for every 128 bytes of it. */
+  /** Default: 1 MiB. A body may hold one JSON value per 128 bytes of this limit. */
   bodyLimitBytes?: number;
-  /** Makes the answer of an error; default: its message as plain text. */
+  /** Builds an error response. Default: the message as plain text. */
   onError?: (error: HttpError, context: Context) => Reply;
-  /** The answer of an error that is no HttpError; undefined: a fault. */
+  /** Converts other errors to an HttpError. Returns undefined for an unexpected error. */
   translate?: (error: unknown) => HttpError | undefined;
-  /** Told of faults, before they are answered with 500. */
+  /** Called for an unexpected error, before the 500 response is sent. */
   onFault?: (error: unknown, context: Context) => void;
 }
 
@@ -44,18 +44,18 @@ interface Route {
   handler: Handler;
 }
 
-/** `/path?query` of a request target. `http://host/path` means the same; HTTP/1.1 servers have to accept it (RFC 9112, 3.2.2). */
+/** Reduces a request target to `/path?query`. Servers must also accept `http://host/path` (RFC 9112, 3.2.2). */
 export function originForm(target = "/"): string {
   return target.replace(/^https?:\/\/[^/?]*(?=\/|\?|$)/i, "").replace(/^(?!\/)/, "/");
 }
 
-/** Finds the handler of a request by method and path; the first route that fits is taken. */
+/** Dispatches a request to the first route that matches its method and path. */
 export class Router {
   private readonly routes: Route[] = [];
 
   constructor(private readonly options: RouterOptions = {}) {}
 
-  /** Adds a route; method `*` takes every method, GET also answers HEAD. See {@link compilePattern} for the pattern. */
+  /** Adds a route. The method `*` matches all methods, and GET also matches HEAD. See {@link compilePattern}. */
   on(method: string, pattern: string, handler: Handler): this {
     this.routes.push({ method, pattern, match: compilePattern(pattern), handler });
     return this;
@@ -66,7 +66,7 @@ export class Router {
     return this.routes.map(({ method, pattern }) => `${method} ${pattern}`);
   }
 
-  /** Answers one request; never rejects. Bind it as the listener of a node:http server. */
+  /** A node:http request listener. Never rejects. */
   readonly handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const context = this.contextOf(request, response);
     try {
@@ -114,7 +114,7 @@ export class Router {
       if (context.method === "OPTIONS") return empty(200, { Allow: list });
       throw new NoRouteError(405, `${context.method} is not allowed here, only ${list}`, { Allow: list });
     }
-    throw new NoRouteError(404, `nothing is at ${context.path}`);
+    throw new NoRouteError(404, `no route matches ${context.path}`);
   }
 
   private replyTo(error: unknown, context: Context): Reply {
@@ -122,8 +122,8 @@ export class Router {
     if (known === undefined) {
       this.options.onFault?.(error, context);
     }
-    const answer = known ?? new HttpError(500, "internal error");
-    return this.options.onError?.(answer, context) ?? text(answer.message, answer.status, answer.headers);
+    const failure = known ?? new HttpError(500, "internal error");
+    return this.options.onError?.(failure, context) ?? text(failure.message, failure.status, failure.headers);
   }
 }
 
@@ -131,7 +131,7 @@ function accepts(route: string, method: string): boolean {
   return route === "*" || route === method || (route === "GET" && method === "HEAD");
 }
 
-/** Writes a reply; one that comes after the stream has begun can only end it. */
+/** Writes a reply, or destroys the response if its headers were already sent. */
 function send(response: ServerResponse, reply: Reply | undefined): void {
   if (reply === undefined) {
     return;

@@ -4,9 +4,9 @@ import { limitedServer, usualLimits } from "./limits";
 
 export interface HttpServer {
   server: Server;
-  /** The port that was bound, also when 0 was asked. */
+  /** The bound port, useful when 0 was requested. */
   port: number;
-  /** Takes no more requests, lets running ones end for `limitMs` (default 1000), then closes all connections. */
+  /** Stops listening, gives running requests `limitMs` (default 1000) to finish, then closes all connections. */
   close(limitMs?: number): Promise<void>;
 }
 

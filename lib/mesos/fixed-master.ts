@@ -1,8 +1,8 @@
 import type { LeadingMaster, MasterDetector } from "./master-detector";
 
 /**
- * A master that was given as `host:port` or `http://host:port`. It may be a standby: that redirects.
- * @throws Error when the text is neither
+ * A detector for a master given as `host:port` or `http://host:port`. A standby master redirects to the leader.
+ * @throws Error for any other format
  */
 export function fixedMaster(text: string): MasterDetector {
   const leader = parseAddress(text);

@@ -5,7 +5,7 @@ import { parseZookeeperUrl, type ZookeeperUrl } from "../zookeeper/url";
 import { fixedMaster } from "./fixed-master";
 import type { MasterInfo } from "./types";
 
-/** Label of the masters' nodes since 0.24; their content is MasterInfo as JSON. */
+/** The prefix of the masters' znodes since Mesos 0.24. Each holds a MasterInfo as JSON. */
 export const MASTER_LABEL = "json.info_";
 
 export interface LeadingMaster {
@@ -23,9 +23,9 @@ export interface MasterDetector {
 }
 
 /**
- * Finds the leading master from what programs are given as `--master`: `zk://…/path` (or `file:///path` holding it),
- * `host:port`, `http://host:port`. An address may be a standby's: it redirects.
- * @throws Error when the text is none of these
+ * Creates a detector from a `--master` value: `zk://…/path`, a `file:///path` that contains it, `host:port` or
+ * `http://host:port`.
+ * @throws Error for any other format
  */
 export function createMasterDetector(master: string, sessionTimeoutMs = 10_000): MasterDetector {
   if (master.startsWith("zk://") || master.startsWith("file://")) {
@@ -34,22 +34,22 @@ export function createMasterDetector(master: string, sessionTimeoutMs = 10_000):
   return fixedMaster(master);
 }
 
-/** Reads a master's node; one without `address` tells it by its fields of old. @throws Error when it tells none */
+/** Parses a master's znode. Falls back to the legacy `ip` and `port` fields. @throws Error if it has no address */
 export function parseMasterInfo(data: Buffer): LeadingMaster {
   const info = JSON.parse(data.toString("utf8")) as Omit<MasterInfo, "address"> & Partial<Pick<MasterInfo, "address">>;
   const { hostname, ip, port } = info.address ?? { ip: dotted(info.ip), port: info.port };
   return { id: info.id, address: { hostname: hostname ?? info.hostname, ip, port }, pid: info.pid };
 }
 
-/** The address of a number in network byte order, read as little-endian. @throws Error when there is none */
+/** Formats an IPv4 address that is in network byte order but was read as little-endian. */
 function dotted(ip: number | undefined): string {
-  if (ip === undefined) throw new Error("it names no address");
+  if (ip === undefined) throw new Error("the master's znode has no address");
   const bytes = Buffer.alloc(4);
   bytes.writeUInt32LE(ip);
   return [...bytes].join(".");
 }
 
-/** The master that a node names; undefined when there is no node or nobody can be reached by what it says. */
+/** The master in a znode; undefined if the znode is missing or has no usable address. */
 export function leaderIn(node: Buffer | undefined): LeadingMaster | undefined {
   try {
     return node && parseMasterInfo(node);
@@ -58,7 +58,7 @@ export function leaderIn(node: Buffer | undefined): LeadingMaster | undefined {
   }
 }
 
-/** Watches the group of masters; opens a new session when one is lost and keeps the last leader until it knows better. */
+/** Watches the masters' group. Reconnects when the session expires, and keeps the last known leader meanwhile. */
 class ZookeeperDetector implements MasterDetector {
   private readonly listeners = new Set<(leader: LeadingMaster | undefined) => void>();
   private leader: LeadingMaster | undefined;

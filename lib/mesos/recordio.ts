@@ -7,12 +7,11 @@ export const MAX_RECORD_BYTES = 4 * 1024 * 1024;
 
 const LINE_FEED = 0x0a;
 
-/** One record, as it is sent. */
 export function encodeRecord(record: string): string {
   return `${Buffer.byteLength(record)}\n${record}`;
 }
 
-/** Takes a stream apart into records, whatever the sizes of the chunks it arrives in. */
+/** Splits a stream into records, regardless of chunk boundaries. */
 export class RecordDecoder {
   private readonly chunks: Buffer[] = [];
   private bufferedBytes = 0;
@@ -22,7 +21,7 @@ export class RecordDecoder {
   constructor(private readonly maxBytes = MAX_RECORD_BYTES) {}
 
   /**
-   * Adds a chunk and returns the records that are complete by now.
+   * Adds a chunk and returns the records that it completes.
    * @throws Error when a length is not a decimal number or above the limit; the stream is then useless.
    */
   push(chunk: Buffer): string[] {
@@ -35,7 +34,7 @@ export class RecordDecoder {
     return records;
   }
 
-  /** True between records: a stream that ends here was not cut off. */
+  /** True between records. A stream that ends elsewhere was truncated. */
   get atBoundary(): boolean {
     return this.bufferedBytes === 0 && this.recordBytes === undefined;
   }
@@ -76,7 +75,7 @@ export class RecordDecoder {
     return all.subarray(0, bytes);
   }
 
-  /** One buffer of all that is waiting; only called when a length is due or a record complete, so copies stay rare. */
+  /** Concatenates the buffered chunks. Called only to read a length or a complete record, so copies are rare. */
   private join(): Buffer {
     if (this.chunks.length > 1) {
       this.chunks.splice(0, this.chunks.length, Buffer.concat(this.chunks));

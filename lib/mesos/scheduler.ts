@@ -6,22 +6,22 @@ import { MesosHttpError, postJson, readRecords } from "./stream";
 import type { Call, Event, Filters, FrameworkInfo, KillPolicy, Operation, TaskStatus, Value } from "./types";
 
 export interface SchedulerListener {
-  /** Every event in order, HEARTBEAT and ERROR too; SUBSCRIBED after each (re-)subscription. */
+  /** Receives every event in order, including HEARTBEAT, ERROR, and SUBSCRIBED after each subscription. */
   onEvent(event: Event): void;
-  /** The subscription is lost; the driver tries again by itself. Offers held so far are void. */
+  /** The subscription ended and all held offers are invalid. The driver resubscribes automatically. */
   onDisconnected?(reason: string): void;
-  /** The master will not have this framework (ERROR event, 4xx on SUBSCRIBE). The driver has stopped. */
+  /** The master rejected the framework (an ERROR event, or 4xx on SUBSCRIBE). The driver has stopped. */
   onFatal(message: string): void;
 }
 
 export interface SchedulerOptions {
   detector: MasterDetector;
-  /** With `id` to fail over; the driver keeps the id it is given by SUBSCRIBED. */
+  /** Set `id` to fail over. The driver keeps the id from SUBSCRIBED. */
   framework: FrameworkInfo;
   suppressedRoles?: string[];
   /**
-   * HTTP basic credentials; the principal has to be the framework's. That can never change, and a master knows one secret of
-   * it: while the secret changes, give both, one a line. They are tried in turn.
+   * HTTP basic credentials. The principal must be the framework's and can never change. A master knows only one secret
+   * per principal, so during a rotation pass both, one per line. They are tried in turn.
    */
   credentials?: { principal: string; secret: string };
   listener: SchedulerListener;
@@ -38,14 +38,14 @@ interface Subscription {
 const PATH = "/api/v1/scheduler";
 const FIRST_BACKOFF_MS = 250;
 const MAX_BACKOFF_MS = 5000;
-/** Without a heartbeat for this many intervals the connection is given up. */
+/** The connection is dropped after this many missed heartbeats. */
 const MISSED_HEARTBEATS = 3;
 const DEFAULT_HEARTBEAT_SECONDS = 15;
-const CALL_ANSWER_LIMIT_BYTES = 1024 * 1024;
+const MAX_CALL_RESPONSE_BYTES = 1024 * 1024;
 
 /**
- * A framework's side of the v1 scheduler API: stays subscribed with the leading master, over leader changes and broken
- * connections, and sends calls on the current subscription.
+ * A client for the v1 scheduler API. Stays subscribed to the leading master across failovers and broken connections,
+ * and sends calls on the current subscription.
  */
 export class SchedulerDriver {
   /** One connection, so that calls arrive in the order they were made. */
@@ -59,10 +59,10 @@ export class SchedulerDriver {
   private retry: NodeJS.Timeout | undefined;
   private stopWatching: (() => void) | undefined;
   private stopped = false;
-  /** The one that is shown comes first. */
+  /** The secret in use comes first. */
   private readonly secrets: string[];
-  /** How many of them this leader has refused in a row. */
-  private refusals = 0;
+  /** How many secrets in a row this leader has rejected. */
+  private rejections = 0;
 
   constructor(private readonly options: SchedulerOptions) {
     this.framework = options.framework;
@@ -70,7 +70,7 @@ export class SchedulerDriver {
     this.suppressedRoles = options.suppressedRoles ?? [];
   }
 
-  /** The id the master gave, undefined before the first SUBSCRIBED. */
+  /** The id that the master assigned; undefined before the first SUBSCRIBED. */
   get frameworkId(): string | undefined {
     return this.framework.id?.value;
   }
@@ -79,12 +79,11 @@ export class SchedulerDriver {
     return this.subscription !== undefined;
   }
 
-  /** Of the current subscription. */
   get streamId(): string | undefined {
     return this.subscription?.streamId;
   }
 
-  /** The master that is subscribed to, as URL, for instance `http://10.0.0.1:5050/…`. */
+  /** The URL of the current subscription, for example `http://10.0.0.1:5050/…`. */
   get masterUrl(): string | undefined {
     return this.subscription?.url;
   }
@@ -92,14 +91,14 @@ export class SchedulerDriver {
   start(): void {
     this.stopWatching = this.options.detector.watch((leader) => {
       this.leader = leader;
-      this.refusals = 0;
+      this.rejections = 0;
       this.backoffMs = FIRST_BACKOFF_MS;
-      this.attempt?.abort(new Error("another master leads"));
+      this.attempt?.abort(new Error("the leading master changed"));
       this.schedule(0);
     });
   }
 
-  /** Closes the connection; the framework lives on until its failover timeout (see {@link teardown}). */
+  /** Closes the connection. The framework stays registered until its failover timeout (see {@link teardown}). */
   stop(): void {
     this.stopped = true;
     this.stopWatching?.();
@@ -121,7 +120,7 @@ export class SchedulerDriver {
     return this.call({ type: "KILL", kill: { task_id: { value: taskId }, agent_id: agent, kill_policy: killPolicy } });
   }
 
-  /** Acknowledges an update that carries a uuid; others need no acknowledgement and none is sent. */
+  /** Acknowledges an update if it has a uuid. Other updates need no acknowledgement. */
   async acknowledge(status: TaskStatus): Promise<void> {
     if (status.uuid !== undefined && status.agent_id !== undefined) {
       const { agent_id, task_id, uuid } = status;
@@ -129,7 +128,7 @@ export class SchedulerDriver {
     }
   }
 
-  /** Asks for the states of these tasks; of all tasks when the list is empty. */
+  /** Requests the states of these tasks, or of all tasks if the list is empty. */
   reconcile(tasks: { taskId: string; agentId?: string }[]): Promise<void> {
     const list = tasks.map(({ taskId, agentId }) => ({
       task_id: { value: taskId },
@@ -138,13 +137,13 @@ export class SchedulerDriver {
     return this.call({ type: "RECONCILE", reconcile: { tasks: list } });
   }
 
-  /** Drops all refuse filters and suppressions of these roles; of all roles when none is named. */
+  /** Clears the offer filters and suppression of these roles, or of all roles if the list is empty. */
   revive(roles: string[] = []): Promise<void> {
     this.suppressedRoles = roles.length === 0 ? [] : this.suppressedRoles.filter((role) => !roles.includes(role));
     return this.call({ type: "REVIVE", revive: { roles } });
   }
 
-  /** No more offers for these roles, also after a re-subscription; for all roles when none is named. */
+  /** Suppresses offers for these roles, or for all roles if the list is empty. Persists across resubscriptions. */
   suppress(roles: string[] = []): Promise<void> {
     const all = this.framework.roles ?? [this.framework.role ?? "*"];
     this.suppressedRoles = [...new Set([...this.suppressedRoles, ...(roles.length === 0 ? all : roles)])];
@@ -156,7 +155,7 @@ export class SchedulerDriver {
     return this.call({ type: "MESSAGE", message });
   }
 
-  /** Changes what can be changed of the FrameworkInfo; it is also used for later subscriptions. */
+  /** Updates the mutable FrameworkInfo fields. Later subscriptions use the new values. */
   async updateFramework(framework: FrameworkInfo): Promise<void> {
     const next = { ...framework, id: this.framework.id };
     const update = { framework_info: next, suppressed_roles: this.suppressedRoles };
@@ -164,16 +163,16 @@ export class SchedulerDriver {
     this.framework = next;
   }
 
-  /** Ends the framework: all its tasks are killed. The driver stops. */
+  /** Removes the framework, which kills all its tasks, and stops the driver. */
   async teardown(): Promise<void> {
     await this.call({ type: "TEARDOWN" });
     this.stop();
   }
 
   /**
-   * Sends a call on the current subscription.
-   * @throws Error when there is none or the call was lost, which ends the subscription, so that all offers are void;
-   * MesosHttpError when the master refuses. The call may be repeated after the next SUBSCRIBED if it still makes sense
+   * Sends a call on the current subscription. A failed call may be retried after the next SUBSCRIBED.
+   * @throws MesosHttpError if the master rejects the call
+   * @throws Error if not subscribed, or on a network error, which ends the subscription and invalidates all offers
    */
   async call(body: Body): Promise<void> {
     const subscription = this.subscription;
@@ -184,11 +183,11 @@ export class SchedulerDriver {
     const call = { ...body, framework_id: this.framework.id };
     try {
       const { response } = await postJson(subscription.url, call, { agent: this.calls, headers });
-      await readBody(response, CALL_ANSWER_LIMIT_BYTES);
+      await readBody(response, MAX_CALL_RESPONSE_BYTES);
     } catch (error) {
-      // Nobody knows whether it arrived, and an offer it was about could stay taken for ever.
+      // The call may not have arrived, and its offer would then stay allocated forever.
       if (!(error instanceof MesosHttpError) && subscription === this.subscription) {
-        this.attempt?.abort(new Error(`${body.type} was lost on the way: ${(error as Error).message}`));
+        this.attempt?.abort(new Error(`${body.type} could not be delivered: ${(error as Error).message}`));
       }
       throw error;
     }
@@ -203,7 +202,7 @@ export class SchedulerDriver {
 
   private async subscribe(): Promise<void> {
     if (this.attempt || !this.leader || this.stopped) {
-      return; // the end of the running attempt, or the next leader, starts the next one
+      return; // the next attempt starts when the current one ends or a leader is found
     }
     const attempt = new AbortController();
     this.attempt = attempt;
@@ -214,7 +213,7 @@ export class SchedulerDriver {
       const failure = attempt.signal.aborted ? attempt.signal.reason : error;
       reason = (failure as Error).message;
       if (failure instanceof MesosHttpError && [400, 401, 403].includes(failure.status)) {
-        if (failure.status === 401 && ++this.refusals < this.secrets.length)
+        if (failure.status === 401 && ++this.rejections < this.secrets.length)
           this.secrets.push(...this.secrets.splice(0, 1));
         else this.fail(reason);
       }
@@ -232,7 +231,7 @@ export class SchedulerDriver {
     const id = this.framework.id;
     const subscribe = { framework_info: this.framework, suppressed_roles: this.suppressedRoles };
     const call: Call = { type: "SUBSCRIBE", subscribe, ...(id ? { framework_id: id } : {}) };
-    // A connection of its own: closing it is how the master learns that the framework has gone.
+    // Use a dedicated connection: the master detects a disconnected framework when it closes.
     const headers = { ...this.authorization(), Connection: "close" };
     const { response, url } = await postJson(`http://${ip}:${port}${PATH}`, call, {
       agent: undefined,
@@ -242,7 +241,7 @@ export class SchedulerDriver {
     const streamId = response.headers["mesos-stream-id"];
     if (typeof streamId !== "string") {
       response.destroy();
-      throw new Error(`${url} answered without Mesos-Stream-Id: is it a Mesos master?`);
+      throw new Error(`${url} responded without Mesos-Stream-Id: is it a Mesos master?`);
     }
     let heartbeatSeconds = DEFAULT_HEARTBEAT_SECONDS;
     const onRecord = (record: unknown) => {
@@ -251,7 +250,7 @@ export class SchedulerDriver {
         heartbeatSeconds = event.subscribed.heartbeat_interval_seconds ?? DEFAULT_HEARTBEAT_SECONDS;
         this.framework = { ...this.framework, id: event.subscribed.framework_id };
         this.subscription = { url, streamId };
-        this.refusals = 0;
+        this.rejections = 0;
         this.backoffMs = FIRST_BACKOFF_MS;
       }
       if (!this.stopped) {

@@ -2,20 +2,19 @@ import { type Agent, type IncomingMessage, type OutgoingHttpHeaders, request } f
 import { readBody } from "../http/body";
 import { RecordDecoder } from "./recordio";
 
-/** Answer headers have to come within this time. */
-const HEADERS_LIMIT_MS = 15_000;
-/** A standby names the leader; while a dead leader's node lives masters may point in a circle. */
+const HEADERS_TIMEOUT_MS = 15_000;
+/** Standbys redirect to the leader. They may redirect in a loop until a dead leader's znode expires. */
 const MAX_REDIRECTS = 5;
 const ERROR_BODY_LIMIT_BYTES = 64 * 1024;
 
-/** An answer of a master that is not the wanted one. */
+/** An unexpected HTTP status from a master. */
 export class MesosHttpError extends Error {
   constructor(
     readonly status: number,
     readonly url: string,
     readonly detail: string,
   ) {
-    super(`${url} answered ${status}: ${detail.trim()}`);
+    super(`${url} returned ${status}: ${detail.trim()}`);
     this.name = "MesosHttpError";
   }
 }
@@ -27,8 +26,7 @@ export interface PostOptions {
 }
 
 /**
- * Posts JSON, following up to 5 redirects, and returns the answer when its status is 200 or 202, with the URL that
- * gave it.
+ * Posts JSON, following up to 5 redirects. Returns a 200 or 202 response with its final URL.
  * @throws MesosHttpError for any other status, Error when the connection fails, takes 15 s or is aborted
  */
 export async function postJson(
@@ -70,16 +68,16 @@ function postOnce(url: string, text: string, { agent, headers, signal }: PostOpt
       },
     });
     let timer: NodeJS.Timeout | undefined;
-    const giveUp = () => outgoing.destroy(new Error(`no answer from ${url} within ${HEADERS_LIMIT_MS} ms`));
-    // Not before: a call may wait for those before it on the same connection.
+    const giveUp = () => outgoing.destroy(new Error(`no response from ${url} within ${HEADERS_TIMEOUT_MS} ms`));
+    // Start the timeout only now, because the call may be queued behind others on the same connection.
     outgoing.once("socket", () => {
-      timer = setTimeout(giveUp, HEADERS_LIMIT_MS);
+      timer = setTimeout(giveUp, HEADERS_TIMEOUT_MS);
     });
     const abortRequest = () => outgoing.destroy(signal?.reason);
     signal?.addEventListener("abort", abortRequest, { once: true });
     outgoing.on("response", (response) => {
       clearTimeout(timer);
-      // By the answer from here on: when all of it has come, the request's socket has no one left to hear an error.
+      // From now on, abort through the response: once it is complete, the request's socket has no error listener.
       signal?.removeEventListener("abort", abortRequest);
       signal?.addEventListener("abort", () => response.destroy(signal.reason), { once: true });
       resolve(response);
@@ -95,18 +93,18 @@ function postOnce(url: string, text: string, { agent, headers, signal }: PostOpt
 /**
  * Reads a RecordIO stream of JSON until it ends; every record goes to `onRecord` in order.
  * @param maxRecordBytes largest record that is accepted; default 4 MB
- * @param silenceMs how long nothing may arrive; a function because the first record may tell
- * @throws Error when the stream breaks, is malformed or silent for too long
+ * @param idleTimeoutMs a function, because the first record may change the timeout
+ * @throws Error when the stream breaks, is malformed or is idle for too long
  */
 export async function readRecords(
   response: IncomingMessage,
   onRecord: (record: unknown) => void,
-  silenceMs: () => number,
+  idleTimeoutMs: () => number,
   maxRecordBytes?: number,
 ): Promise<void> {
   const decoder = new RecordDecoder(maxRecordBytes);
   const watch = () =>
-    setTimeout(() => response.destroy(new Error(`nothing arrived for ${silenceMs()} ms`)), silenceMs());
+    setTimeout(() => response.destroy(new Error(`no data for ${idleTimeoutMs()} ms`)), idleTimeoutMs());
   let timer = watch();
   try {
     for await (const chunk of response as AsyncIterable<Buffer>) {

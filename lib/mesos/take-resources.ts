@@ -5,7 +5,7 @@ export interface Taken {
   left: Resource[];
 }
 
-/** Resources anybody of the role may use: not set aside by a dynamic reservation, not revocable, not a volume or a special disk. */
+/** The resources of these roles that are not dynamically reserved, revocable, shared, a volume or a special disk. */
 export function plainResources(resources: readonly Resource[], acceptedRoles: ReadonlySet<string>): Resource[] {
   return resources.filter(
     (each) =>
@@ -19,18 +19,18 @@ export function plainResources(resources: readonly Resource[], acceptedRoles: Re
   );
 }
 
-/** Takes an amount of a scalar resource, resources of a role of one's own first; undefined when there is too little. */
+/** Takes an amount of a scalar resource, reserved resources first. Undefined if there is not enough. */
 export function takeScalar(resources: readonly Resource[], name: string, amount: number): Taken | undefined {
   const taken: Resource[] = [];
   const left: Resource[] = [];
   let missing = amount;
   for (const each of [...resources].sort(reservedFirst)) {
-    const there = each.name === name ? (each.scalar?.value ?? 0) : 0;
-    const used = Math.min(there, missing);
+    const available = each.name === name ? (each.scalar?.value ?? 0) : 0;
+    const used = Math.min(available, missing);
     missing = milli(missing - used);
     if (used > 0) taken.push({ ...each, scalar: { value: used } });
     if (used === 0) left.push(each);
-    else if (there > used) left.push({ ...each, scalar: { value: milli(there - used) } });
+    else if (available > used) left.push({ ...each, scalar: { value: milli(available - used) } });
   }
   return missing > 0 ? undefined : { taken, left };
 }
@@ -38,8 +38,8 @@ export function takeScalar(resources: readonly Resource[], name: string, amount:
 /**
  * Takes ports.
  * @param wanted a port, or 0 for any
- * @param random gives numbers from 0 to 1: dynamic ports are spread, so that one just given back is seldom used again
- * @returns the ports in the order wanted; undefined when one is not there
+ * @param random returns numbers from 0 to 1; random ports are unlikely to reuse one that was just released
+ * @returns the ports in the requested order; undefined if one is unavailable
  */
 export function takePorts(
   resources: readonly Resource[],
@@ -76,7 +76,7 @@ function anyPort(resources: readonly Resource[], random: () => number): number |
   return undefined;
 }
 
-/** One resource a role, as Mesos wants it. */
+/** Mesos requires one ports resource per role. */
 function joinPorts(taken: Resource[]): Resource[] {
   const byRole = new Map<string, Resource>();
   for (const each of taken) {
@@ -115,7 +115,7 @@ function reservedFirst(a: Resource, b: Resource): number {
   return Number(roleOf(a) === "*") - Number(roleOf(b) === "*");
 }
 
-/** Mesos counts in thousandths. */
+/** Mesos scalars have three decimal places. */
 function milli(value: number): number {
   return Math.round(value * 1000) / 1000;
 }

@@ -1,8 +1,8 @@
-/** The command that becomes whatever shell there is. */
+/** Runs bash, or sh if bash is missing. */
 export const anyShell = "if command -v bash >/dev/null; then exec bash; else exec sh; fi";
 
 /**
- * For a slave's shell: sets `container` to the Docker container of the task with the id in `task`, which Marathon labels
- * with it; to nothing where the task has none.
+ * Shell code for a slave: sets `container` to the Docker container of the task id in `task`, or to the empty string.
+ * Marathon labels containers with their task id.
  */
 export const findContainer = 'container=$(docker ps --quiet --filter "label=MESOS_TASK_ID=$task")';

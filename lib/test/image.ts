@@ -8,8 +8,8 @@ const run = promisify(execFile);
 const root = join(__dirname, "..", "..");
 
 /**
- * Builds an image of images/ or services/ under the tag `drover-test/<name>`, for tests; Docker's cache makes repeats cheap.
- * @param context the build context, where it is not the image's own folder
+ * Builds an image from images/ or services/ as `drover-test/<name>`. Docker's cache makes repeats cheap.
+ * @param context the build context. Default: the image's directory.
  * @returns the tag
  */
 export async function buildTestImage(name: string, context?: string): Promise<string> {
@@ -20,7 +20,7 @@ export async function buildTestImage(name: string, context?: string): Promise<st
   return tag;
 }
 
-/** Runs the docker CLI and returns what it prints. @throws Error with the CLI's own words */
+/** Runs the docker CLI and returns its stdout. @throws Error with the CLI's output */
 export async function docker(...args: string[]): Promise<string> {
   try {
     return (await run("docker", args, { maxBuffer: 16 * 1024 * 1024 })).stdout.trim();
@@ -30,23 +30,22 @@ export async function docker(...args: string[]): Promise<string> {
   }
 }
 
-/** A bridge network, and this computer's address as containers in it reach it. */
+/** A bridge network, and the host's address on it. */
 export interface TestNetwork {
   name: string;
   host: string;
 }
 
 /**
- * The tests' own network, made when it is missing. Docker gives it a hardware address of its own; the default bridge
- * may be without one, and then takes that of one container after the other, so that others lose their gateway for
- * half a minute whenever one comes or goes.
+ * The test network, created on demand. Unlike the default bridge, it always has a fixed MAC address. A bridge without
+ * one borrows a container's, so containers lose their gateway for 30 s whenever another starts or stops.
  */
 export async function testNetwork(): Promise<TestNetwork> {
   const name = "drover-test";
-  const ask = () => docker("network", "inspect", "--format", "{{(index .IPAM.Config 0).Gateway}}", name);
-  const host = await ask().catch(async () => {
+  const gateway = () => docker("network", "inspect", "--format", "{{(index .IPAM.Config 0).Gateway}}", name);
+  const host = await gateway().catch(async () => {
     await docker("network", "create", "--label", "drover.test=network", name);
-    return ask();
+    return gateway();
   });
   return { name, host };
 }

@@ -1,7 +1,7 @@
 import type { AddressInfo } from "node:net";
 import { connect, createServer, type Server, type Socket } from "node:net";
 
-/** A TCP way from one client to ZooKeeper that can be cut: open connections go silent, new ones stay unanswered. */
+/** A TCP proxy that simulates a partition: after `cut`, existing and new connections receive no data. */
 export class Link {
   private readonly sockets = new Set<Socket>();
   private isCut = false;
@@ -12,7 +12,7 @@ export class Link {
     private readonly host: string,
   ) {}
 
-  /** @param target `host:port` @param host address of this computer that the client reaches */
+  /** @param target `host:port` @param host the address to listen on */
   static async open(target: string, host: string): Promise<Link> {
     const [targetHost = "", port] = target.split(":");
     const server = createServer();

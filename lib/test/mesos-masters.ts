@@ -8,7 +8,7 @@ import { freePort } from "./port";
 const COUNT = 3;
 const QUORUM = 2;
 
-/** Three masters of this computer with one replicated registry, as a cluster has them: one may be lost. */
+/** Three local masters with a replicated registry, as in a cluster. Tolerates the loss of one. */
 export class MesosMasters {
   private readonly directory = mkdtempSync(join(tmpdir(), "mesos-masters-"));
   private readonly members = new Map<number, MesosMaster>();
@@ -18,9 +18,9 @@ export class MesosMasters {
     private readonly flags: Record<string, string>,
   ) {}
 
-  /** Starts them and waits until one leads. */
+  /** Starts the masters and waits for a leader. */
   static async start(zk: string, flags: Record<string, string> = {}): Promise<MesosMasters> {
-    // Long enough for a busy computer: a master that loses its session ends.
+    // Long enough for a loaded host: a master exits when it loses its session.
     const own = { MESOS_ZK: zk, MESOS_QUORUM: String(QUORUM), MESOS_ZK_SESSION_TIMEOUT: "5secs" };
     const masters = new MesosMasters(await mesosPrograms(), { ...own, ...flags });
     const ports = await Promise.all(Array.from({ length: COUNT }, freePort));
@@ -42,7 +42,7 @@ export class MesosMasters {
     return leaderOf([...this.members.values()], limitMs);
   }
 
-  /** What all of them said; to be shown when a test fails. */
+  /** The output of all masters, to print when a test fails. */
   logs(): string {
     return [...this.members.values()].map(({ output }) => output).join("");
   }
@@ -51,7 +51,7 @@ export class MesosMasters {
     await (await this.leader()).end("SIGKILL");
   }
 
-  /** Starts those that were killed again, each at its address, as a supervisor does. */
+  /** Restarts the killed masters on their old ports, as a supervisor would. */
   async restart(): Promise<void> {
     for (const [port, { hasEnded }] of this.members) if (hasEnded) await this.startMember(port);
   }

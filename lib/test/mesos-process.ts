@@ -6,9 +6,9 @@ import { freePort, portRange } from "./port";
 import { ServerProcess } from "./server-process";
 import { waitFor } from "./wait";
 
-/** A `mesos-master` of this computer. */
+/** A local `mesos-master` process. */
 export class MesosMaster extends ServerProcess {
-  /** Starts a master on 127.0.0.1, on a free port unless one is given, and waits until it answers. */
+  /** Starts a master on 127.0.0.1, by default on a free port, and waits until it is healthy. */
   static async start(programs: string, flags: Record<string, string>, givenPort?: number): Promise<MesosMaster> {
     const port = givenPort ?? (await freePort());
     const environment = {
@@ -47,13 +47,13 @@ export class MesosMaster extends ServerProcess {
     return (await this.json<Record<string, number>>("/metrics/snapshot"))[name];
   }
 
-  /** True when it leads and frameworks may subscribe. */
+  /** Whether it is the leader and accepts subscriptions. */
   async isReady(): Promise<boolean> {
     return (await this.metric("master/elected")) === 1 && (await this.metric("registrar/log/recovered")) === 1;
   }
 }
 
-/** The one of the masters that leads. */
+/** Waits for the leading master. */
 export function leaderOf(masters: MesosMaster[], limitMs = 15_000): Promise<MesosMaster> {
   return waitFor(
     "a leading master",
@@ -65,13 +65,13 @@ export function leaderOf(masters: MesosMaster[], limitMs = 15_000): Promise<Meso
   );
 }
 
-/** A `mesos-agent` of this computer, with a work directory that outlives its restarts. */
+/** A local `mesos-agent` process, with a work directory that survives restarts. */
 export class MesosAgent {
   readonly workDir = mkdtempSync(join(tmpdir(), "mesos-agent-work-"));
   private child: ServerProcess | undefined;
 
   private constructor(
-    /** The folder that it is started from. */
+    /** The directory of the Mesos binaries. */
     public programs: string,
     readonly port: number,
     /** The first of the ports that it offers to tasks. */
@@ -93,7 +93,7 @@ export class MesosAgent {
     return this.child?.pid ?? 0;
   }
 
-  /** What it has said since it was started last. */
+  /** The output since the last start. */
   get output(): string {
     return this.child?.output ?? "";
   }
@@ -110,7 +110,7 @@ export class MesosAgent {
       MESOS_LAUNCHER: "posix",
       MESOS_ISOLATION: "posix/cpu,posix/mem",
       MESOS_CONTAINERIZERS: "docker,mesos",
-      // Several agents share this computer's Docker: none may end what another has started.
+      // Several agents share the host's Docker and must not kill each other's containers.
       MESOS_DOCKER_KILL_ORPHANS: "false",
       MESOS_SYSTEMD_ENABLE_SUPPORT: "false",
       MESOS_SWITCH_USER: "false",
@@ -121,19 +121,19 @@ export class MesosAgent {
     };
     const child = new ServerProcess("the agent", this.port, [], flags, join(this.programs, "mesos-agent"));
     this.child = child;
-    // It looks at all containers first, and gives up when another test removes one meanwhile. A slave has systemd for that.
+    // Recovery fails if another test removes a container while the agent inspects it. Restart, as systemd would.
     child.onClose(() => {
       if (this.child === child && /Failed to perform recovery.*No such/i.test(child.output)) this.start(changes);
     });
   }
 
-  /** Sends a signal and waits for the end. @returns the exit status */
+  /** Sends a signal and waits for the exit. @returns the exit status */
   async end(signal: NodeJS.Signals): Promise<number | null> {
     await this.child?.end(signal);
     return this.child?.exitCode ?? null;
   }
 
-  /** Waits for the end. @returns the exit status, null when a signal ended it */
+  /** Waits for the exit. @returns the exit status, or null if killed by a signal */
   async ended(): Promise<number | null> {
     await this.child?.ended();
     return this.child?.exitCode ?? null;
@@ -154,22 +154,22 @@ export class MesosAgent {
     return { status: response.status, body: await response.text() };
   }
 
-  /** The process groups of the executors that it has started, ended ones too. */
+  /** The process groups of all executors that the agent started, including exited ones. */
   private executors(): number[] {
     return readdirSync(this.workDir, { recursive: true, encoding: "utf8" })
       .filter((file) => basename(file) === "forked.pid")
       .map((file) => Number(readFileSync(join(this.workDir, file), "utf8")));
   }
 
-  /** Kills the agent and what it runs, and forgets its files. */
+  /** Kills the agent and its tasks, and deletes its files. */
   async remove(): Promise<void> {
     await this.child?.end("SIGKILL");
-    // A task has a process group of its own.
+    // Each task has its own process group.
     for (const group of this.executors().flatMap((executor) => [executor, ...descendantsOf(executor)])) {
       try {
         process.kill(-group, "SIGKILL");
       } catch {
-        // It has ended by itself.
+        // Already exited.
       }
     }
     await this.removeContainers();
@@ -184,7 +184,7 @@ export class MesosAgent {
   }
 }
 
-/** Of a process that may end while it is looked at. */
+/** Tolerates processes that exit during the scan. */
 export function descendantsOf(pid: number): number[] {
   try {
     const threads = `/proc/${pid}/task`;

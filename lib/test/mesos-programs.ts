@@ -11,24 +11,24 @@ import { baseImage } from "../../cli/steps/base-image";
 const run = promisify(execFile);
 
 /**
- * The folder of `mesos-master`, `mesos-agent` and `libexec/`, as a slave has it: taken out of the image, which set-up
- * has made unless its sources have changed since. Kept in the cache.
+ * A cached directory with `mesos-master`, `mesos-agent` and `libexec/`, extracted from the Mesos image. Builds the
+ * image if it is out of date.
  */
 export async function mesosPrograms(): Promise<string> {
   const { mesos: image = "" } = await buildImages([mesos], baseImage, console.log);
   const folder = join(cacheDir, image.replace(/^.*:/, "mesos-"));
   if (existsSync(folder)) return folder;
-  const half = await mkdtemp(`${folder}-`);
+  const staging = await mkdtemp(`${folder}-`);
   const container = (await run("docker", ["create", image])).stdout.trim();
   try {
-    await run("docker", ["cp", `${container}:/usr/local/lib/mesos/.`, half]);
-    await rename(half, folder).catch((error: NodeJS.ErrnoException) => {
-      // Other tests were quicker.
+    await run("docker", ["cp", `${container}:/usr/local/lib/mesos/.`, staging]);
+    await rename(staging, folder).catch((error: NodeJS.ErrnoException) => {
+      // Another test extracted it first.
       if (error.code !== "ENOTEMPTY") throw error;
     });
   } finally {
     await run("docker", ["rm", container]);
-    await rm(half, { recursive: true, force: true });
+    await rm(staging, { recursive: true, force: true });
   }
   return folder;
 }

@@ -9,7 +9,7 @@ import type { ServerProcess } from "./server-process";
 import { waitFor } from "./wait";
 import { startZookeeper, type TestZookeeper } from "./zookeeper";
 
-/** For frameworks to run on: a real ZooKeeper, and Apache Mesos with a master and two agents, each a process of its own. */
+/** A cluster for framework tests: a real ZooKeeper, a Mesos master and two agents, each in its own process. */
 export class TestMesos {
   private readonly frameworks: ServerProcess[] = [];
 
@@ -19,13 +19,13 @@ export class TestMesos {
     readonly zookeeper: TestZookeeper,
     private master: MesosMaster,
     readonly agents: MesosAgent[],
-    /** A folder of the tests' own. */
+    /** A temporary directory for the tests. */
     readonly directory: string,
   ) {}
 
   /**
    * The agents are at 127.0.0.1 and 127.0.0.2, in the racks r1 and r2.
-   * @param name of the tests: containers with the label `drover.test=<name>` are removed in the end
+   * @param name the test suite; containers labelled `drover.test=<name>` are removed on teardown
    */
   static async start(name: string): Promise<TestMesos> {
     const directory = mkdtempSync(join(tmpdir(), `${name}-test-`));
@@ -52,35 +52,33 @@ export class TestMesos {
     return `zk://${this.zookeeper.server}/mesos`;
   }
 
-  /** Where the master answers. */
   get masterUrl(): string {
     return this.master.url;
   }
 
-  /** Takes care of a framework: its output is among the logs, and it ends with the rest. */
+  /** Registers a framework process, to include its output in the logs and kill it on teardown. */
   add(instance: ServerProcess): void {
     this.frameworks.push(instance);
   }
 
-  /** The tasks that the master knows of, ended ones too. */
+  /** All tasks that the master knows, including terminal ones. */
   async tasks(): Promise<{ id: string; state: string }[]> {
     return (await this.master.json<{ tasks: { id: string; state: string }[] }>("/tasks")).tasks;
   }
 
-  /** Kills the master, which may have ended without ZooKeeper, and starts another with the same registry. */
+  /** Kills the master, unless it already exited after losing ZooKeeper, and starts another on the same registry. */
   async replaceMaster(): Promise<void> {
     await this.master.end("SIGKILL");
     this.master = await startMaster(this.programs, this.zk, this.directory);
     await this.agentsAreActive();
   }
 
-  /** Waits until both agents are there. */
   async agentsAreActive(): Promise<void> {
     const count = async () => (await this.master.json<{ activated_slaves: number }>("/state")).activated_slaves;
     await waitFor("two agents", async () => (await count()) === this.agents.length, 30_000);
   }
 
-  /** What all of them said; to be shown when a test fails. */
+  /** The output of all processes, to print when a test fails. */
   logs(): string {
     return [...this.frameworks, ...this.agents, this.master].map(({ output }) => output).join("");
   }
@@ -104,7 +102,7 @@ function startMaster(programs: string, zk: string, directory: string): Promise<M
   });
 }
 
-/** Ended containers are kept by the agent for hours; those of tests are told by their label. */
+/** The agent keeps exited containers for hours, so remove them by their test label. */
 async function removeTaskContainers(name: string): Promise<void> {
   const run = promisify(execFile);
   const filters = [`label=drover.test=${name}`, "name=mesos-"].flatMap((filter) => ["--filter", filter]);

@@ -1,9 +1,9 @@
 import { createServer, type Server } from "node:net";
 
-/** Below the ports that the kernel gives to outgoing connections. */
+/** Below the kernel's ephemeral port range. */
 const [firstBlock, blocks, blockSize] = [20_000, 120, 100];
 
-/** Listens on a port of 127.0.0.1; undefined when somebody else does. */
+/** Listens on a port of 127.0.0.1; undefined if it is in use. */
 function listen(port: number): Promise<Server | undefined> {
   const server = createServer();
   return new Promise((resolve) => {
@@ -12,7 +12,7 @@ function listen(port: number): Promise<Server | undefined> {
   });
 }
 
-/** The first port of a block that is this process's alone: it holds that one for as long as it lives. */
+/** Reserves a block of ports by listening on its first port until the process exits. Returns that port. */
 async function takeBlock(): Promise<number> {
   const start = Math.floor(Math.random() * blocks);
   for (let tried = 0; tried < blocks; tried++) {
@@ -25,7 +25,7 @@ async function takeBlock(): Promise<number> {
   throw new Error(`no ports are left from ${firstBlock} on: too many tests run at once`);
 }
 
-/** First and last of the ports for the tasks of an agent, which no other test on this computer has. */
+/** Reserves a port range for an agent's tasks. */
 export async function portRange(): Promise<[first: number, last: number]> {
   const held = await takeBlock();
   return [held + 1, held + blockSize - 1];
@@ -33,7 +33,7 @@ export async function portRange(): Promise<[first: number, last: number]> {
 
 let left: number[] = [];
 
-/** A port that nobody listens on, and that no other test on this computer is given. */
+/** Returns an unused port that no other test on this host will get. */
 export async function freePort(): Promise<number> {
   for (;;) {
     if (left.length === 0) {

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
 
-/** A connection to this computer that lasts for one test at most. @param from any address of 127.0.0.0/8 */
+/** A loopback connection that is closed when the test ends. @param from a source address in 127.0.0.0/8 */
 export async function rawClient(port: number, from: string, sent: string | Buffer = ""): Promise<Socket> {
   const socket = connect({ host: "127.0.0.1", port, localAddress: from }).on("error", () => {});
   onTestFinished(() => void socket.destroy());
@@ -11,9 +11,9 @@ export async function rawClient(port: number, from: string, sent: string | Buffe
   return socket;
 }
 
-/** Sends a byte every 50 ms, and resolves when the other side has had enough of it. */
+/** Sends a byte every 50 ms until the peer closes the connection. */
 export async function trickle(socket: Socket): Promise<void> {
-  const drops = setInterval(() => socket.write("a"), 50);
+  const timer = setInterval(() => socket.write("a"), 50);
   await new Promise((resolve) => socket.resume().once("close", resolve));
-  clearInterval(drops);
+  clearInterval(timer);
 }

@@ -14,14 +14,14 @@ type Def = z.core.$ZodTypeDef & {
   getter?: () => z.ZodType;
 };
 
-/** What means something to a path, a pattern, a shell, a configuration file or JavaScript. */
+/** Text with special meaning in a path, a pattern, a shell, a configuration file or JavaScript. */
 export const oddText: fc.Arbitrary<string> = fc.constantFrom(
   ...`\0\n\r\t "'\\%$#;,*?([{}/.:=&@-\u007f\u0085\u2028\ufffeé💥`,
   ...["", "..", "../..", "__proto__", "constructor", "%00", "%h", "$(id)", "`id`", "(a+)+$", "-1", "1e3", "no"],
   ...["a".repeat(64), "9".repeat(300), "/a".repeat(200)],
 );
 
-/** A text with something odd in it, or in the place of its end. */
+/** Inserts {@link oddText} into a text, and sometimes truncates the rest. */
 export function spoiled(text: fc.Arbitrary<string>): fc.Arbitrary<string> {
   return fc.tuple(text, oddText, fc.nat(), fc.boolean()).map(([whole, odd, place, keepsEnd]) => {
     const at = place % (whole.length + 1);
@@ -29,8 +29,8 @@ export function spoiled(text: fc.Arbitrary<string>): fc.Arbitrary<string> {
   });
 }
 
-/** What nobody should send where something else belongs. */
-const nonsense: fc.Arbitrary<unknown> = fc.oneof(
+/** Values of an unexpected type or size. */
+const invalidValue: fc.Arbitrary<unknown> = fc.oneof(
   fc.constantFrom<unknown>(
     null,
     true,
@@ -58,43 +58,43 @@ function nested(depth: number): unknown {
 }
 
 /**
- * Values after a schema, each with some parts that break it: of wrong types, huge, deep, missing, unknown.
+ * Values that mostly follow a schema, with some parts mistyped, huge, deeply nested, missing or unknown.
  * @param depth how far recursive schemas are followed
  */
 export function nearly(schema: z.ZodType, depth = 6): fc.Arbitrary<unknown> {
-  const fitting = depth > 0 ? following(schema._zod.def as Def, depth) : nonsense;
-  return fc.oneof({ arbitrary: fitting, weight: 9 }, { arbitrary: nonsense, weight: 1 });
+  const conforming = depth > 0 ? conformingTo(schema._zod.def as Def, depth) : invalidValue;
+  return fc.oneof({ arbitrary: conforming, weight: 9 }, { arbitrary: invalidValue, weight: 1 });
 }
 
 type Path = readonly (string | number)[];
 
 /**
- * An example that is right, with up to two places of its schema set to something else. Unlike {@link nearly} this mostly
- * gets past the schema, to the rules and to what is done with the value.
+ * A valid example with up to two fields mutated. Unlike {@link nearly}, these usually pass the schema and so exercise
+ * the validation rules and the code behind them.
  */
 export function changed(schema: z.ZodType, ...examples: unknown[]): fc.Arbitrary<unknown> {
-  const all = places(schema, []).map(([path, part]) => ({ path, value: nearly(part, 2) }));
+  const all = fieldPaths(schema, []).map(([path, part]) => ({ path, value: nearly(part, 2) }));
   const from = (example: unknown) => {
     const changes = all.flatMap(({ path, value }) => {
-      // Far from what the example has, required neighbours would be missing.
+      // Skip fields far from the example's, whose required siblings would be missing.
       if (valueAt(example, path.slice(0, -2)) === undefined) return [];
-      const was = valueAt(example, path);
-      const next = typeof was === "string" ? fc.oneof(value, spoiled(fc.constant(was))) : value;
-      return { arbitrary: next.map((made) => ({ path, made })), weight: was === undefined ? 1 : 3 };
+      const original = valueAt(example, path);
+      const next = typeof original === "string" ? fc.oneof(value, spoiled(fc.constant(original))) : value;
+      return { arbitrary: next.map((replacement) => ({ path, replacement })), weight: original === undefined ? 1 : 3 };
     });
     return fc
       .array(fc.oneof(...changes), { maxLength: 2 })
-      .map((some) => some.reduce((whole, { path, made }) => withValue(whole, path, made), example));
+      .map((some) => some.reduce((whole, { path, replacement }) => withValue(whole, path, replacement), example));
   };
   return fc.oneof(...examples.map(from));
 }
 
 /** Lists are followed at their first item, records at the key `a`. */
-function places(schema: z.ZodType, path: Path): [Path, z.ZodType][] {
+function fieldPaths(schema: z.ZodType, path: Path): [Path, z.ZodType][] {
   const def = schema._zod.def as Def;
   const inner = def.innerType ?? def.in ?? def.getter?.();
   const same = inner ? [inner] : def.options;
-  if (same) return same.flatMap((each) => places(each, path));
+  if (same) return same.flatMap((each) => fieldPaths(each, path));
   const parts: [string | number, z.ZodType | undefined][] = [
     ...Object.entries(def.shape ?? {}),
     ...(def.items ?? [def.element]).entries(),
@@ -102,7 +102,7 @@ function places(schema: z.ZodType, path: Path): [Path, z.ZodType][] {
   ];
   return [
     [path, schema],
-    ...parts.flatMap(([key, part]) => (part && path.length < 6 ? places(part, [...path, key]) : [])),
+    ...parts.flatMap(([key, part]) => (part && path.length < 6 ? fieldPaths(part, [...path, key]) : [])),
   ];
 }
 
@@ -115,9 +115,9 @@ function withValue(whole: unknown, [key, ...rest]: Path, value: unknown): unknow
   return { ...(typeof whole === "object" && whole), ...part };
 }
 
-function following(def: Def, depth: number): fc.Arbitrary<unknown> {
+function conformingTo(def: Def, depth: number): fc.Arbitrary<unknown> {
   const inner = def.innerType ?? def.in ?? (def.type === "lazy" ? def.getter?.() : undefined);
-  if (inner) return following(inner._zod.def as Def, depth - (def.type === "lazy" ? 1 : 0));
+  if (inner) return conformingTo(inner._zod.def as Def, depth - (def.type === "lazy" ? 1 : 0));
   switch (def.type) {
     case "object": {
       const fields = Object.entries(def.shape ?? {}).map(([name, field]) => [name, nearly(field, depth - 1)]);
@@ -125,15 +125,15 @@ function following(def: Def, depth: number): fc.Arbitrary<unknown> {
         requiredKeys: [],
       });
       return fc
-        .tuple(known, fc.dictionary(fc.constantFrom("unknown", "id "), nonsense, { maxKeys: 1 }))
+        .tuple(known, fc.dictionary(fc.constantFrom("unknown", "id "), invalidValue, { maxKeys: 1 }))
         .map(([object, more]) => ({ ...object, ...more }));
     }
     case "array":
-      return def.element ? fc.array(nearly(def.element, depth - 1), { maxLength: 3 }) : nonsense;
+      return def.element ? fc.array(nearly(def.element, depth - 1), { maxLength: 3 }) : invalidValue;
     case "tuple":
       return fc.tuple(...(def.items ?? []).map((item) => nearly(item, depth - 1)));
     case "record":
-      return def.valueType ? fc.dictionary(fc.string(), nearly(def.valueType, depth - 1), { maxKeys: 3 }) : nonsense;
+      return def.valueType ? fc.dictionary(fc.string(), nearly(def.valueType, depth - 1), { maxKeys: 3 }) : invalidValue;
     case "union":
       return fc.oneof(...(def.options ?? []).map((option) => nearly(option, depth - 1)));
     case "enum":
@@ -147,6 +147,6 @@ function following(def: Def, depth: number): fc.Arbitrary<unknown> {
     case "boolean":
       return fc.boolean();
     default:
-      return nonsense;
+      return invalidValue;
   }
 }

@@ -1,15 +1,15 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { waitFor } from "./wait";
 
-/** A server of ours in a process of its own, as it runs in production, at 127.0.0.1; it dies with the tests. */
+/** A server on 127.0.0.1 in its own process, as in production. It is killed when the tests exit. */
 export class ServerProcess {
   output = "";
   private readonly child: ChildProcess;
 
   /**
-   * @param name of what runs, for errors
-   * @param args of the command line; for node: a file, after options of its own and before the program's
-   * @param program node unless it is given
+   * @param name names the server in errors
+   * @param args the command-line arguments
+   * @param program the executable. Default: node.
    */
   constructor(
     private readonly name: string,
@@ -29,7 +29,7 @@ export class ServerProcess {
     this.child.once("exit", () => process.removeListener("exit", killNow));
   }
 
-  /** Calls back when it has ended, and all its output is here. */
+  /** Calls back once the process has exited and all its output is collected. */
   onClose(then: () => void): void {
     this.child.once("close", then);
   }
@@ -50,17 +50,17 @@ export class ServerProcess {
     return this.child.exitCode;
   }
 
-  /** Sends a signal and waits for the end. */
+  /** Sends a signal and waits for the exit. */
   async end(signal: NodeJS.Signals): Promise<void> {
     this.child.kill(signal);
     await this.ended();
   }
 
   async ended(limitMs = 30_000): Promise<void> {
-    await waitFor(`the end of ${this.name} on port ${this.port}`, () => this.hasEnded, limitMs);
+    await waitFor(`${this.name} on port ${this.port} to exit`, () => this.hasEnded, limitMs);
   }
 
-  /** Stops the process where it stands, as a machine that hangs. */
+  /** Suspends the process to simulate a hung machine. */
   freeze(): void {
     this.child.kill("SIGSTOP");
   }

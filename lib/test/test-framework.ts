@@ -3,7 +3,7 @@ import { SchedulerDriver } from "../mesos/scheduler";
 import type { Event, FrameworkInfo, Offer, Resource, TaskInfo, TaskStatus } from "../mesos/types";
 import { waitFor } from "./wait";
 
-/** A framework that keeps what it hears and acknowledges updates unless told not to. */
+/** A framework that records its events and, by default, acknowledges updates. */
 export class TestFramework {
   readonly events: Event[] = [];
   readonly driver: SchedulerDriver;
@@ -29,31 +29,31 @@ export class TestFramework {
     this.driver.start();
   }
 
-  /** The first event of a type that fits, from the given position on. */
+  /** Waits for the first matching event at or after the index `from`. */
   event<Type extends Event["type"]>(
     type: Type,
-    fits: (event: Extract<Event, { type: Type }>) => boolean = () => true,
+    matches: (event: Extract<Event, { type: Type }>) => boolean = () => true,
     from = 0,
     limitMs = 10_000,
   ): Promise<Extract<Event, { type: Type }>> {
     const isWanted = (event: Event): event is Extract<Event, { type: Type }> =>
-      event.type === type && fits(event as Extract<Event, { type: Type }>);
+      event.type === type && matches(event as Extract<Event, { type: Type }>);
     return waitFor(`the event ${type}`, () => this.events.slice(from).find(isWanted), limitMs);
   }
 
-  async offer(fits: (offer: Offer) => boolean = () => true, from = 0): Promise<Offer> {
-    const event = await this.event("OFFERS", ({ offers }) => offers.offers.some(fits), from, 30_000);
-    const offer = event.offers.offers.find(fits);
+  async offer(matches: (offer: Offer) => boolean = () => true, from = 0): Promise<Offer> {
+    const event = await this.event("OFFERS", ({ offers }) => offers.offers.some(matches), from, 30_000);
+    const offer = event.offers.offers.find(matches);
     if (!offer) {
-      throw new Error("the event has lost its offer");
+      throw new Error("the event has no matching offer");
     }
     return offer;
   }
 
   async status(taskId: string, state: string, from = 0, limitMs = 10_000): Promise<TaskStatus> {
-    const fits = ({ update }: Extract<Event, { type: "UPDATE" }>) =>
+    const matches = ({ update }: Extract<Event, { type: "UPDATE" }>) =>
       update.status.task_id.value === taskId && update.status.state === state;
-    return (await this.event("UPDATE", fits, from, limitMs)).update.status;
+    return (await this.event("UPDATE", matches, from, limitMs)).update.status;
   }
 
   async launch(offer: Offer, ...tasks: TaskInfo[]): Promise<void> {

@@ -1,35 +1,31 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { poll } from "../poll";
 
 /**
- * Asks again every `pollMs` until the answer is neither undefined nor false, and returns it; an error counts as not yet.
- * @throws Error that names `what` after `limitMs`, with the last error as its cause
+ * Polls until `check` returns something other than undefined or false. Errors are retried.
+ * @throws Error on timeout, with the last error as its cause
  */
 export async function waitFor<T>(
   what: string,
-  ask: () => T | undefined | false | Promise<T | undefined | false>,
-  limitMs = 30_000,
-  pollMs = 50,
+  check: () => T | undefined | false | Promise<T | undefined | false>,
+  timeoutMs = 30_000,
+  intervalMs = 50,
 ): Promise<T> {
-  const deadline = Date.now() + limitMs;
   let cause: unknown;
-  for (;;) {
+  const attempt = async () => {
     try {
-      const answer = await ask();
-      if (answer !== undefined && answer !== false) {
-        return answer;
-      }
+      return await check();
     } catch (error) {
       cause = error;
+      return undefined;
     }
-    if (Date.now() > deadline) {
-      throw new Error(`waited ${limitMs} ms in vain for ${what}`, { cause });
-    }
-    await sleep(pollMs);
-  }
+  };
+  const result = await poll<T>(attempt, { timeoutMs, intervalMs });
+  if (result === undefined) throw new Error(`timed out after ${timeoutMs} ms waiting for ${what}`, { cause });
+  return result;
 }
 
-/** Waits until a URL answers with a status. Each try has a limit: one at a port that Docker has just published may never end. */
-export async function waitForStatus(url: string, status: number, limitMs = 30_000): Promise<void> {
-  const ask = async () => (await fetch(url, { signal: AbortSignal.timeout(2_000) })).status === status;
-  await waitFor(`${status} from ${url}`, ask, limitMs);
+/** Waits until a URL returns a status. Each request has a timeout, because a newly published Docker port can hang. */
+export async function waitForStatus(url: string, status: number, timeoutMs = 30_000): Promise<void> {
+  const check = async () => (await fetch(url, { signal: AbortSignal.timeout(2_000) })).status === status;
+  await waitFor(`${status} from ${url}`, check, timeoutMs);
 }

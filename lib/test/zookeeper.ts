@@ -14,13 +14,13 @@ const SETTINGS = {
   ZK_SERVER_HEAP: 128,
 };
 
-/** A real ZooKeeper server for tests, in a container on this computer's network, on a random port of 127.0.0.1. */
+/** A real ZooKeeper server in a host-network container, on a free port of 127.0.0.1. */
 export interface TestZookeeper {
   /** `127.0.0.1:port`, the same after a restart. */
   server: string;
   /** A new client session; the caller closes it. */
   client(options?: Partial<ZookeeperOptions>): Promise<ZookeeperClient>;
-  /** Freezes the server: connections stay open and silent. */
+  /** Freezes the server: connections stay open but get no responses. */
   pause(): Promise<void>;
   resume(): Promise<void>;
   /** Kills the server; its data stays for {@link start}. */
@@ -31,13 +31,13 @@ export interface TestZookeeper {
 
 /**
  * Starts a server with ticks of 200 ms, so that sessions may be as short as 400 ms.
- * @param room names the tests, in the container's label `drover.test`
+ * @param suite the value of the container's `drover.test` label
  */
-export async function startZookeeper(room: string): Promise<TestZookeeper> {
+export async function startZookeeper(suite: string): Promise<TestZookeeper> {
   await buildImage();
   const port = await freePort();
   const { stdout } = await run("docker", [
-    ...["run", "--detach", "--label", `drover.test=${room}`, "--network", "host"],
+    ...["run", "--detach", "--label", `drover.test=${suite}`, "--network", "host"],
     ...["--env", `ZOO_SERVERS=server.1=127.0.0.1:2888:3888;127.0.0.1:${port}`],
     ...Object.entries(SETTINGS).flatMap(([name, value]) => ["--env", `${name}=${value}`]),
     TAG,

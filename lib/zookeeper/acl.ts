@@ -4,12 +4,12 @@ import { type Credentials, pairOf } from "../credentials";
 
 const everybody = new Id("world", "anyone");
 
-/** What is put on every new node: open without credentials; with digest credentials it is its creator's alone. */
+/** The ACL of new nodes: creator only with digest credentials, otherwise open. */
 export function nodeAcl(hasCredentials: boolean): ACL[] {
   return [new ACL(Permission.ALL, hasCredentials ? new Id("auth", "") : everybody)];
 }
 
-/** All rights for the owners. @param isPublic everybody else may read */
+/** Grants all permissions to the owners. @param isPublic also grants read access to everyone */
 export function ownersAcl(owners: readonly Credentials[], isPublic: boolean): ACL[] {
   const idOf = (owner: Credentials) =>
     new Id("digest", `${owner.user}:${createHash("sha1").update(pairOf(owner)).digest("base64")}`);

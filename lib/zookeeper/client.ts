@@ -10,28 +10,26 @@ export interface ZookeeperOptions {
   credentials?: readonly Credentials[];
   /** Default 10000. Servers clamp it to 2…20 of their ticks. */
   sessionTimeoutMs?: number;
-  /** Limit of the first connection and of every operation; default: the session timeout. */
+  /** The timeout of the first connection and of each operation. Default: the session timeout. */
   operationTimeoutMs?: number;
 }
 
 export interface CreateOptions {
   ephemeral?: boolean;
-  /** The server appends a number of 10 digits that grows with every child of the parent. */
+  /** The server appends a 10-digit sequence number, which increases per parent. */
   sequential?: boolean;
 }
 
-/** One step of {@link ZookeeperClient.multi}; without `version` any version fits. */
+/** One step of {@link ZookeeperClient.multi}. Without `version`, any version matches. */
 export type MultiOperation =
   | ({ type: "create"; path: string; data?: Buffer } & CreateOptions)
   | { type: "set"; path: string; data: Buffer; version?: number }
   | { type: "check"; path: string; version?: number }
   | { type: "remove"; path: string; version?: number };
 
-/** What a node holds. */
 export interface NodeContent {
   data: Buffer;
   version: number;
-  /** True when it belongs to a session and goes with it. */
   ephemeral: boolean;
 }
 
@@ -42,27 +40,27 @@ const ANY_VERSION = -1;
 const RETRY_MS = 500;
 
 /**
- * ZooKeeper with promises: one client is one session. Every operation waits for the connection and for its answer, both
- * within the operation limit, and fails with a {@link ZookeeperError}. A failed write may still have happened when the
- * code is CONNECTION_LOSS or OPERATION_TIMEOUT.
+ * A promise-based ZooKeeper client for one session. Each operation waits for a connection and then for the response,
+ * each within the operation timeout, and fails with a {@link ZookeeperError}. A write that failed with CONNECTION_LOSS
+ * or OPERATION_TIMEOUT may still have been applied.
  */
 export class ZookeeperClient {
   private readonly session: Session;
-  private readonly limitMs: number;
+  private readonly operationTimeoutMs: number;
   private readonly hasCredentials: boolean;
 
   private constructor(options: ZookeeperOptions) {
     const timeoutMs = options.sessionTimeoutMs ?? 10_000;
-    this.limitMs = options.operationTimeoutMs ?? timeoutMs;
+    this.operationTimeoutMs = options.operationTimeoutMs ?? timeoutMs;
     this.hasCredentials = options.credentials !== undefined;
     this.session = new Session(options.servers, timeoutMs, options.credentials);
   }
 
-  /** Opens a session. @throws ZookeeperError when no server accepts it within the operation limit */
+  /** Opens a session. @throws ZookeeperError if no server accepts it within the operation timeout */
   static async connect(options: ZookeeperOptions): Promise<ZookeeperClient> {
     const client = new ZookeeperClient(options);
     try {
-      await client.session.connected("connect", "/", client.limitMs);
+      await client.session.connected("connect", "/", client.operationTimeoutMs);
       return client;
     } catch (error) {
       await client.close();
@@ -74,17 +72,17 @@ export class ZookeeperClient {
     return this.session.state;
   }
 
-  /** What the servers granted, in milliseconds, once connected; they clamp what was asked for. */
+  /** The negotiated session timeout, once connected. */
   get sessionTimeoutMs(): number {
     return this.session.client.getSessionTimeout();
   }
 
-  /** Calls back on every change of state; returns what ends that. */
+  /** Calls back on every state change. Returns a function that unsubscribes. */
   onState(listener: (state: SessionState) => void): () => void {
     return this.session.onState(listener);
   }
 
-  /** Ends the session; its ephemeral nodes go at once. */
+  /** Closes the session, which deletes its ephemeral nodes immediately. */
   close(): Promise<void> {
     return this.session.close();
   }
@@ -96,12 +94,12 @@ export class ZookeeperClient {
     );
   }
 
-  /** Creates the persistent node and its ancestors where they are missing. */
+  /** Creates a persistent node and any missing ancestors. */
   async mkdirp(path: string): Promise<void> {
     const segments = path.split("/").filter((segment) => segment !== "");
     for (let depth = 1; depth <= segments.length; depth++) {
       const ancestor = `/${segments.slice(0, depth).join("/")}`;
-      // Asking first: below a path of somebody else's, creating may be forbidden although the node is there.
+      // Check first: under another user's path, create may be denied even though the node exists.
       if (!(await this.exists(ancestor))) {
         await this.create(ancestor).catch((error: unknown) => {
           if (!isZookeeperError(error, "NODE_EXISTS")) {
@@ -138,7 +136,7 @@ export class ZookeeperClient {
     );
   }
 
-  /** Says anew who may do what with a node. */
+  /** Replaces a node's ACL. */
   setAcl(path: string, acl: ACL[]): Promise<void> {
     return this.run("setAcl", path, (done: Done<void>) =>
       this.session.client.setACL(path, acl, (error) => done(error, undefined)),
@@ -158,7 +156,7 @@ export class ZookeeperClient {
     );
   }
 
-  /** All or nothing. @throws ZookeeperError with the code of the step that failed */
+  /** Runs the operations atomically. @throws ZookeeperError with the code of the step that failed */
   multi(operations: MultiOperation[]): Promise<void> {
     return this.run("multi", operations.map((operation) => operation.path).join(" "), (done: Done<void>) => {
       const transaction = this.session.client.transaction();
@@ -171,7 +169,7 @@ export class ZookeeperClient {
 
   /**
    * Calls back with the children now and after every change, also after changes missed while disconnected; a missing
-   * node has no children. Ends with the session or with the returned function.
+   * node has no children. Stops when the session ends or the returned function is called.
    */
   watchChildren(path: string, listener: (children: string[]) => void): () => void {
     let stopped = false;
@@ -198,10 +196,10 @@ export class ZookeeperClient {
         void run();
       }
     };
-    const isOver = () => stopped || this.state === "expired" || this.state === "closed";
+    const isStopped = () => stopped || this.state === "expired" || this.state === "closed";
     const run = async () => {
       reading = true;
-      while (stale && !isOver()) {
+      while (stale && !isStopped()) {
         stale = false;
         await read().catch(async () => {
           stale = true;
@@ -231,7 +229,7 @@ export class ZookeeperClient {
         transaction.remove(step.path);
         break;
     }
-    // Given to the library's methods, version 0 would mean any version.
+    // The library's methods treat version 0 as "any version", so set it directly.
     const added = (transaction as unknown as { ops: { version: number }[] }).ops.at(-1);
     if (added) {
       added.version = step.version ?? ANY_VERSION;
@@ -239,12 +237,12 @@ export class ZookeeperClient {
   }
 
   private async run<T>(operation: string, path: string, start: (done: Done<T>) => void): Promise<T> {
-    await this.session.connected(operation, path, this.limitMs);
+    await this.session.connected(operation, path, this.operationTimeoutMs);
     return new Promise<T>((resolve, reject) => {
       const sentMs = Date.now();
       const timer = setTimeout(() => {
-        reject(new ZookeeperError("OPERATION_TIMEOUT", path, operation, `no answer within ${this.limitMs} ms`));
-      }, this.limitMs);
+        reject(new ZookeeperError("OPERATION_TIMEOUT", path, operation, `no response within ${this.operationTimeoutMs} ms`));
+      }, this.operationTimeoutMs);
       start((error, value) => {
         clearTimeout(timer);
         if (error) {

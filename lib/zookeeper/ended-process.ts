@@ -1,44 +1,42 @@
-import { Agent, get } from "node:http";
+import { Agent } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
+import { sendRequest } from "../http/client";
 
 const pollMs = 500;
-const silenceMs = 5_000;
+const timeoutMs = 5_000;
 
-/** A process that leaves in order still writes for up to a second after it has closed its port. */
-const leavingMs = 1_500;
+/** During a graceful shutdown, a process may still write for up to a second after closing its port. */
+const shutdownGraceMs = 1_500;
 
 /**
- * Calls back once a server that has answered from here refuses connections for a while: its machine is there, so its
- * process has ended. A machine that is silent says nothing of the kind. Returns what ends the watch.
+ * Calls back when a server that responded earlier keeps refusing connections: its machine is up, so the process has
+ * exited. A timeout proves nothing. Returns a function that stops watching.
  * @param address `host:port`
  */
-export function watchForEnd(address: string, onEnd: () => void): () => void {
+export function watchForEnd(address: string, onExit: () => void): () => void {
   const agent = new Agent({ keepAlive: true });
-  let isOver = false;
+  let isStopped = false;
   const watch = async () => {
-    /** When it was last there, since it has answered once. */
-    let thereMs = Number.POSITIVE_INFINITY;
-    while (!isOver) {
-      const answer = await ask(address, agent);
-      if (answer === "answered" || (answer === "silent" && thereMs < Date.now())) thereMs = Date.now();
-      else if (answer === "refused" && Date.now() - thereMs > leavingMs) break;
+    /** When the process may last have been alive. Infinite until its first response. */
+    let aliveAtMs = Number.POSITIVE_INFINITY;
+    while (!isStopped) {
+      const result = await ping(address, agent);
+      if (result === "responded" || (result === "unknown" && aliveAtMs < Date.now())) aliveAtMs = Date.now();
+      else if (result === "refused" && Date.now() - aliveAtMs > shutdownGraceMs) break;
       await delay(pollMs, undefined, { ref: false });
     }
     agent.destroy();
-    if (!isOver) onEnd();
+    if (!isStopped) onExit();
   };
   void watch();
   return () => {
-    isOver = true;
+    isStopped = true;
   };
 }
 
-function ask(address: string, agent: Agent): Promise<"answered" | "refused" | "silent"> {
-  return new Promise((resolve) => {
-    const request = get(`http://${address}/ping`, { agent, timeout: silenceMs }, (response) => {
-      response.resume().once("close", () => resolve("answered"));
-    });
-    request.once("timeout", () => request.destroy(new Error("silent")));
-    request.on("error", ({ code }: NodeJS.ErrnoException) => resolve(code === "ECONNREFUSED" ? "refused" : "silent"));
-  });
+function ping(address: string, agent: Agent): Promise<"responded" | "refused" | "unknown"> {
+  return sendRequest(`http://${address}/ping`, { agent, timeoutMs }).then(
+    () => "responded",
+    ({ code }: NodeJS.ErrnoException) => (code === "ECONNREFUSED" ? "refused" : "unknown"),
+  );
 }

@@ -24,7 +24,7 @@ const CODES = [
   "SESSION_EXPIRED",
 ] as const;
 
-/** A failed ZooKeeper operation; `code` says why, `path` where. */
+/** A failed ZooKeeper operation. */
 export class ZookeeperError extends Error {
   constructor(
     readonly code: ZookeeperErrorCode,
@@ -37,7 +37,7 @@ export class ZookeeperError extends Error {
   }
 }
 
-/** Translates what the client library reports. */
+/** Converts an error from the client library. */
 export function toZookeeperError(error: unknown, operation: string, path: string): ZookeeperError {
   const number = (error as { code?: unknown }).code;
   const code = CODES.find((name) => Exception[name] === number);

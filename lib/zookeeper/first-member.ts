@@ -20,8 +20,8 @@ export function membersInOrder(children: string[], isMember: (name: string) => b
 }
 
 /**
- * Calls back with the member of the lowest number now and whenever another takes its place; undefined when there is
- * none. Ends with the session or with the returned function.
+ * Calls back with the lowest-numbered member, or undefined, now and whenever it changes. Stops when the session ends or
+ * the returned function is called.
  */
 export function watchFirstMember(
   client: ZookeeperClient,
@@ -35,10 +35,10 @@ export function watchFirstMember(
     newest += 1;
     void follow(newest, membersInOrder(children, isMember));
   });
-  const follow = async (turn: number, names: string[]) => {
-    const isOver = () => turn !== newest || client.state === "expired" || client.state === "closed";
-    const first = await firstReadable(client, path, names, isOver);
-    if (!isOver() && first?.name !== last) {
+  const follow = async (generation: number, names: string[]) => {
+    const isObsolete = () => generation !== newest || client.state === "expired" || client.state === "closed";
+    const first = await firstReadable(client, path, names, isObsolete);
+    if (!isObsolete() && first?.name !== last) {
       last = first?.name;
       listener(first);
     }
@@ -49,15 +49,15 @@ export function watchFirstMember(
   };
 }
 
-/** The first of the nodes that is still there; undefined when none is or nobody waits for it any more. */
+/** The first of the nodes that still exists; undefined if none does or the result is no longer needed. */
 async function firstReadable(
   client: ZookeeperClient,
   path: string,
   names: string[],
-  isOver: () => boolean,
+  isObsolete: () => boolean,
 ): Promise<Member | undefined> {
   for (const name of names) {
-    while (!isOver()) {
+    while (!isObsolete()) {
       try {
         return { name, data: (await client.get(`${path}/${name}`)).data };
       } catch (error) {

@@ -1,7 +1,7 @@
 import type { ZookeeperClient } from "./client";
 import { type Member, membersInOrder, watchFirstMember } from "./first-member";
 
-/** Processes that announce themselves by ephemeral sequential nodes `<prefix><10 digits>` below one path. */
+/** Group membership through ephemeral sequential nodes, `<prefix><10 digits>`, under one path. */
 export class Group {
   constructor(
     private readonly client: ZookeeperClient,
@@ -19,17 +19,16 @@ export class Group {
     return created.slice(created.lastIndexOf("/") + 1);
   }
 
-  /** Calls back with the members' names, lowest number first, now and after every change; returns what ends that. */
+  /**
+   * Calls back with the members' names in sequence order, now and on every change. Returns a function that stops it.
+   */
   watchMembers(listener: (names: string[]) => void): () => void {
     return this.client.watchChildren(this.path, (children) =>
       listener(membersInOrder(children, (name) => name.startsWith(this.prefix))),
     );
   }
 
-  /**
-   * Calls back with the member of the lowest number now and whenever another takes its place; undefined when there is
-   * none. Returns what ends that.
-   */
+  /** See {@link watchFirstMember}. */
   watchLeader(listener: (leader: Member | undefined) => void): () => void {
     return watchFirstMember(this.client, this.path, (name) => name.startsWith(this.prefix), listener);
   }

@@ -5,11 +5,11 @@ import { isZookeeperError } from "./errors";
 import { type Member, watchFirstMember } from "./first-member";
 
 export interface LeaderLatchListener {
-  /** This process leads now. */
+  /** This process became the leader. */
   onElected(): void;
-  /** It led and does no more: the session is lost or its node was removed. Curator's users end the process here. */
+  /** This process lost the leadership: its session expired or its node was removed. Callers usually exit. */
   onDeposed(): void;
-  /** `address` is what the leader wrote (host:port), also when it is this process; undefined while nobody leads. */
+  /** `address` is the leader's `host:port`, which may be this process's; undefined while there is no leader. */
   onLeader?(address: string | undefined): void;
 }
 
@@ -17,9 +17,9 @@ const MARK = "-latch-";
 const JOIN_TRIES = 5;
 
 /**
- * Curator's LeaderLatch, as Marathon and Chronos use it: ephemeral sequential nodes `_c_<guid>-latch-<10 digits>` with
- * host:port as data; the lowest number leads. The guid finds a node whose creation was not answered. Beyond Curator's, the
- * node of a process that has ended goes before its session does, so that the next one leads within two seconds.
+ * Curator's LeaderLatch, as upstream Marathon and Chronos use it: ephemeral sequential nodes `_c_<guid>-latch-<10
+ * digits>` hold `host:port`, and the lowest number leads. The guid identifies a node whose create response was lost.
+ * Unlike Curator, this removes an exited leader's node before its session expires, so failover takes about two seconds.
  */
 export class LeaderLatch {
   private readonly prefix = `_c_${randomUUID()}${MARK}`;
@@ -34,7 +34,7 @@ export class LeaderLatch {
     private readonly listener: LeaderLatchListener,
   ) {}
 
-  /** Joins the election, once this process listens at its address. @throws ZookeeperError when the node cannot be made */
+  /** Joins the election. The process must already listen on its address. @throws ZookeeperError */
   async start(): Promise<void> {
     await this.client.mkdirp(this.path);
     await this.removePredecessors();
@@ -54,7 +54,7 @@ export class LeaderLatch {
     ];
   }
 
-  /** Leaves the election: another may lead at once. The listener hears nothing more. */
+  /** Leaves the election, so that another process can lead immediately. The listener gets no further calls. */
   async close(): Promise<void> {
     this.stop();
     const own = await this.ownName();
@@ -79,16 +79,16 @@ export class LeaderLatch {
     }
   }
 
-  /** Whoever had this process's address before has ended. */
+  /** Removes nodes with this process's address: the process that created them has exited. */
   private async removePredecessors(): Promise<void> {
     for (const name of (await this.client.children(this.path)).filter((each) => each.includes(MARK))) {
-      const node = await this.client.get(`${this.path}/${name}`).catch(unlessGone);
+      const node = await this.client.get(`${this.path}/${name}`).catch(ignoreMissingNode);
       if (node?.data.toString() === this.address) await this.removeNode(name);
     }
   }
 
   private async removeNode(name: string): Promise<void> {
-    await this.client.remove(`${this.path}/${name}`).catch(unlessGone);
+    await this.client.remove(`${this.path}/${name}`).catch(ignoreMissingNode);
   }
 
   private async ownName(): Promise<string | undefined> {
@@ -99,7 +99,7 @@ export class LeaderLatch {
     const leads = first?.name.startsWith(this.prefix) === true;
     this.endWatch();
     if (first && !leads) {
-      // Where it cannot be removed its session ends all the same.
+      // If the removal fails, the node is still deleted when its session expires.
       this.endWatch = watchForEnd(first.data.toString(), () => void this.removeNode(first.name).catch(() => {}));
     }
     if (this.leading && !leads) {
@@ -130,6 +130,6 @@ export class LeaderLatch {
   }
 }
 
-function unlessGone(error: unknown): undefined {
+function ignoreMissingNode(error: unknown): undefined {
   if (!isZookeeperError(error, "NO_NODE")) throw error;
 }

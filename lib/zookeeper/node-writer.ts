@@ -3,19 +3,16 @@ import { isZookeeperError } from "./errors";
 
 const attempts = 3;
 
-/**
- * Writes nodes so that a short loss of the connection does not matter. Writes to one path follow each other; each may be
- * repeated, since what it asks for is then already so.
- */
+/** Writes nodes and retries after a brief connection loss. Writes to one path are serialized and idempotent. */
 export class NodeWriter {
   private readonly last = new Map<string, Promise<unknown>>();
 
   constructor(private readonly client: ZookeeperClient) {}
 
-  /** Creates the node; one that is there stays as it is. */
+  /** Creates the node unless it exists. */
   create(path: string, data: Buffer): Promise<void> {
     return this.inOrder(path, async () => {
-      await this.client.create(path, data).catch(unless("NODE_EXISTS"));
+      await this.client.create(path, data).catch(ignore("NODE_EXISTS"));
     });
   }
 
@@ -26,31 +23,31 @@ export class NodeWriter {
         await this.client.set(path, data);
       } catch (error) {
         if (!isZookeeperError(error, "NO_NODE")) throw error;
-        await this.client.create(path, data).catch(unless("NODE_EXISTS"));
+        await this.client.create(path, data).catch(ignore("NODE_EXISTS"));
       }
     });
   }
 
   remove(path: string): Promise<void> {
-    return this.inOrder(path, () => this.client.remove(path).catch(unless("NO_NODE")));
+    return this.inOrder(path, () => this.client.remove(path).catch(ignore("NO_NODE")));
   }
 
   /**
-   * All or nothing, with a list that begins by creating a node.
-   * @param isDone whether it has happened, for a repetition after an answer was lost
+   * Runs a transaction whose first operation creates a node.
+   * @param isDone checks, before a retry, whether the transaction was applied and only its response was lost
    */
   multi(operations: MultiOperation[], isDone: () => Promise<boolean>): Promise<void> {
-    let isRepetition = false;
+    let isRetry = false;
     return this.inOrder("multi", async () => {
-      if (isRepetition && (await isDone())) return;
-      isRepetition = true;
+      if (isRetry && (await isDone())) return;
+      isRetry = true;
       await this.client.multi(operations);
     });
   }
 
   private async inOrder(path: string, write: () => Promise<void>): Promise<void> {
     const before = this.last.get(path) ?? Promise.resolve();
-    const mine = before.catch(() => {}).then(() => repeated(write));
+    const mine = before.catch(() => {}).then(() => withRetries(write));
     this.last.set(path, mine);
     try {
       await mine;
@@ -60,7 +57,7 @@ export class NodeWriter {
   }
 }
 
-async function repeated(write: () => Promise<void>): Promise<void> {
+async function withRetries(write: () => Promise<void>): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await write();
@@ -70,7 +67,7 @@ async function repeated(write: () => Promise<void>): Promise<void> {
   }
 }
 
-function unless(code: "NODE_EXISTS" | "NO_NODE"): (error: unknown) => void {
+function ignore(code: "NODE_EXISTS" | "NO_NODE"): (error: unknown) => void {
   return (error) => {
     if (!isZookeeperError(error, code)) throw error;
   };

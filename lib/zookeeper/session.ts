@@ -2,10 +2,10 @@ import { type Client, createClient, State } from "node-zookeeper-client";
 import { type Credentials, pairOf } from "../credentials";
 import { ZookeeperError } from "./errors";
 
-/** `expired` and `closed` are final: the session's ephemeral nodes are gone or will go; open a new client. */
+/** `expired` and `closed` are final: the ephemeral nodes are or will be deleted, and a new client is needed. */
 export type SessionState = "connected" | "disconnected" | "expired" | "closed";
 
-const looksPerTimeout = 12;
+const probesPerTimeout = 12;
 
 interface Socket {
   destroy(): void;
@@ -13,19 +13,17 @@ interface Socket {
   connecting: boolean;
 }
 
-/** The part of the library's client that it does not declare, needed to drop a connection that has gone silent. */
+/** Undeclared internals of the library's client, needed to drop an unresponsive connection. */
 interface Internals {
   connectionManager: { socket?: Socket; pendingBuffer: Buffer | null; onSocketConnected(): void };
 }
 
 /**
- * One ZooKeeper session, and whether it can still be trusted.
- *
- * The library notices neither a server that is silent on an open connection, or takes one and does not greet, nor,
- * while it has no connection, that its session must have ended by now. All that matters to a leader, so the session
- * asks the server something twelve times in its timeout, drops a connection on which nothing is heard, which leads to
- * the next server, and calls itself expired one timeout after the last question that was answered was sent, which is
- * never later than the servers do.
+ * Tracks whether a ZooKeeper session is still valid, which a leader must know.
+ * The library detects neither an unresponsive server, before or after the handshake, nor expiry while disconnected. So
+ * this class probes the server twelve times per timeout and drops an unresponsive connection to move to the next
+ * server. It expires one timeout after the last successful request was sent, which is never later than the servers
+ * expire it.
  */
 export class Session {
   readonly client: Client;
@@ -33,11 +31,11 @@ export class Session {
   private readonly listeners = new Set<(state: SessionState) => void>();
   private readonly probe: NodeJS.Timeout;
   private expiry: NodeJS.Timeout | undefined;
-  /** When the last question was sent that has been answered. */
-  private lastAnsweredMs = 0;
-  private refusedCredentials = false;
-  /** The connection at the last look, and how much had been heard on it. */
-  private seen: { socket: Socket | undefined; bytesRead: number; silentLooks: number } | undefined;
+  /** When the last successful request was sent. */
+  private lastConfirmedMs = 0;
+  private authFailed = false;
+  /** The connection at the last probe, and how many bytes it had received. */
+  private seen: { socket: Socket | undefined; bytesRead: number; idleProbes: number } | undefined;
 
   constructor(
     private readonly servers: string[],
@@ -50,14 +48,14 @@ export class Session {
     }
     this.client.on("state", (state: State) => this.onLibraryState(state));
     this.client.connect();
-    this.probe = setInterval(() => this.check(), timeoutMs / looksPerTimeout);
+    this.probe = setInterval(() => this.check(), timeoutMs / probesPerTimeout);
   }
 
   get state(): SessionState {
     return this.current;
   }
 
-  /** Calls back on every change of state; returns what ends that. */
+  /** Calls back on every state change. Returns a function that unsubscribes. */
   onState(listener: (state: SessionState) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -81,7 +79,7 @@ export class Session {
         if (this.current === "connected") {
           resolve();
         } else {
-          reject(this.ended(operation, path));
+          reject(this.endedError(operation, path));
         }
       };
       const stop = this.onState(settle);
@@ -94,7 +92,7 @@ export class Session {
     });
   }
 
-  /** Ends the session, so that its ephemeral nodes go at once. Resolves when the server has answered, at most 2 s. */
+  /** Closes the session, which deletes its ephemeral nodes immediately. Waits up to 2 s for the server. */
   async close(): Promise<void> {
     if (this.current === "closed" || this.current === "expired") {
       return;
@@ -122,29 +120,29 @@ export class Session {
     } else if (state === State.EXPIRED) {
       this.moveTo("expired");
     } else if (state === State.AUTH_FAILED) {
-      this.refusedCredentials = true;
+      this.authFailed = true;
       this.moveTo("expired");
     } else {
-      // The library would prepend what is left of a torn answer to the first answer of the next connection.
+      // The library would prepend a partial response to the first response on the next connection.
       this.internals.connectionManager.pendingBuffer = null;
       this.moveTo("disconnected");
     }
   }
 
-  /** Whatever the server answers proves that it knew the session when the question was sent. */
+  /** Any response proves that the session was valid when its request was sent. */
   answered(sentMs: number): void {
-    if (this.current !== "connected" || sentMs < this.lastAnsweredMs) {
+    if (this.current !== "connected" || sentMs < this.lastConfirmedMs) {
       return;
     }
-    this.lastAnsweredMs = sentMs;
+    this.lastConfirmedMs = sentMs;
     clearTimeout(this.expiry);
     const leftMs = sentMs + this.client.getSessionTimeout() - Date.now();
-    // What was answered while this process was busy is read before the session is given up.
-    this.expiry = setTimeout(() => setImmediate(() => this.expireUnlessHeardSince(sentMs)), leftMs);
+    // setImmediate lets responses that arrived while this process was busy be read first.
+    this.expiry = setTimeout(() => setImmediate(() => this.expireUnlessRenewed(sentMs)), leftMs);
   }
 
   private check(): void {
-    this.dropSilent();
+    this.dropIfUnresponsive();
     if (this.current === "connected") {
       const sentMs = Date.now();
       this.client.exists("/", (error) => {
@@ -156,24 +154,24 @@ export class Session {
   }
 
   /**
-   * Drops a connection on which nothing has been heard for a third of the timeout: the next server must have answered
-   * well before its end, when leases are given up. Looks are counted, so that a pause of this process is no silence.
+   * Drops a connection that received nothing for a third of the timeout: the next server must respond well before
+   * leases are released. Counts probes instead of time, so that a pause of this process is not blamed on the server.
    */
-  private dropSilent(): void {
+  private dropIfUnresponsive(): void {
     const { socket } = this.internals.connectionManager;
     const bytesRead = socket?.bytesRead ?? 0;
     if (this.seen?.socket !== socket || this.seen?.bytesRead !== bytesRead) {
-      this.seen = { socket, bytesRead, silentLooks: 0 };
+      this.seen = { socket, bytesRead, idleProbes: 0 };
       return;
     }
-    // A kernel takes connections however busy its server is: a machine that does not is not worth waiting for.
-    if (socket?.connecting || ++this.seen.silentLooks >= looksPerTimeout / 3) {
+    // The kernel accepts connections even for a busy server, so do not wait for a machine that has not accepted.
+    if (socket?.connecting || ++this.seen.idleProbes >= probesPerTimeout / 3) {
       this.drop();
     }
   }
 
-  private expireUnlessHeardSince(sentMs: number): void {
-    if (this.lastAnsweredMs === sentMs && this.current !== "closed") {
+  private expireUnlessRenewed(sentMs: number): void {
+    if (this.lastConfirmedMs === sentMs && this.current !== "closed") {
       this.expire();
     }
   }
@@ -199,12 +197,12 @@ export class Session {
     }
   }
 
-  private ended(operation: string, path: string): ZookeeperError {
-    const code = this.refusedCredentials ? "AUTH_FAILED" : "SESSION_EXPIRED";
+  private endedError(operation: string, path: string): ZookeeperError {
+    const code = this.authFailed ? "AUTH_FAILED" : "SESSION_EXPIRED";
     return new ZookeeperError(code, path, operation, this.current === "closed" ? "the client is closed" : code);
   }
 
-  /** An attempt that is still under way would take the server's greeting for an answer, and throw on it. */
+  /** A pending connection attempt would misread the server's handshake as a response and throw. */
   private forbidConnecting(): void {
     this.internals.connectionManager.onSocketConnected = () => this.drop();
   }

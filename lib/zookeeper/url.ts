@@ -6,15 +6,15 @@ export interface ZookeeperUrl {
   servers: string[];
   /** Absolute path, `/` when the URL has none. */
   path: string;
-  /** Digest credentials; a session shows all of them. */
+  /** Digest credentials. A session authenticates with all of them. */
   credentials?: Credentials[];
 }
 
 /**
- * Parses `zk://[user:password@]host:port[,host:port…]/path`, the form all Mesos programs share. A `file:///path`
- * is read first, so that a password need not be on a command line. While passwords change, the URL is there with each
- * of them, one a line.
- * @throws Error that names the fault but never the password
+ * Parses `zk://[user:password@]host:port[,host:port…]/path`, the form all Mesos programs share. A `file:///path` is
+ * read first, which keeps passwords off the command line. During a rotation there is one URL per password, one per
+ * line.
+ * @throws Error that never contains the password
  */
 export function parseZookeeperUrl(text: string): ZookeeperUrl {
   if (text.startsWith("file://")) {

@@ -17,7 +17,7 @@ beforeAll(async () => {
 
 afterAll(() => zookeeper.remove());
 
-test("nodes are written once for each version, and a transaction is all or nothing", async () => {
+test("checks versions on write and applies transactions atomically", async () => {
   const client = await zookeeper.client();
   await client.mkdirp("/app/state");
   await client.create("/app/state/a", Buffer.from("1"));
@@ -40,19 +40,18 @@ test("nodes are written once for each version, and a transaction is all or nothi
   await client.close();
 });
 
-test("nodes made with credentials can be read and changed by their owner only", async () => {
+test("restricts nodes created with credentials to their owner", async () => {
   const owner = await zookeeper.client({ credentials: [{ user: "mesos", password: "secret" }] });
-  const stranger = await zookeeper.client();
+  const anonymous = await zookeeper.client();
   await owner.create("/owned", Buffer.from("x"));
-  await expect(stranger.get("/owned")).rejects.toMatchObject({ code: "NO_AUTH" });
-  await expect(stranger.set("/owned", Buffer.from("y"))).rejects.toMatchObject({ code: "NO_AUTH" });
+  await expect(anonymous.get("/owned")).rejects.toMatchObject({ code: "NO_AUTH" });
+  await expect(anonymous.set("/owned", Buffer.from("y"))).rejects.toMatchObject({ code: "NO_AUTH" });
   await owner.set("/owned", Buffer.from("z"));
-  await Promise.all([owner.close(), stranger.close()]);
+  await Promise.all([owner.close(), anonymous.close()]);
 });
 
-test("a watch tells every change, begins before its node exists and outlives a restart of the server", async () => {
-  // Longer than a restart takes on a busy machine. A server that takes a connection while it starts, and does not greet,
-  // is waited for as long, too.
+test("a watch reports every change, can start before its node exists and survives a server restart", async () => {
+  // Longer than a restart on a loaded host. A starting server may accept a connection without completing the handshake.
   const client = await zookeeper.client({ sessionTimeoutMs: 20_000 });
   let seen: string[] | undefined;
   client.watchChildren("/later", (children) => {
@@ -62,7 +61,7 @@ test("a watch tells every change, begins before its node exists and outlives a r
   await client.mkdirp("/later/one");
   await waitFor("the first child", () => seen?.join() === "one");
   await zookeeper.stop();
-  await waitFor("the loss", () => client.state === "disconnected");
+  await waitFor("the disconnect", () => client.state === "disconnected");
   await zookeeper.start();
   const other = await zookeeper.client();
   await other.create("/later/two");
@@ -70,7 +69,7 @@ test("a watch tells every change, begins before its node exists and outlives a r
   await Promise.all([client.close(), other.close()]);
 }, 120_000);
 
-test("a group's leader is the member of the lowest number, and the next one follows when it leaves", async () => {
+test("a group's leader is its lowest-numbered member, and the next takes over when it leaves", async () => {
   const [first, second] = await Promise.all([zookeeper.client(), zookeeper.client()]);
   await new Group(first, "/masters", "json.info_").join(Buffer.from("first"));
   await new Group(second, "/masters", "json.info_").join(Buffer.from("second"));
@@ -84,7 +83,7 @@ test("a group's leader is the member of the lowest number, and the next one foll
   await second.close();
 });
 
-test("a frozen server deposes the leader before its session ends there, and another is elected afterwards", async () => {
+test("a leader steps down before a frozen server expires its session, and another is elected later", async () => {
   const [a, b] = await Promise.all([zookeeper.client({ sessionTimeoutMs: 2000 }), zookeeper.client()]);
   const events: string[] = [];
   const latch = (client: ZookeeperClient, name: string) =>
@@ -96,7 +95,7 @@ test("a frozen server deposes the leader before its session ends there, and anot
   await waitFor("the first election", () => events.length === 1);
   await latch(b, "b").start();
   await zookeeper.pause();
-  await waitFor("the loss", () => events.includes("a deposed"));
+  await waitFor("the disconnect", () => events.includes("a deposed"));
   await zookeeper.resume();
   await waitFor("the next election", () => events.includes("b elected"));
   expect(events).toEqual(["a elected", "a deposed", "b elected"]);
@@ -105,14 +104,14 @@ test("a frozen server deposes the leader before its session ends there, and anot
   await b.close();
 }, 60_000);
 
-test("the next one leads soon after the leader's process has ended, or begun anew, however long its session is", async () => {
+test("fails over without waiting for session expiry when the leader exits or restarts", async () => {
   const leaders: string[] = [];
   const clients: ZookeeperClient[] = [];
-  let looks = 0;
-  /** Joins the election as a process that answers at a port, 0 for any; returns what ends the process, and its port. */
+  let probes = 0;
+  /** Joins the election as a process that listens on `port` (0 for any). Returns its server. */
   const join = async (name: string, port = 0) => {
-    const answer: RequestListener = (_, response) => void response.end(() => looks++);
-    const server = await listen(answer, port, "127.0.0.1");
+    const respond: RequestListener = (_, response) => void response.end(() => probes++);
+    const server = await listen(respond, port, "127.0.0.1");
     const client = await zookeeper.client({ sessionTimeoutMs: 60_000 });
     clients.push(client);
     const onElected = () => leaders.push(name);
@@ -122,7 +121,7 @@ test("the next one leads soon after the leader's process has ended, or begun ane
   const first = await join("first");
   await waitFor("the first election", () => leaders.length === 1);
   const second = await join("second");
-  await waitFor("a look at the leader", () => looks > 0);
+  await waitFor("a probe of the leader", () => probes > 0);
   await first.close();
   await waitFor("the second to lead", () => leaders.length === 2, 5_000);
   await second.close();
@@ -132,22 +131,22 @@ test("the next one leads soon after the leader's process has ended, or begun ane
   await Promise.all(clients.map((client) => client.close()));
 });
 
-test("a server that takes connections and says nothing is passed over", async () => {
-  const silent = createServer();
-  await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
-  const { port } = silent.address() as AddressInfo;
+test("skips a server that accepts connections but never responds", async () => {
+  const unresponsive = createServer();
+  await new Promise<void>((resolve) => unresponsive.listen(0, "127.0.0.1", resolve));
+  const { port } = unresponsive.address() as AddressInfo;
   const servers = [`127.0.0.1:${port}`, zookeeper.server];
   try {
-    // Each begins with one of the two, by chance.
+    // Each client starts with a random one of the two servers.
     const options = { servers, sessionTimeoutMs: 3000, operationTimeoutMs: 10_000 };
     const clients = await Promise.all(Array.from({ length: 6 }, () => ZookeeperClient.connect(options)));
     await Promise.all(clients.map((client) => client.close()));
   } finally {
-    silent.close();
+    unresponsive.close();
   }
 });
 
-test("a session outlives a server that falls silent", async () => {
+test("a session survives a server that stops responding", async () => {
   const link = await Link.open(zookeeper.server, "127.0.0.1");
   const other = await Link.open(zookeeper.server, "127.0.0.1");
   other.cut();
@@ -156,13 +155,13 @@ test("a session outlives a server that falls silent", async () => {
   client.onState((state) => states.push(state));
   other.mend();
   link.cut();
-  await waitFor("the next server, or the end", () => states.some((state) => state !== "disconnected"));
+  await waitFor("a reconnect or expiry", () => states.some((state) => state !== "disconnected"));
   expect(states).toEqual(["disconnected", "connected"]);
   await client.close();
   await Promise.all([link.close(), other.close()]);
 });
 
-test("an unreachable server is reported within the limit", async () => {
+test("reports an unreachable server after the timeout", async () => {
   const attempt = ZookeeperClient.connect({ servers: ["127.0.0.1:1"], operationTimeoutMs: 300 });
   await expect(attempt).rejects.toThrow("no connection to 127.0.0.1:1 within 300 ms");
 });

@@ -1,11 +1,11 @@
-# mesos-dns, started like upstream's image.
+# mesos-dns, with the same command line as upstream's image.
 #
 # Run contract
 #   command  /usr/bin/mesos-dns -config=/config.json [-v=1] (default without -v)
-#   mounts   /config.json, upstream's format; resolvers must not name this server itself
-#   ports    of the configuration: DNS over UDP and TCP (53), HTTP (8123); host network
+#   mounts   /config.json in upstream's format; resolvers must not include this server
+#   ports    as configured: DNS over UDP and TCP (53), HTTP (8123); host network
 #   user     any; capability NET_BIND_SERVICE only for a port below 1024
-#   health   GET /v1/hosts/leader.<domain> on the HTTP port: 200 once a state was read, 503 before
+#   health   GET /v1/hosts/leader.<domain> on the HTTP port: 503 until the Mesos state has been read, then 200
 FROM debian:bookworm-slim
 COPY node /usr/local/bin/node
 COPY start.sh /usr/bin/mesos-dns

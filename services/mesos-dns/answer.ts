@@ -12,27 +12,26 @@ import type { RecordSet } from "./record-set";
 
 export const RCODE = { noError: 0, formatError: 1, serverFailure: 2, nameError: 3, notImplemented: 4, refused: 5 };
 
-/** The records of one moment, with the serial of the zone at that moment. */
+/** A snapshot of the records, with its zone serial. */
 export interface Zone {
   records: RecordSet;
   serial: number;
 }
 
-/** An answer without records; the question's id and what it asked for are repeated. */
+/** A response without records that echoes the query's id and question. */
 export function emptyAnswer(query: DecodedPacket, rcode: number, flags = 0): Packet {
   const desired = query.flag_rd ? RECURSION_DESIRED : 0;
   return { type: "response", id: query.id, flags: flags | desired | rcode, questions: query.questions };
 }
 
-/** Whether a name lies in the domain that this server speaks for. */
 export function isInDomain(name: string, domain: string): boolean {
   const lower = absolute(name);
   return lower === `${domain}.` || lower.endsWith(`.${domain}.`);
 }
 
 /**
- * Answers a question about the domain with authority: A, AAAA, SRV (targets' addresses beside), SOA, NS, ANY.
- * Before the first state was read nothing is known, so nothing may be denied: that is SERVFAIL.
+ * Answers an A, AAAA, SRV, SOA, NS or ANY query authoritatively. SRV responses include the targets' addresses. Returns
+ * SERVFAIL until the first state is read, because clients would cache an NXDOMAIN.
  */
 export function answerFromZone(
   query: DecodedPacket,
@@ -56,15 +55,15 @@ export function answerFromZone(
 
 function lookUp(question: Question, name: string, isApex: boolean, zone: Zone, config: Config) {
   const { records } = zone;
-  const asks = (type: string) => question.type === type || (question.type as string) === "ANY";
+  const matchesType = (type: string) => question.type === type || (question.type as string) === "ANY";
   const answers: Answer[] = [];
   const additionals: Answer[] = [];
   const addresses = (of: string, as: string): Answer[] => [
     ...[...(records.a.get(of) ?? [])].map((data) => ({ type: "A" as const, name: as, ttl: config.ttl, data })),
     ...[...(records.aaaa.get(of) ?? [])].map((data) => ({ type: "AAAA" as const, name: as, ttl: config.ttl, data })),
   ];
-  answers.push(...addresses(name, question.name).filter(({ type }) => asks(type)));
-  if (asks("SRV")) {
+  answers.push(...addresses(name, question.name).filter(({ type }) => matchesType(type)));
+  if (matchesType("SRV")) {
     const targets = new Set<string>();
     for (const { host, port } of records.srv.get(name)?.values() ?? []) {
       const data = { priority: 0, weight: config.srvWeight, port, target: relative(host) };
@@ -73,32 +72,32 @@ function lookUp(question: Question, name: string, isApex: boolean, zone: Zone, c
       targets.add(host);
     }
   }
-  if (isApex && asks("SOA")) answers.push(soa(question.name, zone, config));
-  if (isApex && asks("NS")) {
+  if (isApex && matchesType("SOA")) answers.push(soa(question.name, zone, config));
+  if (isApex && matchesType("NS")) {
     answers.push({ type: "NS", name: question.name, ttl: config.ttl, data: relative(config.soaMname) });
     additionals.push(...addresses(config.soaMname, relative(config.soaMname)));
   }
   return { answers, additionals };
 }
 
-/** The least of ttl and SOAMinttl is how long a denial may be remembered. */
+/** Clients cache negative responses for the lower of ttl and SOAMinttl. */
 function soa(name: string, { serial }: Zone, config: Config): Answer {
   const { soaMname, soaRname, soaRefresh: refresh, soaRetry: retry, soaExpire: expire, soaMinimum: minimum } = config;
   const data = { mname: relative(soaMname), rname: relative(soaRname), serial, refresh, retry, expire, minimum };
   return { type: "SOA", name: relative(name), ttl: config.ttl, data };
 }
 
-/** Lower case, with the trailing dot; a label `*` is left out, as upstream does. */
-function absolute(name: string): string {
+/** Normalizes to lower case with a trailing dot. Drops `*` labels, as upstream does. */
+export function absolute(name: string): string {
   return `${name.toLowerCase().replaceAll(".*", "").replace(/\.$/, "")}.`;
 }
 
-/** The encoder wants names without the trailing dot. */
+/** The encoder requires names without the trailing dot. */
 function relative(name: string): string {
   return name.replace(/\.$/, "");
 }
 
-/** Another order for every answer spreads clients that take the first. */
+/** Shuffling balances the load from clients that use the first record. */
 function shuffled<T>(items: T[]): T[] {
   const keyed = items.map((item) => ({ item, key: Math.random() }));
   return keyed.sort((a, b) => a.key - b.key).map(({ item }) => item);

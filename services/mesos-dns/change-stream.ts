@@ -3,20 +3,20 @@ import type { Logger } from "@drover/lib/log";
 import { postJson, readRecords } from "@drover/lib/mesos/stream";
 import type { Config } from "./config";
 
-/** The master says every 15 s that it is there. */
-const silenceMs = 45_000;
+/** Three of the master's 15 s heartbeats. */
+const idleTimeoutMs = 45_000;
 const retryMs = 1_000;
-/** The first record is the whole state: some 2 KB a task. */
-const mostBytes = 256 * 1024 * 1024;
+/** The first record is the whole state, about 2 KB per task. */
+const maxRecordBytes = 256 * 1024 * 1024;
 
 /**
- * Hears from the leading master of every change to tasks and agents, so that nobody has to wait for the next poll. Where a
- * master cannot tell, over TLS for instance, polls go on alone.
+ * Subscribes to the leading master's events, so that task and agent changes appear before the next poll. If the stream
+ * is unavailable, for example with TLS, only polling is used.
  */
 export class ChangeStream {
   private readonly closing = new AbortController();
 
-  /** @param onChange told after every change, and once when the stream begins */
+  /** @param onChange called on every change, and once when the stream starts */
   constructor(
     private readonly masters: () => readonly string[],
     private readonly config: Pick<Config, "credentials" | "tls">,
@@ -35,7 +35,7 @@ export class ChangeStream {
     while (!signal.aborted) {
       for (const master of this.masters()) {
         await this.read(master).catch(({ message: reason }: Error) => {
-          if (!signal.aborted) this.log.debug({ master, reason }, "hears of no changes, polls");
+          if (!signal.aborted) this.log.debug({ master, reason }, "event stream unavailable; relying on polling");
         });
       }
       await pause(retryMs, undefined, { signal }).catch(() => {});
@@ -52,6 +52,6 @@ export class ChangeStream {
     const onRecord = (record: unknown) => {
       if ((record as { type: string }).type !== "HEARTBEAT") this.onChange();
     };
-    await readRecords(response, onRecord, () => silenceMs, mostBytes);
+    await readRecords(response, onRecord, () => idleTimeoutMs, maxRecordBytes);
   }
 }

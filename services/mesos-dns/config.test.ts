@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseConfig } from "./config";
 
-it("takes keys in any case, gives upstream's defaults and names unknown keys", () => {
+it("accepts keys in any case, applies upstream's defaults and reports unknown keys", () => {
   const config = parseConfig({
     ZK: "zk://10.0.0.1:2181/mesos",
     Resolvers: ["10.0.0.53:5353"],
@@ -16,7 +16,7 @@ it("takes keys in any case, gives upstream's defaults and names unknown keys", (
   });
 });
 
-it("shows no secret", () => {
+it("omits secrets from the public configuration", () => {
   const mesosCredentials = { principal: "dns", secret: "hidden" };
   const zk = "zk://user:hidden@10.0.0.1:2181/mesos";
   const config = parseConfig({ zk, resolvers: [], externalon: false, mesosAuthentication: "basic", mesosCredentials });
@@ -24,13 +24,13 @@ it("shows no secret", () => {
   expect(JSON.stringify(config.shown)).not.toContain("hidden");
 });
 
-const wrong: [string, Record<string, unknown>, RegExp][] = [
+const invalid: [string, Record<string, unknown>, RegExp][] = [
   ["neither zk nor masters", {}, /one of zk and masters/],
   ["a port as text", { masters: ["10.0.0.1:5050"], port: "53" }, /^port: /],
   ["an unknown source", { masters: ["10.0.0.1:5050"], IPSources: ["rkt"] }, /IPSources\.0/],
-  ["itself as resolver", { masters: ["10.0.0.1:5050"], listener: "10.0.0.1", resolvers: ["10.0.0.1"] }, /go round/],
+  ["itself as resolver", { masters: ["10.0.0.1:5050"], listener: "10.0.0.1", resolvers: ["10.0.0.1"] }, /would loop/],
   ["credentials missing", { masters: ["10.0.0.1:5050"], mesosAuthentication: "basic" }, /mesosCredentials/],
 ];
-it.each(wrong)("refuses %s", (_, file, message) => {
+it.each(invalid)("rejects %s", (_, file, message) => {
   expect(() => parseConfig({ resolvers: ["10.9.9.9"], ...file })).toThrow(message);
 });

@@ -18,7 +18,7 @@ const resolver = z.string().transform((text, context) => {
 const absoluteName = z.string().transform((text) => `${text.replace("@", ".").replace(/\.+$/, "").toLowerCase()}.`);
 const IP_SOURCES = ["netinfo", "mesos", "docker", "host"] as const satisfies readonly IpSource[];
 
-/** Keys as upstream's documentation spells them; a file may spell them in any case. */
+/** Keys are spelled as in upstream's documentation, and matched case-insensitively. */
 const SCHEMA = z.object({
   zk: z.string().startsWith("zk://", "must be zk://host:port,…/path").optional(),
   masters: z.array(hostPort).default([]),
@@ -68,13 +68,13 @@ export interface Config {
   masters: string[];
   refreshSeconds: number;
   stateTimeoutSeconds: number;
-  /** 0: for ever. */
+  /** 0 disables the timeout. */
   zkDetectionTimeoutSeconds: number;
   domain: string;
   ttl: number;
   dns?: { host: string; port: number };
   http?: { host: string; port: number };
-  /** Undefined: names outside of the domain are refused. */
+  /** If undefined, queries for names outside the domain get REFUSED. */
   external?: { resolvers: Resolver[]; zoneResolvers: Record<string, Resolver[]>; timeoutSeconds: number };
   recursionAvailable: boolean;
   ipSources: IpSource[];
@@ -92,7 +92,6 @@ export interface Config {
   tls?: { ca?: string; cert?: string; key?: string };
   /** The file's values with defaults and without secrets, for `/v1/config`. */
   shown: Record<string, unknown>;
-  /** Keys in the file that mean nothing. */
   unknownKeys: string[];
 }
 
@@ -101,7 +100,7 @@ export interface Resolver {
   port: number;
 }
 
-/** Reads config.json. @throws Error that names the file and all wrong keys */
+/** Reads config.json. @throws Error that names the file and all invalid keys */
 export function readConfig(path: string): Config {
   try {
     return parseConfig(JSON.parse(readFileSync(path, "utf8")));
@@ -110,7 +109,7 @@ export function readConfig(path: string): Config {
   }
 }
 
-/** @throws Error that names all wrong keys */
+/** @throws Error that names all invalid keys */
 export function parseConfig(file: unknown): Config {
   const spelling = new Map(Object.keys(SCHEMA.shape).map((key) => [key.toLowerCase(), key]));
   const given = Object.entries(z.record(z.string(), z.unknown()).parse(file));
@@ -120,25 +119,25 @@ export function parseConfig(file: unknown): Config {
     throw new Error(parsed.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`).join("; "));
   }
   const unknownKeys = given.map(([key]) => key).filter((key) => !spelling.has(key.toLowerCase()));
-  return { ...arrange(parsed.data), unknownKeys };
+  return { ...toConfig(parsed.data), unknownKeys };
 }
 
-function arrange(raw: Raw): Omit<Config, "unknownKeys"> {
-  if (raw.zk === undefined && raw.masters.length === 0) throw new Error("one of zk and masters is needed");
-  if (!raw.dnson && !raw.httpon) throw new Error("dnson and httpon are both false: there is nothing to do");
+function toConfig(raw: Raw): Omit<Config, "unknownKeys"> {
+  if (raw.zk === undefined && raw.masters.length === 0) throw new Error("one of zk and masters is required");
+  if (!raw.dnson && !raw.httpon) throw new Error("dnson and httpon are both false: enable at least one");
   const resolvers = raw.resolvers ?? [];
   if (raw.externalon && raw.dnson && resolvers.length === 0) {
-    throw new Error("resolvers is needed: the servers for names outside of the domain, unless externalon is false");
+    throw new Error("resolvers is required unless externalon is false: list the servers for external names");
   }
   for (const upstream of [...resolvers, ...Object.values(raw.zoneResolvers).flat()]) {
     if (upstream.port === raw.port && upstream.address === raw.listener) {
       throw new Error(
-        `resolvers: ${upstream.address}:${upstream.port} is this server itself: questions would go round`,
+        `resolvers: ${upstream.address}:${upstream.port} is this server itself: queries would loop`,
       );
     }
   }
   if (raw.mesosAuthentication === "basic" && raw.mesosCredentials === undefined) {
-    throw new Error("mesosCredentials with principal and secret are needed for mesosAuthentication basic");
+    throw new Error("mesosCredentials with principal and secret is required for mesosAuthentication basic");
   }
   const { mesosCredentials, ...shown } = raw;
   const read = (path: string | undefined) => path && readFileSync(path, "utf8");

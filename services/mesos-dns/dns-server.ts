@@ -11,14 +11,14 @@ import { encodeWithin, MAX_TCP_BYTES, udpLimit } from "./truncate";
 const HEADER_BYTES = 12;
 const RESPONSE_BIT = 0x80;
 const QUESTIONS_AT = 4;
-/** Questions that wait for other servers; above it they are refused, so that a flood cannot use up the sockets. */
+/** Further queries get REFUSED while this many are being forwarded, so that a flood cannot exhaust the sockets. */
 const MAX_FORWARDED = 500;
 
-/** Answers over UDP and TCP on one address and port. */
+/** Serves DNS over UDP and TCP on one address and port. */
 export class DnsServer {
   private udp: UdpSocket | undefined;
   private tcp: Server | undefined;
-  /** Who has asked, for each question that waits for other servers. */
+  /** The client address of each query that is being forwarded. */
   private readonly forwarded: string[] = [];
 
   constructor(
@@ -33,14 +33,14 @@ export class DnsServer {
     udp.on("message", (message, { address, port }) => {
       this.reply(message, "udp", address)
         .then((answer) => answer && udp.send(answer, port, address))
-        // A sender may claim a port that nothing can be sent to.
+        // A spoofed source port may be invalid.
         .catch(() => {});
     });
     await new Promise<void>((resolve, reject) => {
       udp.once("error", reject);
       udp.bind(port, host, () => {
         udp.removeListener("error", reject);
-        udp.on("error", (error) => this.log.warn({ reason: error.message }, "UDP"));
+        udp.on("error", (error) => this.log.warn({ reason: error.message }, "UDP socket error"));
         resolve();
       });
     });
@@ -59,24 +59,24 @@ export class DnsServer {
     this.tcp?.close();
   }
 
-  /** Never rejects: one question must not end the process. */
+  /** Never rejects, so that one query cannot crash the process. */
   private reply(message: Buffer, transport: Transport, client: string): Promise<Buffer | undefined> {
     return this.answer(message, transport, client).catch((error: Error) => {
-      this.log.error({ transport, error: error.message }, "could not answer a question");
+      this.log.error({ transport, error: error.message }, "could not answer a query");
       return undefined;
     });
   }
 
-  /** An address gets no more places than it leaves to others. */
+  /** A client may hold no more forwarding slots than remain free. */
   private mayForward(client: string): boolean {
     return this.forwarded.filter((other) => other === client).length < MAX_FORWARDED - this.forwarded.length;
   }
 
-  /** Undefined for what is no question at all. */
+  /** Returns undefined if the message is not a query. */
   private async answer(message: Buffer, transport: Transport, client: string): Promise<Buffer | undefined> {
-    // Two servers that answered answers would never stop.
+    // Replying to responses could start an endless loop between two servers.
     if (message.length < HEADER_BYTES || message.readUInt8(2) & RESPONSE_BIT) return undefined;
-    // Questions are repeated in the answer, uncompressed: many of them would make it many times as large.
+    // Responses repeat the questions uncompressed, so several questions would allow amplification.
     if (message.readUInt16BE(QUESTIONS_AT) > 1) return formatError(message);
     let query: DecodedPacket;
     try {
@@ -85,7 +85,7 @@ export class DnsServer {
       return formatError(message);
     }
     const [question] = query.questions ?? [];
-    // Bytes that are no text would not be repeated as they came.
+    // Invalid UTF-8 cannot be echoed unchanged.
     if (question?.name.includes("\ufffd")) return formatError(message);
     const limitBytes = transport === "udp" ? udpLimit(query) : MAX_TCP_BYTES;
     const encoded = (answer: Packet) => encodeWithin(limitBytes, answer, query, this.config.setTruncateBit);
@@ -102,7 +102,7 @@ export class DnsServer {
     try {
       return await forward(message, transport, resolvers, external.timeoutSeconds * 1000);
     } catch (error) {
-      this.log.warn({ name: question.name, reason: (error as Error).message }, "could not forward a question");
+      this.log.warn({ name: question.name, reason: (error as Error).message }, "could not forward a query");
       return encoded(emptyAnswer(query, RCODE.serverFailure));
     } finally {
       this.forwarded.splice(this.forwarded.indexOf(client), 1);
@@ -110,7 +110,7 @@ export class DnsServer {
   }
 }
 
-/** A header that says FORMERR. */
+/** A FORMERR response with only a header. */
 function formatError(message: Buffer): Buffer {
   return encode({ type: "response", id: message.readUInt16BE(0), flags: RCODE.formatError });
 }

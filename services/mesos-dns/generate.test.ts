@@ -4,7 +4,7 @@ import { generate } from "./generate";
 import { domainFragment, rfc952, rfc1123 } from "./label";
 import { withRecovered } from "./recovered";
 import type { State, Task } from "./state";
-import { taskHash } from "./task-hash";
+import { taskHash } from "./label";
 
 const config = parseConfig({ masters: ["10.0.0.1:5050"], resolvers: ["10.9.9.9"] });
 
@@ -30,13 +30,13 @@ const stateOf = (...tasks: Task[]): State => ({
   frameworks: [{ id: "f-1", name: "marathon", hostname: "10.0.0.2", tasks }],
 });
 
-const made = (state: State, changes = {}) =>
+const recordsOf = (state: State, changes = {}) =>
   generate(state, ["10.0.0.1:5050", "10.0.0.2:5050"], ["10.0.0.1"], { ...config, ...changes }).records;
-const addresses = (records: ReturnType<typeof made>, name: string) => [...(records.a.get(name) ?? [])];
-const services = (records: ReturnType<typeof made>, name: string) => [...(records.srv.get(name)?.keys() ?? [])];
+const addresses = (records: ReturnType<typeof recordsOf>, name: string) => [...(records.a.get(name) ?? [])];
+const services = (records: ReturnType<typeof recordsOf>, name: string) => [...(records.srv.get(name)?.keys() ?? [])];
 
-it("names masters, agents and frameworks", () => {
-  const records = made(stateOf());
+it("creates records for masters, agents and frameworks", () => {
+  const records = recordsOf(stateOf());
   expect(addresses(records, "leader.mesos.")).toEqual(["10.0.0.1"]);
   expect(addresses(records, "master.mesos.")).toEqual(["10.0.0.1", "10.0.0.2"]);
   expect(addresses(records, "master1.mesos.")).toEqual(["10.0.0.2"]);
@@ -46,8 +46,8 @@ it("names masters, agents and frameworks", () => {
   expect(services(records, "_slave._tcp.mesos.")).toEqual(["slave.mesos.:5051"]);
 });
 
-it("names a task by its own name, its agent, and each of its ports", () => {
-  const records = made(stateOf(web));
+it("creates records for a task, its agent and each of its ports", () => {
+  const records = recordsOf(stateOf(web));
   const canonical = `web-${taskHash(web.id)}-s3.marathon`;
   expect(addresses(records, "web.marathon.mesos.")).toEqual(["172.17.0.5"]);
   expect(addresses(records, `${canonical}.mesos.`)).toEqual(["172.17.0.5"]);
@@ -55,12 +55,12 @@ it("names a task by its own name, its agent, and each of its ports", () => {
   const targets = [31_000, 31_001, 31_005].map((port) => `${canonical}.slave.mesos.:${port}`);
   expect(services(records, "_web._tcp.marathon.mesos.")).toEqual(targets);
   expect(services(records, "_web._udp.marathon.slave.mesos.")).toEqual(targets);
-  expect(addresses(made(stateOf(web), { ipSources: ["host"] }), "web.marathon.mesos.")).toEqual(["10.0.1.13"]);
+  expect(addresses(recordsOf(stateOf(web), { ipSources: ["host"] }), "web.marathon.mesos.")).toEqual(["10.0.1.13"]);
 });
 
-it("uses the discovery name, dots kept, and its ports with their names", () => {
+it("uses the discovery name, keeping its dots, and named discovery ports", () => {
   const discovery = { name: "web.prod", ports: { ports: [{ number: 80, name: "http", protocol: "tcp" }] } };
-  const records = made(stateOf({ ...web, discovery }));
+  const records = recordsOf(stateOf({ ...web, discovery }));
   const hash = taskHash(web.id);
   expect(addresses(records, "web.prod.marathon.mesos.")).toEqual(["172.17.0.5"]);
   expect(addresses(records, "web-prod.marathon.mesos.")).toEqual(["172.17.0.5"]);
@@ -70,22 +70,22 @@ it("uses the discovery name, dots kept, and its ports with their names", () => {
   expect(services(records, "_web-prod._udp.marathon.slave.mesos.")).toHaveLength(3);
 });
 
-it("leaves out tasks that do not run or whose agent is unknown", () => {
-  const records = made(stateOf({ ...web, state: "TASK_STAGING" }, { ...web, slave_id: "7f6c-S9" }));
+it("omits tasks that are not running or whose agent is unknown", () => {
+  const records = recordsOf(stateOf({ ...web, state: "TASK_STAGING" }, { ...web, slave_id: "7f6c-S9" }));
   expect(records.exists("web.marathon.mesos.")).toBe(false);
 });
 
-it("keeps the tasks of agents that have not come back to a new leader", () => {
+it("keeps the tasks of agents that have not reregistered with a new leader", () => {
   const chronos = { id: "f-2", name: "chronos", tasks: [{ ...web, id: "job.1", name: "job" }] };
   const former = { ...stateOf(web), frameworks: [...stateOf(web).frameworks, chronos] };
   const early = { ...stateOf(), slaves: [], recovered_slaves: [{ id: "7f6c-S3" }] };
-  const kept = made(withRecovered(early, former));
+  const kept = recordsOf(withRecovered(early, former));
   expect(addresses(kept, "web.marathon.mesos.")).toEqual(["172.17.0.5"]);
   expect(addresses(kept, "job.chronos.mesos.")).toEqual(["172.17.0.5"]);
-  expect(made(withRecovered(stateOf(), former)).exists("web.marathon.mesos.")).toBe(false);
+  expect(recordsOf(withRecovered(stateOf(), former)).exists("web.marathon.mesos.")).toBe(false);
 });
 
-it("makes labels by RFC 1123, or RFC 952 when that is enforced", () => {
+it("builds labels by RFC 1123, or by RFC 952 when enforced", () => {
   expect(domainFragment("My_App.-v2-!.x", rfc1123)).toBe("my-app.v2.x");
   expect(rfc1123(`${"a".repeat(62)}-bc`)).toBe(`${"a".repeat(62)}b`);
   expect(rfc952("0-web-server-with-a-long-name")).toBe("web-server-with-a-long-n");

@@ -4,7 +4,7 @@ import { domainFragment, type LabelRule, rfc952, rfc1123 } from "./label";
 import { RecordSet, type TaskRecord } from "./record-set";
 import { type Framework, parsePid, parsePorts, type State, type Task } from "./state";
 import { taskAddresses } from "./task-addresses";
-import { taskHash } from "./task-hash";
+import { taskHash } from "./label";
 
 export interface Enumeration {
   frameworks: { name: string; tasks: { name: string; id: string; records: TaskRecord[] }[] }[];
@@ -18,9 +18,9 @@ export interface Generated {
 type GenerateConfig = Pick<Config, "domain" | "soaMname" | "ipSources" | "enforceRfc952">;
 
 /**
- * Makes all records of a master's state, by the naming rules of mesos-dns.
+ * Generates all records from a master's state, using upstream's naming rules.
  * @param masters `ip:port` of all masters, the leader first
- * @param ownAddresses those this server listens on; the name in SOA and NS answers stands for them
+ * @param ownAddresses this server's addresses, for the name in SOA and NS records
  */
 export function generate(
   state: State,
@@ -51,15 +51,15 @@ export function generate(
     const tasks = framework.tasks.flatMap((task) => {
       const agent = agents.get(task.slave_id);
       if (task.state !== "TASK_RUNNING" || agent === undefined) return [];
-      const made = addTask(records, task, agent, { framework: name, zone, rule, sources: config.ipSources });
-      return [{ name: task.name, id: task.id, records: made }];
+      const added = addTask(records, task, agent, { framework: name, zone, rule, sources: config.ipSources });
+      return [{ name: task.name, id: task.id, records: added }];
     });
     enumeration.frameworks.push({ name: framework.name, tasks });
   }
   return { records, enumeration };
 }
 
-/** The scheduler's own place: known from its pid, else only its host. */
+/** Uses the scheduler's pid if it has one, and otherwise only its host. */
 function addFramework(records: RecordSet, framework: Framework, name: string): void {
   const at = parsePid(framework.pid);
   const address = at?.address ?? framework.hostname ?? "";
@@ -92,8 +92,8 @@ interface TaskContext {
 }
 
 /**
- * With discovery information its name stands for the task's, also as it was given: that keeps the dots, by which
- * Marathon's `/prod/web` is `web.prod.marathon.mesos`.
+ * A discovery name replaces the task name. It is also used with its dots intact, so that Marathon's `/prod/web` becomes
+ * `web.prod.marathon.mesos`.
  */
 function addTask(records: RecordSet, task: Task, agent: string, context: TaskContext): TaskRecord[] {
   const given = task.discovery?.name;
@@ -103,23 +103,23 @@ function addTask(records: RecordSet, task: Task, agent: string, context: TaskCon
 
 function addTaskName(records: RecordSet, name: string, task: Task, agent: string, context: TaskContext): TaskRecord[] {
   const { framework, zone, rule, sources } = context;
-  const made: (TaskRecord | undefined)[] = [];
+  const added: (TaskRecord | undefined)[] = [];
   const agentTail = task.slave_id.slice(task.slave_id.lastIndexOf("-") + 1).toLowerCase();
   const canonical = `${name}-${taskHash(task.id)}-${agentTail}.${framework}`;
   for (const address of taskAddresses(task, [agent], sources)) {
-    made.push(records.addAddress(`${name}.${framework}.${zone}`, address));
-    made.push(records.addAddress(`${canonical}.${zone}`, address));
+    added.push(records.addAddress(`${name}.${framework}.${zone}`, address));
+    added.push(records.addAddress(`${canonical}.${zone}`, address));
   }
-  made.push(records.addAddress(`${name}.${framework}.slave.${zone}`, agent));
-  made.push(records.addAddress(`${canonical}.slave.${zone}`, agent));
+  added.push(records.addAddress(`${name}.${framework}.slave.${zone}`, agent));
+  added.push(records.addAddress(`${canonical}.slave.${zone}`, agent));
 
   const isDiscovered = Boolean(task.discovery?.name);
-  const below = isDiscovered ? [`slave.${zone}`] : [`slave.${zone}`, zone];
+  const suffixes = isDiscovered ? [`slave.${zone}`] : [`slave.${zone}`, zone];
   for (const port of parsePorts(task.resources.ports)) {
     for (const protocol of ["tcp", "udp"]) {
-      for (const tail of below) {
-        const service = `_${name}._${protocol}.${framework}.${tail}`;
-        made.push(records.addService(service, `${canonical}.slave.${zone}`, port));
+      for (const suffix of suffixes) {
+        const service = `_${name}._${protocol}.${framework}.${suffix}`;
+        added.push(records.addService(service, `${canonical}.slave.${zone}`, port));
       }
     }
   }
@@ -128,9 +128,9 @@ function addTaskName(records: RecordSet, name: string, task: Task, agent: string
     const portName = rule(port.name ?? "");
     for (const one of protocol ? [protocol] : ["tcp", "udp"]) {
       const service = `_${name}._${one}.${framework}.${zone}`;
-      made.push(records.addService(service, `${canonical}.${zone}`, port.number));
-      if (portName) made.push(records.addService(`_${portName}.${service}`, `${canonical}.${zone}`, port.number));
+      added.push(records.addService(service, `${canonical}.${zone}`, port.number));
+      if (portName) added.push(records.addService(`_${portName}.${service}`, `${canonical}.${zone}`, port.number));
     }
   }
-  return made.filter((record) => record !== undefined);
+  return added.filter((record) => record !== undefined);
 }

@@ -1,21 +1,21 @@
 import { HttpError, json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
-import type { Zone } from "./answer";
+import { absolute, type Zone } from "./answer";
 import type { Config } from "./config";
 import type { Enumeration } from "./generate";
 
-/** The line of mesos-dns whose interface this is. */
+/** The upstream version whose API this implements. */
 export const VERSION = "0.9.4";
 
 export interface Served extends Zone {
   enumeration: Enumeration;
 }
 
-/** The HTTP interface of mesos-dns; 503 until the first state was read. */
+/** Upstream's HTTP API. Returns 503 until the first state is read. */
 export function httpApi(config: Config, served: () => Served | undefined): Router {
-  const now = () => {
+  const current = () => {
     const found = served();
-    if (found === undefined) throw new HttpError(503, "no state of a master was read yet");
+    if (found === undefined) throw new HttpError(503, "the Mesos state has not been read yet");
     return found;
   };
   const router = new Router()
@@ -23,15 +23,15 @@ export function httpApi(config: Config, served: () => Served | undefined): Route
       json({ Service: "Mesos-DNS", Version: VERSION, URL: "https://github.com/mesosphere/mesos-dns" }),
     )
     .on("GET", "/v1/config", () => json(config.shown))
-    .on("GET", "/v1/hosts/:host", ({ params }) => json(hosts(now(), params.host ?? "")))
+    .on("GET", "/v1/hosts/:host", ({ params }) => json(hosts(current(), params.host ?? "")))
     .on("GET", "/v1/hosts/:host/ports", () => {
-      throw new HttpError(501, "ports of a host are not implemented by mesos-dns either: ask /v1/services");
+      throw new HttpError(501, "not implemented, as in upstream mesos-dns: use /v1/services");
     })
-    .on("GET", "/v1/services/:service", ({ params }) => json(services(now(), params.service ?? "")));
+    .on("GET", "/v1/services/:service", ({ params }) => json(services(current(), params.service ?? "")));
   if (config.enumeration) {
     router
-      .on("GET", "/v1/enumerate", () => json(now().enumeration))
-      .on("GET", "/v1/axfr", () => json(transfer(now(), config)));
+      .on("GET", "/v1/enumerate", () => json(current().enumeration))
+      .on("GET", "/v1/axfr", () => json(transfer(current(), config)));
   }
   return router;
 }
@@ -63,8 +63,4 @@ function transfer({ records, serial }: Served, config: Config) {
     Domain: config.domain,
     Records: { As: lists(records.a), AAAAs: lists(records.aaaa), SRVs: lists(records.srv) },
   };
-}
-
-function absolute(name: string): string {
-  return `${name.toLowerCase().replaceAll(".*", "").replace(/\.$/, "")}.`;
 }

@@ -12,59 +12,59 @@ import { framed } from "./tcp-messages";
 import { tcpServer } from "./tcp-server";
 
 const [greedy, other] = ["127.0.0.2", "127.0.0.3"];
-const question = encode({ type: "query", questions: [{ name: "example.org", type: "A" }] });
+const query = encode({ type: "query", questions: [{ name: "example.org", type: "A" }] });
 
-async function serve(questionMs: number) {
+async function serve(queryTimeoutMs: number) {
   const answer = vi.fn(async () => Buffer.alloc(60_000));
-  const server = tcpServer(answer, { connections: 4, questionMs }).listen(0, "127.0.0.1");
+  const server = tcpServer(answer, { connections: 4, queryTimeoutMs }).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
   return { server, answer, port: (server.address() as AddressInfo).port };
 }
 
-it("answers others while an address takes all connections it can", async () => {
+it("serves other clients while one address exhausts the connections", async () => {
   const { port } = await serve(60_000);
   const before = await rawClient(port, other);
   const closed = once((await rawClient(port, greedy)).resume(), "close");
   for (let count = 0; count < 10; count++) await rawClient(port, greedy);
   await closed;
-  for (const socket of [before, await rawClient(port, other)]) await once(socket.end(framed(question)), "data");
+  for (const socket of [before, await rawClient(port, other)]) await once(socket.end(framed(query)), "data");
 });
 
-it("ends a question that trickles in", async () => {
+it("closes a connection whose query arrives too slowly", async () => {
   await trickle(await rawClient((await serve(300)).port, greedy));
 });
 
-it("makes no more answers for a client that does not read, and ends it", async () => {
+it("stops responding to a client that does not read, and disconnects it", async () => {
   const { server, port, answer } = await serve(300);
   const ended = new Promise((resolve) => server.once("connection", (socket) => socket.once("close", resolve)));
-  await rawClient(port, greedy, Buffer.concat(Array(2000).fill(framed(question))));
+  await rawClient(port, greedy, Buffer.concat(Array(2000).fill(framed(query))));
   await ended;
   expect(answer.mock.calls.length).toBeLessThan(500);
 });
 
-it("forwards the questions of others while those of one address wait for a silent resolver", async () => {
+it("forwards other clients' queries while one address waits for an unresponsive resolver", async () => {
   const bound = async (address: string) => {
     const socket = createSocket("udp4");
     onTestFinished(() => void socket.close());
     await once(socket.bind(0, address), "listening");
     return socket;
   };
-  const [resolver, flood, asker] = await Promise.all([bound("127.0.0.1"), bound(greedy), bound(other)]);
+  const [resolver, flood, client] = await Promise.all([bound("127.0.0.1"), bound(greedy), bound(other)]);
   const resolvers = [`127.0.0.1:${resolver.address().port}`];
   const config = parseConfig({ masters: ["127.0.0.1:1"], resolvers, timeout: 30 });
   const [server, port] = [new DnsServer(config, () => undefined, createLogger("test", "silent")), await freePort()];
   await server.listen("127.0.0.1", port);
   onTestFinished(() => server.close());
-  let tell = (_fate: string) => {};
-  resolver.on("message", () => tell("forwarded"));
-  for (const socket of [flood, asker]) socket.on("message", () => tell("refused"));
-  const ask = (socket: typeof asker) =>
+  let settle = (_outcome: string) => {};
+  resolver.on("message", () => settle("forwarded"));
+  for (const socket of [flood, client]) socket.on("message", () => settle("refused"));
+  const send = (socket: typeof client) =>
     new Promise((resolve) => {
-      tell = resolve;
-      socket.send(question, port, "127.0.0.1");
+      settle = resolve;
+      socket.send(query, port, "127.0.0.1");
     });
   let taken = 0;
-  while ((await ask(flood)) === "forwarded") taken++;
-  expect([taken, await ask(asker)]).toEqual([250, "forwarded"]);
+  while ((await send(flood)) === "forwarded") taken++;
+  expect([taken, await send(client)]).toEqual([250, "forwarded"]);
 });

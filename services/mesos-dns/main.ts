@@ -4,8 +4,8 @@ import { readConfig } from "./config";
 import { VERSION } from "./http-api";
 import { MesosDns } from "./mesos-dns";
 
-/** Go's flag package takes one dash or two. */
-function arguments_(argv: string[]) {
+/** Accepts one dash or two, like Go's flag package. */
+function parseArguments(argv: string[]) {
   const { values } = parseArgs({
     args: argv.map((argument) => argument.replace(/^-(?=[a-z]+(=|$))/, "--")),
     options: {
@@ -25,14 +25,14 @@ async function main(): Promise<void> {
     process.exit(1);
   };
   try {
-    const { config: path, v, version } = arguments_(process.argv.slice(2));
+    const { config: path, v, version } = parseArguments(process.argv.slice(2));
     if (version) {
       console.log(VERSION);
       return;
     }
     const log = createLogger("mesos-dns", v === "0" ? "info" : "debug");
     const config = readConfig(path);
-    if (config.unknownKeys.length > 0) log.warn({ keys: config.unknownKeys }, "config.json has keys without a meaning");
+    if (config.unknownKeys.length > 0) log.warn({ keys: config.unknownKeys }, "config.json has unknown keys");
     const server = new MesosDns(config, log, fail);
     for (const signal of ["SIGTERM", "SIGINT"] as const) {
       process.once(signal, () => void server.stop().then(() => process.exit(0)));

@@ -7,13 +7,13 @@ import { parseZookeeperUrl, type ZookeeperUrl } from "@drover/lib/zookeeper/url"
 
 const RETRY_MS = 1_000;
 
-/** All masters that stand for election, from ZooKeeper: as `ip:port`, the leader first. */
+/** Watches ZooKeeper for all masters in the election. Reports them as `ip:port`, the leader first. */
 export class Masters {
   private readonly url: ZookeeperUrl;
   private client: ZookeeperClient | undefined;
   private retry: NodeJS.Timeout | undefined;
   private isClosed = false;
-  /** Counts the changes, so that a slow read of an old one is dropped. */
+  /** Counts changes, so that a slow, outdated read is discarded. */
   private change = 0;
 
   constructor(
@@ -42,7 +42,7 @@ export class Masters {
       new Group(client, this.url.path, MASTER_LABEL).watchMembers((names) => void this.read(client, names));
     } catch (error) {
       if (!isZookeeperError(error)) throw error;
-      this.log.warn({ reason: error.message }, "ZooKeeper cannot be reached, tries again");
+      this.log.warn({ reason: error.message }, "cannot reach ZooKeeper; retrying");
       if (!this.isClosed) this.retry = setTimeout(() => void this.open(), RETRY_MS);
     }
   }
@@ -54,13 +54,13 @@ export class Masters {
     this.listener(nodes.flatMap((node, index) => (node ? this.addressIn(node.data, names[index]) : [])));
   }
 
-  /** One master that writes something else must not take the others' names along. */
+  /** One invalid znode must not hide the other masters. */
   private addressIn(data: Buffer, name = ""): string[] {
     try {
       const { ip, port } = parseMasterInfo(data).address;
       return [`${ip}:${port}`];
     } catch (error) {
-      this.log.warn({ node: name, reason: (error as Error).message }, "a master's node cannot be read, left out");
+      this.log.warn({ node: name, reason: (error as Error).message }, "skipping an invalid master znode");
       return [];
     }
   }

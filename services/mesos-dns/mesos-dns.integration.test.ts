@@ -22,8 +22,8 @@ let zookeeper: TestZookeeper;
 let port: number;
 let httpPort: number;
 
-let areMastersIll = false;
-let refusals = 0;
+let areMastersDown = false;
+let failedReads = 0;
 
 function taskOf(name: string, n: number): Task {
   const networks = [{ ip_addresses: [{ ip_address: `10.1.${n >> 8}.${n & 255}` }] }];
@@ -34,11 +34,11 @@ function taskOf(name: string, n: number): Task {
   };
 }
 
-/** A master that knows `state`; a standby redirects to where `leads` says. */
+/** A mock master that serves `state`, or redirects to `leads()` if that returns an address. */
 async function startMaster(leads: () => string | undefined, onRead = () => {}): Promise<string> {
   const server = createServer((_, response) => {
-    if (areMastersIll) {
-      refusals++;
+    if (areMastersDown) {
+      failedReads++;
       response.writeHead(503).end();
       return;
     }
@@ -92,10 +92,10 @@ const query = (name: string, type: string, udpPayloadSize?: number) =>
       : [],
   });
 
-function ask(name: string, type = "A", udpPayloadSize?: number): Promise<DecodedPacket & { rcode?: string }> {
+function resolveOverUdp(name: string, type = "A", udpPayloadSize?: number): Promise<DecodedPacket & { rcode?: string }> {
   return new Promise((resolve, reject) => {
     const socket = createSocket("udp4");
-    const timer = setTimeout(() => reject(new Error(`no answer for ${name}`)), 3000);
+    const timer = setTimeout(() => reject(new Error(`no response for ${name}`)), 3000);
     socket.on("message", (message) => {
       clearTimeout(timer);
       socket.close();
@@ -105,16 +105,16 @@ function ask(name: string, type = "A", udpPayloadSize?: number): Promise<Decoded
   });
 }
 
-async function askByTcp(name: string, type = "A"): Promise<DecodedPacket> {
+async function resolveOverTcp(name: string, type = "A"): Promise<DecodedPacket> {
   return decode(await forward(query(name, type), "tcp", [{ address: "127.0.0.1", port }], 10_000));
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: answers of several shapes, compared with what they should be
+// biome-ignore lint/suspicious/noExplicitAny: the endpoints return different shapes
 const get = async (path: string): Promise<any> => (await fetch(`http://127.0.0.1:${httpPort}${path}`)).json();
 const dataOf = ({ answers }: DecodedPacket) => (answers ?? []).map((answer) => ("data" in answer ? answer.data : ""));
 
-it("denies nothing before it has read a whole state, then finds the leader through ZooKeeper", async () => {
-  expect((await ask("web.marathon.mesos")).rcode).toBe("SERVFAIL");
+it("returns SERVFAIL until it has found the leader through ZooKeeper and read a complete state", async () => {
+  expect((await resolveOverUdp("web.marathon.mesos")).rcode).toBe("SERVFAIL");
   let leader = "";
   let reads = 0;
   const standby = await startMaster(() => leader);
@@ -139,60 +139,60 @@ it("denies nothing before it has read a whole state, then finds the leader throu
     await group.join(Buffer.from(JSON.stringify({ id: master, pid: `master@${master}`, hostname: "any", address })));
   }
   await waitFor("two reads", () => reads > 1);
-  expect((await ask("one.marathon.mesos")).rcode).toBe("SERVFAIL");
+  expect((await resolveOverUdp("one.marathon.mesos")).rcode).toBe("SERVFAIL");
   state.recovered_slaves = [];
-  await waitFor("records", async () => (await ask("one.marathon.mesos")).rcode === "NOERROR");
+  await waitFor("records", async () => (await resolveOverUdp("one.marathon.mesos")).rcode === "NOERROR");
   await client.close();
 });
 
-it("answers with authority: addresses, services with their targets' addresses, and denials with the zone's SOA", async () => {
-  const one = await ask("ONE.marathon.mesos");
+it("answers authoritatively with A records, SRV records plus target addresses, and NXDOMAIN plus SOA", async () => {
+  const one = await resolveOverUdp("ONE.marathon.mesos");
   expect(one).toMatchObject({ flag_aa: true, flag_ra: true, answers: [{ name: "ONE.marathon.mesos", ttl: 7 }] });
   expect(dataOf(one)).toEqual(["10.1.0.0"]);
-  const service = await ask("_one._tcp.marathon.mesos", "SRV");
+  const service = await resolveOverUdp("_one._tcp.marathon.mesos", "SRV");
   expect(dataOf(service)).toEqual([expect.objectContaining({ port: 31_000, weight: 1 })]);
   expect(service.additionals).toMatchObject([{ type: "A", data: "10.0.1.1" }]);
-  const none = await ask("none.marathon.mesos");
+  const none = await resolveOverUdp("none.marathon.mesos");
   expect(none).toMatchObject({ rcode: "NXDOMAIN", authorities: [{ type: "SOA", name: "mesos" }] });
-  expect(await ask("one.marathon.mesos", "AAAA")).toMatchObject({ rcode: "NOERROR", answers: [] });
-  expect(await ask("marathon.mesos", "A")).toMatchObject({ rcode: "NOERROR", answers: [] });
-  expect(dataOf(await ask("mesos", "NS"))).toEqual(["ns1.mesos"]);
-  expect(await ask("mesos", "SOA")).toMatchObject({ answers: [{ type: "SOA", data: { mname: "ns1.mesos" } }] });
+  expect(await resolveOverUdp("one.marathon.mesos", "AAAA")).toMatchObject({ rcode: "NOERROR", answers: [] });
+  expect(await resolveOverUdp("marathon.mesos", "A")).toMatchObject({ rcode: "NOERROR", answers: [] });
+  expect(dataOf(await resolveOverUdp("mesos", "NS"))).toEqual(["ns1.mesos"]);
+  expect(await resolveOverUdp("mesos", "SOA")).toMatchObject({ answers: [{ type: "SOA", data: { mname: "ns1.mesos" } }] });
 });
 
-it("tells a client over UDP that more is to be had, and gives it over TCP or to a larger buffer", async () => {
-  const plain = await ask("web.marathon.mesos");
+it("truncates a large UDP response, and returns it in full over TCP or with a larger EDNS buffer", async () => {
+  const plain = await resolveOverUdp("web.marathon.mesos");
   expect(plain.flag_tc).toBe(true);
   expect(plain.answers?.length).toBeGreaterThan(0);
   expect(encode(plain).length).toBeLessThanOrEqual(512);
-  expect((await askByTcp("web.marathon.mesos")).answers).toHaveLength(59);
-  const large = await ask("web.marathon.mesos", "A", 4096);
+  expect((await resolveOverTcp("web.marathon.mesos")).answers).toHaveLength(59);
+  const large = await resolveOverUdp("web.marathon.mesos", "A", 4096);
   expect(large).toMatchObject({ flag_tc: false, additionals: [{ type: "OPT" }] });
   expect(large.answers).toHaveLength(59);
 });
 
-it("answers for a thousand tasks with as many as a message has room for", async () => {
+it("returns as many of a thousand tasks as fit in a message", async () => {
   state.frameworks.push({
     id: "f-2",
     name: "large",
     tasks: Array.from({ length: 1_000 }, (_, n) => taskOf("many", n)),
   });
-  await waitFor("the tasks", async () => (await ask("many.large.mesos")).rcode === "NOERROR");
-  const byTcp = await askByTcp("_many._tcp.large.mesos", "SRV");
+  await waitFor("the tasks", async () => (await resolveOverUdp("many.large.mesos")).rcode === "NOERROR");
+  const byTcp = await resolveOverTcp("_many._tcp.large.mesos", "SRV");
   expect(byTcp.flag_tc).toBe(true);
   expect(byTcp.answers?.length).toBeGreaterThan(500);
-  const byUdp = await ask("_many._tcp.large.mesos", "SRV", 65_535);
+  const byUdp = await resolveOverUdp("_many._tcp.large.mesos", "SRV", 65_535);
   expect(byUdp.answers?.length).toBeGreaterThan(500);
-  expect((await ask("one.marathon.mesos")).rcode).toBe("NOERROR");
+  expect((await resolveOverUdp("one.marathon.mesos")).rcode).toBe("NOERROR");
 });
 
-it("forwards other names and passes denials on", async () => {
-  expect(dataOf(await ask("slave.corp"))).toEqual(["10.0.1.1"]);
-  expect((await ask("nothing.corp")).rcode).toBe("NXDOMAIN");
-  expect((await ask("example.org")).rcode).toBe("REFUSED");
+it("forwards external names and relays negative responses", async () => {
+  expect(dataOf(await resolveOverUdp("slave.corp"))).toEqual(["10.0.1.1"]);
+  expect((await resolveOverUdp("nothing.corp")).rcode).toBe("NXDOMAIN");
+  expect((await resolveOverUdp("example.org")).rcode).toBe("REFUSED");
 });
 
-it("answers what is not a question it can take", async () => {
+it("returns FORMERR for a malformed query", async () => {
   const socket = createSocket("udp4");
   const answer = new Promise<Buffer>((resolve) => socket.once("message", resolve));
   socket.send(Buffer.from([0, 9, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 255]), port, "127.0.0.1");
@@ -200,7 +200,7 @@ it("answers what is not a question it can take", async () => {
   socket.close();
 });
 
-it("serves the same over HTTP", async () => {
+it("serves the same records over HTTP", async () => {
   expect(await get("/v1/hosts/one.marathon.mesos")).toEqual([{ host: "one.marathon.mesos.", ip: "10.1.0.0" }]);
   expect(await get("/v1/hosts/none.marathon.mesos.")).toEqual([{ host: "", ip: "" }]);
   expect(await get("/v1/services/_one._tcp.marathon.mesos.")).toEqual([
@@ -211,26 +211,26 @@ it("serves the same over HTTP", async () => {
   expect((await get("/v1/version")).Service).toBe("Mesos-DNS");
 });
 
-it("keeps its records while no master answers, and follows the state when one does", async () => {
+it("follows state changes, and keeps its records while no master responds", async () => {
   const first = state.frameworks[0]?.tasks[0];
   if (first) first.state = "TASK_KILLED";
-  await waitFor("the task to go", async () => (await ask("one.marathon.mesos")).rcode === "NXDOMAIN");
-  areMastersIll = true;
-  await waitFor("refused reads", () => refusals > 6);
-  expect((await ask("leader.mesos")).rcode).toBe("NOERROR");
+  await waitFor("the task's record to be removed", async () => (await resolveOverUdp("one.marathon.mesos")).rcode === "NXDOMAIN");
+  areMastersDown = true;
+  await waitFor("failed reads", () => failedReads > 6);
+  expect((await resolveOverUdp("leader.mesos")).rcode).toBe("NOERROR");
 });
 
-it("knows a new task as soon as the master tells of a change, long before the next poll", async () => {
-  areMastersIll = false;
+it("picks up a new task from the event stream without waiting for the next poll", async () => {
+  areMastersDown = false;
   const own: State = { ...state, leader: "master@127.0.0.1:1", frameworks: [{ id: "f", name: "marathon", tasks: [] }] };
-  let tell: ((record: object) => void) | undefined;
+  let sendEvent: ((record: object) => void) | undefined;
   const master = createServer((request, response) => {
     if (request.url !== "/api/v1") return void response.end(JSON.stringify(own));
-    tell = (record) => {
+    sendEvent = (record) => {
       const text = JSON.stringify(record);
       response.write(`${text.length}\n${text}`);
     };
-    tell({ type: "SUBSCRIBED" });
+    sendEvent({ type: "SUBSCRIBED" });
   });
   masters.push(master);
   await new Promise<void>((resolve) => master.listen(0, "127.0.0.1", resolve));
@@ -239,10 +239,10 @@ it("knows a new task as soon as the master tells of a change, long before the ne
   await startDns({ masters: [address], refreshSeconds: 3600, externalon: false, httpon: true, httpport: http });
   const find = async () =>
     (await (await fetch(`http://127.0.0.1:${http}/v1/hosts/fresh.marathon.mesos`)).json()) as { ip: string }[];
-  await waitFor("the master's stream", () => tell);
+  await waitFor("the master's stream", () => sendEvent);
   await waitFor("the first records", async () => Array.isArray(await find()));
   own.frameworks[0]?.tasks.push(taskOf("fresh", 1));
-  tell?.({ type: "TASK_UPDATED" });
+  sendEvent?.({ type: "TASK_UPDATED" });
   await waitFor("the task", async () => (await find())[0]?.ip === "10.1.0.1", 20_000);
   master.closeAllConnections();
 });

@@ -12,15 +12,15 @@ import type { State } from "./state";
 import { readState } from "./state-reader";
 
 const FIRST_RETRY_MS = 1_000;
-/** After a change the state is read at once, but no more than so large a part of the time goes into reading. */
+/** Changes trigger an immediate read, but reading may take at most this fraction of the time. */
 const READING_SHARE = 0.2;
-/** Agents come back to a new leader within seconds; with one that stays away all other names are served after this time. */
-const RECOVERY_LIMIT_MS = 60_000;
+/** How long to wait at startup for agents to reregister with a new leader. They normally do within seconds. */
+const RECOVERY_TIMEOUT_MS = 60_000;
 
-/** Keeps the records in line with the leading master's state; the last good ones stay while it cannot be read. */
+/** Keeps the records in sync with the leading master's state, and serves the last good ones if it cannot be read. */
 export class MesosDns {
   private served: Served | undefined;
-  /** What the records were made of. */
+  /** The state that the current records were generated from. */
   private state: State | undefined;
   private recoveryEndsMs: number | undefined;
   private masters: string[];
@@ -33,10 +33,10 @@ export class MesosDns {
   private refreshing: Promise<void> | undefined;
   private changes: ChangeStream | undefined;
   /** When the state may be read again after a change. */
-  private restEndsMs = 0;
+  private cooldownEndsMs = 0;
   private reading = new AbortController();
 
-  /** @param onFatal told when no master was found in time: upstream ends then */
+  /** @param onFatal called when no master is found within zkDetectionTimeout; upstream exits then */
   constructor(
     private readonly config: Config,
     private readonly log: Logger,
@@ -61,7 +61,7 @@ export class MesosDns {
       () => this.onChange(),
       this.log,
     );
-    void this.keepFresh();
+    void this.refreshLoop();
   }
 
   async stop(): Promise<void> {
@@ -74,9 +74,9 @@ export class MesosDns {
     await Promise.all([this.detector?.close(), this.http?.close()]);
   }
 
-  /** The configured masters stand in where ZooKeeper knows none. */
+  /** Keeps the previous or configured masters if ZooKeeper lists none. */
   private onMasters(found: string[]): void {
-    this.log.info({ masters: found }, "masters by ZooKeeper");
+    this.log.info({ masters: found }, "masters found in ZooKeeper");
     if (found.length === 0) {
       this.expectMaster();
       return;
@@ -84,37 +84,37 @@ export class MesosDns {
     clearTimeout(this.detectionTimer);
     this.detectionTimer = undefined;
     this.masters = found;
-    // A read that hangs on the former leader must not hold up the new one.
+    // A read that hangs on the former leader must not delay reading from the new one.
     this.reading.abort();
     void Promise.resolve(this.refreshing).then(() => this.refresh());
   }
 
   private expectMaster(): void {
-    const limitSeconds = this.config.zkDetectionTimeoutSeconds;
-    if (limitSeconds === 0) return;
+    const timeoutSeconds = this.config.zkDetectionTimeoutSeconds;
+    if (timeoutSeconds === 0) return;
     this.detectionTimer ??= setTimeout(
-      () => this.onFatal(new Error(`ZooKeeper named no master within zkDetectionTimeout, ${limitSeconds} s`)),
-      limitSeconds * 1000,
+      () => this.onFatal(new Error(`no master found in ZooKeeper within zkDetectionTimeout (${timeoutSeconds} s)`)),
+      timeoutSeconds * 1000,
     );
   }
 
-  /** Reads again and again; soon when there is nothing to serve yet. */
-  private async keepFresh(): Promise<void> {
+  /** The polling loop. Retries quickly until there are records to serve. */
+  private async refreshLoop(): Promise<void> {
     await this.refresh();
     const delayMs = this.served === undefined ? FIRST_RETRY_MS : this.config.refreshSeconds * 1000;
-    if (!this.isStopped) this.refreshTimer = setTimeout(() => void this.keepFresh(), delayMs);
+    if (!this.isStopped) this.refreshTimer = setTimeout(() => void this.refreshLoop(), delayMs);
   }
 
-  /** The state that is being read may be that of before. */
+  /** Schedules another read, because one in progress may predate the change. */
   private onChange(): void {
     void Promise.resolve(this.refreshing).then(() => {
       if (this.isStopped) return;
       clearTimeout(this.refreshTimer);
-      this.refreshTimer = setTimeout(() => void this.keepFresh(), Math.max(0, this.restEndsMs - Date.now()));
+      this.refreshTimer = setTimeout(() => void this.refreshLoop(), Math.max(0, this.cooldownEndsMs - Date.now()));
     });
   }
 
-  /** One at a time: what asks meanwhile waits for the one that runs. */
+  /** Concurrent callers share one read. */
   private refresh(): Promise<void> {
     this.refreshing ??= this.reload().finally(() => {
       this.refreshing = undefined;
@@ -130,21 +130,21 @@ export class MesosDns {
       if (this.state === undefined && this.isTooEarly(read)) return;
       const state = this.state ? withRecovered(read, this.state) : read;
       this.state = state;
-      const made = generate(state, this.masters, ownAddresses(this.config.dns?.host), this.config);
+      const generated = generate(state, this.masters, ownAddresses(this.config.dns?.host), this.config);
       const isFirst = this.served === undefined;
-      this.served = { ...made, serial: Math.floor(Date.now() / 1000) };
-      if (isFirst) this.log.info({ leader: state.leader, names: made.records.a.size }, "has its first records");
+      this.served = { ...generated, serial: Math.floor(Date.now() / 1000) };
+      if (isFirst) this.log.info({ leader: state.leader, names: generated.records.a.size }, "generated the first records");
     } catch (error) {
-      this.log.warn({ reason: (error as Error).message }, "cannot read the masters' state, keeps the old records");
+      this.log.warn({ reason: (error as Error).message }, "cannot read the Mesos state; keeping the old records");
     } finally {
-      const restMs = (Date.now() - startMs) * (1 / READING_SHARE - 1);
-      this.restEndsMs = Date.now() + Math.min(restMs, this.config.refreshSeconds * 1000);
+      const cooldownMs = (Date.now() - startMs) * (1 / READING_SHARE - 1);
+      this.cooldownEndsMs = Date.now() + Math.min(cooldownMs, this.config.refreshSeconds * 1000);
     }
   }
 
-  /** The tasks of agents that have not come back would be denied, and clients remember that. */
+  /** Tasks of agents that have not reregistered yet would get NXDOMAIN, which clients cache. */
   private isTooEarly(state: State): boolean {
-    this.recoveryEndsMs ??= Date.now() + RECOVERY_LIMIT_MS;
+    this.recoveryEndsMs ??= Date.now() + RECOVERY_TIMEOUT_MS;
     return isRecovering(state) && Date.now() < this.recoveryEndsMs;
   }
 }

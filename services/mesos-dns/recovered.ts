@@ -1,14 +1,13 @@
 import type { Framework, State } from "./state";
 
-/** True while agents that the former leader knew have not come back to the new one: it cannot tell of their tasks. */
+/** True while some agents have not reregistered with a new leader, which therefore does not know their tasks. */
 export function isRecovering({ recovered_slaves: recovered = [] }: State): boolean {
   return recovered.length > 0;
 }
 
 /**
- * A leader's state, with what was known of the agents that have not come back to it: their tasks run on. An agent that
- * stays away is no longer listed as recovered after the master's `agent_reregister_timeout`.
- * @param former what was known before
+ * Adds to a leader's state the previously known tasks of agents that have not reregistered; those tasks are still
+ * running. The master stops listing such an agent as recovered after `agent_reregister_timeout`.
  */
 export function withRecovered(state: State, former: State): State {
   const missing = new Set((state.recovered_slaves ?? []).map(({ id }) => id));

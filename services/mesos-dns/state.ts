@@ -1,10 +1,10 @@
-/** The part of a master's `/state` that names are made of. */
+/** The part of a master's `/state` that records are generated from. */
 
 export interface State {
   /** `master@ip:port`; empty while there is no leader. */
   leader?: string;
   slaves: Agent[];
-  /** Agents that a new leader has read from its registry and that have not come back to it yet. */
+  /** Agents in a new leader's registry that have not reregistered yet. */
   recovered_slaves?: { id: string }[];
   frameworks: Framework[];
 }
@@ -44,13 +44,13 @@ export interface Status {
   };
 }
 
-/** Address and port of a libprocess id such as `slave(1)@10.0.0.1:5051`, or undefined when it is none. */
+/** Parses a libprocess id such as `slave(1)@10.0.0.1:5051`; undefined if it is invalid. */
 export function parsePid(pid: string | undefined): { address: string; port: number } | undefined {
   const match = /^[^@]+@\[?([^\]@]+)\]?:(\d+)$/.exec(pid ?? "");
   return match?.[1] === undefined ? undefined : { address: match[1], port: Number(match[2]) };
 }
 
-/** The single ports of a resource's text. */
+/** Expands the ranges of a ports resource. */
 export function parsePorts(text = ""): number[] {
   return [...text.matchAll(/(\d+)-(\d+)/g)].flatMap(([, first, last]) =>
     Array.from({ length: Number(last) - Number(first) + 1 }, (_, offset) => Number(first) + offset),

@@ -3,13 +3,13 @@ import type { Status, Task } from "./state";
 
 export type IpSource = "netinfo" | "mesos" | "docker" | "host";
 
-/** Keys of the labels by which old containerizers tell a container's address. */
+/** The labels in which old containerizers report a container's address. */
 const LABELS = {
   mesos: "MesosContainerizer.NetworkSettings.IPAddress",
   docker: "Docker.NetworkSettings.IPAddress",
 };
 
-/** Addresses of a task from the first source that knows any. */
+/** A task's addresses, from the first source that has any. */
 export function taskAddresses(task: Task, agentAddresses: readonly string[], sources: readonly IpSource[]): string[] {
   const status = latestRunning(task.statuses ?? []);
   for (const source of sources) {

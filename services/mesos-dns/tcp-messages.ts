@@ -1,13 +1,13 @@
 import type { Socket } from "node:net";
 
-/** Over TCP each message follows its length in two bytes (RFC 1035, 4.2.2). */
+/** Over TCP, each message has a two-byte length prefix (RFC 1035, 4.2.2). */
 export function framed(message: Buffer): Buffer {
   const length = Buffer.alloc(2);
   length.writeUInt16BE(message.length);
   return Buffer.concat([length, message]);
 }
 
-/** Each whole message; no more is read than is asked for. The socket ends with the loop. */
+/** Yields complete messages, reading on demand. The socket is destroyed when the loop ends. */
 export async function* messagesIn(socket: Socket): AsyncGenerator<Buffer> {
   let rest = Buffer.alloc(0);
   for await (const chunk of socket) {

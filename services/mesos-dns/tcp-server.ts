@@ -2,26 +2,26 @@ import { createServer, type Server, type Socket } from "node:net";
 import { FairShare } from "@drover/lib/fair-share";
 import { framed, messagesIn } from "./tcp-messages";
 
-/** `questionMs`: for an answer to be taken and the next question to arrive whole. */
-const usualLimits = { connections: 200, questionMs: 30_000 };
+/** `queryTimeoutMs` covers sending a response and receiving the whole next query. */
+const defaultLimits = { connections: 200, queryTimeoutMs: 30_000 };
 
 /**
- * DNS over TCP. A connection's next question is looked at when the answer before is on its way, so that a client which
- * does not read costs one answer.
- * @param answer undefined: none is sent
+ * DNS over TCP. The next query is read only after the previous response is written, so a client that does not read
+ * holds at most one response.
+ * @param answer returns undefined to send no response
  */
 export function tcpServer(
-  answer: (question: Buffer, client: string) => Promise<Buffer | undefined>,
-  limits = usualLimits,
+  answer: (query: Buffer, client: string) => Promise<Buffer | undefined>,
+  limits = defaultLimits,
 ): Server {
   const connections = new FairShare(limits.connections, ([oldest]) => oldest?.[0]);
   const serve = async (socket: Socket) => {
-    const limit = setTimeout(() => socket.destroy(), limits.questionMs);
-    socket.once("close", () => clearTimeout(limit));
-    for await (const question of messagesIn(socket)) {
+    const timer = setTimeout(() => socket.destroy(), limits.queryTimeoutMs);
+    socket.once("close", () => clearTimeout(timer));
+    for await (const query of messagesIn(socket)) {
       if (socket.destroyed) return;
-      limit.refresh();
-      const message = await answer(question, socket.remoteAddress ?? "");
+      timer.refresh();
+      const message = await answer(query, socket.remoteAddress ?? "");
       if (message) await new Promise((resolve) => socket.write(framed(message), resolve));
     }
   };

@@ -1,20 +1,20 @@
-/** The cluster's own registry as machines and tasks know it: by the name that mesos-dns gives the app `docker`. */
+/** The cluster's registry, at the name that mesos-dns gives the app `docker`. */
 export const appRegistry = { host: "docker.marathon.mesos", port: 5000 } as const;
 
-/** Where Docker looks for certificates that have to do with it. */
+/** Docker's certificate directory for the registry. */
 export const appRegistryFolder = `/etc/docker/certs.d/${appRegistry.host}:${appRegistry.port}`;
 
-/** Where Docker looks for the authorities that the registry may be known by. */
+/** The CA certificates that Docker trusts for the registry. */
 export const registryAuthorityFile = `${appRegistryFolder}/ca.crt`;
 
 /**
- * What a slave has for the registry: its authority, which Docker reads at each pull, and a shell command that gets the
- * registry's own image, which no registry on Marathon can give.
- * @param authority PEM of the certificate that signed the registry's
+ * A slave's registry setup: the CA certificate, which Docker rereads on each pull, and a command that pulls the
+ * registry's own image, which that registry cannot serve.
+ * @param caCertificate the PEM certificate of the CA that signed the registry's
  */
-export function appRegistryClient(authority: string, image: string) {
+export function appRegistryClient(caCertificate: string, image: string) {
   return {
-    files: [{ path: registryAuthorityFile, content: authority }],
+    files: [{ path: registryAuthorityFile, content: caCertificate }],
     prepare: [`docker image inspect ${image} >/dev/null 2>&1 || docker pull --quiet ${image} || true`],
   };
 }

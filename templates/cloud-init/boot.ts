@@ -2,10 +2,10 @@ import { renderPlaceholderLines } from "./placeholders";
 
 export const bootScriptPath = "/usr/local/sbin/drover-boot";
 
-/** The cluster's resolvers, put in place at every boot. */
+/** The cluster's resolver configuration, installed at every boot. */
 export const resolverFile = "/etc/drover/resolv.conf";
 
-/** Runs the boot script at every boot, so that a reboot in the middle of the first one is carried on. */
+/** Runs the boot script at every boot, so that an interrupted first boot resumes. */
 export const bootUnit = `[Unit]
 Description=Finish setting up this machine
 After=network-online.target
@@ -25,30 +25,30 @@ WantedBy=multi-user.target
 
 export interface BootArgs {
   engine: boolean;
-  /** Debian packages beside the engine's. */
+  /** Debian packages in addition to Docker. */
   packages?: readonly string[];
   dataDisk?: readonly string[];
   /** Names of the units of the machine's role. */
   units: readonly string[];
-  /** Files with values that the machine learns now. */
+  /** Files that contain placeholders. */
   own: readonly string[];
-  /** Addresses in the cluster. */
+  /** The addresses of the cluster's resolvers. */
   resolvers: readonly string[];
 }
 
-/** How long to wait for a disk that the cloud attaches after the start. */
-const diskLimitSeconds = 300;
+/** How long to wait for a disk that the cloud attaches after boot. */
+const diskTimeoutSeconds = 300;
 
-/** Memory of containers is accounted, swap too; and one hierarchy of control groups, which Mesos up to 1.11 knows. */
-const kernelWords = "cgroup_enable=memory swapaccount=1 systemd.unified_cgroup_hierarchy=0";
+/** Enables memory and swap accounting, and cgroups v1, which Mesos up to 1.11 requires. */
+const kernelParameters = "cgroup_enable=memory swapaccount=1 systemd.unified_cgroup_hierarchy=0";
 
 /**
- * A plain cloud image's kernel gets its words and starts again, once. Where there is no boot loader, in a container or
- * an image made for Drover, there is nothing to do.
+ * Sets the kernel parameters on a stock cloud image and reboots once. Does nothing without a boot loader, as in a
+ * container or an image built for Drover.
  */
 const kernelLines = `if command -v update-grub >/dev/null && [ ! -e /var/lib/drover/kernel ]; then
   mkdir -p /etc/default/grub.d /var/lib/drover
-  echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX ${kernelWords}"' > /etc/default/grub.d/90-drover.cfg
+  echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX ${kernelParameters}"' > /etc/default/grub.d/90-drover.cfg
   update-grub
   touch /var/lib/drover/kernel
   systemctl reboot
@@ -56,17 +56,17 @@ const kernelLines = `if command -v update-grub >/dev/null && [ ! -e /var/lib/dro
 fi
 `;
 
-/** Makes a file system on a disk that has none, and mounts it by its own id. */
+/** Formats the data disk if it is blank, and mounts it by UUID. */
 function diskLines(candidates: readonly string[]): string {
   return `if ! mountpoint -q /disk/ssd; then
   disk=
-  for second in $(seq ${diskLimitSeconds}); do
+  for second in $(seq ${diskTimeoutSeconds}); do
     for candidate in ${candidates.join(" ")}; do
       if [ -b "$candidate" ]; then disk=$candidate; break 2; fi
     done
     sleep 1
   done
-  [ -n "$disk" ] || { echo "no data disk: none of ${candidates.join(" ")} appeared in ${diskLimitSeconds} s" >&2; exit 1; }
+  [ -n "$disk" ] || { echo "no data disk: none of ${candidates.join(" ")} appeared in ${diskTimeoutSeconds} s" >&2; exit 1; }
   blkid "$disk" >/dev/null || mkfs.ext4 -q -m 1 -L drover-data "$disk"
   mkdir -p /disk/ssd
   id=$(blkid -s UUID -o value "$disk")
@@ -76,7 +76,7 @@ fi
 `;
 }
 
-/** Runs at every boot after all files are in place; does what has not been done. */
+/** The script that runs at every boot, after all files are written. It is idempotent. */
 export function renderBootScript(args: BootArgs): string {
   const packages = args.packages ?? [];
   return `#!/bin/sh
@@ -85,7 +85,7 @@ ${args.engine ? kernelLines : ""}${args.dataDisk ? diskLines(args.dataDisk) : ""
 ${renderPlaceholderLines(args.own, args.resolvers[0] ?? "")}${args.engine ? engineLines : ""}${packages.length > 0 ? packageLines(packages) : ""}${unitLines(args)}`;
 }
 
-/** All units at once: with each call systemd reads every unit again. */
+/** Passes all units to one call, because each systemctl call reloads every unit. */
 function unitLines({ engine, units }: BootArgs): string {
   const first = engine ? ["drover-resolver.service", "docker.service"] : [];
   const all = [...first, ...units];
@@ -104,10 +104,10 @@ command -v dockerd >/dev/null || {
 `;
 
 function packageLines(packages: readonly string[]): string {
-  const words = packages.join(" ");
-  return `dpkg -s ${words} >/dev/null 2>&1 || {
+  const names = packages.join(" ");
+  return `dpkg -s ${names} >/dev/null 2>&1 || {
   apt-get update -q
-  DEBIAN_FRONTEND=noninteractive apt-get install -qy ${words}
+  DEBIAN_FRONTEND=noninteractive apt-get install -qy ${names}
 }
 `;
 }

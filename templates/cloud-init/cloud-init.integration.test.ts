@@ -43,7 +43,7 @@ describe.each(Object.entries(userData))("user data of a %s", (role, text) => {
     expect(inMachine(placeFiles(files) + verify, "").output).toBe("");
   });
 
-  it("lets nobody in by password, and holds no private key", () => {
+  it("disables password login and contains no private key", () => {
     const config = parse(text) as { ssh_pwauth: boolean; users: { lock_passwd: boolean }[] };
     expect(config.ssh_pwauth).toBe(false);
     expect(config.users.every((user) => user.lock_passwd)).toBe(true);
@@ -55,7 +55,7 @@ describe("values in files", () => {
   it("cannot break out of an env file", () => {
     expect(renderEnvFile({ A: "x y=$z 'q'" })).toBe("A=x y=$z 'q'\n");
     expect(() => renderEnvFile({ A: "x\nB=y" })).toThrow("the value of A has a line break");
-    expect(() => renderEnvFile({ "A B": "x" })).toThrow('"A B" cannot name a variable');
+    expect(() => renderEnvFile({ "A B": "x" })).toThrow('"A B" is not a valid variable name');
   });
 
   it("cannot break out of a unit's command", () => {

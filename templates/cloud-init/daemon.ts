@@ -1,14 +1,13 @@
-/** What a machine's Docker engine is told. */
 export interface DaemonArgs {
-  /** Resolvers of containers in bridge networks: the core machines' BIND. */
+  /** The resolvers for containers on bridge networks: BIND on the core machines. */
   resolvers: readonly string[];
   /** URL of a mirror of the public registry. */
   registryMirror?: string;
-  /** Settings of the machine's role. */
+  /** Extra settings for the machine's role. */
   more?: object;
 }
 
-/** /etc/docker/daemon.json: bounded logs for every container, names resolved by the cluster. */
+/** /etc/docker/daemon.json: limits container log size and uses the cluster's DNS. */
 export function renderDaemonJson({ resolvers, registryMirror, more }: DaemonArgs): string {
   const config = {
     "log-driver": "json-file",

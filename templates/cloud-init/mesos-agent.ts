@@ -1,15 +1,15 @@
 import { unitWord } from "./unit";
 
-/** Where a slave has the programs of Mesos. */
+/** The directory of the Mesos binaries on a slave. */
 export const mesosPrograms = "/opt/drover/mesos";
 
 const script = "/usr/local/sbin/drover-mesos-programs";
 
 /**
- * Takes the programs out of their image, unless that was done. They are moved into place whole; tasks that run go on
- * with the files that they have open. `docker cp` would take twice as long.
+ * Extracts the binaries from their image, once per image. The directory is swapped as a whole, and running tasks keep
+ * their open files. `docker cp` would take twice as long.
  */
-const programsScript = `#!/bin/sh
+const extractScript = `#!/bin/sh
 set -eu
 at=${mesosPrograms}
 [ "$(cat $at/image 2>/dev/null)" != "$1" ] || exit 0
@@ -22,19 +22,16 @@ rm -rf $at
 mv $at.new $at
 `;
 
-/** An agent refuses to start on the disk of one that had other resources or attributes: it has to be a new one. */
-const forgetOtherAgent = [
+/** An agent will not recover state recorded with other resources or attributes, so register as a new agent then. */
+const resetChangedAgent = [
   'mkdir -p "$MESOS_WORK_DIR" && cd "$MESOS_WORK_DIR" || exit',
   'offer="$MESOS_RESOURCES $MESOS_ATTRIBUTES"',
   '[ "$(cat offer 2>/dev/null)" = "$offer" ] || { rm -f meta/slaves/latest; echo "$offer" >offer; sync offer; }',
 ].join("; ");
 
-/**
- * The agent as a process of the machine, which is ended without its children: tasks outlive its restart, its upgrade
- * and its crash.
- */
+/** Runs the agent as a host process. KillMode=process lets tasks survive an agent restart, upgrade or crash. */
 function unit(image: string, prepare: readonly string[]): string {
-  const steps = [`${script} ${image}`, forgetOtherAgent, ...prepare].map(
+  const steps = [`${script} ${image}`, resetChangedAgent, ...prepare].map(
     (line) => `ExecStartPre=/bin/sh -c ${unitWord(line)}\n`,
   );
   return `[Unit]
@@ -59,13 +56,13 @@ WantedBy=multi-user.target
 }
 
 /**
- * What makes a slave an agent: files and units of its user data.
- * @param image has the programs in /usr/local/lib/mesos
+ * The user-data files and units that run a Mesos agent on a slave.
+ * @param image contains the binaries in /usr/local/lib/mesos
  * @param prepare shell commands that run before the agent starts
  */
 export function mesosAgent(image: string, prepare: readonly string[] = []) {
   return {
-    files: [{ path: script, content: programsScript, permissions: "0755" }],
+    files: [{ path: script, content: extractScript, permissions: "0755" }],
     units: { "mesos-agent.service": unit(image, prepare) },
   };
 }

@@ -1,4 +1,4 @@
-/** Where a closed network gets from outside what it needs. */
+/** Mirrors and a proxy, for a network without internet access. */
 export interface Mirrors {
   /** URL of a mirror of Docker's public registry. */
   registryMirror?: string;
@@ -6,28 +6,28 @@ export interface Mirrors {
   aptMirror?: string;
   /** URL of an HTTP proxy. */
   httpProxy?: string;
-  /** What is reached without the proxy, beside this machine and the cloud's own services: networks and domains. */
+  /** Networks and domains that bypass the proxy, in addition to localhost and the cloud's own services. */
   noProxy?: readonly string[];
 }
 
-/** This machine, and the addresses at which clouds serve metadata and their own resolver and agents. */
+/** Localhost, and the addresses of the clouds' metadata, DNS and agent services. */
 const neverProxied = ["localhost", "127.0.0.1", "169.254.169.254", "168.63.129.16"];
 
-/** The variables by which programs know the proxy; none without one. */
+/** The proxy environment variables; empty without a proxy. */
 export function proxyVariables({ httpProxy, noProxy = [] }: Mirrors): Record<string, string> {
   if (!httpProxy) return {};
   return { HTTP_PROXY: httpProxy, HTTPS_PROXY: httpProxy, NO_PROXY: [...neverProxied, ...noProxy].join(",") };
 }
 
-/** cloud-init's `apt` section; nothing when neither a mirror nor a proxy is set. */
+/** cloud-init's `apt` section; empty if neither a mirror nor a proxy is set. */
 export function aptConfig({ aptMirror, httpProxy }: Mirrors): { apt?: object } {
   if (!aptMirror && !httpProxy) return {};
-  const everywhere = (uri: string) => [{ arches: ["default"], uri }];
+  const forAllArches = (uri: string) => [{ arches: ["default"], uri }];
   return {
     apt: {
       ...(aptMirror && {
-        primary: everywhere(aptMirror),
-        security: everywhere(`${aptMirror.replace(/\/$/, "")}-security`),
+        primary: forAllArches(aptMirror),
+        security: forAllArches(`${aptMirror.replace(/\/$/, "")}-security`),
       }),
       ...(httpProxy && { http_proxy: httpProxy, https_proxy: httpProxy }),
     },

@@ -8,7 +8,7 @@ import { placeholders } from "./placeholders";
 import { filesOf, inMachine, placeFiles } from "./test/in-machine";
 import { renderUserData } from "./user-data";
 
-/** A closed network: everything comes from mirrors, or through a proxy. */
+/** A network without internet access, using mirrors and a proxy. */
 const environment = environmentOf("test", {
   "drover:slaves": "1",
   "drover:registryMirror": "https://mirror.example.org",
@@ -21,7 +21,7 @@ const [core] = environment.core;
 if (!core) throw new Error("the environment has no core machine");
 const login = registryLogin("drovertest.azurecr.io", "00000000-1111-2222-3333-444444444444", {});
 
-/** User data as each role gets it on clouds. */
+/** The user data of each role on a cloud. */
 const roles = {
   bastion: renderUserData({ ...common(environment, key), hostname: "bastion", engine: false }),
   "core machine on OpenStack": renderUserData({
@@ -45,11 +45,11 @@ const roles = {
 };
 
 describe.each(Object.entries(roles))("user data of a %s", (role, text) => {
-  it("is what it was", async () => {
+  it("matches the golden file", async () => {
     await expect(text).toMatchFileSnapshot(`golden/${role.toLowerCase().replaceAll(" ", "-")}.yaml`);
   });
 
-  it("is taken by cloud-init, systemd, the shell and Python", () => {
+  it("is accepted by cloud-init, systemd, the shell and Python", () => {
     const files = filesOf(text);
     const paths = (pattern: RegExp, interpreter = "") =>
       files
@@ -69,7 +69,7 @@ describe.each(Object.entries(roles))("user data of a %s", (role, text) => {
   });
 });
 
-it("no service gives up when what it needs comes minutes later", () => {
+it("services restart without limit while a dependency is missing", () => {
   const units = Object.values(roles).flatMap((text) => filesOf(text).filter(({ path }) => path.endsWith(".service")));
   const always = units.filter(({ content }) => content.includes("Restart=always"));
   expect(always.length).toBeGreaterThan(4);
@@ -78,14 +78,14 @@ it("no service gives up when what it needs comes minutes later", () => {
   );
 });
 
-it("a size's local disk is not mounted over /mnt, where slaves have the shared volume", () => {
+it("does not mount the ephemeral disk over /mnt, where slaves mount the shared volume", () => {
   const { mounts } = parse(roles["slave of a scale set"]) as { mounts: string[][] };
-  // An entry without a folder takes back cloud-init's own for that disk.
+  // An entry without a mount point disables cloud-init's default for that disk.
   expect(mounts).toEqual([["ephemeral0"]]);
 });
 
-describe("a closed network's mirrors and proxy", () => {
-  it("reach apt, Docker, the agent's fetcher and the login to the registry", () => {
+describe("mirror and proxy settings", () => {
+  it("apply to apt, Docker, the Mesos fetcher and the registry login", () => {
     for (const role of ["core machine on Azure", "slave of a scale set"] as const) {
       const config = parse(roles[role]) as { apt: { primary: { uri: string }[]; http_proxy: string } };
       expect(config.apt.primary[0]?.uri).toBe("http://apt.example.org/debian");
@@ -102,10 +102,10 @@ describe("a closed network's mirrors and proxy", () => {
   });
 });
 
-it("a member of a scale set puts its own address, name and interface where they belong", () => {
+it("a scale set member replaces the address, host name and interface placeholders", () => {
   const boot = filesOf(roles["slave of a scale set"]).find(({ path }) => path.endsWith("drover-boot"))?.content ?? "";
   const lines = boot.slice(boot.indexOf("route="), boot.indexOf("# A cloud's plain image"));
-  // The zone's service is at an address that is nobody's here.
+  // There is no metadata service in this test.
   const known = lines.replace(/zone=\$\(.*?'\)/s, "zone=2");
   const files = filesOf(roles["slave of a scale set"]);
   const script = `${placeFiles(files)}cat > /tmp/self && sh -eu /tmp/self && hostname -i && cat /etc/drover/mesos-agent.env`;
@@ -117,7 +117,7 @@ it("a member of a scale set puts its own address, name and interface where they 
   expect(output).not.toContain("@");
 });
 
-it("a core machine asks inside first, and outside when nobody inside answers yet", () => {
+it("a core machine lists the cluster's resolvers before the fallback resolver", () => {
   const conf = filesOf(roles["core machine on OpenStack"]).find(({ path }) => path === "/etc/drover/resolv.conf");
   expect(conf?.content).toBe(
     "nameserver 10.77.0.10\nnameserver 10.77.0.11\nnameserver 203.0.113.53\nsearch hosts.drover.localhost\noptions timeout:1 attempts:2\n",

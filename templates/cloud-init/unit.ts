@@ -1,4 +1,4 @@
-/** A container that a machine's own systemd keeps running: how slaves get their services, without SSH. */
+/** A container that systemd keeps running. Slaves run their services this way, without SSH. */
 export interface ContainerUnitArgs {
   /** Name of the unit and of the container. */
   name: string;
@@ -10,15 +10,15 @@ export interface ContainerUnitArgs {
   command?: readonly string[];
   memoryMb: number;
   cpus: number;
-  /** Units that must be up before, beside Docker. */
+  /** Units that must start first, in addition to Docker. */
   after?: readonly string[];
   /** Shell commands that run before it starts. */
   prepare?: readonly string[];
-  /** A shell command that ends when the service can be used; units after this one wait for it. */
+  /** A shell command that exits once the service is ready. Dependent units wait for it. */
   ready?: string;
 }
 
-/** Escapes one word for ExecStart: systemd knows quotes, backslashes, percent and dollar signs. */
+/** Escapes one word for ExecStart, where quotes, backslashes, percent and dollar signs are special. */
 export function unitWord(word: string): string {
   const escaped = word.replace(/%/g, "%%").replace(/\$/g, "$$$$");
   return /^[A-Za-z0-9_@:,./=+%$-]+$/.test(word)
@@ -26,7 +26,7 @@ export function unitWord(word: string): string {
     : `"${escaped.replace(/\\/g, "\\\\").replace(/"/g, '\\"').replace(/\n/g, "\\n")}"`;
 }
 
-/** The systemd unit of a container. It starts again whatever ends it, and pulls its image when it is not there. */
+/** A container's systemd unit. It always restarts, and pulls the image if it is missing. */
 export function renderContainerUnit(args: ContainerUnitArgs): string {
   const after = ["docker.service", ...(args.after ?? [])].join(" ");
   const limits = ["--memory", `${args.memoryMb}m`, "--cpus", String(args.cpus)];

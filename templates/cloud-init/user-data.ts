@@ -5,10 +5,10 @@ import { renderDaemonJson } from "./daemon";
 import { aptConfig, type Mirrors, proxyVariables } from "./mirrors";
 import { ownFiles, placeholders } from "./placeholders";
 
-/** The account that operators and the provisioner log in with; keys only. */
+/** The SSH account for operators and Drover. Key authentication only. */
 export const adminUser = "drover";
 
-/** A file that the machine gets at its first boot. */
+/** A file that is written at first boot. */
 export interface MachineFile {
   path: string;
   content: string;
@@ -19,21 +19,20 @@ export interface MachineFile {
 export interface UserDataArgs {
   /** {@link placeholders}.hostname leaves the name to the cloud. */
   hostname: string;
-  /** The cluster's; names of one word are looked up below it. */
+  /** The cluster's domain. Single-label names are resolved under it. */
   domain: string;
   /** Addresses of the cluster's resolvers: the core machines. */
   resolvers: readonly string[];
-  /** A resolver outside, for machines that must find names before the cluster's resolvers run. Default: none. */
+  /** An external resolver, for machines that need DNS before the cluster's resolvers run. Default: none. */
   fallbackResolver?: string;
-  /** Public half of the cluster's SSH key, in authorized_keys form; during a rotation two, one a line. */
+  /** The cluster's public SSH key in authorized_keys format. During a rotation: two keys, one per line. */
   sshPublicKey: string;
   /** False on machines that run no containers. Default: true. */
   engine?: boolean;
-  /** Where packages and images come from in a closed network. */
   mirrors?: Mirrors;
-  /** Where the disk for /disk/ssd may appear. Default: it is on the root disk, or mounted by others. */
+  /** Candidate device paths of the /disk/ssd disk. Default: it is on the root disk, or already mounted. */
   dataDisk?: readonly string[];
-  /** Further settings of the Docker engine. */
+  /** Extra Docker engine settings. */
   daemon?: object;
   /** Debian packages of the machine's role. */
   packages?: readonly string[];
@@ -43,7 +42,7 @@ export interface UserDataArgs {
   units?: Readonly<Record<string, string>>;
 }
 
-/** Puts the cluster's resolvers in place at every boot: what a DHCP client or container engine wrote comes after. */
+/** Installs the cluster's resolvers at every boot, replacing what a DHCP client or container engine wrote. */
 const resolverUnit = `[Unit]
 Description=Resolve names through the cluster's DNS servers
 Before=docker.service
@@ -60,7 +59,7 @@ WantedBy=multi-user.target
 
 export const sshdConfigFile = "/etc/ssh/sshd_config.d/50-drover.conf";
 
-/** Each core service is asked after on a connection of its own. */
+/** Drover checks each core service over a separate connection. */
 export const sshdLimits = "MaxStartups 64\nMaxSessions 64\n";
 
 const sshdConfig = `PasswordAuthentication no
@@ -70,7 +69,7 @@ X11Forwarding no
 AllowUsers ${adminUser}
 ${sshdLimits}`;
 
-/** cloud-init reads YAML 1.1, in which a machine named `no` would be false. */
+/** cloud-init reads YAML 1.1, which would parse the host name `no` as false. */
 const yamlStyle = { lineWidth: 0, compat: "yaml-1.1" };
 
 /** The cloud-init user data of a machine: the same on every cloud. */
@@ -102,11 +101,11 @@ export function renderUserData(args: UserDataArgs): string {
       },
     ],
     ssh_pwauth: false,
-    // Keys of other types take seconds to make, and nobody asks for them.
+    // Other key types take seconds to generate and are not used.
     ssh_genkeytypes: ["ed25519"],
     ssh: { emit_keys_to_console: false },
     disable_root: true,
-    // A size's local disk would be mounted over /mnt, where the shared volume is.
+    // The ephemeral disk would otherwise be mounted over /mnt, hiding the shared volume.
     mounts: [["ephemeral0"]],
     write_files: [...files, { path: bootScriptPath, content: boot, permissions: "0755" }].map(
       ({ path, content, permissions = "0644" }) => ({ path, content, permissions }),
@@ -120,14 +119,14 @@ function unitPath(name: string): string {
   return `/etc/systemd/system/${name}`;
 }
 
-/** /etc/resolv.conf has room for three. With one outside the order counts, so that names inside are asked for inside. */
+/** resolv.conf allows three servers. With a fallback resolver, `rotate` is off so that the cluster's come first. */
 function resolvConf({ resolvers, fallbackResolver, domain }: UserDataArgs): string {
   const addresses = fallbackResolver ? [...resolvers.slice(0, 2), fallbackResolver] : resolvers;
   const options = `timeout:1 attempts:2${fallbackResolver ? "" : " rotate"}`;
   return `${addresses.map((address) => `nameserver ${address}\n`).join("")}search ${searchDomain(domain)}\noptions ${options}\n`;
 }
 
-/** What the Docker engine and the containers of the machine need. */
+/** The Docker and resolver configuration. */
 function engineFiles(args: UserDataArgs, mirrors: Mirrors): MachineFile[] {
   const { resolvers } = args;
   const proxy = Object.entries(proxyVariables(mirrors)).map(
@@ -141,7 +140,7 @@ function engineFiles(args: UserDataArgs, mirrors: Mirrors): MachineFile[] {
       path: "/etc/docker/daemon.json",
       content: renderDaemonJson({ resolvers, registryMirror: mirrors.registryMirror, more: args.daemon }),
     },
-    // Containers that came up without the disk would begin with empty folders.
+    // Containers started without the disk would see empty directories.
     ...(args.dataDisk ? [dropIn("40-disk.conf", "[Unit]\nRequiresMountsFor=/disk/ssd\n")] : []),
     ...(proxy.length > 0 ? [dropIn("50-proxy.conf", `[Service]\n${proxy.join("")}`)] : []),
   ];

@@ -6,32 +6,30 @@ import {
   sessionCookie,
   sessionSeconds,
 } from "@drover/lib/access";
-import { quotedFormat } from "@drover/lib/haproxy-word";
+import { quotedFormat } from "@drover/lib/haproxy-clients";
 import { base64, host, sha256Hex } from "./syntax";
 
-/** Below it, on each host name that needs a login, are the login page and its files, open to everybody. */
+/** The public prefix for the login page and its assets, on every host that requires a login. */
 export const DOOR_PATH = "/_drover/";
 
-/** The login page. */
 export const LOGIN_PATH = `${DOOR_PATH}login`;
 
-/** POST with a user and password, or a token: a session. DELETE: its end. */
+/** POST with a password or a ticket creates a session. DELETE logs out. */
 export const SESSION_PATH = `${DOOR_PATH}session`;
 
 /**
- * Frontend rules that let only the cluster's users to some host names: by user and password with each request, or by a
- * session. That is a signed cookie or bearer token (lib/access.ts), so that every proxy knows it, also one just started.
- * Afterwards `txn.access` says what the user may do and `txn.user`, in Base64, who it is.
- * No service and no app gets to see password or cookie.
- * @param hosts the names that need a login
+ * Frontend rules that require a login on some hosts: basic authentication, or a session. A session is a signed cookie
+ * or bearer token (lib/access.ts), so every proxy can verify it without shared state. The rules set `txn.access` to the
+ * access level and `txn.user` to the Base64 user name. Passwords and session cookies are never forwarded.
+ * @param hosts the hosts that require a login
  */
 export function accessRules(domain: string, hosts: readonly string[], { headers, sessionKey }: AccessSecrets): string {
   const name = `${cookiePrefix}.${host(domain, "domain")}`;
-  const seal = `var(txn.claim),hmac(sha256,${base64(sessionKey, "sessionKey")}),hex,lower`;
+  const signature = `var(txn.claim),hmac(sha256,${base64(sessionKey, "sessionKey")}),hex,lower`;
   const setCookie = (value: string, seconds: number) =>
     `http-request return status 204 hdr Set-Cookie "${sessionCookie(domain, value, seconds)}"`;
   const digests = (access: Access) => headers[access].map((each) => sha256Hex(each, `headers.${access}`)).join(" ");
-  const refuse = (status: number, text: string) =>
+  const reject = (status: number, text: string) =>
     `http-request return status ${status} content-type text/plain string "${text}\\n"`;
   const realm = quotedFormat(`Basic realm="${domain}", charset="UTF-8"`);
   return `  acl guarded var(txn.host) -m str ${hosts.join(" ")}
@@ -52,7 +50,7 @@ export function accessRules(domain: string, hosts: readonly string[], { headers,
   http-request set-var(txn.seal) var(txn.token),field(2,.)
   http-request set-var(txn.end) var(txn.claim),field(2,:)
   acl ticket var(txn.claim) -m beg ticket:
-  acl sealed ${seal},secure_memcmp(txn.seal)
+  acl sealed ${signature},secure_memcmp(txn.seal)
   acl goes_on date,neg,add(txn.end) gt 0
   http-request set-var(txn.access) str(write) if session ticket sealed goes_on
   http-request set-var(txn.access) var(txn.claim),field(1,:) if !session !ticket sealed goes_on
@@ -67,21 +65,21 @@ export function accessRules(domain: string, hosts: readonly string[], { headers,
   acl other_page req.hdr(sec-fetch-site) -m str cross-site same-site
   acl visit var(txn.visit) -m bool
   http-request set-var(txn.visit) bool(true) if get { req.hdr(sec-fetch-mode) navigate } { req.hdr(sec-fetch-dest) document }
-  ${refuse(403, "Another page may not do this.")} if guarded other_page !visit
+  ${reject(403, "Another page may not do this.")} if guarded other_page !visit
 
   http-request set-var(txn.end) date(${sessionSeconds}) if session post known
   http-request set-var(txn.claim) var(txn.access),concat(:,txn.end),concat(:,txn.user) if session post known
-  ${setCookie(`%[var(txn.claim)].%[${seal}]`, sessionSeconds)} if session post known
+  ${setCookie(`%[var(txn.claim)].%[${signature}]`, sessionSeconds)} if session post known
   ${setCookie("", 0)} if guarded session { method DELETE }
 
   http-request set-path ${LOGIN_PATH} if guarded !known visit !door
   acl browser req.hdr(sec-fetch-mode) -m found
   http-request return status 401 content-type text/plain string "The cluster's user and password are needed.\\n" hdr WWW-Authenticate ${realm} if guarded !known !browser !door
-  ${refuse(401, "The user or the password is wrong, or the session has ended.")} if guarded !known !door or guarded !known !get
+  ${reject(401, "The user or the password is wrong, or the session has ended.")} if guarded !known !door or guarded !known !get
 
   acl changes req.hdr(upgrade) -m found
   acl changes path,url_dec -m reg ^/+(logging|profiler)/
   acl looks_only var(txn.access) -m str read
-  ${refuse(403, "This user may look, and change nothing.")} if looks_only changes or looks_only !{ method GET HEAD }
+  ${reject(403, "This user may look, and change nothing.")} if looks_only changes or looks_only !{ method GET HEAD }
 `;
 }

@@ -7,40 +7,40 @@ export interface Server {
   port: number;
 }
 
-/** What a server answers with 200 while it may be used. */
+/** A health check path that returns 200 while the server is usable. */
 export type CheckPath = `/${string}`;
 
-/** A cluster service with a host name of its own below the domain, behind a login. */
+/** A cluster service with its own host name under the domain, behind a login. */
 export interface Alias {
   /** First label of the host name: `mesos` for `mesos.<domain>`. */
   name: string;
   servers: readonly Server[];
   check: CheckPath;
-  /** It also answers at the domain itself. */
+  /** Also serves the bare domain. */
   isStart?: boolean;
-  /** What its servers ask of the proxy, whoever the user is. */
+  /** The credentials that the proxy sends to the servers, for every user. */
   credentials?: Credentials;
 }
 
 /**
- * Only the elected master answers /weights with 200, at the cost of a few bytes; others redirect or know no leader.
- * `/master/health` would not do: every master answers it alike.
+ * Only the elected master returns 200 for /weights, and the response is tiny. `/master/health` would not work because
+ * every master returns 200.
  */
 export const ELECTED_MASTER: CheckPath = "/weights";
 
-/** Serves paths that earlier releases had, and that Mesos 1.11 has dropped. */
+/** Rewrites paths that earlier Mesos versions served and 1.11 dropped. */
 const FORMER_MASTER_PATHS = [
   String.raw`http-request replace-path '^((?:/master)?/(?:state|state-summary|slaves|frameworks|tasks|roles|flags|maintenance/status))\.json$' '\1'`,
   String.raw`http-request replace-path '^((?:/master)?/redirect)/$' '\1'`,
 ];
 
-/** Marathon and Chronos: any instance will do, standbys pass requests on to the leader. */
+/** Marathon and Chronos: any instance works, because standbys proxy to the leader. */
 export const PING: CheckPath = "/ping";
 
-/** The console: any instance will do. */
+/** The console: any instance works. */
 export const HEALTH: CheckPath = "/health";
 
-/** The host names that lead to it, its own first. */
+/** The alias's host names, its own first. */
 export function aliasHosts({ name, isStart }: Alias, domain: string): [string, ...string[]] {
   return [host(`${name}.${domain}`, "alias"), ...(isStart ? [host(domain, "domain")] : [])];
 }
@@ -49,7 +49,7 @@ export function aliasBackendName(alias: Alias): string {
   return `alias_${name(alias.name, "alias name")}`;
 }
 
-/** A new leader is found within 0.8 s of its election: until then it counted as down. One that has ended is out as soon. */
+/** The 800 ms check interval bounds how long it takes to notice a new leader or an exited one. */
 export function aliasBackend(alias: Alias, domain: string): string {
   const login = alias.credentials && `Authorization "${basicHeader(alias.credentials)}"`;
   const lines = [

@@ -3,8 +3,8 @@ import type { EdgePaths } from "./base";
 import { filePath } from "./syntax";
 
 /**
- * The converter `lua.audit`, which adds its input to the audit log; docs/design/authentication.md says why it is not `log`.
- * A line begins with its break, so that one which was cut off does not spoil the next.
+ * The converter `lua.audit`, which appends its input to the audit log. docs/design/authentication.md explains why
+ * `log` is not used. Each entry starts with a newline, so that a truncated entry cannot corrupt the next.
  */
 export function auditScript({ routesDir }: EdgePaths): string {
   return `core.register_converters("audit", function(line)
@@ -17,10 +17,10 @@ end)
 `;
 }
 
-/** Cut, so that no request can make a line longer than HAProxy's buffer. */
+/** Truncated, so that no request can make a line longer than HAProxy's buffer. */
 const text = (sample: string, bytes = 200) => `"%[${sample},bytes(0,${bytes}),json]"`;
 
-const asked = Object.entries({
+const requestFields = Object.entries({
   id: text("var(txn.audit)"),
   ms: "%[date(0,ms)]",
   user: text("var(txn.user)", 400),
@@ -31,19 +31,20 @@ const asked = Object.entries({
   subject: text("var(txn.subject)"),
 }).map(([key, value]) => `"${key}":${value}`);
 
-/** Nothing else of a body is written down: it may have secrets. The last that is there counts. */
+/** Only these body fields are logged, because the rest may contain secrets. The last one present wins. */
 const subjects = ["type", "name", "id"].map(
   (key) => `  http-request set-var(txn.subject) 'req.body,json_query("$.${key}")' if audited\n`,
 );
 
 /**
- * Frontend rules, behind those of access.ts: a line before a change is passed on, and one with its answer; and what the
- * edge answers. The console asks /api/check-app with every key that is pressed, and that changes nothing.
+ * Frontend rules that follow those of access.ts. They log one line before a modifying request is forwarded and one with
+ * its status, and route the auth and audit API to the edge. /api/check-app is exempt: it changes nothing, and the
+ * console calls it on every keystroke.
  */
 export const AUDIT_RULES = `  http-request set-var(txn.audit) uuid if known changes or known !{ method GET HEAD } !{ path /api/check-app }
   acl audited var(txn.audit) -m found
   http-request wait-for-body time 10s if audited !changes
-${subjects.join("")}  http-request set-var-fmt(txn.line) '{${asked.join(",")}}' if audited
+${subjects.join("")}  http-request set-var-fmt(txn.line) '{${requestFields.join(",")}}' if audited
   http-request set-var(txn.line) var(txn.line),lua.audit if audited
   http-after-response set-var-fmt(txn.line) '{"id":"%[var(txn.audit)]","status":%[status]}' if audited
   http-after-response set-var(txn.line) var(txn.line),lua.audit if audited
@@ -51,7 +52,7 @@ ${subjects.join("")}  http-request set-var-fmt(txn.line) '{${asked.join(",")}}' 
   use_backend edge if guarded { path_beg ${oidcPath} ${auditPath} }
 `;
 
-/** What {@link AUDIT_RULES} need before them. @param scriptFile has {@link auditScript} */
+/** The sections that must precede {@link AUDIT_RULES}. @param scriptFile contains {@link auditScript} */
 export function auditSections({ socketDir }: EdgePaths, scriptFile: string): string {
   return `
 global

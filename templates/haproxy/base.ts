@@ -2,7 +2,7 @@ import { HAS_CLIENTS_TABLE } from "@drover/lib/haproxy-clients";
 import { mostConnections, type Timeouts } from "./settings";
 import { filePath } from "./syntax";
 
-/** Where HAProxy and services/edge, each in its container, meet. Both see the same directories at the same paths. */
+/** Directories that HAProxy and the route controller (services/edge) mount at the same paths. */
 export interface EdgePaths {
   /** Directory of the sockets: `master.sock` (bound by `haproxy -S`) and `stats.sock`. */
   socketDir: string;
@@ -10,7 +10,7 @@ export interface EdgePaths {
   routesDir: string;
 }
 
-/** `<host><path>` to backend, written by services/edge: `shop.example/` for a whole host, `shop.example/api` for a part. */
+/** Maps `<host><path>` to a backend, such as `shop.example/` or `shop.example/api`. Written by services/edge. */
 export function hostsMap({ routesDir }: EdgePaths): string {
   return `${filePath(routesDir, "routesDir")}/current/hosts.map`;
 }
@@ -36,14 +36,13 @@ function threadsLine(cpus: number | undefined): string {
 }
 
 /**
- * The `global` and `defaults` sections of a proxy beside an edge.
- *
- * Workers run as haproxy; the sockets belong to root, as whom both the master process and the edge run.
+ * The `global` and `defaults` sections of a proxy that an edge manages.
+ * Workers run as haproxy. The sockets belong to root, the user of the master process and the edge.
  * Old workers run until their connections close. The edge bounds their memory (services/edge/haproxy/old-workers.ts).
- * An old worker closes a kept connection only after one more answer on it, never while a request may be on its way.
- * Servers keep their health over a reload by the state file the edge saves before it.
- * @param logNormal false: only failed requests are logged
- * @param cpus the CPU limit of the container; default: none
+ * An old worker closes a keep-alive connection only after one more response, so it never races a request.
+ * Server health survives a reload through the state file that the edge saves beforehand.
+ * @param logNormal if false, only failed requests are logged
+ * @param cpus the container's CPU limit. Default: none.
  */
 export function baseSections(paths: EdgePaths, timeouts: Timeouts, logNormal: boolean, cpus?: number): string {
   return `global
@@ -68,10 +67,7 @@ defaults
 ${timeoutLines(timeouts)}`;
 }
 
-/**
- * Frontend rules that send a request to the app whose host name it asks for; {@link ROUTE_VARIABLES} hold what it asks for. Where several
- * apps share it, the longest path decides.
- */
+/** Frontend rules that route a request to an app by host, then by longest path. Needs {@link ROUTE_VARIABLES}. */
 export function appRouting(paths: EdgePaths): string {
   const backend = `var(txn.host),concat(,txn.path),map_beg(${hostsMap(paths)})`;
   return `  use_backend %[${backend}] if { ${backend} -m found }
@@ -80,8 +76,8 @@ export function appRouting(paths: EdgePaths): string {
 }
 
 /**
- * Sets `txn.host`, the name asked for without its port, and `txn.path`, both in lower case. Apps are found by the two
- * joined: a name with a slash would lead to one whose own name needs a login.
+ * Sets `txn.host` (without the port) and `txn.path`, both in lower case. Routing concatenates the two, so a host with a
+ * slash is rejected: it could reach a protected app without a login.
  */
 export const ROUTE_VARIABLES = `  http-request set-var(txn.host) req.hdr(host),field(1,:),lower
   http-request set-var(txn.path) path,lower

@@ -17,11 +17,11 @@ import { HEALTH } from "./alias";
 import { renderFrontProxy } from "./front-proxy";
 import { writeTestCertificate } from "./test/certificate";
 
-// The proxy is in this computer's own network, where every address of 127.0.0.0/8 can be a client.
+// The proxy uses the host network, so every address in 127.0.0.0/8 can act as a client.
 
 const balancer = "127.0.0.1";
 const clientLimits = { inside: "127.0.0.0/24", connections: 3, requestsPerSecond: 10 };
-const mostOfAnybody = 12;
+const maxPerAddress = 12;
 const sockets: Socket[] = [];
 let events: ServerResponse | undefined;
 let httpsPort: number;
@@ -68,7 +68,7 @@ beforeAll(async () => {
   const ports = [{ port: servicePort, mode: "http" as const, backend: "shop", isOwn: true }];
   const { sections } = render({ appId: "/shop", hosts: [], backends: [], ports });
   const whole = `${config}${sections}backend shop\n  server app 127.0.0.1:${app.port}\n`;
-  await writeFile(join(dir, "haproxy.cfg"), whole.replace(/(sc0_conn_cur gt) \d{4}/g, `$1 ${mostOfAnybody}`));
+  await writeFile(join(dir, "haproxy.cfg"), whole.replace(/(sc0_conn_cur gt) \d{4}/g, `$1 ${maxPerAddress}`));
   proxy = await docker(
     ...["run", "--detach", "--label", "drover.test=edge", "--network", "host", "--volume", `${dir}:${dir}:ro`],
     ...[image, "haproxy", "-db", "-f", join(dir, "haproxy.cfg")],
@@ -83,7 +83,7 @@ afterAll(async () => {
   await rm(dir, { recursive: true });
 });
 
-it("refuses a client's connections beyond its share, but none of a balancer", async () => {
+it("limits an external client's connections, but not a load balancer's", async () => {
   const taken = async (address: string) => {
     const tried = await Promise.allSettled(Array.from({ length: 6 }, () => open(address)));
     return tried.filter(({ status }) => status === "fulfilled").length;
@@ -93,33 +93,33 @@ it("refuses a client's connections beyond its share, but none of a balancer", as
   expect(await taken(balancer)).toBe(6);
 });
 
-it("answers a client's flood with 429, and serves others and a balancer meanwhile", async () => {
+it("returns 429 to a flooding client while serving other clients and the load balancer", async () => {
   const statuses = async (address: string, length: number) => {
     const socket = await open(address, "h2");
     const session = connectHttp2("https://shop", { createConnection: () => socket });
-    const answers = await Promise.all(Array.from({ length }, () => once(session.request(), "response")));
+    const responses = await Promise.all(Array.from({ length }, () => once(session.request(), "response")));
     session.destroy();
-    return new Set(answers.map(([headers]) => headers[":status"]));
+    return new Set(responses.map(([headers]) => headers[":status"]));
   };
   expect(await statuses("127.0.1.4", 50)).toContain(429);
   expect(await statuses("127.0.1.5", 5)).toEqual(new Set([200]));
   expect(await statuses(balancer, 50)).toEqual(new Set([200]));
 });
 
-it("leaves connections to others when an address inside takes all it can, at a service port too", async () => {
+it("keeps connections free when an internal address reaches its limit, including on service ports", async () => {
   const isServed = (localAddress: string) =>
     new Promise((resolve) => {
       const socket = connect({ host: "127.0.0.1", port: servicePort, localAddress }).on("error", () => {});
       sockets.push(socket.once("data", () => resolve(true)).once("close", () => resolve(false)));
       socket.write("GET / HTTP/1.1\r\nHost: shop\r\n\r\n");
     });
-  for (let taken = 0; taken < mostOfAnybody; taken++) expect(await isServed("127.0.0.6")).toBe(true);
+  for (let taken = 0; taken < maxPerAddress; taken++) expect(await isServed("127.0.0.6")).toBe(true);
   expect(await isServed("127.0.0.6")).toBe(false);
   await expect(open("127.0.0.6")).rejects.toThrow();
   expect(await isServed("127.0.0.7")).toBe(true);
 });
 
-it("ends a handshake that stalls and a head that trickles in, while an event stream that was silent as long goes on", async () => {
+it("times out a stalled handshake and slow headers, but not an idle event stream", async () => {
   const stream = await open(balancer);
   stream.write("GET /events HTTP/1.1\r\nHost: shop\r\n\r\n");
   expect(await nextText(stream)).toContain("text/event-stream");

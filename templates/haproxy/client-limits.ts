@@ -1,15 +1,15 @@
 import { network } from "./syntax";
 
 export interface ClientLimits {
-  /** The cluster's network, which is not held to these: a balancer there may bring all clients under its own address. */
+  /** The cluster's network. It is exempt, because a load balancer there may hide all clients behind its address. */
   inside: string;
   connections: number;
   requestsPerSecond: number;
 }
 
 /**
- * Frontend rules that hold each address to its limits. A connection too many is closed before it costs a TLS handshake.
- * @param monitor the frontend's `monitor` lines, which HAProxy wants between the rules of connections and of requests
+ * Frontend rules that enforce per-address limits. Excess connections are closed before the TLS handshake.
+ * @param monitor the frontend's `monitor` lines, which HAProxy requires between the connection and request rules
  */
 export function clientRules({ inside, connections, requestsPerSecond }: ClientLimits, monitor: string): string {
   const isOutside = `!{ src ${network(inside, "inside")} }`;

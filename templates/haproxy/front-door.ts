@@ -4,28 +4,27 @@ import { frontDoorPolicy, frontDoorTimeouts, mostConnections } from "./settings"
 import { host, name, port } from "./syntax";
 
 export interface FrontDoorOptions {
-  /** Ports on which the door itself listens. */
+  /** The load balancer's own ports. */
   httpPort: number;
   httpsPort: number;
-  /** Ports of the front proxies behind it. */
+  /** The ingress proxies' ports. */
   serverHttpPort: number;
   serverHttpsPort: number;
-  /** Service ports of apps, passed through as they are. */
+  /** App service ports, forwarded unchanged. */
   ports: readonly number[];
   servers: readonly Omit<Server, "port">[];
 }
 
 /**
- * haproxy.cfg of the local counterpart of a cloud's load balancer: passes both ports through to the healthy front
- * proxies, TLS untouched. A proxy counts as healthy while it serves apps, as its http port tells; the first connection that
- * it does not take counts it out until it has passed checks again, and the connection is tried on another one. Connections to a
- * machine that is gone end after 30 s without an acknowledgement: `shutdown-sessions` would end that first one with them.
- * @throws Error that names the value which fails its grammar
+ * haproxy.cfg of the local equivalent of a cloud load balancer. It forwards TCP to the healthy ingress proxies without
+ * terminating TLS. A failed connection marks a proxy down until it passes its checks again, and is retried on another.
+ * Connections to a dead machine close after 30 s without an ACK; `shutdown-sessions` would also kill the retried one.
+ * @throws Error that names an invalid value
  */
 export function renderFrontDoor(options: FrontDoorOptions): string {
   const { probePath, probeSeconds, failures } = frontDoorPolicy;
   const checkPort = port(options.serverHttpPort, "serverHttpPort");
-  // Three seconds: a proxy that was cut off asks the apps' instances every two, and has none until they have answered.
+  // Wait 3 s: after a partition, a proxy has no app servers until its next health checks, which run every 2 s.
   const rise = options.servers.length > 1 ? 7 : 1;
   const pass = (section: string, listenPort: number, serverPort: number) => `
 listen ${section}

@@ -28,20 +28,20 @@ const basic = ({ username, password }: typeof OWNER) =>
   `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
 const PASSWORD = basic(OWNER);
 
-/** What browsers say of a link that somebody follows, and of what a page itself asks for. */
+/** The headers that browsers send for a navigation and for a page's own fetch. */
 const visit = { "sec-fetch-mode": "navigate", "sec-fetch-dest": "document", "sec-fetch-site": "none" };
 const fetched = { "sec-fetch-mode": "cors", "sec-fetch-dest": "empty", "sec-fetch-site": "same-origin" };
 
-/** Three masters, of which one is elected, a Marathon with credentials of its own, and an app. */
+/** The index of the elected mock master. */
 let elected = 1;
 let proxy: string;
 let ports: { http: number; https: number };
 let dir: string;
 const servers: Server[] = [];
 
-async function serve(host: string, answer: (path: string, headers: IncomingHttpHeaders) => [number, string]) {
+async function serve(host: string, result: (path: string, headers: IncomingHttpHeaders) => [number, string]) {
   const server = createServer((request, response) => {
-    const [status, body] = answer(request.url ?? "", request.headers);
+    const [status, body] = result(request.url ?? "", request.headers);
     response.writeHead(status).end(body);
   });
   servers.push(server);
@@ -66,7 +66,7 @@ beforeAll(async () => {
     200,
     `app for ${headers.authorization ?? "anybody"}${headers.cookie ? `, who has ${headers.cookie}` : ""}`,
   ]);
-  // A web socket that says back what it is told.
+  // An echo WebSocket.
   servers.at(-1)?.on("upgrade", (_, socket) => {
     socket.write(
       "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n",
@@ -115,11 +115,11 @@ beforeAll(async () => {
     ...["--publish", `127.0.0.1:${ports.http}:80`, "--publish", `127.0.0.1:${ports.https}:443`, image],
     ...leavingFirst(["haproxy", "-W", "-db", "-f", "/etc/drover/haproxy.cfg", "-f", "/etc/drover/routes.cfg"], 5),
   );
-  await waitFor("a healthy front proxy", async () => (await get("any", "/_drover/health")).status === 200);
-  // Until its first check HAProxy takes every server for good.
+  await waitFor("a healthy ingress proxy", async () => (await get("any", "/_drover/health")).status === 200);
+  // HAProxy treats every server as healthy until its first check.
   await waitFor("the checks of all masters", async () => {
-    const answers = await Promise.all(masters.map(() => get("mesos", "/", { headers: { authorization: PASSWORD } })));
-    return answers.every(({ status }) => status === 200);
+    const responses = await Promise.all(masters.map(() => get("mesos", "/", { headers: { authorization: PASSWORD } })));
+    return responses.every(({ status }) => status === 200);
   });
 }, 120_000);
 
@@ -132,19 +132,19 @@ afterAll(async () => {
   await rm(dir, { recursive: true });
 });
 
-interface Answer {
+interface TestResponse {
   status: number;
   headers: IncomingHttpHeaders;
   body: string;
 }
 
-interface Question {
+interface TestRequest {
   method?: string;
   headers?: OutgoingHttpHeaders;
   tls?: boolean;
 }
 
-function get(name: string, path: string, { method, headers, tls = true }: Question = {}): Promise<Answer> {
+function get(name: string, path: string, { method, headers, tls = true }: TestRequest = {}): Promise<TestResponse> {
   const host = `${name}.${DOMAIN}`;
   const options = {
     ...{ host: "127.0.0.1", port: tls ? ports.https : ports.http, path, servername: host, rejectUnauthorized: false },
@@ -161,22 +161,22 @@ function get(name: string, path: string, { method, headers, tls = true }: Questi
       });
       response.on("end", () => resolve({ status: response.statusCode ?? 0, headers: response.headers, body }));
     });
-    request.on("timeout", () => request.destroy(new Error("no answer within 60 s")));
+    request.on("timeout", () => request.destroy(new Error("no response within 60 s")));
     request.on("error", reject);
     request.end();
   });
 }
 
 it("redirects http to the public https port", async () => {
-  const answer = await get("shop", "/a?b=c", { tls: false });
-  expect(answer.status).toBe(308);
-  expect(answer.headers.location).toBe(`https://shop.${DOMAIN}:${ports.https}/a?b=c`);
+  const result = await get("shop", "/a?b=c", { tls: false });
+  expect(result.status).toBe(308);
+  expect(result.headers.location).toBe(`https://shop.${DOMAIN}:${ports.https}/a?b=c`);
 });
 
-it("opens aliases with the password only, and keeps it from the service", async () => {
-  const refused = await get("mesos", "/state", { headers: { authorization: "Basic YWRtaW46d3Jvbmc=" } });
-  expect(refused.status).toBe(401);
-  expect(refused.headers["www-authenticate"]).toContain(`realm="${DOMAIN}"`);
+it("requires the password for aliases and does not forward it", async () => {
+  const rejected = await get("mesos", "/state", { headers: { authorization: "Basic YWRtaW46d3Jvbmc=" } });
+  expect(rejected.status).toBe(401);
+  expect(rejected.headers["www-authenticate"]).toContain(`realm="${DOMAIN}"`);
   expect((await get("mesos", "/state")).status).toBe(401);
   expect((await get("mesos", "/state", { headers: { authorization: PASSWORD } })).body).toBe(
     "master 1 /state no password",
@@ -193,31 +193,31 @@ it.each([
   expect(body).toBe(`master 1 ${passed} no password`);
 });
 
-it("replaces the password by the service's own, in checks as well", async () => {
+it("does not send the user's password to a service in requests or health checks", async () => {
   expect(await get("marathon", "/", { headers: { authorization: PASSWORD } })).toMatchObject({
     status: 200,
     body: "marathon",
   });
 });
 
-/** Logs in as a browser does, and gives its cookie. */
+/** Logs in like a browser and returns the session cookie. */
 async function logIn(authorization: string): Promise<string> {
-  const answer = await get("mesos", SESSION_PATH, { method: "POST", headers: { ...fetched, authorization } });
-  expect(answer.status).toBe(204);
-  const [cookie = ""] = answer.headers["set-cookie"] ?? [];
+  const result = await get("mesos", SESSION_PATH, { method: "POST", headers: { ...fetched, authorization } });
+  expect(result.status).toBe(204);
+  const [cookie = ""] = result.headers["set-cookie"] ?? [];
   expect(cookie).toMatch(/; Domain=cluster.example; Path=\/; Max-Age=43200; Secure; HttpOnly; SameSite=Lax$/);
   return cookie.split(";")[0] ?? "";
 }
 
-it("shows browsers the login page where they wanted to go, and never asks by their own window", async () => {
+it("serves browsers the login page at the requested URL, and never triggers a basic auth dialog", async () => {
   expect((await get("marathon", "/ui", { headers: visit })).body).toBe("console /_drover/login no cookie");
-  const refused = await get("marathon", "/v2/apps", { headers: fetched });
-  expect([refused.status, refused.headers["www-authenticate"]]).toEqual([401, undefined]);
+  const rejected = await get("marathon", "/v2/apps", { headers: fetched });
+  expect([rejected.status, rejected.headers["www-authenticate"]]).toEqual([401, undefined]);
   const wrong = { ...fetched, authorization: basic({ ...OWNER, password: "wrong" }) };
   expect((await get("mesos", SESSION_PATH, { method: "POST", headers: wrong })).status).toBe(401);
 });
 
-it("knows a session at every service, and keeps it from services and apps", async () => {
+it("accepts a session at every service and strips its cookie before forwarding", async () => {
   const cookie = await logIn(PASSWORD);
   expect((await get("marathon", "/", { headers: { cookie } })).body).toBe("marathon");
   expect((await get("console", "/x", { headers: { cookie: `a=1; ${cookie}; b=2` } })).body).toBe("console /x a=1; b=2");
@@ -227,13 +227,13 @@ it("knows a session at every service, and keeps it from services and apps", asyn
   expect(end.headers["set-cookie"]?.[0]).toContain("Max-Age=0");
 });
 
-it("puts into a session whose it is", async () => {
+it("records the user name in the session", async () => {
   const nameIn = async (authorization: string) => atob((await logIn(authorization)).split(/[:.]/).at(-2) ?? "");
   const ways = [basic(viewerOf(OWNER)), `Bearer ${loginTicket(OWNER, 60)}`];
   expect(await Promise.all(ways.map(nameIn))).toEqual(["viewer", "admin"]);
 });
 
-it("takes no session that has ended, was changed, or makes itself longer", async () => {
+it("rejects a session that was tampered with or tries to renew itself", async () => {
   const cookie = await logIn(PASSWORD);
   const status = async (cookie: string) => (await get("mesos", "/", { headers: { cookie } })).status;
   expect(await status(cookie.replace("write:", "write:9"))).toBe(401);
@@ -244,7 +244,7 @@ it("takes no session that has ended, was changed, or makes itself longer", async
   expect(await status(`${name}=${loginTicket(OWNER, 60)}`)).toBe(401);
 });
 
-it("takes a ticket in the place of the password, for as long as it is good", async () => {
+it("accepts an unexpired ticket for login only", async () => {
   expect(await logIn(`Bearer ${loginTicket(OWNER, 60)}`)).toContain("=write:");
   const late = { ...fetched, authorization: `Bearer ${loginTicket(OWNER, -1)}` };
   expect((await get("mesos", SESSION_PATH, { method: "POST", headers: late })).status).toBe(401);
@@ -252,7 +252,7 @@ it("takes a ticket in the place of the password, for as long as it is good", asy
   expect((await get("mesos", "/", { headers: elsewhere })).status).toBe(401);
 });
 
-it("lets the viewer look, and change nothing", async () => {
+it("gives the viewer read-only access", async () => {
   const authorization = basic(viewerOf(OWNER));
   const cookie = await logIn(authorization);
   for (const headers of [{ authorization }, { cookie }]) {
@@ -272,44 +272,44 @@ it("lets the viewer look, and change nothing", async () => {
   }
 });
 
-it("lets other pages lead to the services, and do nothing else with somebody's session", async () => {
+it("allows cross-site navigation but rejects other cross-site requests", async () => {
   const cookie = await logIn(PASSWORD);
   const status = async (method: string, headers: OutgoingHttpHeaders) =>
     (await get("mesos", "/", { method, headers: { cookie, ...headers } })).status;
   for (const site of ["same-site", "cross-site"]) {
-    const there = { "sec-fetch-site": site };
-    expect(await status("GET", { ...visit, ...there })).toBe(200);
-    expect(await status("POST", { ...visit, ...there })).toBe(403);
-    expect(await status("GET", { ...visit, ...there, "sec-fetch-dest": "iframe" })).toBe(403);
-    expect(await status("GET", { ...fetched, ...there })).toBe(403);
+    const origin = { "sec-fetch-site": site };
+    expect(await status("GET", { ...visit, ...origin })).toBe(200);
+    expect(await status("POST", { ...visit, ...origin })).toBe(403);
+    expect(await status("GET", { ...visit, ...origin, "sec-fetch-dest": "iframe" })).toBe(403);
+    expect(await status("GET", { ...fetched, ...origin })).toBe(403);
   }
   expect(await status("POST", fetched)).toBe(200);
 });
 
-it("passes requests of apps through as they are, without a password", async () => {
+it("forwards app requests unchanged without a login", async () => {
   expect((await get("shop", "/")).body).toBe("app for anybody");
   expect((await get("SHOP", "/", { headers: { authorization: "Bearer x" } })).body).toBe("app for Bearer x");
 });
 
-it("speaks HTTP/2, and refuses a head that is too large", async () => {
+it("supports HTTP/2 and rejects oversized headers", async () => {
   const session = connectHttp2(`https://127.0.0.1:${ports.https}`, { rejectUnauthorized: false });
-  const ask = (more: OutgoingHttpHeaders) =>
+  const send = (more: OutgoingHttpHeaders) =>
     new Promise((resolve, reject) => {
       const stream = session.request({ ":path": "/", ":authority": `shop.${DOMAIN}`, ...more });
       stream.once("response", (headers) => resolve(headers[":status"])).once("error", reject);
     });
-  expect(await ask({})).toBe(200);
+  expect(await send({})).toBe(200);
   session.destroy();
   const headers = { host: `shop.${DOMAIN}`, "x-large": "x".repeat(20_000) };
-  const refused = await new Promise((resolve) => {
+  const rejected = await new Promise((resolve) => {
     httpsRequest({ ...{ host: "127.0.0.1", port: ports.https, headers, agent: false }, rejectUnauthorized: false })
       .once("response", (response) => resolve(response.resume().statusCode))
       .end();
   });
-  expect(refused).toBe(400);
+  expect(rejected).toBe(400);
 });
 
-it("passes web sockets", async () => {
+it("proxies WebSockets", async () => {
   const upgrade = { connection: "Upgrade", upgrade: "websocket", "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==" };
   const headers = { host: `shop.${DOMAIN}`, ...upgrade };
   const options = { host: "127.0.0.1", port: ports.https, headers, agent: false as const, rejectUnauthorized: false };
@@ -328,17 +328,17 @@ it("passes web sockets", async () => {
   expect(echoed).toBe("hello");
 });
 
-it("lets nobody without a password to a protected app, however its name is written", async () => {
+it("requires the password for a protected app, however its host is spelled", async () => {
   expect((await get("jobs", "/", { headers: { authorization: PASSWORD } })).status).toBe(200);
   expect((await get("jobs", "/")).status).toBe(401);
   expect((await get("jobs", "/", { headers: { host: `jobs.${DOMAIN}/` } })).status).toBe(400);
 });
 
-it("answers 404 for a name that no service has", async () => {
+it("returns 404 for an unknown host", async () => {
   expect((await get("nothing", "/")).status).toBe(404);
 });
 
-it("finds a new elected master, and is unhealthy while there is none, but serves", async () => {
+it("reports unhealthy but keeps serving while no master is elected, then finds the new leader", async () => {
   const serving = async () => (await get("any", "/_drover/serving", { tls: false })).status;
   await waitFor("a proxy that serves", async () => (await serving()) === 200);
   elected = -1;
@@ -346,7 +346,7 @@ it("finds a new elected master, and is unhealthy while there is none, but serves
   expect(await serving()).toBe(200);
   expect((await get("shop", "/")).status).toBe(200);
   elected = 2;
-  const answer = await waitFor(
+  const result = await waitFor(
     "the new leader",
     async () => {
       const found = await get("mesos", "/", { headers: { authorization: PASSWORD } });
@@ -354,10 +354,10 @@ it("finds a new elected master, and is unhealthy while there is none, but serves
     },
     60_000,
   );
-  expect(answer.status).toBe(200);
+  expect(result.status).toBe(200);
 });
 
-it("fails the front door's probes before it stops, and serves meanwhile; nobody else can have it do so", async () => {
+it("fails load balancer probes before stopping but keeps serving; remote clients cannot trigger this", async () => {
   const probe = async (path: string) => (await get("any", `/_drover/${path}`, { tls: false })).status;
   expect(await probe("leaving")).toBe(200);
   const stopped = docker("stop", "--time=20", proxy);

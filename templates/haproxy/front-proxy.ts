@@ -1,6 +1,6 @@
 import type { AccessSecrets } from "@drover/lib/access";
 import { CLIENTS_TABLE, COUNT_CLIENT } from "@drover/lib/haproxy-clients";
-import { NO_ROUTES_YET } from "@drover/lib/haproxy-routes";
+import { NO_ROUTES_YET } from "@drover/lib/haproxy-clients";
 import { accessRules } from "./access";
 import { type Alias, aliasBackend, aliasBackendName, aliasHosts } from "./alias";
 import { AUDIT_RULES, auditSections } from "./audit";
@@ -24,35 +24,35 @@ export interface FrontProxyOptions extends EdgePaths {
   domain: string;
   httpPort: number;
   httpsPort: number;
-  /** Port under which browsers reach httpsPort; the redirect from http names it. */
+  /** The public port that maps to httpsPort, used in the redirect from HTTP. */
   publicHttpsPort: number;
-  /** Thumbprint of the account by which certificates are ordered; undefined where none are. */
+  /** The ACME account's thumbprint; undefined without ACME. */
   acmeThumbprint?: string;
-  /** Undefined: none but that which every proxy has. */
+  /** If undefined, only the connection limit that every proxy has applies. */
   clientLimits?: ClientLimits;
-  /** By which the users of the aliases are known. */
+  /** Authenticates users of the aliases. */
   access: AccessSecrets;
-  /** Where HAProxy finds `auditScript`. Undefined without an edge that keeps the audit log. */
+  /** The path of `auditScript` in HAProxy's container. Undefined disables the audit log. */
   auditScriptFile?: string;
-  /** One of them is the start, which also serves the login page. */
+  /** One alias must be the default, which serves the bare domain and the login page. */
   aliases: readonly Alias[];
-  /** Names of apps below the domain that are open with the password only. */
+  /** The names of apps under the domain that require a login. */
   protectedApps?: readonly string[];
   /** Names of the aliases that need a live server for the proxy to be healthy. */
   requiredAliases: readonly string[];
 }
 
 /**
- * haproxy.cfg of the proxy on each core machine: aliases behind a login, apps by their own host names.
- * An alias wins over an app of the same host name.
- * @throws Error that names the value which fails its grammar
+ * haproxy.cfg of the ingress proxy on each core machine. It serves aliases behind a login, and apps by host name. An
+ * alias takes precedence over an app with the same host name.
+ * @throws Error that names an invalid value
  */
 export function renderFrontProxy(options: FrontProxyOptions): string {
   const { domain, aliases, requiredAliases, clientLimits, auditScriptFile } = options;
   const apps = (options.protectedApps ?? []).map((name) => host(`${name}.${domain}`, "protected app"));
   const hosts = [...aliases.flatMap((alias) => aliasHosts(alias, domain)), ...apps];
-  const start = aliases.find(({ isStart }) => isStart);
-  if (start === undefined) throw new Error("haproxy.cfg: none of the aliases is the start, which has the login page");
+  const defaultAlias = aliases.find(({ isStart }) => isStart);
+  if (defaultAlias === undefined) throw new Error("haproxy.cfg: no default alias serves the login page");
   const required = requiredAliases.map((wanted) => {
     const alias = aliases.find((candidate) => candidate.name === wanted);
     if (alias === undefined) {
@@ -81,30 +81,30 @@ frontend https
 ${firstRules}${ROUTE_VARIABLES}  http-request set-header X-Forwarded-For %[src]
   http-request set-header X-Forwarded-Proto https
   http-request set-header X-Forwarded-Port ${publicPort}
-${accessRules(domain, hosts, options.access)}${auditScriptFile ? AUDIT_RULES : ""}  use_backend ${aliasBackendName(start)} if guarded door
+${accessRules(domain, hosts, options.access)}${auditScriptFile ? AUDIT_RULES : ""}  use_backend ${aliasBackendName(defaultAlias)} if guarded door
 ${routes.join("")}${appRouting(options)}${aliases.map((alias) => aliasBackend(alias, domain)).join("")}${UNKNOWN_HOST}${CLIENTS_TABLE}`;
 }
 
 /** Rules of {@link SERVING_PATH} and {@link LEAVING_PATH}. */
 function servingRules(paths: EdgePaths): string {
-  const answer = (status: number, text: string) =>
+  const response = (status: number, text: string) =>
     `http-request return status ${status} content-type text/plain string "${text}\\n" if serving`;
   return `  acl serving path ${SERVING_PATH} ${LEAVING_PATH}
   http-request set-log-level silent if serving
   http-request set-var(proc.leaving) bool(true) if { path ${LEAVING_PATH} } { src 127.0.0.1 }
-  ${answer(503, "Leaving.")} { var(proc.leaving) -m bool }
-  ${answer(503, "Not ready yet.")} { str(${NO_ROUTES_YET}),map_beg(${hostsMap(paths)}) -m found }
-  ${answer(200, "Serving.")}
+  ${response(503, "Leaving.")} { var(proc.leaving) -m bool }
+  ${response(503, "Not ready yet.")} { str(${NO_ROUTES_YET}),map_beg(${hostsMap(paths)}) -m found }
+  ${response(200, "Serving.")}
 `;
 }
 
 /**
- * Answers a certificate authority that asks whether a host name is the cluster's. The answer is made of the question and the
- * account alone, so that any proxy can give it.
+ * Responds to ACME HTTP-01 challenges. The response depends only on the token and the account, so any proxy can give
+ * it.
  */
 function acmeRule(thumbprint: string | undefined): string {
   if (thumbprint === undefined) return "";
-  const answer = `"%[path,field(-1,/)].${base64Url(thumbprint, "acmeThumbprint")}"`;
-  const isAsked = "path_reg ^/\\.well-known/acme-challenge/[A-Za-z0-9_-]+$";
-  return `  http-request return status 200 content-type text/plain lf-string ${answer} if { ${isAsked} }\n`;
+  const response = `"%[path,field(-1,/)].${base64Url(thumbprint, "acmeThumbprint")}"`;
+  const isChallenge = "path_reg ^/\\.well-known/acme-challenge/[A-Za-z0-9_-]+$";
+  return `  http-request return status 200 content-type text/plain lf-string ${response} if { ${isChallenge} }\n`;
 }

@@ -33,7 +33,7 @@ beforeAll(async () => {
   image = await buildTestImage("haproxy");
 }, 120_000);
 
-/** What the real `haproxy -c` says; it warns of anything it does not like, and warnings count as errors here. */
+/** Runs the real `haproxy -c`, treating warnings as errors. */
 async function check(config: string): Promise<string> {
   const dir = await mkdtemp(join(tmpdir(), "haproxy-check-"));
   try {
@@ -53,9 +53,9 @@ async function check(config: string): Promise<string> {
 
 describe("HAProxy accepts without a warning", () => {
   const cases: [string, () => string][] = [
-    ["the front proxy", () => renderFrontProxy(frontProxy)],
+    ["the ingress proxy", () => renderFrontProxy(frontProxy)],
     [
-      "the front proxy without servers behind an alias",
+      "the ingress proxy without servers behind an alias",
       () =>
         renderFrontProxy({
           ...frontProxy,
@@ -65,7 +65,7 @@ describe("HAProxy accepts without a warning", () => {
     ],
     ["the slave proxy", () => renderSlaveProxy({ httpPort: 80, socketDir: "/run/haproxy", routesDir: "/routes" })],
     [
-      "the front door",
+      "the load balancer",
       () =>
         renderFrontDoor({
           ...{ httpPort: 8080, httpsPort: 8443, serverHttpPort: 80, serverHttpsPort: 443 },
@@ -79,7 +79,7 @@ describe("HAProxy accepts without a warning", () => {
   });
 });
 
-describe("values that would change the meaning of the file are refused by name", () => {
+describe("rejects and names values that would inject configuration", () => {
   const broken: [string, Partial<FrontProxyOptions>, RegExp][] = [
     ["domain", { domain: "x.example\n  stats enable" }, /alias 'mesos\.x\.example/],
     ["thumbprint", { acmeThumbprint: "a b" }, /acmeThumbprint/],

@@ -1,22 +1,22 @@
-/** What is tuned about the proxies: their timeouts, and where they tell how they are. */
+/** The proxies' health check paths, limits and timeouts. */
 
 import { proxyConnections } from "@drover/lib/haproxy-clients";
 
-/** Answers 200 while the proxy can do its work, without a log line. */
+/** Returns 200 while the proxy is healthy. Not logged. */
 export const HEALTH_PATH = "/_drover/health";
 
 /**
- * Answers 200 once the proxy has the apps' routes, whatever happens behind it: apps are served while masters or Marathon
- * elect a leader, so a load balancer must not take every proxy out of service.
+ * Returns 200 once the proxy has the app routes, whatever the state of its backends. Apps keep working during a Mesos
+ * or Marathon election, so a load balancer must not take every proxy out of service.
  */
 export const SERVING_PATH = "/_drover/serving";
 
-/** Asked for on the proxy's own machine, it has {@link SERVING_PATH} fail from then on. All else is served as before. */
+/** A request from the proxy's own machine makes {@link SERVING_PATH} fail from then on. Other traffic is unaffected. */
 export const LEAVING_PATH = "/_drover/leaving";
 
 /**
- * Connections that are served at once; others wait. Their buffers are to fit into the memory that the containers are given,
- * or a flood would end the proxy. A request's head may have 15 KB, HAProxy's own limit.
+ * Maximum concurrent connections; further ones queue. Their buffers must fit in the container's memory limit, or a
+ * flood would kill the proxy. HAProxy limits request headers to 15 KB.
  */
 export const mostConnections = { proxy: proxyConnections, frontDoor: 1_000 };
 
@@ -26,13 +26,12 @@ export const proxyMemoryMb = 512;
 /** Default CPU limit of a proxy's container. */
 export const proxyCpus = 1;
 
-/** What one address may have of one front proxy. Generous, since a whole office may be behind it. */
+/** Per-address limits on one ingress proxy. They are generous because a whole office may share an address. */
 export const mostOfOneClient = { connections: mostConnections.proxy / 2, requestsPerSecond: 5_000 };
 
-/** HAProxy's timeouts by its own names. */
+/** Timeouts, keyed by HAProxy's names. */
 export type Timeouts = Readonly<Record<string, string>>;
 
-/** Of the front proxies, one on each core machine. */
 export const frontProxyTimeouts: Timeouts = {
   connect: "2s",
   check: "1500ms",
@@ -45,12 +44,12 @@ export const frontProxyTimeouts: Timeouts = {
 };
 
 /**
- * For a TLS handshake, which has no time-out of its own in HAProxy 2.6, and for a client that takes nothing of its answer.
- * It does not run while a server is waited for.
+ * Bounds the TLS handshake, which has no timeout of its own in HAProxy 2.6, and clients that do not read their
+ * response. It does not run while HAProxy waits for a server.
  */
 export const httpsClientTimeout = "60s";
 
-/** Of the proxies on the slaves, whose user data holds them: another value replaces every slave. */
+/** These are in the slaves' user data, so changing a value replaces every slave. */
 export const slaveProxyTimeouts: Timeouts = {
   connect: "2s",
   check: "1500ms",
@@ -62,21 +61,21 @@ export const slaveProxyTimeouts: Timeouts = {
   tunnel: "24h",
 };
 
-/** What every front door holds to, whoever makes it: HAProxy on a user's machine, a cloud's balancer, keepalived. */
+/** Settings shared by every load balancer: the local HAProxy, a cloud's load balancer and keepalived. */
 export const frontDoorPolicy = {
-  /** Ports of the front proxies, and of a cloud's front door. */
+  /** The ports of the ingress proxies and of a cloud's load balancer. */
   ports: { http: 80, https: 443 },
-  /** Asked at the http port. A proxy that has begun to serve stays in service while masters elect a leader. */
+  /** Probed on the HTTP port. */
   probePath: SERVING_PATH,
-  /** Time between two probes in seconds; a cloud's balancers ask no more often than every 5. */
+  /** The probe interval. Cloud load balancers require at least 5 s. */
   probeSeconds: { local: 2, cloud: 5 },
-  /** So many failed probes in a row keep new connections away from a proxy. */
+  /** The consecutive failed probes after which a proxy gets no new connections. */
   failures: 2,
-  /** How long a connection may be silent, in minutes: web sockets and event streams are. */
+  /** The idle timeout. It is long because WebSockets and event streams are often idle. */
   silentMinutes: 60,
 } as const;
 
-/** Of the front door on a user's machine. */
+/** Timeouts of the local load balancer. */
 export const frontDoorTimeouts: Timeouts = {
   connect: "1s",
   check: "1500ms",

@@ -6,13 +6,13 @@ import { port } from "./syntax";
 export interface SlaveProxyOptions extends EdgePaths {
   /** The CPU limit of the container. Default: none. */
   cpus?: number;
-  /** Port on which apps answer by host name, without TLS: this is for the apps of the cluster among themselves. */
+  /** The plain HTTP port on which apps in the cluster reach each other by host name. */
   httpPort: number;
 }
 
 /**
- * haproxy.cfg of the proxy on each slave. The service ports come with services/edge's routes.
- * @throws Error that names the value which fails its grammar
+ * haproxy.cfg of the proxy on each slave. services/edge adds the service ports.
+ * @throws Error that names an invalid value
  */
 export function renderSlaveProxy(options: SlaveProxyOptions): string {
   return `${baseSections(options, slaveProxyTimeouts, false, options.cpus)}

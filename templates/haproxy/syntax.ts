@@ -1,4 +1,4 @@
-/** Guards for every value that reaches an HAProxy configuration: nothing that fails its grammar is ever written. */
+/** Validators for every value that is written to an HAProxy configuration. */
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9_.-]*$/;
 const HOST_NAME = /^(?=.{1,253}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*$/;
@@ -26,7 +26,7 @@ export const network = matching(NETWORK, "a network such as 10.0.0.0/24");
 export const filePath = matching(FILE_PATH, "an absolute path of letters, digits, '_', '.', '-' and '/'");
 export const urlPath = matching(URL_PATH, "a URL path of letters, digits, '_', '.', '~', '-' and '/'");
 export const sha256Hex = matching(SHA256_HEX, "a SHA-256 digest of 64 lower-case hexadecimal digits");
-export const base64Url = matching(BASE64_URL, "Base64 for URLs");
+export const base64Url = matching(BASE64_URL, "base64url");
 export const base64 = matching(BASE64, "Base64");
 
 export function port(value: number, what: string): number {

@@ -1,24 +1,24 @@
 import { frontDoorPolicy } from "../haproxy/settings";
 
 export interface KeepalivedOptions {
-  /** This machine's address and those of the others. */
+  /** This machine's address. */
   address: string;
   peers: readonly string[];
-  /** The address that one of them holds. */
+  /** The virtual IP address. */
   virtualAddress: string;
-  /** 1 to 254; the healthy machine with the highest holds the address. */
+  /** 1 to 254. The healthy machine with the highest priority holds the address. */
   priority: number;
-  /** Network interface that the address is put on. */
+  /** The network interface for the virtual address. */
   interface: string;
 }
 
-/** Number of the group of routers in VRRP; one network has one cluster. */
+/** The VRRP router id. It is fixed because each network has only one cluster. */
 const routerId = 51;
 
-/** What a machine whose front proxy is not healthy loses: more than priorities differ by. */
+/** The priority penalty for an unhealthy ingress proxy. It exceeds any difference between priorities. */
 const unhealthyWeight = -100;
 
-/** Succeeds when the front proxy of the machine serves. Only bash is needed. */
+/** Succeeds if the machine's ingress proxy is serving. Needs only bash. */
 export function renderCheckScript(address: string): string {
   return `#!/bin/bash
 exec 3<>/dev/tcp/${address}/${frontDoorPolicy.ports.http} || exit 1
@@ -27,7 +27,7 @@ timeout 2 head -n 1 <&3 | grep -q ' 200'
 `;
 }
 
-/** keepalived.conf: the machines agree by unicast, which clouds let through, and the first check counts at once. */
+/** keepalived.conf. It uses unicast VRRP, which clouds allow, and the first check counts immediately. */
 export function renderKeepalivedConf(options: KeepalivedOptions, checkScript: string): string {
   return `global_defs {
   enable_script_security

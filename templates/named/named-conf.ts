@@ -1,9 +1,8 @@
 import { address, domainName, network, wholeNumber } from "./syntax";
 import { zoneFileName } from "./zone";
 
-/** Where images/bind keeps the configuration it runs with. */
+/** The directory of the active configuration in images/bind. */
 const CURRENT = "/var/lib/bind/current";
-/** Of mesos-dns. */
 const MESOS_DOMAIN = "mesos";
 
 export interface Upstream {
@@ -12,28 +11,28 @@ export interface Upstream {
 }
 
 export interface NamedOptions {
-  /** The domain this server speaks for. */
+  /** The domain that this server is authoritative for. */
   domain: string;
-  /** Networks of the cluster: BIND listens on the machine's addresses in them, and answers them only. */
+  /** The cluster's networks. BIND listens only on addresses in them, and serves only clients in them. */
   networks: readonly string[];
-  /** Servers for names outside; none: BIND asks the root servers itself. */
+  /** Resolvers for external names. If empty, BIND recurses from the root servers. */
   forwarders: readonly Upstream[];
-  /** mesos-dns, one or several: they answer for `mesos.` */
+  /** The mesos-dns servers for the `mesos.` zone. */
   mesosDns: readonly Upstream[];
-  /** Off where the forwarders strip signatures, as many clouds' own resolvers do: every name would fail. */
+  /** Disable if the forwarders strip signatures, as many cloud resolvers do; otherwise every lookup fails. */
   dnssecValidation: boolean;
   cacheMb: number;
 }
 
 /**
- * named.conf, the same for every core machine: a machine takes from `networks` those of its addresses to listen on.
- * @throws Error that names the value which fails its grammar
+ * named.conf, identical on every core machine: each listens on whichever of its addresses are in `networks`.
+ * @throws Error that names an invalid value
  */
 export function renderNamedConf(options: NamedOptions): string {
   const domain = domainName(options.domain, "domain");
   if (domain === MESOS_DOMAIN) throw new Error(`named: domain '${domain}' belongs to mesos-dns: choose another one`);
   const networks = options.networks.map((one) => network(one, "network"));
-  if (networks.length === 0) throw new Error("named: networks is empty: nobody could ask");
+  if (networks.length === 0) throw new Error("named: networks is empty: no client could send queries");
   if (options.mesosDns.length === 0) throw new Error("named: mesosDns is empty: `mesos.` would have no server");
   const forwarders =
     options.forwarders.length > 0

@@ -35,7 +35,7 @@ beforeAll(async () => {
   image = await buildTestImage("bind");
 }, 120_000);
 
-/** What the real `named-checkconf -z` says, with the zone where BIND will find it. */
+/** Runs the real `named-checkconf -z`, with the zone file where BIND expects it. */
 async function check(conf: string, zoneText: string): Promise<string> {
   const dir = await mkdtemp(join(tmpdir(), "named-check-"));
   try {
@@ -50,21 +50,21 @@ async function check(conf: string, zoneText: string): Promise<string> {
   }
 }
 
-describe("BIND accepts what is rendered", () => {
+describe("BIND accepts the rendered configuration", () => {
   const cases: [string, Partial<NamedOptions>][] = [
     ["with forwarders and validation", {}],
     ["without either", { forwarders: [], dnssecValidation: false }],
   ];
   it.each(cases)("%s", async (_, change) => {
-    const said = await check(renderNamedConf({ ...named, ...change }), renderZone(zone));
-    expect(said).toMatch(/^zone cluster\.example\/IN: loaded serial \d+$/m);
-    expect(said).not.toMatch(/warning|error/i);
+    const output = await check(renderNamedConf({ ...named, ...change }), renderZone(zone));
+    expect(output).toMatch(/^zone cluster\.example\/IN: loaded serial \d+$/m);
+    expect(output).not.toMatch(/warning|error/i);
   });
 });
 
-it("makes of any names and networks files that BIND accepts, or an error that names the value", async () => {
-  const mostly = (tame: fc.Arbitrary<string>, ...odd: string[]) =>
-    fc.oneof({ weight: 20, arbitrary: tame }, { weight: 3, arbitrary: fc.constantFrom(...odd) }, fc.string());
+it("renders any names and networks as valid BIND files, or throws an error that names the value", async () => {
+  const mostly = (valid: fc.Arbitrary<string>, ...odd: string[]) =>
+    fc.oneof({ weight: 20, arbitrary: valid }, { weight: 3, arbitrary: fc.constantFrom(...odd) }, fc.string());
   const name = mostly(fc.stringMatching(/^[a-z0-9]{1,8}$/), "hosts", "in", "1h", "a-", "*", "a\nb", "x".repeat(63));
   const domain = mostly(fc.domain(), "mesos", "localhost", ...[95, 121, 126].map((n) => `${"a.".repeat(n)}b`));
   const machines = fc.array(fc.record({ name, address: mostly(fc.ipV4(), "010.0.0.1", "::1") }), { maxLength: 3 });
@@ -83,11 +83,11 @@ it("makes of any names and networks files that BIND accepts, or an error that na
       expect((error as Error).message, `seed ${seed}`).toMatch(/^named: .*('.*'|is empty)/s);
     }
   }
-  const said = await docker(
+  const output = await docker(
     ...["run", "--rm", "--label", "drover.test=edge", "--volume", `${dir}:${dir}:ro`, "--entrypoint", "sh", image],
-    ...["-c", `for conf in ${dir}/*.conf; do named-checkconf -z $conf 2>&1 || echo refused; done`],
+    ...["-c", `for conf in ${dir}/*.conf; do named-checkconf -z $conf 2>&1 || echo rejected; done`],
   );
-  const lines = said.split("\n");
+  const lines = output.split("\n");
   expect(
     lines.filter((line) => !/: loaded serial \d+$/.test(line)),
     `seed ${seed}`,
@@ -95,14 +95,14 @@ it("makes of any names and networks files that BIND accepts, or an error that na
   expect(lines.length).toBeGreaterThan(15);
 }, 60_000);
 
-it("changes the serial with the content, and only then", () => {
+it("changes the serial exactly when the content changes", () => {
   const serial = (text: string) => / hostmaster (\d+) /.exec(text)?.[1];
   expect(serial(renderZone(zone))).toBe(serial(renderZone({ ...zone })));
   expect(serial(renderZone({ ...zone, aliases: ["mesos"] }))).not.toBe(serial(renderZone(zone)));
   expect(serial(renderZone({ ...zone, serial: 7 }))).toBe("7");
 });
 
-describe("values that would change the meaning of a file are refused by name", () => {
+describe("rejects and names values that would inject configuration", () => {
   const zones: [string, Partial<ZoneOptions>, RegExp][] = [
     ["machine name", { machines: [{ name: "a\n* A 1.2.3.4", address: "10.0.0.1" }] }, /machine name 'a/],
     ["address", { machines: [{ name: "ops100", address: "10.0.0.1 ; x" }] }, /address of ops100/],
@@ -116,7 +116,7 @@ describe("values that would change the meaning of a file are refused by name", (
   });
   const confs: [string, Partial<NamedOptions>, RegExp][] = [
     ["network with host bits", { networks: ["10.0.0.1/16"] }, /network '10.0.0.1\/16'/],
-    ["nobody may ask", { networks: [] }, /networks is empty/],
+    ["no networks", { networks: [] }, /networks is empty/],
     ["forwarder", { forwarders: [{ address: "one.example", port: 53 }] }, /forwarder 'one/],
     ["mesos-dns's own domain", { domain: "mesos" }, /belongs to mesos-dns/],
   ];

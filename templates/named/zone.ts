@@ -9,26 +9,27 @@ export interface ZoneMachine {
 
 export interface ZoneOptions {
   domain: string;
-  /** All machines with a name of their own. */
   machines: readonly ZoneMachine[];
-  /** Names of the machines that run BIND and the front proxy: name servers, and what aliases and apps point at. */
+  /**
+   * The machines that run BIND and the ingress proxy. They are the name servers, and aliases and apps resolve to them.
+   */
   core: readonly string[];
-  /** Services with a name of their own: `mesos`, `marathon`, `chronos`, `console`. */
+  /** Services with their own host name: `mesos`, `marathon`, `chronos`, `console`. */
   aliases: readonly string[];
   ttlSeconds: number;
-  /** Default: made of the content, so that it changes exactly when the content does. No server transfers the zone. */
+  /** Default: a hash of the content. It need not increase, because no server transfers the zone. */
   serial?: number;
 }
 
 /**
- * Label below which machines and aliases have their names once more, for resolvers to look up short names in. The domain
- * itself would not do: there any name at all leads to the core machines, those of strangers that do not exist as well.
+ * The subdomain that repeats machine and alias names for use as a search domain. The domain itself has a wildcard
+ * record, so as a search domain it would resolve even nonexistent external names to the core machines.
  */
-const searched = "hosts";
+const searchLabel = "hosts";
 
-/** Where machines look up names of one word. */
+/** The machines' resolver search domain. */
 export function searchDomain(domain: string): string {
-  return `${searched}.${domain}`;
+  return `${searchLabel}.${domain}`;
 }
 
 export function zoneFileName(domain: string): string {
@@ -36,9 +37,9 @@ export function zoneFileName(domain: string): string {
 }
 
 /**
- * The zone file of the cluster's domain. Every other name below it leads to the core machines, too, where the front
- * proxy finds the app by its host name.
- * @throws Error that names the value which fails its grammar, or the name that stands for two things
+ * The zone file of the cluster's domain. A wildcard resolves all other names to the core machines, where the ingress
+ * proxy routes them to apps.
+ * @throws Error that names an invalid value or a duplicate name
  */
 export function renderZone(options: ZoneOptions): string {
   const domain = domainName(options.domain, "domain");
@@ -57,21 +58,21 @@ export function renderZone(options: ZoneOptions): string {
   const [primary] = core;
   if (primary === undefined) throw new Error("named: core is empty: the zone would have no name server");
 
-  const pointed = options.aliases.map((alias) => label(alias, "alias"));
-  // Each part may be right, and the whole longer than a name can be.
+  const aliasLabels = options.aliases.map((alias) => label(alias, "alias"));
+  // Valid labels can still add up to a name that is too long.
   domainName(`hostmaster.${domain}`, "full name");
-  for (const name of [...addresses.keys(), ...pointed]) domainName(`${name}.${searchDomain(domain)}`, "full name");
+  for (const name of [...addresses.keys(), ...aliasLabels]) domainName(`${name}.${searchDomain(domain)}`, "full name");
   const toCore = (name: string) => core.map(({ at }) => `${name} A ${at}`);
-  const named = (below: string) => [
-    ...[...addresses].map(([name, at]) => `${name}${below} A ${at}`),
-    ...pointed.flatMap((name) => toCore(`${name}${below}`)),
+  const named = (suffix: string) => [
+    ...[...addresses].map(([name, at]) => `${name}${suffix} A ${at}`),
+    ...aliasLabels.flatMap((name) => toCore(`${name}${suffix}`)),
   ];
   const records = [
     ...core.map(({ name }) => `@ NS ${name}`),
     ...named(""),
-    ...named(`.${searched}`),
-    // An app may have that name.
-    ...toCore(searched),
+    ...named(`.${searchLabel}`),
+    // An app may be named `hosts`, and the wildcard does not cover an existing name.
+    ...toCore(searchLabel),
     ...toCore("*"),
   ].join("\n");
   const ttl = wholeNumber(options.ttlSeconds, "ttlSeconds", 1, 86_400);

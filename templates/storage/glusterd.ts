@@ -1,13 +1,13 @@
 import type { MachineFile } from "../cloud-init/user-data";
 
-/** Certificate, key and authority that a machine shows to the others, PEM. */
+/** A machine's PEM certificate, key and CA certificate. */
 export interface StorageTls {
   certificate: string;
   key: string;
   authority: string;
 }
 
-/** Where GlusterFS looks for them: compiled into it, with OpenSSL's own folder on Debian (seen with 10.3). */
+/** These paths are compiled into GlusterFS, under Debian's OpenSSL directory (tested with 10.3). */
 export function tlsFiles({ certificate, key, authority }: StorageTls): Record<string, string> {
   return {
     "/usr/lib/ssl/glusterfs.pem": certificate,
@@ -16,21 +16,23 @@ export function tlsFiles({ certificate, key, authority }: StorageTls): Record<st
   };
 }
 
-/** Who waits for those files. GlusterFS reads them for each connection; a client that starts again would cut tasks off. */
+/**
+ * The units that wait for those files. GlusterFS rereads them per connection, and a client restart would break tasks.
+ */
 export const tlsReaders = {
   server: { name: "storage", units: ["glusterd.service"], reread: true },
   client: { name: "storage", units: ["drover-shared-volume.service"], reread: true },
 };
 
-/** Turns TLS on for management, between servers and towards clients. */
+/** Enables TLS for management connections, between servers and to clients. */
 export const secureAccess: MachineFile = {
   path: "/var/lib/glusterd/secure-access",
   content: "option transport.socket.ssl-cert-depth 1\n",
 };
 
 /**
- * Moves glusterd's state to the data disk: who this server is, its peers and volumes. A machine that is made again on
- * its old disk is then the server it was. Runs before each start and does its work once.
+ * Moves glusterd's state (server identity, peers and volumes) to the data disk, so that a machine recreated on its old
+ * disk rejoins as the same server. Runs before each start and is idempotent.
  */
 const stateScript = `#!/bin/sh
 set -eu
@@ -43,10 +45,7 @@ rm -rf /var/lib/glusterd
 ln -s "$state" /var/lib/glusterd
 `;
 
-/**
- * In the place of the package's unit: starts glusterd again whatever ends it, and leaves the bricks alone meanwhile,
- * which serve without it.
- */
+/** Replaces the package's unit. It always restarts glusterd and leaves the bricks running, which serve without it. */
 const unit = `[Unit]
 Description=GlusterFS server
 After=network.target drover-resolver.service
@@ -66,7 +65,7 @@ LimitNOFILE=65536
 WantedBy=multi-user.target
 `;
 
-/** What makes a machine a GlusterFS server: files and units of its user data. */
+/** The user-data packages, files and units of a GlusterFS server. */
 export function glusterServer(tls: boolean) {
   return {
     packages: ["glusterfs-server"],

@@ -1,8 +1,8 @@
 /**
- * A shell command that gives a slave's block volumes back. The driver refuses while a container still ends, and detaching
- * takes some clouds half a minute.
+ * A shell command that releases a slave's block volumes. It retries because the driver rejects the request while a
+ * container is stopping. Detaching takes up to 30 s on some clouds.
  */
-export function letGoOfVolumes(limitSeconds: number): string {
-  const ask = "docker exec volumes node /usr/local/lib/drover/volumes.cjs let-go";
-  return `timeout ${limitSeconds} sh -c 'until ${ask}; do sleep 0.5; done'`;
+export function letGoOfVolumes(timeoutSeconds: number): string {
+  const command = "docker exec volumes node /usr/local/lib/drover/volumes.cjs let-go";
+  return `timeout ${timeoutSeconds} sh -c 'until ${command}; do sleep 0.5; done'`;
 }

@@ -3,13 +3,13 @@ import { secureAccess } from "./glusterd";
 
 const script = "/usr/local/sbin/drover-shared-volume";
 
-/** The command that ends when the volume is mounted and answers; what needs the volume starts after it. */
+/** A command that exits once the volume is mounted and responsive. Services that need the volume start after it. */
 export const waitForSharedVolume = `${script} wait`;
 
 /**
- * guard: nothing but a read-only, empty file system lies below the mount, so that no one, root and the Docker engine
- * included, can write into the bare folder while the volume is away.
- * wait: until a server answers for what is mounted there. One question, so that a mount that goes in between is seen.
+ * guard: mounts an empty read-only file system under the mount point, so that nothing, not even root or Docker, can
+ * write to the bare directory while the volume is unmounted.
+ * wait: waits until a server responds for the mount. One `stat` checks both, so an unmount cannot slip in between.
  */
 const guardScript = `#!/bin/sh
 set -eu
@@ -29,10 +29,10 @@ wait)
 esac
 `;
 
-/** The client as a service in the foreground: it is tried again until a server answers, and when it crashed. */
+/** Runs the client in the foreground, so that systemd retries until a server responds and restarts it after a crash. */
 function unit(servers: readonly string[], tls: boolean): string {
   const from = servers.map((server) => `--volfile-server=${server}`).join(" ");
-  // A client that asks between the making of the volume and the setting of its options would never turn to TLS.
+  // Force TLS: a client that connects after the volume is created but before its options are set would never use it.
   const secure = tls ? " --xlator-option=*-client-*.transport.socket.ssl-enabled=on" : "";
   return `[Unit]
 Description=Shared volume ${sharedVolume.name} at ${sharedVolume.mountPoint}
@@ -52,7 +52,7 @@ WantedBy=multi-user.target
 `;
 }
 
-/** What gives a slave the shared volume: files and units of its user data. */
+/** The user-data packages, files and units that mount the shared volume on a slave. */
 export function sharedVolumeClient(servers: readonly string[], tls: boolean) {
   return {
     packages: ["glusterfs-client"],

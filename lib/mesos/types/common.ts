@@ -68,7 +68,7 @@ export interface FrameworkInfo {
   webui_url?: string;
   capabilities?: Capability[];
   labels?: Labels;
-  /** By role: offers have to hold one of the alternatives. */
+  /** By role: an offer must satisfy one of the alternatives. */
   offer_filters?: Record<
     string,
     { min_allocatable_resources?: { quantities?: { quantities?: Record<string, { value: number }> }[] } }

@@ -24,7 +24,7 @@ export interface Resource {
   provider_id?: Value;
 }
 
-/** A volume, or where a disk is; a plain share of the agent's work directory has neither. */
+/** A persistent volume or a disk source. Plain space in the agent's work directory has neither. */
 export interface DiskInfo {
   persistence?: { id: string; principal?: string };
   volume?: Volume;

@@ -19,7 +19,7 @@ export interface Offer {
 
 export interface Unavailability {
   start: TimeInfo;
-  /** Absent: without end. */
+  /** Absent means indefinite. */
   duration?: DurationInfo;
 }
 
@@ -37,7 +37,7 @@ export interface Filters {
   refuse_seconds?: number;
 }
 
-/** What is done with the resources of accepted offers. With an `id` its outcome is told by UPDATE_OPERATION_STATUS. */
+/** An operation on accepted offers. If it has an `id`, UPDATE_OPERATION_STATUS reports its outcome. */
 export type Operation = { id?: Value } & (
   | { type: "LAUNCH"; launch: { task_infos: TaskInfo[] } }
   | { type: "LAUNCH_GROUP"; launch_group: { executor: ExecutorInfo; task_group: { tasks: TaskInfo[] } } }
@@ -79,7 +79,7 @@ export interface AttributeConstraint {
   };
 }
 
-/** Which agents a role wants offers of: those that meet all constraints of one of its groups. */
+/** Limits a role's offers to agents that meet all constraints of one of its groups. */
 export interface OfferConstraints {
   role_constraints?: Record<string, { groups?: { attribute_constraints?: AttributeConstraint[] }[] }>;
 }

@@ -156,7 +156,7 @@ export interface TaskStatus {
   unreachable_time?: TimeInfo;
 }
 
-/** What a master remembers of a task. */
+/** The master's record of a task. */
 export interface Task {
   name: string;
   task_id: Value;
@@ -166,7 +166,7 @@ export interface Task {
   state: TaskState;
   resources: Resource[];
   limits?: Record<string, { value: number | string }>;
-  /** One entry a state, oldest first. */
+  /** One entry per state, oldest first. */
   statuses: TaskStatus[];
   /** State of the newest update, which the scheduler may not have acknowledged yet. */
   status_update_state?: TaskState;
@@ -180,7 +180,7 @@ export interface Task {
   user?: string;
 }
 
-/** True when a task ends, or has ended, because an operator empties its agent: neither the task nor its framework has asked for it. */
+/** Whether a task is being killed, or was killed, because an operator is draining its agent. */
 export function isEndedByDrain({ state, reason }: Pick<TaskStatus, "state" | "reason">): boolean {
   return reason === "REASON_AGENT_DRAINING" && (state === "TASK_KILLING" || state === "TASK_KILLED");
 }

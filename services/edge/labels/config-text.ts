@@ -1,4 +1,4 @@
-import { quotedWord } from "@drover/lib/haproxy-word";
+import { quotedWord } from "@drover/lib/haproxy-clients";
 
 /** What stands behind a backslash, outside of quotes and within double ones, and means something else there. */
 const escapes: Readonly<Record<string, string>> = {

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 
 /**
- * Runs a script in the machine image, which has the real cloud-init and systemd: for tests.
- * @param options of `docker run`. Default: no network
+ * Runs a script in the machine image, which has the real cloud-init and systemd.
+ * @param options `docker run` options. Default: no network.
  */
 export function inMachine(
   script: string,
@@ -31,7 +31,7 @@ export function filesOf(userData: string): WrittenFile[] {
   return (parse(userData) as { write_files: WrittenFile[] }).write_files;
 }
 
-/** Programs that a machine takes out of an image at its first start; systemd wants to see them. */
+/** Stubs the binaries that a machine extracts at first boot, because systemd-analyze checks that they exist. */
 function placePrograms(files: readonly WrittenFile[]): string {
   return files
     .flatMap(({ content }) => /^ExecStart=(\/opt\/\S+)/m.exec(content)?.[1] ?? [])

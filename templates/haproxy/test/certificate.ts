@@ -6,9 +6,9 @@ import { promisify } from "node:util";
 const run = promisify(execFile);
 
 /**
- * Gives a front proxy a certificate, as services/edge would.
- * @param routesDir as this computer has it
- * @param seenAs as HAProxy has it
+ * Gives an ingress proxy a certificate, as services/edge would.
+ * @param routesDir the path on the host
+ * @param seenAs the path in HAProxy's container
  */
 export async function writeTestCertificate(routesDir: string, hostName: string, seenAs = routesDir): Promise<void> {
   const dir = join(routesDir, "certificates");
@@ -17,7 +17,7 @@ export async function writeTestCertificate(routesDir: string, hostName: string, 
   await writeFile(join(dir, "list"), `${seenAs}/certificates/own.pem !*\n`);
 }
 
-/** A self-signed certificate and its key as one PEM text. Made by the host's openssl, which comes with its ca-certificates. */
+/** A self-signed certificate and its key as one PEM text. Uses the host's openssl, which ca-certificates depends on. */
 export async function testCertificate(hostName: string): Promise<string> {
   const { stdout } = await run("openssl", [
     ...["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"],
