@@ -23,12 +23,12 @@ export interface AccessSecrets {
 const derive = ({ password }: Login, purpose: string) => createHmac("sha256", password).update(purpose);
 
 /** The read-only user. Its password is derived from the admin's and does not reveal it. */
-export function viewerOf(owner: Login): Login {
+export function viewerLogin(owner: Login): Login {
   return { username: "viewer", password: derive(owner, "viewer").digest("base64url") };
 }
 
 /** The user who pushes to the registry. The registry runs on a slave, which must not learn the admin password. */
-export function pusherOf(owner: Login): Login {
+export function registryPushLogin(owner: Login): Login {
   return { username: owner.username, password: derive(owner, "registry").digest("base64url") };
 }
 
@@ -44,7 +44,7 @@ export function accessSecrets(owner: Login, formerPassword = owner.password): Ac
       .update(`Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`)
       .digest("hex");
   const owners = [...new Set([owner.password, formerPassword])].map((password) => ({ ...owner, password }));
-  const headers = { write: owners.map(digest), read: owners.map(viewerOf).map(digest) };
+  const headers = { write: owners.map(digest), read: owners.map(viewerLogin).map(digest) };
   return { headers, sessionKey: sessionKeyOf(owner) };
 }
 
@@ -82,6 +82,6 @@ export function loginTicket(owner: Login, lifeSeconds: number): string {
 }
 
 /** The PKCE-style challenge that the CLI sends when it starts a login. */
-export function challengeOf(verifier: string): string {
+export function pkceChallenge(verifier: string): string {
   return createHash("sha256").update(verifier).digest("base64url");
 }

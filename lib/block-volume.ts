@@ -11,15 +11,15 @@ export type FileSystem = (typeof fileSystems)[number];
 export const maxSizeGb = 65_536;
 
 /** Keys of a volume's tags (Azure) or metadata (OpenStack): its cluster, and the file system to format it with. */
-export const clusterMark = "drover-cluster";
-export const fsMark = "drover-fs";
+export const clusterTag = "drover-cluster";
+export const fsTag = "drover-fs";
 
 /** The tag or metadata key in which the volume driver records that it has formatted a volume. */
-export const formattedMark = "drover-formatted";
+export const formattedTag = "drover-formatted";
 
 /** The tags that assign a volume to a cluster. The volume driver ignores volumes of other clusters. */
-export function volumeMarks(cluster: string, fs: FileSystem): Record<string, string> {
-  return { [clusterMark]: cluster, [fsMark]: fs };
+export function volumeTags(cluster: string, fs: FileSystem): Record<string, string> {
+  return { [clusterTag]: cluster, [fsTag]: fs };
 }
 
 /** On the `docker` cloud: the directory of image files that all slaves share. */

@@ -4,13 +4,13 @@ export interface Credentials {
 }
 
 /** `user:password` */
-export function pairOf({ user, password }: Credentials): string {
+export function formatCredentials({ user, password }: Credentials): string {
   return `${user}:${password}`;
 }
 
 /** The Authorization header for basic authentication. */
 export function basicHeader(credentials: Credentials): string {
-  return `Basic ${Buffer.from(pairOf(credentials)).toString("base64")}`;
+  return `Basic ${Buffer.from(formatCredentials(credentials)).toString("base64")}`;
 }
 
 /**

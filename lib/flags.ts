@@ -61,7 +61,8 @@ export function parseFlags<Table extends Record<string, Flag<unknown>>>(
   for (const [name, flag] of Object.entries(table)) {
     const variable = variableOf(name);
     const negated = flag.negatable ? environment[negationOf(name)] : undefined;
-    const given = negated === undefined ? environment[variable] : String(!booleanOrReport(negated, negationOf(name), problems));
+    const given =
+      negated === undefined ? environment[variable] : String(!booleanOrReport(negated, negationOf(name), problems));
     if (negated !== undefined && environment[variable] !== undefined) {
       problems.push(`${negationOf(name)} and ${variable} conflict: set only one of them`);
     }

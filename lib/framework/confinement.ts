@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { booleanFlag, type FlagValues } from "../flags";
 import { sharedVolume } from "../shared-volume";
 import { blockDrivers } from "./docker-volumes";
-import { steersRoot } from "./root-variables";
+import { affectsRoot } from "./root-variables";
 import { mayUse, ownerOf } from "./volume-owners";
 
 const listFlag = { parse: (text: string) => text.split(",").filter(Boolean), initial: "" };
@@ -17,7 +17,7 @@ export const confinementFlags = {
 export type Confinement = FlagValues<typeof confinementFlags>;
 
 /** The user that a confined task without a container always runs as. */
-export const plainUser = "nobody";
+export const unprivilegedUser = "nobody";
 
 /** @param name an app's or pod's id, a job's name */
 export function isConfined(name: string, confinement: Confinement | undefined): boolean {
@@ -27,7 +27,7 @@ export function isConfined(name: string, confinement: Confinement | undefined): 
 type KeyValues = readonly { key: string; value: string }[];
 
 /** The host access that a definition requests. */
-export interface Wishes {
+export interface HostAccess {
   hostPaths?: readonly string[];
   blockVolumes?: readonly { name: string; options: KeyValues }[];
   /** The drivers of its Docker volumes. */
@@ -68,10 +68,11 @@ const valuesOf = (name: string, parameters: KeyValues = []) =>
   parameters.filter(({ key }) => key === name).map(({ value }) => value);
 
 /** The sources of the Docker parameter `volume`: paths and block volume names. */
-const mounted = ({ parameters }: Wishes) => valuesOf("volume", parameters).map((value) => value.split(":")[0] ?? "");
+const mounted = ({ parameters }: HostAccess) =>
+  valuesOf("volume", parameters).map((value) => value.split(":")[0] ?? "");
 
 /** The block volumes, their source snapshots, and paths relative to the shared volume's root. */
-function volumesOf(request: Wishes): string[] {
+function volumesOf(request: HostAccess): string[] {
   const { hostPaths = [], uris = [], blockVolumes = [] } = request;
   const paths = [...hostPaths, ...mounted(request), ...uris.map(pathOf)].filter((path) => path.startsWith("/"));
   const names = [
@@ -92,13 +93,17 @@ function volumesOf(request: Wishes): string[] {
  * One message for each confinement rule that a definition violates; empty if it is unconfined.
  * @param name an app's or pod's id, or a job's name
  */
-export function beyondConfinement(name: string, request: Wishes, confinement: Confinement | undefined): string[] {
+export function confinementViolations(
+  name: string,
+  request: HostAccess,
+  confinement: Confinement | undefined,
+): string[] {
   if (!confinement || !isConfined(name, confinement)) return [];
   const owner = ownerOf(name);
   return [
     ...hostAccessIn(request).map((what) => `${what} requires an entry in drover:unconfined`),
     ...(request.imageVariables ?? [])
-      .filter(steersRoot)
+      .filter(affectsRoot)
       .map(
         (variable) =>
           `the variable ${variable} would be passed to root processes on the slave: set it in the command, in the image, or with the Docker parameter env`,
@@ -113,7 +118,7 @@ export function beyondConfinement(name: string, request: Wishes, confinement: Co
 }
 
 /** The requests that would give a task control of its slave. */
-function hostAccessIn(request: Wishes): string[] {
+function hostAccessIn(request: HostAccess): string[] {
   const { hostPaths = [], drivers = [], networks = [], uris = [], parameters = [] } = request;
   const paths = [...hostPaths, ...mounted(request)];
   const outside = `which is outside ${sharedVolume.mountPoint},`;

@@ -24,6 +24,5 @@ export function checkJsonSize(body: Buffer, maxValues: number): void {
       if (++level > MAX_DEPTH) throw new HttpError(400, `the body is nested more than ${MAX_DEPTH} deep`);
     }
   }
-  if (values > maxValues)
-    throw new HttpError(413, `the body has ${values} values, at most ${maxValues} are accepted`);
+  if (values > maxValues) throw new HttpError(413, `the body has ${values} values, at most ${maxValues} are accepted`);
 }

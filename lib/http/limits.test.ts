@@ -4,7 +4,7 @@ import type { AddressInfo, Socket } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
 import { rawClient, trickle } from "../test/raw-client";
 import { waitFor } from "../test/wait";
-import { type Limits, limitedServer, usualLimits } from "./limits";
+import { defaultLimits, type Limits, limitedServer } from "./limits";
 import { json, text } from "./reply";
 import { Router } from "./router";
 
@@ -23,7 +23,7 @@ async function serve(limits: Partial<Limits>) {
     .on("GET", "/large", () => ({ status: 200, body: large }))
     .on("GET", "/events", ({ response }) => void streams.push(response))
     .on("POST", "/", async (context) => json(typeof (await context.json())));
-  const server = limitedServer(router.handle, { ...usualLimits, ...limits });
+  const server = limitedServer(router.handle, { ...defaultLimits, ...limits });
   await once(server.on("connection", (socket) => sockets.push(socket)).listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
@@ -34,7 +34,7 @@ async function serve(limits: Partial<Limits>) {
 }
 
 it("times out slow headers and bodies, but not an idle response stream", async () => {
-  const { open, streams } = await serve({ headMs: 500, requestMs: 600 });
+  const { open, streams } = await serve({ headersTimeoutMs: 500, requestTimeoutMs: 600 });
   const reader = await open(greedy, get("/events"));
   await Promise.all(["GET /", post(100_000)].map(async (prefix) => trickle(await open(greedy, prefix))));
   streams[0]?.write("still here");

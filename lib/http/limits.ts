@@ -7,9 +7,9 @@ import { bodyHeld } from "./body";
 /** Limits on the server resources that clients can use. */
 export interface Limits {
   /** The timeout for request headers. Node limits their size to 16 KiB. */
-  headMs: number;
+  headersTimeoutMs: number;
   /** The timeout for receiving a whole request. */
-  requestMs: number;
+  requestTimeoutMs: number;
   /** The total for all clients. */
   connections: number;
   /** The total of buffered request bodies and unread responses for all clients. */
@@ -19,9 +19,9 @@ export interface Limits {
 const heapBytes = getHeapStatistics().heap_size_limit;
 
 /** These scale with the process's heap limit. */
-export const usualLimits: Limits = {
-  headMs: 10_000,
-  requestMs: 60_000,
+export const defaultLimits: Limits = {
+  headersTimeoutMs: 10_000,
+  requestTimeoutMs: 60_000,
   connections: Math.floor(heapBytes / 65_536),
   heldBytes: Math.floor(heapBytes / 4),
 };
@@ -45,7 +45,8 @@ export function limitedServer(handler: RequestListener, limits: Limits): Server 
     return [...all.keys()].at(-1);
   });
   const bytes = new FairShare(limits.heldBytes, (all) => [...all].reduce((a, b) => (b[1] > a[1] ? b : a))[0]);
-  const updateUsage = (socket: Socket) => bytes.hold(socket, (inFlight.get(socket)?.bodyBytes ?? 0) + socket.writableLength);
+  const updateUsage = (socket: Socket) =>
+    bytes.hold(socket, (inFlight.get(socket)?.bodyBytes ?? 0) + socket.writableLength);
 
   const serve: RequestListener = (request, response) => {
     const { socket } = request;
@@ -65,7 +66,11 @@ export function limitedServer(handler: RequestListener, limits: Limits): Server 
     handler(request, response);
   };
 
-  const timeouts = { headersTimeout: limits.headMs, requestTimeout: limits.requestMs, keepAliveTimeout: KEEP_ALIVE_MS };
+  const timeouts = {
+    headersTimeout: limits.headersTimeoutMs,
+    requestTimeout: limits.requestTimeoutMs,
+    keepAliveTimeout: KEEP_ALIVE_MS,
+  };
   const server = createServer({ ...timeouts, connectionsCheckingInterval: CHECK_INTERVAL_MS, noDelay: true });
   server.on("connection", (socket) => connections.hold(socket, 1));
   server.on("request", (request, response) => {

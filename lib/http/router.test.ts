@@ -35,7 +35,7 @@ test("maps invalid bodies, large bodies, HttpErrors and unexpected errors to the
     new Router({
       bodyLimitBytes: 10,
       translate: (error) => (error instanceof RangeError ? new HttpError(503, "later") : undefined),
-      onFault: (error) => errors.push(error),
+      onUnexpectedError: (error) => errors.push(error),
     })
       .on("POST", "/json", async (context) => json(await context.json()))
       .on("POST", "/reject", () => {

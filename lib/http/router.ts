@@ -34,7 +34,7 @@ export interface RouterOptions {
   /** Converts other errors to an HttpError. Returns undefined for an unexpected error. */
   translate?: (error: unknown) => HttpError | undefined;
   /** Called for an unexpected error, before the 500 response is sent. */
-  onFault?: (error: unknown, context: Context) => void;
+  onUnexpectedError?: (error: unknown, context: Context) => void;
 }
 
 interface Route {
@@ -120,7 +120,7 @@ export class Router {
   private replyTo(error: unknown, context: Context): Reply {
     const known = error instanceof HttpError ? error : this.options.translate?.(error);
     if (known === undefined) {
-      this.options.onFault?.(error, context);
+      this.options.onUnexpectedError?.(error, context);
     }
     const failure = known ?? new HttpError(500, "internal error");
     return this.options.onError?.(failure, context) ?? text(failure.message, failure.status, failure.headers);

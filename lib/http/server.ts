@@ -1,6 +1,6 @@
 import type { RequestListener, Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { limitedServer, usualLimits } from "./limits";
+import { defaultLimits, limitedServer } from "./limits";
 
 export interface HttpServer {
   server: Server;
@@ -12,7 +12,7 @@ export interface HttpServer {
 
 /** Listens and resolves when the port is bound. @throws the system's error, for instance EADDRINUSE */
 export async function listen(handler: RequestListener, port: number, host?: string): Promise<HttpServer> {
-  const server = limitedServer(handler, usualLimits);
+  const server = limitedServer(handler, defaultLimits);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     server.listen({ port, host }, () => {

@@ -1,4 +1,4 @@
-import { ask, type Dial } from "../http/ask";
+import { type Dial, tunnelRequest } from "../http/tunnel";
 import { mesosAgentPort } from "../ports";
 
 const timeoutMs = 10_000;
@@ -10,7 +10,7 @@ const partBytes = 64 * 1024;
 export const outputFiles = ["stdout", "stderr"] as const;
 
 /** A task and the address of its agent, which keeps the sandbox for days after the task ends. */
-export interface TaskPlace {
+export interface TaskLocation {
   taskId: string;
   host: string;
 }
@@ -27,7 +27,7 @@ export class Sandboxes {
    * @throws Error if the agent does not respond or the file does not exist
    */
   private async part(
-    { taskId, host }: TaskPlace,
+    { taskId, host }: TaskLocation,
     file: string,
     offset: number,
     length: number,
@@ -35,7 +35,7 @@ export class Sandboxes {
     const path = `/frameworks/${this.frameworkId}/executors/${taskId}/runs/latest/${file}`;
     const body = JSON.stringify({ type: "READ_FILE", read_file: { path, offset, length } });
     const request = { method: "POST", path: "/api/v1", body, limitMs: timeoutMs };
-    const response = await ask(this.dial, host, mesosAgentPort, request);
+    const response = await tunnelRequest(this.dial, host, mesosAgentPort, request);
     if (response.status === 404) throw new Error(`the agent at ${host} has no ${file} of ${taskId}`);
     if (response.status !== 200) throw new Error(`the agent at ${host} returned ${response.status}: ${response.body}`);
     const { read_file } = JSON.parse(response.body) as { read_file: { data?: string; size?: number } };
@@ -43,7 +43,7 @@ export class Sandboxes {
   }
 
   /** Reads a file from an offset to its end. Restarts at 0 if the file was truncated or rotated. */
-  async from(place: TaskPlace, file: string, offset: number): Promise<{ data: Buffer; offset: number }> {
+  async from(place: TaskLocation, file: string, offset: number): Promise<{ data: Buffer; offset: number }> {
     const parts: Buffer[] = [];
     let at = offset;
     for (;;) {
@@ -58,7 +58,7 @@ export class Sandboxes {
   }
 
   /** The last lines of a file, within its last 64 KiB, and the offset of its end. */
-  async end(place: TaskPlace, file: string, lines: number): Promise<{ data: Buffer; offset: number }> {
+  async end(place: TaskLocation, file: string, lines: number): Promise<{ data: Buffer; offset: number }> {
     const { size } = await this.part(place, file, 0, 1);
     const from = Math.max(0, size - partBytes);
     const { data } = await this.part(place, file, from, partBytes);

@@ -32,7 +32,7 @@ export class Link {
     for (const socket of this.sockets) socket.pause();
   }
 
-  mend(): void {
+  restore(): void {
     this.isCut = false;
     for (const socket of this.sockets) socket.destroy();
   }

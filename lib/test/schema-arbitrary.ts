@@ -22,7 +22,7 @@ export const oddText: fc.Arbitrary<string> = fc.constantFrom(
 );
 
 /** Inserts {@link oddText} into a text, and sometimes truncates the rest. */
-export function spoiled(text: fc.Arbitrary<string>): fc.Arbitrary<string> {
+export function corrupted(text: fc.Arbitrary<string>): fc.Arbitrary<string> {
   return fc.tuple(text, oddText, fc.nat(), fc.boolean()).map(([whole, odd, place, keepsEnd]) => {
     const at = place % (whole.length + 1);
     return whole.slice(0, at) + odd + (keepsEnd ? whole.slice(at) : "");
@@ -61,7 +61,7 @@ function nested(depth: number): unknown {
  * Values that mostly follow a schema, with some parts mistyped, huge, deeply nested, missing or unknown.
  * @param depth how far recursive schemas are followed
  */
-export function nearly(schema: z.ZodType, depth = 6): fc.Arbitrary<unknown> {
+export function almostValid(schema: z.ZodType, depth = 6): fc.Arbitrary<unknown> {
   const conforming = depth > 0 ? conformingTo(schema._zod.def as Def, depth) : invalidValue;
   return fc.oneof({ arbitrary: conforming, weight: 9 }, { arbitrary: invalidValue, weight: 1 });
 }
@@ -69,17 +69,17 @@ export function nearly(schema: z.ZodType, depth = 6): fc.Arbitrary<unknown> {
 type Path = readonly (string | number)[];
 
 /**
- * A valid example with up to two fields mutated. Unlike {@link nearly}, these usually pass the schema and so exercise
+ * A valid example with up to two fields mutated. Unlike {@link almostValid}, these usually pass the schema and so exercise
  * the validation rules and the code behind them.
  */
-export function changed(schema: z.ZodType, ...examples: unknown[]): fc.Arbitrary<unknown> {
-  const all = fieldPaths(schema, []).map(([path, part]) => ({ path, value: nearly(part, 2) }));
+export function mutated(schema: z.ZodType, ...examples: unknown[]): fc.Arbitrary<unknown> {
+  const all = fieldPaths(schema, []).map(([path, part]) => ({ path, value: almostValid(part, 2) }));
   const from = (example: unknown) => {
     const changes = all.flatMap(({ path, value }) => {
       // Skip fields far from the example's, whose required siblings would be missing.
       if (valueAt(example, path.slice(0, -2)) === undefined) return [];
       const original = valueAt(example, path);
-      const next = typeof original === "string" ? fc.oneof(value, spoiled(fc.constant(original))) : value;
+      const next = typeof original === "string" ? fc.oneof(value, corrupted(fc.constant(original))) : value;
       return { arbitrary: next.map((replacement) => ({ path, replacement })), weight: original === undefined ? 1 : 3 };
     });
     return fc
@@ -120,7 +120,7 @@ function conformingTo(def: Def, depth: number): fc.Arbitrary<unknown> {
   if (inner) return conformingTo(inner._zod.def as Def, depth - (def.type === "lazy" ? 1 : 0));
   switch (def.type) {
     case "object": {
-      const fields = Object.entries(def.shape ?? {}).map(([name, field]) => [name, nearly(field, depth - 1)]);
+      const fields = Object.entries(def.shape ?? {}).map(([name, field]) => [name, almostValid(field, depth - 1)]);
       const known = fc.record(Object.fromEntries(fields) as Record<string, fc.Arbitrary<unknown>>, {
         requiredKeys: [],
       });
@@ -129,13 +129,15 @@ function conformingTo(def: Def, depth: number): fc.Arbitrary<unknown> {
         .map(([object, more]) => ({ ...object, ...more }));
     }
     case "array":
-      return def.element ? fc.array(nearly(def.element, depth - 1), { maxLength: 3 }) : invalidValue;
+      return def.element ? fc.array(almostValid(def.element, depth - 1), { maxLength: 3 }) : invalidValue;
     case "tuple":
-      return fc.tuple(...(def.items ?? []).map((item) => nearly(item, depth - 1)));
+      return fc.tuple(...(def.items ?? []).map((item) => almostValid(item, depth - 1)));
     case "record":
-      return def.valueType ? fc.dictionary(fc.string(), nearly(def.valueType, depth - 1), { maxKeys: 3 }) : invalidValue;
+      return def.valueType
+        ? fc.dictionary(fc.string(), almostValid(def.valueType, depth - 1), { maxKeys: 3 })
+        : invalidValue;
     case "union":
-      return fc.oneof(...(def.options ?? []).map((option) => nearly(option, depth - 1)));
+      return fc.oneof(...(def.options ?? []).map((option) => almostValid(option, depth - 1)));
     case "enum":
       return fc.constantFrom(...Object.values(def.entries ?? {}));
     case "literal":

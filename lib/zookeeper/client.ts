@@ -241,14 +241,16 @@ export class ZookeeperClient {
     return new Promise<T>((resolve, reject) => {
       const sentMs = Date.now();
       const timer = setTimeout(() => {
-        reject(new ZookeeperError("OPERATION_TIMEOUT", path, operation, `no response within ${this.operationTimeoutMs} ms`));
+        reject(
+          new ZookeeperError("OPERATION_TIMEOUT", path, operation, `no response within ${this.operationTimeoutMs} ms`),
+        );
       }, this.operationTimeoutMs);
       start((error, value) => {
         clearTimeout(timer);
         if (error) {
           reject(toZookeeperError(error, operation, path));
         } else {
-          this.session.answered(sentMs);
+          this.session.confirmAlive(sentMs);
           resolve(value);
         }
       });

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { ZookeeperClient } from "./client";
-import { watchForEnd } from "./ended-process";
 import { isZookeeperError } from "./errors";
+import { watchForExit } from "./exit-watch";
 import { type Member, watchFirstMember } from "./first-member";
 
 export interface LeaderLatchListener {
@@ -100,7 +100,7 @@ export class LeaderLatch {
     this.endWatch();
     if (first && !leads) {
       // If the removal fails, the node is still deleted when its session expires.
-      this.endWatch = watchForEnd(first.data.toString(), () => void this.removeNode(first.name).catch(() => {}));
+      this.endWatch = watchForExit(first.data.toString(), () => void this.removeNode(first.name).catch(() => {}));
     }
     if (this.leading && !leads) {
       this.depose();

@@ -1,5 +1,5 @@
 import { type Client, createClient, State } from "node-zookeeper-client";
-import { type Credentials, pairOf } from "../credentials";
+import { type Credentials, formatCredentials } from "../credentials";
 import { ZookeeperError } from "./errors";
 
 /** `expired` and `closed` are final: the ephemeral nodes are or will be deleted, and a new client is needed. */
@@ -44,7 +44,7 @@ export class Session {
   ) {
     this.client = createClient(servers.join(","), { sessionTimeout: timeoutMs, spinDelay: 500, retries: 0 });
     for (const each of credentials ?? []) {
-      this.client.addAuthInfo("digest", Buffer.from(pairOf(each)));
+      this.client.addAuthInfo("digest", Buffer.from(formatCredentials(each)));
     }
     this.client.on("state", (state: State) => this.onLibraryState(state));
     this.client.connect();
@@ -116,7 +116,7 @@ export class Session {
   private onLibraryState(state: State): void {
     if (state === State.SYNC_CONNECTED) {
       this.moveTo("connected");
-      this.answered(Date.now());
+      this.confirmAlive(Date.now());
     } else if (state === State.EXPIRED) {
       this.moveTo("expired");
     } else if (state === State.AUTH_FAILED) {
@@ -130,7 +130,7 @@ export class Session {
   }
 
   /** Any response proves that the session was valid when its request was sent. */
-  answered(sentMs: number): void {
+  confirmAlive(sentMs: number): void {
     if (this.current !== "connected" || sentMs < this.lastConfirmedMs) {
       return;
     }
@@ -147,7 +147,7 @@ export class Session {
       const sentMs = Date.now();
       this.client.exists("/", (error) => {
         if (!error) {
-          this.answered(sentMs);
+          this.confirmAlive(sentMs);
         }
       });
     }

@@ -153,7 +153,7 @@ test("a session survives a server that stops responding", async () => {
   const client = await ZookeeperClient.connect({ servers: [link.address, other.address], sessionTimeoutMs: 6000 });
   const states: string[] = [];
   client.onState((state) => states.push(state));
-  other.mend();
+  other.restore();
   link.cut();
   await waitFor("a reconnect or expiry", () => states.some((state) => state !== "disconnected"));
   expect(states).toEqual(["disconnected", "connected"]);

@@ -2,10 +2,10 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import type { OutgoingHttpHeaders } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { accessSecrets, challengeOf, sessionToken, viewerOf } from "@drover/lib/access";
+import { accessSecrets, pkceChallenge, sessionToken, viewerLogin } from "@drover/lib/access";
+import { type AuditEntry, auditPath, oidcPath, proofHeader } from "@drover/lib/auth-api";
 import { basicHeader } from "@drover/lib/credentials";
-import { type AuditEntry, auditPath, oidcPath, proofHeader } from "@drover/lib/door";
-import { alwaysAt } from "@drover/lib/http/always-at";
+import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { listen } from "@drover/lib/http/server";
 import { exchange } from "@drover/lib/marathon/connection";
 import { freePort } from "@drover/lib/test/port";
@@ -92,7 +92,7 @@ beforeAll(async () => {
       ...{ domain, httpPort, httpsPort, publicHttpsPort: httpsPort, access, requiredAliases: [] },
       aliases: [
         { name: "marathon", servers: at(service), check: PING },
-        { name: "console", servers: at(console), check: "/health", isStart: true },
+        { name: "console", servers: at(console), check: "/health", isDefault: true },
       ],
     });
   };
@@ -107,7 +107,7 @@ afterAll(async () => {
 const ask = (method: string, url: string, headers: OutgoingHttpHeaders = {}, body?: unknown) =>
   exchange(
     new URL(url, frontDoor),
-    { urls: [], ca, lookup: alwaysAt("127.0.0.1"), headers },
+    { urls: [], ca, lookup: fixedLookup("127.0.0.1"), headers },
     { method, body, timeoutMs: 20_000, agent: false },
   );
 
@@ -169,7 +169,7 @@ it("there is no session without a role, nor from a login that another has begun"
   expect((await ask("GET", page.url())).status).toBe(400);
   const other = await ask("GET", page.url(), { cookie: "__Host-drover-login=state=a&nonce=b&verifier=c" });
   expect(other).toEqual({ status: 401, body: expect.stringContaining('"state"') });
-  const code = commandCode(access.sessionKey, { name: "ada", access: "write" }, challengeOf("hers"));
+  const code = commandCode(access.sessionKey, { name: "ada", access: "write" }, pkceChallenge("hers"));
   const status = async (verifier: string) =>
     (await ask("GET", `${oidcPath}/token`, { [proofHeader]: `${code} ${verifier}` })).status;
   expect([await status("another"), await status("hers")]).toEqual([401, 200]);
@@ -204,7 +204,7 @@ it("the log believes no header, and has no secret", async () => {
   const read = (headers: object) => ask("GET", `${auditPath}?lines=1`, { ...headers, "x-drover-access": "write" });
   const answers = [
     await read({}),
-    await read(as(viewerOf(owner))),
+    await read(as(viewerLogin(owner))),
     await fetch(`http://127.0.0.1:${first.edgePort}/audit`),
   ];
   expect(answers.map(({ status }) => status)).toEqual([401, 403, 401]);

@@ -3,7 +3,7 @@ import { chmod, rm } from "node:fs/promises";
 import { createServer } from "node:http";
 import { dirname, join } from "node:path";
 import { accessHeader } from "@drover/lib/access";
-import { auditFolder, auditPath, type DoorSettings, doorSocket } from "@drover/lib/door";
+import { type AuthApiSettings, auditFolder, auditPath, authApiSocket } from "@drover/lib/auth-api";
 import { HttpError, json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
@@ -21,14 +21,14 @@ const mostEntries = 10_000;
  * socket, so that what it says of a user is true.
  */
 export async function serveDoor(
-  door: DoorSettings,
+  door: AuthApiSettings,
   { routesDir, masterSocket }: Settings,
   log: Logger,
 ): Promise<AuditCopies> {
   const files = await AuditFiles.open(join(routesDir, auditFolder));
   const copies = new AuditCopies(files, door, log);
   const router = new Router({
-    onFault: (error, { path }) => log.error({ error: (error as Error).message, path }, "request failed"),
+    onUnexpectedError: (error, { path }) => log.error({ error: (error as Error).message, path }, "request failed"),
   }).on("GET", auditPath, async ({ request, query }) => {
     const access = request.headers[accessHeader];
     if (access !== "write") throw new HttpError(access === "read" ? 403 : 401, "The audit log is for admins.");
@@ -40,7 +40,7 @@ export async function serveDoor(
   // Most edges never need the library.
   if (door.oidc) (await import("./login/routes")).addLoginRoutes(router, door.oidc, log);
 
-  const socket = join(dirname(masterSocket), doorSocket);
+  const socket = join(dirname(masterSocket), authApiSocket);
   await rm(socket, { force: true });
   // The proxy closes connections first, so that none of its requests meets a close.
   await once(createServer({ keepAliveTimeout: 0 }, router.handle).listen(socket).unref(), "listening");

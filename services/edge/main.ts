@@ -1,4 +1,4 @@
-import { behindPassword } from "@drover/lib/http/basic-auth";
+import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { Certificates } from "./certificates/certificates";
@@ -35,7 +35,7 @@ async function main(): Promise<void> {
     await cache.prepare();
     const oldWorkers = new OldWorkers(master, log);
     const status = new Status(settings.pollSeconds * STALE_POLLS, () => certificates?.state() ?? [], oldWorkers);
-    const pages = behindPassword(addTraffic(status.router(), master).handle, settings.httpCredentials, "/ping");
+    const pages = withBasicAuth(addTraffic(status.router(), master).handle, settings.httpCredentials, "/ping");
     const server = await listen(auditCopies?.before(pages) ?? pages, settings.listen.port, settings.listen.host);
     const edge: Edge = new Edge(settings, proxy, cache, oldWorkers, status, log, await files.servedTasks());
     edge.start();

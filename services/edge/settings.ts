@@ -1,5 +1,5 @@
+import type { AuthApiSettings } from "@drover/lib/auth-api";
 import { type Credentials, parseCredentials } from "@drover/lib/credentials";
-import type { DoorSettings } from "@drover/lib/door";
 import {
   integerFlag,
   optionalFlag,
@@ -10,7 +10,7 @@ import {
   requiredFlag,
   textFlag,
 } from "@drover/lib/flags";
-import type { FrontDoorCertificates } from "@drover/lib/front-door-certificates";
+import type { IngressCertificates } from "@drover/lib/ingress-certificates";
 import { parseHostName } from "./routes/host-name";
 import type { PortRange } from "./routes/route-table";
 
@@ -34,9 +34,9 @@ export interface Settings {
   pollSeconds: number;
   servicePorts: PortRange;
   /** Those of the front door; a proxy without TLS has none. */
-  certificates?: FrontDoorCertificates;
+  certificates?: IngressCertificates;
   /** Of the audit log and of logins, beside a front proxy. */
-  door?: DoorSettings;
+  door?: AuthApiSettings;
   /** Where the edge's own /health and /metrics listen. */
   listen: { host: string; port: number };
 }
@@ -52,8 +52,8 @@ const FLAGS = {
   master_socket: textFlag("/run/haproxy/master.sock"),
   poll_seconds: integerFlag(30, 1, 3600),
   service_ports: { parse: parseRange, initial: "10000-20000" },
-  certificates: optionalFlag((text) => JSON.parse(text) as FrontDoorCertificates),
-  door: optionalFlag((text) => JSON.parse(text) as DoorSettings),
+  certificates: optionalFlag((text) => JSON.parse(text) as IngressCertificates),
+  door: optionalFlag((text) => JSON.parse(text) as AuthApiSettings),
   listen: { parse: parseListen, initial: "127.0.0.1:9091" },
 };
 

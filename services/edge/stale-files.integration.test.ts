@@ -1,6 +1,6 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { CLIENTS_TABLE, COUNT_CLIENT, HAS_CLIENTS_TABLE } from "@drover/lib/haproxy-clients";
+import { CLIENTS_TABLE, COUNT_CLIENT, HAS_CLIENTS_TABLE } from "@drover/lib/haproxy";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";

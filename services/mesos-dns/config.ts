@@ -131,9 +131,7 @@ function toConfig(raw: Raw): Omit<Config, "unknownKeys"> {
   }
   for (const upstream of [...resolvers, ...Object.values(raw.zoneResolvers).flat()]) {
     if (upstream.port === raw.port && upstream.address === raw.listener) {
-      throw new Error(
-        `resolvers: ${upstream.address}:${upstream.port} is this server itself: queries would loop`,
-      );
+      throw new Error(`resolvers: ${upstream.address}:${upstream.port} is this server itself: queries would loop`);
     }
   }
   if (raw.mesosAuthentication === "basic" && raw.mesosCredentials === undefined) {

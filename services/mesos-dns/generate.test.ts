@@ -1,10 +1,9 @@
 import { expect, it } from "vitest";
 import { parseConfig } from "./config";
 import { generate } from "./generate";
-import { domainFragment, rfc952, rfc1123 } from "./label";
+import { domainFragment, rfc952, rfc1123, taskHash } from "./label";
 import { withRecovered } from "./recovered";
 import type { State, Task } from "./state";
-import { taskHash } from "./label";
 
 const config = parseConfig({ masters: ["10.0.0.1:5050"], resolvers: ["10.9.9.9"] });
 

@@ -1,10 +1,9 @@
 import { isIP } from "node:net";
 import type { Config } from "./config";
-import { domainFragment, type LabelRule, rfc952, rfc1123 } from "./label";
+import { domainFragment, type LabelRule, rfc952, rfc1123, taskHash } from "./label";
 import { RecordSet, type TaskRecord } from "./record-set";
 import { type Framework, parsePid, parsePorts, type State, type Task } from "./state";
 import { taskAddresses } from "./task-addresses";
-import { taskHash } from "./label";
 
 export interface Enumeration {
   frameworks: { name: string; tasks: { name: string; id: string; records: TaskRecord[] }[] }[];

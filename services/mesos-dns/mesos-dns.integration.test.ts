@@ -92,7 +92,11 @@ const query = (name: string, type: string, udpPayloadSize?: number) =>
       : [],
   });
 
-function resolveOverUdp(name: string, type = "A", udpPayloadSize?: number): Promise<DecodedPacket & { rcode?: string }> {
+function resolveOverUdp(
+  name: string,
+  type = "A",
+  udpPayloadSize?: number,
+): Promise<DecodedPacket & { rcode?: string }> {
   return new Promise((resolve, reject) => {
     const socket = createSocket("udp4");
     const timer = setTimeout(() => reject(new Error(`no response for ${name}`)), 3000);
@@ -157,7 +161,9 @@ it("answers authoritatively with A records, SRV records plus target addresses, a
   expect(await resolveOverUdp("one.marathon.mesos", "AAAA")).toMatchObject({ rcode: "NOERROR", answers: [] });
   expect(await resolveOverUdp("marathon.mesos", "A")).toMatchObject({ rcode: "NOERROR", answers: [] });
   expect(dataOf(await resolveOverUdp("mesos", "NS"))).toEqual(["ns1.mesos"]);
-  expect(await resolveOverUdp("mesos", "SOA")).toMatchObject({ answers: [{ type: "SOA", data: { mname: "ns1.mesos" } }] });
+  expect(await resolveOverUdp("mesos", "SOA")).toMatchObject({
+    answers: [{ type: "SOA", data: { mname: "ns1.mesos" } }],
+  });
 });
 
 it("truncates a large UDP response, and returns it in full over TCP or with a larger EDNS buffer", async () => {
@@ -214,7 +220,10 @@ it("serves the same records over HTTP", async () => {
 it("follows state changes, and keeps its records while no master responds", async () => {
   const first = state.frameworks[0]?.tasks[0];
   if (first) first.state = "TASK_KILLED";
-  await waitFor("the task's record to be removed", async () => (await resolveOverUdp("one.marathon.mesos")).rcode === "NXDOMAIN");
+  await waitFor(
+    "the task's record to be removed",
+    async () => (await resolveOverUdp("one.marathon.mesos")).rcode === "NXDOMAIN",
+  );
   areMastersDown = true;
   await waitFor("failed reads", () => failedReads > 6);
   expect((await resolveOverUdp("leader.mesos")).rcode).toBe("NOERROR");

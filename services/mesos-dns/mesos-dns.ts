@@ -133,7 +133,8 @@ export class MesosDns {
       const generated = generate(state, this.masters, ownAddresses(this.config.dns?.host), this.config);
       const isFirst = this.served === undefined;
       this.served = { ...generated, serial: Math.floor(Date.now() / 1000) };
-      if (isFirst) this.log.info({ leader: state.leader, names: generated.records.a.size }, "generated the first records");
+      if (isFirst)
+        this.log.info({ leader: state.leader, names: generated.records.a.size }, "generated the first records");
     } catch (error) {
       this.log.warn({ reason: (error as Error).message }, "cannot read the Mesos state; keeping the old records");
     } finally {

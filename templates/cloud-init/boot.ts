@@ -31,7 +31,7 @@ export interface BootArgs {
   /** Names of the units of the machine's role. */
   units: readonly string[];
   /** Files that contain placeholders. */
-  own: readonly string[];
+  placeholderFiles: readonly string[];
   /** The addresses of the cluster's resolvers. */
   resolvers: readonly string[];
 }
@@ -82,7 +82,7 @@ export function renderBootScript(args: BootArgs): string {
   return `#!/bin/sh
 set -eu
 ${args.engine ? kernelLines : ""}${args.dataDisk ? diskLines(args.dataDisk) : ""}mkdir -p /disk/ssd/data /disk/ssd/log
-${renderPlaceholderLines(args.own, args.resolvers[0] ?? "")}${args.engine ? engineLines : ""}${packages.length > 0 ? packageLines(packages) : ""}${unitLines(args)}`;
+${renderPlaceholderLines(args.placeholderFiles, args.resolvers[0] ?? "")}${args.engine ? engineLines : ""}${packages.length > 0 ? packageLines(packages) : ""}${unitLines(args)}`;
 }
 
 /** Passes all units to one call, because each systemctl call reloads every unit. */

@@ -7,7 +7,7 @@ export const placeholders = { hostname: "@HOSTNAME@", address: "@ADDRESS@", zone
 const all = Object.values(placeholders);
 
 /** The paths of the files that contain a placeholder. */
-export function ownFiles(files: readonly { path: string; content: string }[]): string[] {
+export function filesWithPlaceholders(files: readonly { path: string; content: string }[]): string[] {
   return files
     .filter(({ content }) => all.some((placeholder) => content.includes(placeholder)))
     .map(({ path }) => path);

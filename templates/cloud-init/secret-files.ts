@@ -41,7 +41,9 @@ function deliveryLines({ name, files, units, reread }: SecretFiles): string {
     `if ! grep -qs ${digest} ${markerFile(name)}; then`,
     ...sorted.map(([path, content]) => `  stage ${path} '${Buffer.from(content).toString("base64")}'`),
     ...sorted.map(([path]) => `  mv ${path}.new ${path}`),
-    ...(units.length > 0 && !reread ? [`  [ ! -e ${markerFile(name)} ] || systemctl try-restart ${units.join(" ")}`] : []),
+    ...(units.length > 0 && !reread
+      ? [`  [ ! -e ${markerFile(name)} ] || systemctl try-restart ${units.join(" ")}`]
+      : []),
     `  printf '%s\\n' ${digest} ${sorted.map(([path]) => path).join(" ")} | install -D -m 0600 /dev/stdin ${markerFile(name)}`,
     "fi\n",
   ].join("\n");

@@ -3,7 +3,7 @@ import { searchDomain } from "../named/zone";
 import { bootScriptPath, bootUnit, renderBootScript, resolverFile } from "./boot";
 import { renderDaemonJson } from "./daemon";
 import { aptConfig, type Mirrors, proxyVariables } from "./mirrors";
-import { ownFiles, placeholders } from "./placeholders";
+import { filesWithPlaceholders, placeholders } from "./placeholders";
 
 /** The SSH account for operators and Drover. Key authentication only. */
 export const adminUser = "drover";
@@ -83,7 +83,12 @@ export function renderUserData(args: UserDataArgs): string {
     ...Object.entries(units).map(([name, content]) => ({ path: unitPath(name), content })),
     ...(args.files ?? []),
   ];
-  const boot = renderBootScript({ ...args, engine, units: Object.keys(units), own: ownFiles(files) });
+  const boot = renderBootScript({
+    ...args,
+    engine,
+    units: Object.keys(units),
+    placeholderFiles: filesWithPlaceholders(files),
+  });
   const named = args.hostname !== placeholders.hostname;
   const config = {
     ...(named && { hostname: args.hostname, fqdn: `${args.hostname}.${args.domain}` }),
@@ -138,7 +143,7 @@ function engineFiles(args: UserDataArgs, mirrors: Mirrors): MachineFile[] {
     { path: unitPath("drover-resolver.service"), content: resolverUnit },
     {
       path: "/etc/docker/daemon.json",
-      content: renderDaemonJson({ resolvers, registryMirror: mirrors.registryMirror, more: args.daemon }),
+      content: renderDaemonJson({ resolvers, registryMirror: mirrors.registryMirror, extra: args.daemon }),
     },
     // Containers started without the disk would see empty directories.
     ...(args.dataDisk ? [dropIn("40-disk.conf", "[Unit]\nRequiresMountsFor=/disk/ssd\n")] : []),

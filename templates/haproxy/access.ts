@@ -6,16 +6,16 @@ import {
   sessionCookie,
   sessionSeconds,
 } from "@drover/lib/access";
-import { quotedFormat } from "@drover/lib/haproxy-clients";
+import { quotedFormat } from "@drover/lib/haproxy";
 import { base64, host, sha256Hex } from "./syntax";
 
 /** The public prefix for the login page and its assets, on every host that requires a login. */
-export const DOOR_PATH = "/_drover/";
+export const AUTH_PATH = "/_drover/";
 
-export const LOGIN_PATH = `${DOOR_PATH}login`;
+export const LOGIN_PATH = `${AUTH_PATH}login`;
 
 /** POST with a password or a ticket creates a session. DELETE logs out. */
-export const SESSION_PATH = `${DOOR_PATH}session`;
+export const SESSION_PATH = `${AUTH_PATH}session`;
 
 /**
  * Frontend rules that require a login on some hosts: basic authentication, or a session. A session is a signed cookie
@@ -33,7 +33,7 @@ export function accessRules(domain: string, hosts: readonly string[], { headers,
     `http-request return status ${status} content-type text/plain string "${text}\\n"`;
   const realm = quotedFormat(`Basic realm="${domain}", charset="UTF-8"`);
   return `  acl guarded var(txn.host) -m str ${hosts.join(" ")}
-  acl door path_beg ${DOOR_PATH}
+  acl door path_beg ${AUTH_PATH}
   acl session path ${SESSION_PATH}
   acl get method GET
   acl post method POST

@@ -17,7 +17,7 @@ export interface Alias {
   servers: readonly Server[];
   check: CheckPath;
   /** Also serves the bare domain. */
-  isStart?: boolean;
+  isDefault?: boolean;
   /** The credentials that the proxy sends to the servers, for every user. */
   credentials?: Credentials;
 }
@@ -41,8 +41,8 @@ export const PING: CheckPath = "/ping";
 export const HEALTH: CheckPath = "/health";
 
 /** The alias's host names, its own first. */
-export function aliasHosts({ name, isStart }: Alias, domain: string): [string, ...string[]] {
-  return [host(`${name}.${domain}`, "alias"), ...(isStart ? [host(domain, "domain")] : [])];
+export function aliasHosts({ name, isDefault }: Alias, domain: string): [string, ...string[]] {
+  return [host(`${name}.${domain}`, "alias"), ...(isDefault ? [host(domain, "domain")] : [])];
 }
 
 export function aliasBackendName(alias: Alias): string {

@@ -1,4 +1,4 @@
-import { auditFolder, auditPath, doorSocket, oidcPath, ownAuditFile } from "@drover/lib/door";
+import { auditFolder, auditPath, authApiSocket, oidcPath, ownAuditFile } from "@drover/lib/auth-api";
 import type { EdgePaths } from "./base";
 import { filePath } from "./syntax";
 
@@ -59,6 +59,6 @@ global
   lua-load ${filePath(scriptFile, "auditScriptFile")}
 
 backend edge
-  server edge unix@${filePath(socketDir, "socketDir")}/${doorSocket}
+  server edge unix@${filePath(socketDir, "socketDir")}/${authApiSocket}
 `;
 }

@@ -1,5 +1,5 @@
-import { HAS_CLIENTS_TABLE } from "@drover/lib/haproxy-clients";
-import { mostConnections, type Timeouts } from "./settings";
+import { HAS_CLIENTS_TABLE } from "@drover/lib/haproxy";
+import { maxConnections, type Timeouts } from "./settings";
 import { filePath } from "./syntax";
 
 /** Directories that HAProxy and the route controller (services/edge) mount at the same paths. */
@@ -52,7 +52,7 @@ export function baseSections(paths: EdgePaths, timeouts: Timeouts, logNormal: bo
   stats socket ${filePath(paths.socketDir, "socketDir")}/stats.sock mode 660 level admin expose-fd listeners
   server-state-file ${filePath(paths.routesDir, "routesDir")}/server-state
   setenv ${HAS_CLIENTS_TABLE} 1
-  maxconn ${mostConnections.proxy}${threadsLine(cpus)}
+  maxconn ${maxConnections.proxy}${threadsLine(cpus)}
   ssl-default-bind-options ssl-min-ver TLSv1.2 no-tls-tickets
 
 defaults

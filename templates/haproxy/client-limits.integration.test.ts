@@ -14,7 +14,7 @@ import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { render } from "../../services/edge/routes/render";
 import { HEALTH } from "./alias";
-import { renderFrontProxy } from "./front-proxy";
+import { renderIngressProxy } from "./ingress-proxy";
 import { writeTestCertificate } from "./test/certificate";
 
 // The proxy uses the host network, so every address in 127.0.0.0/8 can act as a client.
@@ -57,10 +57,10 @@ beforeAll(async () => {
   await writeFile(join(dir, "current/hosts.map"), "shop/ shop\n");
   await writeFile(join(dir, "server-state"), "1\n");
   await writeTestCertificate(dir, "shop", dir);
-  const config = renderFrontProxy({
+  const config = renderIngressProxy({
     ...{ domain: "c.example", httpPort: await freePort(), httpsPort, publicHttpsPort: httpsPort, clientLimits },
     ...{ socketDir: "/tmp", routesDir: dir, access: accessSecrets({ username: "admin", password: "s3cret" }) },
-    ...{ aliases: [{ name: "console", servers: [], check: HEALTH, isStart: true }], requiredAliases: [] },
+    ...{ aliases: [{ name: "console", servers: [], check: HEALTH, isDefault: true }], requiredAliases: [] },
   })
     .replace(/timeout http-request \d+s/, "timeout http-request 2s")
     .replace(/timeout client \d+s/, "timeout client 2s");

@@ -5,23 +5,23 @@ import { accessSecrets } from "@drover/lib/access";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { beforeAll, describe, expect, it } from "vitest";
 import { type Alias, ELECTED_MASTER, PING } from "./alias";
-import { renderFrontDoor } from "./front-door";
-import { type FrontProxyOptions, renderFrontProxy } from "./front-proxy";
-import { mostOfOneClient } from "./settings";
+import { type IngressProxyOptions, renderIngressProxy } from "./ingress-proxy";
+import { renderLoadBalancer } from "./load-balancer";
+import { defaultClientLimits } from "./settings";
 import { renderSlaveProxy } from "./slave-proxy";
 import { writeTestCertificate } from "./test/certificate";
 
 const servers = (port: number) => [1, 2, 3].map((n) => ({ name: `ops1${n}0`, address: `10.0.0.${n}`, port }));
-const mesos: Alias = { name: "mesos", servers: servers(5050), check: ELECTED_MASTER, isStart: true };
+const mesos: Alias = { name: "mesos", servers: servers(5050), check: ELECTED_MASTER, isDefault: true };
 const marathon: Alias = { name: "marathon", servers: servers(8080), check: PING };
-const frontProxy: FrontProxyOptions = {
+const frontProxy: IngressProxyOptions = {
   domain: "cluster.example",
   httpPort: 80,
   httpsPort: 443,
   publicHttpsPort: 8443,
   acmeThumbprint: "cn-I_WNMClehiVp51i_0VpOENW1upEerA8sEam5hn-s",
   access: accessSecrets({ username: "admin", password: "s3cret" }),
-  clientLimits: { inside: "10.0.0.0/24", ...mostOfOneClient },
+  clientLimits: { inside: "10.0.0.0/24", ...defaultClientLimits },
   socketDir: "/run/haproxy",
   routesDir: "/routes",
   aliases: [mesos, marathon],
@@ -53,11 +53,11 @@ async function check(config: string): Promise<string> {
 
 describe("HAProxy accepts without a warning", () => {
   const cases: [string, () => string][] = [
-    ["the ingress proxy", () => renderFrontProxy(frontProxy)],
+    ["the ingress proxy", () => renderIngressProxy(frontProxy)],
     [
       "the ingress proxy without servers behind an alias",
       () =>
-        renderFrontProxy({
+        renderIngressProxy({
           ...frontProxy,
           publicHttpsPort: 443,
           aliases: [mesos, { ...marathon, servers: [] }],
@@ -67,7 +67,7 @@ describe("HAProxy accepts without a warning", () => {
     [
       "the load balancer",
       () =>
-        renderFrontDoor({
+        renderLoadBalancer({
           ...{ httpPort: 8080, httpsPort: 8443, serverHttpPort: 80, serverHttpsPort: 443 },
           ports: [10_001],
           servers: [{ name: "ops100", address: "10.0.0.1" }],
@@ -80,7 +80,7 @@ describe("HAProxy accepts without a warning", () => {
 });
 
 describe("rejects and names values that would inject configuration", () => {
-  const broken: [string, Partial<FrontProxyOptions>, RegExp][] = [
+  const broken: [string, Partial<IngressProxyOptions>, RegExp][] = [
     ["domain", { domain: "x.example\n  stats enable" }, /alias 'mesos\.x\.example/],
     ["thumbprint", { acmeThumbprint: "a b" }, /acmeThumbprint/],
     ["session key", { access: { ...frontProxy.access, sessionKey: "a b" } }, /sessionKey/],
@@ -94,6 +94,6 @@ describe("rejects and names values that would inject configuration", () => {
     ["required alias", { requiredAliases: ["chronos"] }, /'chronos', which is not among the aliases/],
   ];
   it.each(broken)("%s", (_, change, message) => {
-    expect(() => renderFrontProxy({ ...frontProxy, requiredAliases: [], ...change })).toThrow(message);
+    expect(() => renderIngressProxy({ ...frontProxy, requiredAliases: [], ...change })).toThrow(message);
   });
 });

@@ -1,6 +1,6 @@
 /** The proxies' health check paths, limits and timeouts. */
 
-import { proxyConnections } from "@drover/lib/haproxy-clients";
+import { proxyConnections } from "@drover/lib/haproxy";
 
 /** Returns 200 while the proxy is healthy. Not logged. */
 export const HEALTH_PATH = "/_drover/health";
@@ -12,13 +12,13 @@ export const HEALTH_PATH = "/_drover/health";
 export const SERVING_PATH = "/_drover/serving";
 
 /** A request from the proxy's own machine makes {@link SERVING_PATH} fail from then on. Other traffic is unaffected. */
-export const LEAVING_PATH = "/_drover/leaving";
+export const DRAIN_PATH = "/_drover/leaving";
 
 /**
  * Maximum concurrent connections; further ones queue. Their buffers must fit in the container's memory limit, or a
  * flood would kill the proxy. HAProxy limits request headers to 15 KB.
  */
-export const mostConnections = { proxy: proxyConnections, frontDoor: 1_000 };
+export const maxConnections = { proxy: proxyConnections, frontDoor: 1_000 };
 
 /** Default memory limit of a proxy's container: one half for the current worker, and one for old workers. */
 export const proxyMemoryMb = 512;
@@ -27,12 +27,12 @@ export const proxyMemoryMb = 512;
 export const proxyCpus = 1;
 
 /** Per-address limits on one ingress proxy. They are generous because a whole office may share an address. */
-export const mostOfOneClient = { connections: mostConnections.proxy / 2, requestsPerSecond: 5_000 };
+export const defaultClientLimits = { connections: maxConnections.proxy / 2, requestsPerSecond: 5_000 };
 
 /** Timeouts, keyed by HAProxy's names. */
 export type Timeouts = Readonly<Record<string, string>>;
 
-export const frontProxyTimeouts: Timeouts = {
+export const ingressProxyTimeouts: Timeouts = {
   connect: "2s",
   check: "1500ms",
   "http-request": "10s",
@@ -62,7 +62,7 @@ export const slaveProxyTimeouts: Timeouts = {
 };
 
 /** Settings shared by every load balancer: the local HAProxy, a cloud's load balancer and keepalived. */
-export const frontDoorPolicy = {
+export const loadBalancerPolicy = {
   /** The ports of the ingress proxies and of a cloud's load balancer. */
   ports: { http: 80, https: 443 },
   /** Probed on the HTTP port. */
@@ -72,13 +72,13 @@ export const frontDoorPolicy = {
   /** The consecutive failed probes after which a proxy gets no new connections. */
   failures: 2,
   /** The idle timeout. It is long because WebSockets and event streams are often idle. */
-  silentMinutes: 60,
+  idleMinutes: 60,
 } as const;
 
 /** Timeouts of the local load balancer. */
-export const frontDoorTimeouts: Timeouts = {
+export const loadBalancerTimeouts: Timeouts = {
   connect: "1s",
   check: "1500ms",
-  client: `${frontDoorPolicy.silentMinutes}m`,
-  server: `${frontDoorPolicy.silentMinutes}m`,
+  client: `${loadBalancerPolicy.idleMinutes}m`,
+  server: `${loadBalancerPolicy.idleMinutes}m`,
 };

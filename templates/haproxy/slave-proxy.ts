@@ -1,4 +1,4 @@
-import { CLIENTS_TABLE, COUNT_CLIENT } from "@drover/lib/haproxy-clients";
+import { CLIENTS_TABLE, COUNT_CLIENT } from "@drover/lib/haproxy";
 import { appRouting, baseSections, type EdgePaths, ROUTE_VARIABLES, UNKNOWN_HOST } from "./base";
 import { HEALTH_PATH, slaveProxyTimeouts } from "./settings";
 import { port } from "./syntax";

@@ -1,4 +1,4 @@
-import { frontDoorPolicy } from "../haproxy/settings";
+import { loadBalancerPolicy } from "../haproxy/settings";
 
 export interface KeepalivedOptions {
   /** This machine's address. */
@@ -21,8 +21,8 @@ const unhealthyWeight = -100;
 /** Succeeds if the machine's ingress proxy is serving. Needs only bash. */
 export function renderCheckScript(address: string): string {
   return `#!/bin/bash
-exec 3<>/dev/tcp/${address}/${frontDoorPolicy.ports.http} || exit 1
-printf 'GET ${frontDoorPolicy.probePath} HTTP/1.0\\r\\nHost: ${address}\\r\\n\\r\\n' >&3
+exec 3<>/dev/tcp/${address}/${loadBalancerPolicy.ports.http} || exit 1
+printf 'GET ${loadBalancerPolicy.probePath} HTTP/1.0\\r\\nHost: ${address}\\r\\n\\r\\n' >&3
 timeout 2 head -n 1 <&3 | grep -q ' 200'
 `;
 }
@@ -35,9 +35,9 @@ export function renderKeepalivedConf(options: KeepalivedOptions, checkScript: st
 }
 vrrp_script front_proxy {
   script "${checkScript}"
-  interval ${frontDoorPolicy.probeSeconds.local}
+  interval ${loadBalancerPolicy.probeSeconds.local}
   timeout 3
-  fall ${frontDoorPolicy.failures}
+  fall ${loadBalancerPolicy.failures}
   rise 2
   weight ${unhealthyWeight}
 }

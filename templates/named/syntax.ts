@@ -6,7 +6,12 @@ const LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 const DOMAIN = /^(?=.{1,253}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*$/;
 
 export function label(value: string, what: string): string {
-  return matching(LABEL.test(value), value, what, "one label of lower-case letters, digits and '-', up to 63 characters");
+  return matching(
+    LABEL.test(value),
+    value,
+    what,
+    "one label of lower-case letters, digits and '-', up to 63 characters",
+  );
 }
 
 export function domainName(value: string, what: string): string {

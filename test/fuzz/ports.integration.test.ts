@@ -1,8 +1,8 @@
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { accessHeader } from "@drover/lib/access";
+import { auditFolder, authApiSocket, proofHeader } from "@drover/lib/auth-api";
 import { basicHeader } from "@drover/lib/credentials";
-import { auditFolder, doorSocket, proofHeader } from "@drover/lib/door";
 import { callJson } from "@drover/lib/framework/test/call-json";
 import { docker } from "@drover/lib/test/image";
 import fc from "fast-check";
@@ -110,7 +110,7 @@ const asRoot = it.runIf(process.getuid?.() === 0);
 
 asRoot("edge, logins and audit log", async ({ task }) => {
   const api: Partial<Api> = {
-    at: join(directory, doorSocket),
+    at: join(directory, authApiSocket),
     queries: words("lines=5 lines=5 match=a to=https://b.a/ port=1&challenge=c state=s&code=c state=s&error=e"),
     headers: {
       [accessHeader]: "write",

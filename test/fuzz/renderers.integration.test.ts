@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { accessSecrets } from "@drover/lib/access";
 import { docker } from "@drover/lib/test/image";
-import { changed } from "@drover/lib/test/schema-arbitrary";
+import { mutated } from "@drover/lib/test/schema-arbitrary";
 import { afterAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import { keepalivedParts } from "../../components/clouds/openstack/keepalived";
@@ -18,9 +18,9 @@ import { ConfigurationError, type Environment, environmentOf } from "../../stack
 import { configuration } from "../../stacks/schema";
 import { type MachineFile, renderUserData } from "../../templates/cloud-init/user-data";
 import { firewall } from "../../templates/firewall/firewall";
-import { renderFrontDoor } from "../../templates/haproxy/front-door";
-import { renderFrontProxy } from "../../templates/haproxy/front-proxy";
-import { mostOfOneClient } from "../../templates/haproxy/settings";
+import { renderIngressProxy } from "../../templates/haproxy/ingress-proxy";
+import { renderLoadBalancer } from "../../templates/haproxy/load-balancer";
+import { defaultClientLimits } from "../../templates/haproxy/settings";
 import { writeTestCertificate } from "../../templates/haproxy/test/certificate";
 import { fuzz, limitMs } from "./support/fuzz";
 
@@ -100,11 +100,11 @@ function render(environment: Environment): void {
   }
   const ports = { httpPort: 80, httpsPort: 443 };
   const servers = core.map(({ hostname, address }) => ({ name: hostname, address }));
-  const door = renderFrontDoor({ ...frontDoor, ...ports, serverHttpPort: 80, serverHttpsPort: 443, servers });
-  const proxy = renderFrontProxy({
+  const door = renderLoadBalancer({ ...frontDoor, ...ports, serverHttpPort: 80, serverHttpsPort: 443, servers });
+  const proxy = renderIngressProxy({
     ...{ ...proxyPaths, ...ports, publicHttpsPort: frontDoor.httpsPort, domain, access },
     ...{ aliases: aliases(environment), requiredAliases: ["mesos"] },
-    clientLimits: { inside: subnet.cidr, ...mostOfOneClient },
+    clientLimits: { inside: subnet.cidr, ...defaultClientLimits },
   });
   for (const content of [door, proxy]) keepFile({ path: "haproxy.cfg", content });
 }
@@ -150,5 +150,5 @@ it("renderers", { timeout: 4 * limitMs }, async ({ task }) => {
   writeFileSync(join(directory, "current/hosts.map"), "");
   writeFileSync(join(directory, "server-state"), "1\n");
   await writeTestCertificate(directory, "shop", directory);
-  await fuzz(task.name, { inputs: changed(configuration, example), attempt, deep: /rendered/, afterRound: askParsers });
+  await fuzz(task.name, { inputs: mutated(configuration, example), attempt, deep: /rendered/, afterRound: askParsers });
 });

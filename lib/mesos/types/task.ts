@@ -181,7 +181,7 @@ export interface Task {
 }
 
 /** Whether a task is being killed, or was killed, because an operator is draining its agent. */
-export function isEndedByDrain({ state, reason }: Pick<TaskStatus, "state" | "reason">): boolean {
+export function isKilledByDrain({ state, reason }: Pick<TaskStatus, "state" | "reason">): boolean {
   return reason === "REASON_AGENT_DRAINING" && (state === "TASK_KILLING" || state === "TASK_KILLED");
 }
 

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { appendFile, mkdir, open, readdir, readlink, stat, symlink } from "node:fs/promises";
 import { join } from "node:path";
-import { ownAuditFile } from "@drover/lib/door";
+import { ownAuditFile } from "@drover/lib/auth-api";
 import { letWorkersWrite } from "../haproxy/for-workers";
 
 /** The most that is copied at once. */

@@ -1,8 +1,8 @@
 import type { RequestListener } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
-import type { DoorSettings } from "@drover/lib/door";
-import { behindPassword } from "@drover/lib/http/basic-auth";
+import type { AuthApiSettings } from "@drover/lib/auth-api";
+import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { HttpError, json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
@@ -23,7 +23,7 @@ export class AuditCopies {
 
   constructor(
     private readonly files: AuditFiles,
-    private readonly settings: DoorSettings,
+    private readonly settings: AuthApiSettings,
     private readonly log: Logger,
   ) {}
 
@@ -35,7 +35,7 @@ export class AuditCopies {
         if (!(await this.files.sizes()).has(name) || !/^\d{1,15}$/.test(from)) throw new HttpError(404, "no such part");
         return { status: 200, body: await this.files.part(name, Number(from)) };
       });
-    const own = behindPassword(router.handle, this.settings.credentials);
+    const own = withBasicAuth(router.handle, this.settings.credentials);
     return (request, response) => (request.url?.startsWith(copiesPath) ? own : others)(request, response);
   }
 

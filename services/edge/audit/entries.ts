@@ -1,4 +1,4 @@
-import type { AuditEntry } from "@drover/lib/door";
+import type { AuditEntry } from "@drover/lib/auth-api";
 import type { AuditFiles } from "./audit-files";
 
 /** As templates/haproxy/audit.ts writes them: a request, its user in Base64, and later its answer. */

@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
 import { request } from "node:https";
-import type { AcmeAccount } from "@drover/lib/front-door-certificates";
+import type { AcmeAccount } from "@drover/lib/ingress-certificates";
 
 const answerLimitMs = 30_000;
 /** How often a request is made again whose nonce the authority no longer knows. */

@@ -12,7 +12,7 @@ import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 import { afterAll, afterEach, beforeAll, expect, it, vi } from "vitest";
 import { acmeIdentity } from "../../../components/proxy/acme-account";
 import { HEALTH } from "../../../templates/haproxy/alias";
-import { renderFrontProxy } from "../../../templates/haproxy/front-proxy";
+import { renderIngressProxy } from "../../../templates/haproxy/ingress-proxy";
 import { testCertificate } from "../../../templates/haproxy/test/certificate";
 import { CertificateFiles } from "../haproxy/certificate-files";
 import { MasterSocket } from "../haproxy/master-socket";
@@ -63,10 +63,10 @@ beforeAll(async () => {
   await first.prepare();
 
   const server = { name: "ops100", address: "127.0.0.1", port: 1 };
-  const config = renderFrontProxy({
+  const config = renderIngressProxy({
     ...{ domain, httpPort, httpsPort, publicHttpsPort: httpsPort, socketDir: dir, routesDir: dir },
     ...{ acmeThumbprint: thumbprint, access: accessSecrets({ username: "admin", password: "s3cret" }) },
-    aliases: [{ name: "console", isStart: true, check: HEALTH, servers: [server] }],
+    aliases: [{ name: "console", isDefault: true, check: HEALTH, servers: [server] }],
     requiredAliases: [],
   });
   await writeFile(join(dir, "haproxy.cfg"), config);

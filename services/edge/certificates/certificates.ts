@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import type { AcmeAccount, FrontDoorCertificates } from "@drover/lib/front-door-certificates";
+import type { AcmeAccount, IngressCertificates } from "@drover/lib/ingress-certificates";
 import type { Logger } from "@drover/lib/log";
 import { changeCertificates } from "../haproxy/certificate-changes";
 import type { CertificateFiles } from "../haproxy/certificate-files";
@@ -33,7 +33,7 @@ export class Certificates {
 
   /** @param appHosts the host names of apps, at the time when it is called */
   constructor(
-    private readonly wanted: FrontDoorCertificates,
+    private readonly wanted: IngressCertificates,
     private readonly files: CertificateFiles,
     private readonly proxy: MasterSocket,
     private readonly appHosts: () => readonly string[],

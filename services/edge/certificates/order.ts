@@ -1,7 +1,7 @@
 import "reflect-metadata";
 import { webcrypto } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import type { AcmeAccount } from "@drover/lib/front-door-certificates";
+import type { AcmeAccount } from "@drover/lib/ingress-certificates";
 import * as x509 from "@peculiar/x509";
 import { AcmeError, AcmeSession, retryAfterMs } from "./acme-session";
 
@@ -24,7 +24,7 @@ interface Progress {
 
 /**
  * Orders a certificate for one host name, and proves by HTTP that the cluster has it. The proxies answer the authority by
- * themselves (`templates/haproxy/front-proxy.ts`), whichever of them it asks.
+ * themselves (`templates/haproxy/ingress-proxy.ts`), whichever of them it asks.
  * @returns certificate, chain and key in one PEM text
  * @throws Error with the authority's own words
  */

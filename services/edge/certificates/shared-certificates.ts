@@ -1,4 +1,4 @@
-import type { AcmeAccount } from "@drover/lib/front-door-certificates";
+import type { AcmeAccount } from "@drover/lib/ingress-certificates";
 import { seal, unseal } from "@drover/lib/sealed-secret";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { NO_ROUTES_YET } from "@drover/lib/haproxy-clients";
+import { NO_ROUTES_YET } from "@drover/lib/haproxy";
 import { render } from "../routes/render";
 import type { AppRoutes } from "../routes/types";
 import { WORKER_SCRIPT } from "./worker-script";

@@ -1,4 +1,4 @@
-import { quotedWord } from "@drover/lib/haproxy-clients";
+import { quotedWord } from "@drover/lib/haproxy";
 
 /** What stands behind a backslash, outside of quotes and within double ones, and means something else there. */
 const escapes: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CLIENTS_TABLE } from "@drover/lib/haproxy-clients";
+import { CLIENTS_TABLE } from "@drover/lib/haproxy";
 import type { App, HealthCheck } from "@drover/lib/marathon/types";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import fc from "fast-check";

@@ -1,5 +1,5 @@
 import { parseInteger } from "@drover/lib/flags";
-import { quotedFormat, quotedWord } from "@drover/lib/haproxy-clients";
+import { quotedFormat, quotedWord } from "@drover/lib/haproxy";
 import type { HealthCheck } from "@drover/lib/marathon/types";
 import { parseHostName } from "../routes/host-name";
 import type { Mode } from "../routes/types";

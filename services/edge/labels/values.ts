@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { quotedWord } from "@drover/lib/haproxy-clients";
+import { quotedWord } from "@drover/lib/haproxy";
 import type { Mode } from "../routes/types";
 
 /** Values of single labels. Each function throws an Error that says what is wrong with the value. */

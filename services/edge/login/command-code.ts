@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { challengeOf, type User } from "@drover/lib/access";
+import { pkceChallenge, type User } from "@drover/lib/access";
 
 const lifeMs = 60_000;
 
@@ -17,7 +17,7 @@ export function commandCode(key: string, user: User, challenge: string): string 
 /** Whom a code is for; undefined when it is forged, another command's, or too old. */
 export function userOfCode(key: string, code: string, verifier: string): User | undefined {
   const [body = ""] = code.split(".");
-  const [given, right] = [Buffer.from(code), Buffer.from(signed(key, body, challengeOf(verifier)))];
+  const [given, right] = [Buffer.from(code), Buffer.from(signed(key, body, pkceChallenge(verifier)))];
   if (given.length !== right.length || !timingSafeEqual(given, right)) return undefined;
   const { user, end } = JSON.parse(Buffer.from(body, "base64url").toString()) as { user: User; end: number };
   return Date.now() < end ? user : undefined;

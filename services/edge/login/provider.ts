@@ -1,4 +1,4 @@
-import type { OidcSettings } from "@drover/lib/door";
+import type { OidcSettings } from "@drover/lib/auth-api";
 import * as client from "openid-client";
 import type { Claims } from "./user";
 

@@ -1,5 +1,5 @@
 import { sessionCookie, sessionToken } from "@drover/lib/access";
-import { type DoorSettings, oidcPath, proofHeader } from "@drover/lib/door";
+import { type AuthApiSettings, oidcPath, proofHeader } from "@drover/lib/auth-api";
 import { empty, HttpError, json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
@@ -27,7 +27,7 @@ function wayBack(wanted: string, door: URL): URL {
  * Logins at a provider, which end in the same session as a password does. No edge remembers anything, so each step may
  * come to another. `start` takes `to`, a page, or `port` and `challenge` of a command on the browser's computer.
  */
-export function addLoginRoutes(router: Router, settings: NonNullable<DoorSettings["oidc"]>, log: Logger): void {
+export function addLoginRoutes(router: Router, settings: NonNullable<AuthApiSettings["oidc"]>, log: Logger): void {
   const { sessionKey, issuer, roleClaim } = settings;
   const door = new URL(settings.frontDoor);
   const provider = new Provider(settings, `${door.origin}${oidcPath}/callback`);

@@ -1,5 +1,5 @@
 import type { Access } from "@drover/lib/access";
-import type { OidcSettings } from "@drover/lib/door";
+import type { OidcSettings } from "@drover/lib/auth-api";
 
 export type Claims = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import { COUNT_CLIENT_IF_POSSIBLE } from "@drover/lib/haproxy-clients";
+import { COUNT_CLIENT_IF_POSSIBLE } from "@drover/lib/haproxy";
 import type { AppRoutes, Backend, PortRoute, Server } from "./types";
 
 /**

@@ -1,11 +1,11 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { DoorSettings } from "@drover/lib/door";
+import type { AuthApiSettings } from "@drover/lib/auth-api";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { proxyPaths } from "../../../components/proxy/edge";
 import { auditScript } from "../../../templates/haproxy/audit";
-import { type FrontProxyOptions, renderFrontProxy } from "../../../templates/haproxy/front-proxy";
+import { type IngressProxyOptions, renderIngressProxy } from "../../../templates/haproxy/ingress-proxy";
 
 /** A front proxy and its edge, in containers with no more rights than on a core machine, and with a disk of their own. */
 export class DoorMachine {
@@ -18,7 +18,7 @@ export class DoorMachine {
     readonly edgePort: number,
   ) {}
 
-  async startEdge(door: DoorSettings): Promise<void> {
+  async startEdge(door: AuthApiSettings): Promise<void> {
     const { dir, edgePort } = this;
     await writeFile(join(dir, `${edgePort}.json`), JSON.stringify(door));
     const env = {
@@ -37,10 +37,10 @@ export class DoorMachine {
     await waitForStatus(`http://127.0.0.1:${edgePort}/metrics`, 200, 60_000);
   }
 
-  async startProxy(options: Omit<FrontProxyOptions, keyof typeof proxyPaths>): Promise<void> {
+  async startProxy(options: Omit<IngressProxyOptions, keyof typeof proxyPaths>): Promise<void> {
     const [config, auditScriptFile] = [join(this.dir, "haproxy.cfg"), join(this.dir, "audit.lua")];
     await writeFile(auditScriptFile, auditScript(proxyPaths));
-    await writeFile(config, renderFrontProxy({ ...options, ...proxyPaths, auditScriptFile }));
+    await writeFile(config, renderIngressProxy({ ...options, ...proxyPaths, auditScriptFile }));
     const command = ["haproxy", "-W", "-db", "-f", config];
     this.proxy = await run(["KILL", "SETGID", "SETUID"], ["--volumes-from", this.edge], command);
     await waitForStatus(`http://127.0.0.1:${options.httpPort}/_drover/health`, 200);

@@ -8,8 +8,8 @@ import { buildTestImage, docker, testNetwork } from "@drover/lib/test/image";
 import { freePort } from "@drover/lib/test/port";
 import { waitFor, waitForStatus } from "@drover/lib/test/wait";
 import { HEALTH } from "../../../templates/haproxy/alias";
-import { renderFrontDoor } from "../../../templates/haproxy/front-door";
-import { renderFrontProxy } from "../../../templates/haproxy/front-proxy";
+import { renderIngressProxy } from "../../../templates/haproxy/ingress-proxy";
+import { renderLoadBalancer } from "../../../templates/haproxy/load-balancer";
 import { proxyCpus, proxyMemoryMb, SERVING_PATH } from "../../../templates/haproxy/settings";
 import { renderSlaveProxy } from "../../../templates/haproxy/slave-proxy";
 import { testCertificate } from "../../../templates/haproxy/test/certificate";
@@ -26,10 +26,10 @@ const common = { httpPort: 80, socketDir: "/run/haproxy", routesDir: "/routes", 
 
 export const slaveConfig = renderSlaveProxy(common);
 
-const frontConfig = renderFrontProxy({
+const frontConfig = renderIngressProxy({
   ...{ ...common, domain, httpsPort: 443, publicHttpsPort: 443 },
   access: accessSecrets({ username: "admin", password: "s3cret" }),
-  aliases: [{ name: "console", isStart: true, check: HEALTH, servers: [] }],
+  aliases: [{ name: "console", isDefault: true, check: HEALTH, servers: [] }],
   requiredAliases: [],
 });
 
@@ -151,7 +151,7 @@ export class SmallSlave {
   async startLoadBalancer(): Promise<{ https: number; service: number }> {
     const [http, https, service] = [await freePort(), await freePort(), await freePort()];
     const file = join(this.dir, "load-balancer.cfg");
-    const config = renderFrontDoor({
+    const config = renderLoadBalancer({
       ...{ httpPort: 80, httpsPort: 443, serverHttpPort: 80, serverHttpsPort: 443, ports: [servicePort] },
       servers: [{ name: "ops100", address: await addressOf(this.containers[0] ?? "") }],
     });

@@ -1,7 +1,7 @@
 import { appSchema } from "@drover/lib/marathon/model/app-schema";
 import { groupSchema } from "@drover/lib/marathon/model/group-request";
 import { podSchema } from "@drover/lib/marathon/model/pod-schema";
-import { changed, nearly } from "@drover/lib/test/schema-arbitrary";
+import { almostValid, mutated } from "@drover/lib/test/schema-arbitrary";
 import * as z from "zod";
 import { jobSchema } from "../../../services/chronos/model/job-schema";
 import { mostly } from "./fuzz";
@@ -10,7 +10,7 @@ import { mostly } from "./fuzz";
 
 /** Mostly changed examples, sometimes made of the schema alone. */
 export const bodies = (schema: z.ZodType, ...examples: unknown[]) =>
-  mostly(changed(schema, ...examples), 15, nearly(schema, 3));
+  mostly(mutated(schema, ...examples), 15, almostValid(schema, 3));
 
 const plain = {
   id: "/a",

@@ -1,4 +1,4 @@
-import { spoiled } from "@drover/lib/test/schema-arbitrary";
+import { corrupted } from "@drover/lib/test/schema-arbitrary";
 import { type Answer, encode, type RecordType } from "dns-packet";
 import fc from "fast-check";
 import { RCODE } from "../../../services/mesos-dns/answer";
@@ -10,7 +10,7 @@ const isQuestion = (message: Buffer) => message.length >= headerBytes && message
 
 function messages(names: readonly string[]): fc.Arbitrary<Buffer> {
   const question = fc.record({
-    name: mostly(fc.constantFrom(...names), 3, spoiled(fc.constantFrom(...names))),
+    name: mostly(fc.constantFrom(...names), 3, corrupted(fc.constantFrom(...names))),
     type: fc.constantFrom(...(["A", "AAAA", "SRV", "SOA", "NS", "ANY", "AXFR", "TXT", "OPT"] as RecordType[])),
   });
   const edns = fc.nat(65_535).map((udpPayloadSize) => ({ type: "OPT", name: ".", udpPayloadSize }) as Answer);

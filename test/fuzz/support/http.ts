@@ -1,6 +1,6 @@
 import { Agent, request } from "node:http";
 import { connect } from "node:net";
-import { oddText, spoiled } from "@drover/lib/test/schema-arbitrary";
+import { corrupted, oddText } from "@drover/lib/test/schema-arbitrary";
 import fc from "fast-check";
 import { damaged, mostly, type Target } from "./fuzz";
 
@@ -44,7 +44,7 @@ const framing = fc.constantFrom(
 
 /** Only what cannot stand in a request's head is escaped: `%`, `?` and `/` keep their meaning. */
 const sendable = (text: string) => String(Buffer.from(text)).replace(/[^!-~]/gu, encodeURIComponent);
-const word = (known: readonly string[]) => mostly(fc.constantFrom(...known), 4, spoiled(fc.constantFrom(...known)));
+const word = (known: readonly string[]) => mostly(fc.constantFrom(...known), 4, corrupted(fc.constantFrom(...known)));
 
 function requests({ routes, names = ["a"], queries = ["a=b"], headers = {}, bodies = [] }: Api): fc.Arbitrary<Request> {
   const query = fc.array(word(queries), { maxLength: 2 }).map((all) => (all.length > 0 ? `?${all.join("&")}` : ""));
@@ -62,9 +62,9 @@ function requests({ routes, names = ["a"], queries = ["a=b"], headers = {}, bodi
     const json = bodies.find(([fits]) => fits.test(route))?.[1].map((value) => JSON.stringify(value));
     const arbitrary = fc.record({
       method: method === "*" ? methods : mostly(fc.constant(method), 20, methods),
-      path: fc.tuple(mostly(path, 20, spoiled(path)), query).map((parts) => sendable(parts.join(""))),
+      path: fc.tuple(mostly(path, 20, corrupted(path)), query).map((parts) => sendable(parts.join(""))),
       headers: fc.tuple(...own, mostly(fc.constant({}), 5, header)).map((all) => Object.assign({}, ...all)),
-      body: json ? mostly(json, 10, spoiled(json)) : mostly(fc.constant(""), 10, oddText),
+      body: json ? mostly(json, 10, corrupted(json)) : mostly(fc.constant(""), 10, oddText),
     });
     return { arbitrary, weight: json ? 4 : 1 };
   });

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type DoorSettings, oidcPath } from "@drover/lib/door";
+import { type AuthApiSettings, oidcPath } from "@drover/lib/auth-api";
 import { listen } from "@drover/lib/http/server";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { freePort } from "@drover/lib/test/port";
@@ -145,7 +145,7 @@ export const frontEdge = onDemand(async () => {
       EDGE_ROUTES_DIR: join(directory, "front"),
       EDGE_MASTER_SOCKET: join(directory, "none.sock"),
       EDGE_LISTEN: `127.0.0.1:${port}`,
-      EDGE_DOOR: JSON.stringify({ peers: [], credentials: [peerLogin], oidc: logins } satisfies DoorSettings),
+      EDGE_DOOR: JSON.stringify({ peers: [], credentials: [peerLogin], oidc: logins } satisfies AuthApiSettings),
       NODE_EXTRA_CA_CERTS: trusted,
     },
   }));

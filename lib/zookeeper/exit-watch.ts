@@ -13,7 +13,7 @@ const shutdownGraceMs = 1_500;
  * exited. A timeout proves nothing. Returns a function that stops watching.
  * @param address `host:port`
  */
-export function watchForEnd(address: string, onExit: () => void): () => void {
+export function watchForExit(address: string, onExit: () => void): () => void {
   const agent = new Agent({ keepAlive: true });
   let isStopped = false;
   const watch = async () => {

@@ -12,7 +12,7 @@ export const oidcPath = "/_drover/oidc";
 export const proofHeader = "x-drover-proof";
 
 /** In HAProxy's socket directory: the socket on which the edge serves only its own proxy. */
-export const doorSocket = "door.sock";
+export const authApiSocket = "door.sock";
 
 /** The audit log directory within the routes directory, and the link in it to this machine's log file. */
 export const auditFolder = "audit";
@@ -49,7 +49,7 @@ export interface OidcSettings {
 }
 
 /** The auth and audit settings of an ingress proxy's edge. */
-export interface DoorSettings {
+export interface AuthApiSettings {
   /** The edges of the other core machines. */
   peers: readonly string[];
   /** Authenticate the edges to each other. The first is sent; all are accepted. */

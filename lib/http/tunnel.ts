@@ -1,6 +1,6 @@
 import { Agent } from "node:http";
 import type { Duplex } from "node:stream";
-import { type Credentials, pairOf } from "../credentials";
+import { type Credentials, formatCredentials } from "../credentials";
 import { sendRequest } from "./client";
 
 /** Opens a connection, usually an SSH tunnel through a machine. */
@@ -10,12 +10,12 @@ export interface Dial {
   credentialsFor?: (port: number) => Promise<Credentials | undefined>;
 }
 
-export interface Answer {
+export interface TunnelResponse {
   status: number;
   body: string;
 }
 
-export interface Question {
+export interface TunnelRequest {
   method: string;
   path: string;
   /** JSON. */
@@ -24,15 +24,20 @@ export interface Question {
 }
 
 /** Sends a GET through a tunnel. Redirects are not followed, because callers need this particular server's response. */
-export function get(dial: Dial, address: string, port: number, path: string, limitMs: number): Promise<Answer> {
-  return ask(dial, address, port, { method: "GET", path, limitMs });
+export function get(dial: Dial, address: string, port: number, path: string, limitMs: number): Promise<TunnelResponse> {
+  return tunnelRequest(dial, address, port, { method: "GET", path, limitMs });
 }
 
 /** Sends a request through a tunnel. */
-export async function ask(dial: Dial, address: string, port: number, request: Question): Promise<Answer> {
+export async function tunnelRequest(
+  dial: Dial,
+  address: string,
+  port: number,
+  request: TunnelRequest,
+): Promise<TunnelResponse> {
   const { method, path, body, limitMs } = request;
   const credentials = await dial.credentialsFor?.(port);
-  const auth = credentials && pairOf(credentials);
+  const auth = credentials && formatCredentials(credentials);
   const socket = await dial(address, port);
   const agent = new Agent();
   agent.createConnection = () => socket;

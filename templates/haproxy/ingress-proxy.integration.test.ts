@@ -11,15 +11,15 @@ import { request as httpsRequest } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { accessSecrets, loginTicket, viewerOf } from "@drover/lib/access";
+import { accessSecrets, loginTicket, viewerLogin } from "@drover/lib/access";
 import { buildTestImage, docker, testNetwork } from "@drover/lib/test/image";
 import { freePort } from "@drover/lib/test/port";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { SESSION_PATH } from "./access";
 import { ELECTED_MASTER, HEALTH, PING } from "./alias";
-import { renderFrontProxy } from "./front-proxy";
-import { leavingFirst } from "./leaving";
+import { drainBeforeStop } from "./drain";
+import { renderIngressProxy } from "./ingress-proxy";
 import { writeTestCertificate } from "./test/certificate";
 
 const DOMAIN = "cluster.example";
@@ -81,14 +81,14 @@ beforeAll(async () => {
   await writeFile(join(dir, "server-state"), "1\n");
   await writeTestCertificate(dir, `*.${DOMAIN}`, "/etc/drover");
   await writeFile(join(dir, "routes.cfg"), `backend app_shop\n  server app ${app.address}:${app.port}\n`);
-  const config = renderFrontProxy({
+  const config = renderIngressProxy({
     ...{ domain: DOMAIN, httpPort: 80, httpsPort: 443, publicHttpsPort: ports.https },
     ...{ socketDir: "/run/haproxy", routesDir: "/etc/drover" },
     access: accessSecrets(OWNER),
     aliases: [
       { name: "mesos", servers: masters, check: ELECTED_MASTER },
       { name: "marathon", servers: [{ name: "a", ...marathon }], check: PING },
-      { name: "console", servers: [{ name: "a", ...console }], check: HEALTH, isStart: true },
+      { name: "console", servers: [{ name: "a", ...console }], check: HEALTH, isDefault: true },
     ],
     protectedApps: ["jobs"],
     requiredAliases: ["mesos", "marathon"],
@@ -113,7 +113,7 @@ beforeAll(async () => {
       ...["KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"].flatMap((name) => ["--cap-add", name]),
     ],
     ...["--publish", `127.0.0.1:${ports.http}:80`, "--publish", `127.0.0.1:${ports.https}:443`, image],
-    ...leavingFirst(["haproxy", "-W", "-db", "-f", "/etc/drover/haproxy.cfg", "-f", "/etc/drover/routes.cfg"], 5),
+    ...drainBeforeStop(["haproxy", "-W", "-db", "-f", "/etc/drover/haproxy.cfg", "-f", "/etc/drover/routes.cfg"], 5),
   );
   await waitFor("a healthy ingress proxy", async () => (await get("any", "/_drover/health")).status === 200);
   // HAProxy treats every server as healthy until its first check.
@@ -229,7 +229,7 @@ it("accepts a session at every service and strips its cookie before forwarding",
 
 it("records the user name in the session", async () => {
   const nameIn = async (authorization: string) => atob((await logIn(authorization)).split(/[:.]/).at(-2) ?? "");
-  const ways = [basic(viewerOf(OWNER)), `Bearer ${loginTicket(OWNER, 60)}`];
+  const ways = [basic(viewerLogin(OWNER)), `Bearer ${loginTicket(OWNER, 60)}`];
   expect(await Promise.all(ways.map(nameIn))).toEqual(["viewer", "admin"]);
 });
 
@@ -237,7 +237,7 @@ it("rejects a session that was tampered with or tries to renew itself", async ()
   const cookie = await logIn(PASSWORD);
   const status = async (cookie: string) => (await get("mesos", "/", { headers: { cookie } })).status;
   expect(await status(cookie.replace("write:", "write:9"))).toBe(401);
-  const viewer = await logIn(basic(viewerOf(OWNER)));
+  const viewer = await logIn(basic(viewerLogin(OWNER)));
   expect(await status(viewer.replace("read", "write"))).toBe(401);
   expect((await get("mesos", SESSION_PATH, { method: "POST", headers: { ...fetched, cookie } })).status).toBe(401);
   const [name] = cookie.split("=");
@@ -253,7 +253,7 @@ it("accepts an unexpired ticket for login only", async () => {
 });
 
 it("gives the viewer read-only access", async () => {
-  const authorization = basic(viewerOf(OWNER));
+  const authorization = basic(viewerLogin(OWNER));
   const cookie = await logIn(authorization);
   for (const headers of [{ authorization }, { cookie }]) {
     const status = async (method: string, path = "/", more = {}) =>

@@ -1,6 +1,5 @@
 import type { AccessSecrets } from "@drover/lib/access";
-import { CLIENTS_TABLE, COUNT_CLIENT } from "@drover/lib/haproxy-clients";
-import { NO_ROUTES_YET } from "@drover/lib/haproxy-clients";
+import { CLIENTS_TABLE, COUNT_CLIENT, NO_ROUTES_YET } from "@drover/lib/haproxy";
 import { accessRules } from "./access";
 import { type Alias, aliasBackend, aliasBackendName, aliasHosts } from "./alias";
 import { AUDIT_RULES, auditSections } from "./audit";
@@ -14,10 +13,10 @@ import {
   UNKNOWN_HOST,
 } from "./base";
 import { type ClientLimits, clientRules } from "./client-limits";
-import { frontProxyTimeouts, HEALTH_PATH, httpsClientTimeout, LEAVING_PATH, SERVING_PATH } from "./settings";
+import { DRAIN_PATH, HEALTH_PATH, httpsClientTimeout, ingressProxyTimeouts, SERVING_PATH } from "./settings";
 import { base64Url, host, port } from "./syntax";
 
-export interface FrontProxyOptions extends EdgePaths {
+export interface IngressProxyOptions extends EdgePaths {
   /** The CPU limit of the container. Default: none. */
   cpus?: number;
   /** The cluster's domain; aliases and apps are names below it. */
@@ -47,11 +46,11 @@ export interface FrontProxyOptions extends EdgePaths {
  * alias takes precedence over an app with the same host name.
  * @throws Error that names an invalid value
  */
-export function renderFrontProxy(options: FrontProxyOptions): string {
+export function renderIngressProxy(options: IngressProxyOptions): string {
   const { domain, aliases, requiredAliases, clientLimits, auditScriptFile } = options;
   const apps = (options.protectedApps ?? []).map((name) => host(`${name}.${domain}`, "protected app"));
   const hosts = [...aliases.flatMap((alias) => aliasHosts(alias, domain)), ...apps];
-  const defaultAlias = aliases.find(({ isStart }) => isStart);
+  const defaultAlias = aliases.find(({ isDefault: isStart }) => isStart);
   if (defaultAlias === undefined) throw new Error("haproxy.cfg: no default alias serves the login page");
   const required = requiredAliases.map((wanted) => {
     const alias = aliases.find((candidate) => candidate.name === wanted);
@@ -69,7 +68,7 @@ export function renderFrontProxy(options: FrontProxyOptions): string {
   const firstRules = COUNT_CLIENT + (clientLimits ? clientRules(clientLimits, health) : health);
   const publicPort = port(options.publicHttpsPort, "publicHttpsPort");
 
-  return `${baseSections(options, frontProxyTimeouts, true, options.cpus)}${auditScriptFile ? auditSections(options, auditScriptFile) : ""}
+  return `${baseSections(options, ingressProxyTimeouts, true, options.cpus)}${auditScriptFile ? auditSections(options, auditScriptFile) : ""}
 frontend http
   bind :${port(options.httpPort, "httpPort")}
 ${firstRules}${servingRules(options)}${acmeRule(options.acmeThumbprint)}${ROUTE_VARIABLES}  http-request return status 400 content-type text/plain string "The Host header is missing.\\n" unless { var(txn.host) -m len gt 0 }
@@ -85,13 +84,13 @@ ${accessRules(domain, hosts, options.access)}${auditScriptFile ? AUDIT_RULES : "
 ${routes.join("")}${appRouting(options)}${aliases.map((alias) => aliasBackend(alias, domain)).join("")}${UNKNOWN_HOST}${CLIENTS_TABLE}`;
 }
 
-/** Rules of {@link SERVING_PATH} and {@link LEAVING_PATH}. */
+/** Rules of {@link SERVING_PATH} and {@link DRAIN_PATH}. */
 function servingRules(paths: EdgePaths): string {
   const response = (status: number, text: string) =>
     `http-request return status ${status} content-type text/plain string "${text}\\n" if serving`;
-  return `  acl serving path ${SERVING_PATH} ${LEAVING_PATH}
+  return `  acl serving path ${SERVING_PATH} ${DRAIN_PATH}
   http-request set-log-level silent if serving
-  http-request set-var(proc.leaving) bool(true) if { path ${LEAVING_PATH} } { src 127.0.0.1 }
+  http-request set-var(proc.leaving) bool(true) if { path ${DRAIN_PATH} } { src 127.0.0.1 }
   ${response(503, "Leaving.")} { var(proc.leaving) -m bool }
   ${response(503, "Not ready yet.")} { str(${NO_ROUTES_YET}),map_beg(${hostsMap(paths)}) -m found }
   ${response(200, "Serving.")}

@@ -1,9 +1,9 @@
 import type { Server } from "./alias";
 import { timeoutLines } from "./base";
-import { frontDoorPolicy, frontDoorTimeouts, mostConnections } from "./settings";
+import { loadBalancerPolicy, loadBalancerTimeouts, maxConnections } from "./settings";
 import { host, name, port } from "./syntax";
 
-export interface FrontDoorOptions {
+export interface LoadBalancerOptions {
   /** The load balancer's own ports. */
   httpPort: number;
   httpsPort: number;
@@ -21,8 +21,8 @@ export interface FrontDoorOptions {
  * Connections to a dead machine close after 30 s without an ACK; `shutdown-sessions` would also kill the retried one.
  * @throws Error that names an invalid value
  */
-export function renderFrontDoor(options: FrontDoorOptions): string {
-  const { probePath, probeSeconds, failures } = frontDoorPolicy;
+export function renderLoadBalancer(options: LoadBalancerOptions): string {
+  const { probePath, probeSeconds, failures } = loadBalancerPolicy;
   const checkPort = port(options.serverHttpPort, "serverHttpPort");
   // Wait 3 s: after a partition, a proxy has no app servers until its next health checks, which run every 2 s.
   const rise = options.servers.length > 1 ? 7 : 1;
@@ -42,7 +42,7 @@ ${options.servers
   user haproxy
   group haproxy
   log stdout format raw local0 notice
-  maxconn ${mostConnections.frontDoor}
+  maxconn ${maxConnections.frontDoor}
   hard-stop-after 30s
 
 defaults
@@ -56,5 +56,5 @@ defaults
   srvtcpka-intvl 5s
   retries 3
   option redispatch 1
-${timeoutLines(frontDoorTimeouts)}${pass("http", options.httpPort, options.serverHttpPort)}${pass("https", options.httpsPort, options.serverHttpsPort)}${options.ports.map((own) => pass(`port_${own}`, own, own)).join("")}`;
+${timeoutLines(loadBalancerTimeouts)}${pass("http", options.httpPort, options.serverHttpPort)}${pass("https", options.httpsPort, options.serverHttpsPort)}${options.ports.map((own) => pass(`port_${own}`, own, own)).join("")}`;
 }

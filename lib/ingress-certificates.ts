@@ -1,5 +1,5 @@
 /** The certificate settings of an ingress proxy's edge, passed as JSON. */
-export interface FrontDoorCertificates {
+export interface IngressCertificates {
   /**
    * PEM bundles of certificate, chain and key. The first is the cluster's default, used when SNI is absent or matches
    * no other certificate.
