@@ -1,4 +1,4 @@
-import { viewerOf } from "@drover/lib/access";
+import { viewerLogin } from "@drover/lib/access";
 import * as pulumi from "@pulumi/pulumi";
 import { checkImages } from "./components/apps/app-images";
 import { declaredApps } from "./components/apps/declared-apps";
@@ -49,7 +49,7 @@ export const zookeeper = cluster.zooKeeper();
 export const dnsServers = cluster.core.map(({ address }) => address);
 const owner = pulumi.output({ username: cluster.identity.username, password: cluster.identity.password });
 /** Secret: `username` and `password` of the admin, and of the read-only `viewer`. */
-export const credentials = pulumi.secret(owner.apply((login) => ({ ...login, viewer: viewerOf(login) })));
+export const credentials = pulumi.secret(owner.apply((login) => ({ ...login, viewer: viewerLogin(login) })));
 /** Secret: `principal` and `secret` of each of `drover:frameworks`, or null without internal authentication. */
 export const frameworks =
   cluster.logins?.apply((logins) =>

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import type { Dial } from "@drover/lib/http/ask";
+import type { Dial } from "@drover/lib/http/tunnel";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { type Answer, type ConnectionOptions, exchange, open, readText } from "@drover/lib/marathon/connection";
 import { wordsOf } from "@drover/lib/marathon/error";

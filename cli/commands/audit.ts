@@ -1,4 +1,4 @@
-import { type AuditEntry, auditPath } from "@drover/lib/door";
+import { type AuditEntry, auditPath } from "@drover/lib/auth-api";
 import type { Command } from "commander";
 import { withDoor } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, wholeNumber } from "../command-line";

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { pusherOf } from "@drover/lib/access";
+import { registryPushLogin } from "@drover/lib/access";
 import type { Command } from "commander";
 import { openRegistryDoor } from "../../operations/registry/door";
 import { pushImage } from "../../operations/registry/push-image";
@@ -69,7 +69,7 @@ function push(path: string, { environment }: { environment: string }): Promise<n
     const door = await openRegistryDoor(address, { address: frontDoorAddress, caCertificate });
     try {
       say(`${image}: pushing`);
-      const target = { registry: door.address, ...pusherOf(cluster.outputs.credentials) };
+      const target = { registry: door.address, ...registryPushLogin(cluster.outputs.credentials) };
       const name = await pushImage(image, target, (line) => say(`${image}: ${line}`));
       process.stdout.write(`${registry}/${name}\n`);
     } finally {

@@ -1,4 +1,4 @@
-import { get } from "@drover/lib/http/ask";
+import { get } from "@drover/lib/http/tunnel";
 import { chronosPort, marathonPort, mesosMasterPort } from "@drover/lib/ports";
 import type { Environment } from "../../stacks/environment";
 import type { Cluster } from "../cluster/cluster";

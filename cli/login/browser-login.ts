@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { EventEmitter, once } from "node:events";
-import { challengeOf, type User } from "@drover/lib/access";
-import { oidcPath, proofHeader } from "@drover/lib/door";
+import { pkceChallenge, type User } from "@drover/lib/access";
+import { oidcPath, proofHeader } from "@drover/lib/auth-api";
 import { text } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import { listen } from "@drover/lib/http/server";
@@ -36,7 +36,7 @@ export async function logInByBrowser(
   });
   const server = await listen(router.handle, 0, "127.0.0.1");
   try {
-    show(`${frontDoor}${oidcPath}/start?port=${server.port}&challenge=${challengeOf(verifier)}`);
+    show(`${frontDoor}${oidcPath}/start?port=${server.port}&challenge=${pkceChallenge(verifier)}`);
     const [session] = await once(news, "session", { signal: AbortSignal.timeout(limitMinutes * 60_000) }).catch(() => {
       throw new Error(`nobody has logged in within ${limitMinutes} minutes`);
     });

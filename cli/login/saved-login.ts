@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { alwaysAt } from "@drover/lib/http/always-at";
+import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import type { ConnectionOptions } from "@drover/lib/marathon/connection";
 import { stateDir } from "../host/paths";
 
@@ -22,7 +22,7 @@ export interface SavedLogin extends DoorPlace {
 const fileOf = (environment: string) => join(stateDir, "logins", `${environment}.json`);
 
 export function wayTo({ endpoints, ca, address }: DoorPlace): ConnectionOptions {
-  return { urls: [endpoints.marathon ?? ""], ca, ...(address && { lookup: alwaysAt(address) }) };
+  return { urls: [endpoints.marathon ?? ""], ca, ...(address && { lookup: fixedLookup(address) }) };
 }
 
 export function savedLogin(environment: string): SavedLogin | undefined {

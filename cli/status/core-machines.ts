@@ -1,4 +1,4 @@
-import type { Dial } from "@drover/lib/http/ask";
+import type { Dial } from "@drover/lib/http/tunnel";
 import { sharedVolume } from "@drover/lib/shared-volume";
 import { type BrickHeal, parseHeal } from "../../operations/gluster/parse";
 import { zooKeeperMode } from "../../operations/ready/checks";

@@ -1,4 +1,4 @@
-import { type Dial, get } from "@drover/lib/http/ask";
+import { type Dial, get } from "@drover/lib/http/tunnel";
 import type { RouteProblem } from "@drover/lib/marathon/route-problem";
 import { edgePort } from "@drover/lib/ports";
 import type { Finding } from "../terminal/finding";

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
-import { alwaysAt } from "@drover/lib/http/always-at";
+import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { open } from "@drover/lib/marathon/connection";
 import { dueAt } from "../../operations/pki/renewal";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
@@ -23,7 +23,7 @@ export interface FrontDoorState {
 export async function frontDoorState({ endpoints, caCertificate }: Outputs, limitMs: number): Promise<FrontDoorState> {
   const url = new URL(HEALTH_PATH, endpoints.frontDoor);
   // A local domain below .localhost is this computer, whether or not its resolver knows.
-  const lookup = url.hostname.endsWith(".localhost") ? alwaysAt("127.0.0.1") : undefined;
+  const lookup = url.hostname.endsWith(".localhost") ? fixedLookup("127.0.0.1") : undefined;
   try {
     // A TLS session that is taken up again shows no certificate.
     const request = { method: "GET", timeoutMs: limitMs, agent: false } as const;

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { get } from "@drover/lib/http/ask";
+import { get } from "@drover/lib/http/tunnel";
 import { appAddress } from "@drover/lib/marathon/app-address";
 import type { App } from "@drover/lib/marathon/types";
 import { awaitApp } from "../../operations/workloads/await-app";

@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import { type Credentials, pairOf } from "@drover/lib/credentials";
+import { type Credentials, formatCredentials } from "@drover/lib/credentials";
 import type { Seed } from "../../plugins/drover/resources/identity";
 
 /**
@@ -25,7 +25,7 @@ export function derive({ secret }: Seed, purpose: string): Buffer {
 const passwordOf = (seed: Seed, name: string) => derive(seed, `password of ${name}`).toString("hex", 0, 20);
 
 /** `user:password`, one a line. */
-export const loginLines = (all: readonly Credentials[]) => all.map(pairOf).join("\n");
+export const loginLines = (all: readonly Credentials[]) => all.map(formatCredentials).join("\n");
 
 /** The passwords inside a cluster. */
 export class Logins {

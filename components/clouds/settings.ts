@@ -1,7 +1,7 @@
 import type { SectionName } from "../../stacks/clouds";
 import { ConfigurationError, type Environment } from "../../stacks/environment";
 import { refused } from "../../stacks/refused";
-import { frontDoorPolicy } from "../../templates/haproxy/settings";
+import { loadBalancerPolicy } from "../../templates/haproxy/settings";
 
 /** Everything about an environment that a cloud cannot work with: a line each, collected and thrown at once. */
 export class Problems {
@@ -68,5 +68,5 @@ export function tagsOf(environment: Environment, part: string): Record<string, s
 
 /** Ports that a front door passes to the front proxies, by the names of what is made for them. */
 export function doorPorts({ frontDoor }: Environment): Readonly<Record<string, number>> {
-  return { ...frontDoorPolicy.ports, ...Object.fromEntries(frontDoor.ports.map((port) => [`port-${port}`, port])) };
+  return { ...loadBalancerPolicy.ports, ...Object.fromEntries(frontDoor.ports.map((port) => [`port-${port}`, port])) };
 }

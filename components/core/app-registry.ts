@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { pusherOf } from "@drover/lib/access";
+import { registryPushLogin } from "@drover/lib/access";
 import * as pulumi from "@pulumi/pulumi";
 import { hashSync } from "bcryptjs";
 import type { Definition } from "../../operations/workloads/definition";
@@ -60,7 +60,7 @@ export function runAppRegistry(
       CERTIFICATE_FILE: certificate,
       KEY_FILE: key,
       ...(readers && { READERS_FILE: readers }),
-      WRITERS_FILE: `${user}:${hashSync(pusherOf({ username: user, password: secret }).password, noSalt)}`,
+      WRITERS_FILE: `${user}:${hashSync(registryPushLogin({ username: user, password: secret }).password, noSalt)}`,
     }));
   return new MarathonApp(
     "app-registry",

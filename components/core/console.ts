@@ -1,6 +1,6 @@
 import { chronosPort, consolePort, edgePort, marathonPort, mesosMasterPort } from "@drover/lib/ports";
 import type { PlannedCore } from "../../stacks/environment";
-import { frontDoorPolicy } from "../../templates/haproxy/settings";
+import { loadBalancerPolicy } from "../../templates/haproxy/settings";
 import type { CoreContext, ServiceSpec } from "./core-service";
 import { httpHealth } from "./health";
 import { publicUrl, zooKeeperServers } from "./ports";
@@ -19,7 +19,7 @@ export function console(machine: PlannedCore, { environment }: CoreContext): Ser
       CONSOLE_MESOS_URLS: urls(mesosMasterPort),
       CONSOLE_MARATHON_URLS: urls(marathonPort),
       CONSOLE_EDGE_URLS: urls(edgePort),
-      CONSOLE_PROXY_URLS: urls(frontDoorPolicy.ports.http),
+      CONSOLE_PROXY_URLS: urls(loadBalancerPolicy.ports.http),
       CONSOLE_ZOOKEEPER_SERVERS: zooKeeperServers(core),
       ...(chronos.placement === "core" && { CONSOLE_CHRONOS_URLS: urls(chronosPort) }),
       CONSOLE_CLUSTER: environment.name,

@@ -8,7 +8,7 @@ export function aliases({ core, chronos }: Environment): Alias[] {
   return [
     { name: "mesos", servers: servers(mesosMasterPort), check: ELECTED_MASTER },
     { name: "marathon", servers: servers(marathonPort), check: PING },
-    { name: "console", servers: servers(consolePort), check: HEALTH, isStart: true },
+    { name: "console", servers: servers(consolePort), check: HEALTH, isDefault: true },
     ...(chronos.placement === "core" ? [{ name: "chronos", servers: servers(chronosPort), check: PING }] : []),
   ];
 }

@@ -1,4 +1,4 @@
-import type { FrontDoorCertificates } from "@drover/lib/front-door-certificates";
+import type { IngressCertificates } from "@drover/lib/ingress-certificates";
 import * as pulumi from "@pulumi/pulumi";
 import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
@@ -33,7 +33,7 @@ export function frontDoorCertificates(
   const content = pulumi
     .all([serverCertificate, caCertificate, serverKey, caKey, generations, urls])
     .apply(([own, authority, key, secret, [, other], zookeeper]) => {
-      const certificates: FrontDoorCertificates = {
+      const certificates: IngressCertificates = {
         given: [[own, authority, key].join("\n"), ...(given === undefined ? [] : [given])],
         ...(acme && {
           acme: {

@@ -1,5 +1,5 @@
 import { accessSecrets } from "@drover/lib/access";
-import type { DoorSettings } from "@drover/lib/door";
+import type { AuthApiSettings } from "@drover/lib/auth-api";
 import { edgePort } from "@drover/lib/ports";
 import * as pulumi from "@pulumi/pulumi";
 import type { Identity } from "../../plugins/drover/sdk/resources";
@@ -24,7 +24,7 @@ export function doorParts(
       .all([identity.seeds, identity.username, identity.password])
       .apply(([seeds, username, password]) => {
         const { sessionKey } = accessSecrets({ username, password });
-        const settings: DoorSettings = {
+        const settings: AuthApiSettings = {
           peers: core.filter((other) => other.id !== id).map(({ address }) => `http://${address}:${edgePort}`),
           credentials: seeds.map((seed) => ({ user: "audit", password: derive(seed, "audit log").toString("hex") })),
           ...(oidc && { oidc: { ...oidc, frontDoor: publicUrl(environment), sessionKey } }),

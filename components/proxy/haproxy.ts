@@ -2,12 +2,12 @@ import { accessSecrets } from "@drover/lib/access";
 import * as pulumi from "@pulumi/pulumi";
 import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment, PlannedCore } from "../../stacks/environment";
-import { renderFrontProxy } from "../../templates/haproxy/front-proxy";
-import { leavingFirst } from "../../templates/haproxy/leaving";
+import { drainBeforeStop } from "../../templates/haproxy/drain";
+import { renderIngressProxy } from "../../templates/haproxy/ingress-proxy";
 import {
-  frontDoorPolicy,
+  defaultClientLimits,
   HEALTH_PATH,
-  mostOfOneClient,
+  loadBalancerPolicy,
   proxyCpus,
   proxyMemoryMb,
 } from "../../templates/haproxy/settings";
@@ -29,7 +29,7 @@ export function frontProxyConfig(
   const config = pulumi
     .all([username, password, formerPassword, caKey, own])
     .apply(([user, present, former, secret, credentials]) =>
-      renderFrontProxy({
+      renderIngressProxy({
         ...proxyPaths,
         cpus: environment.limits.haproxy?.cpus ?? proxyCpus,
         domain: environment.domain,
@@ -37,7 +37,7 @@ export function frontProxyConfig(
         httpsPort: 443,
         publicHttpsPort: environment.frontDoor.httpsPort,
         ...(environment.certificate.acme && { acmeThumbprint: acmeIdentity(secret).thumbprint }),
-        clientLimits: { inside: environment.subnet.cidr, ...mostOfOneClient },
+        clientLimits: { inside: environment.subnet.cidr, ...defaultClientLimits },
         access: accessSecrets({ username: user, password: present }, former),
         auditScriptFile: auditScriptFile.path,
         aliases: aliases(environment).map((alias) => ({ ...alias, credentials })),
@@ -51,7 +51,7 @@ export function frontProxyConfig(
 
 /** Until the front door has noticed that a proxy leaves. The only one would just be away for longer. */
 function noticeSeconds({ cloud, core }: Environment): number {
-  const { probeSeconds, failures } = frontDoorPolicy;
+  const { probeSeconds, failures } = loadBalancerPolicy;
   return core.length === 1 ? 0 : probeSeconds[cloud === "docker" ? "local" : "cloud"] * failures + 1;
 }
 
@@ -65,7 +65,7 @@ export function haproxy(machine: PlannedCore, { environment, proxyConfig }: Core
     env: {},
     user: "root",
     capabilities: proxyCapabilities,
-    command: leavingFirst(proxyCommand, noticeSeconds(environment)),
+    command: drainBeforeStop(proxyCommand, noticeSeconds(environment)),
     files: [proxyConfig, auditScriptFile],
     folders: proxyFolders,
     health: httpHealth(machine.address, 80, HEALTH_PATH),

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { outputFiles, Sandboxes, type TaskPlace } from "../mesos/sandbox";
+import { outputFiles, Sandboxes, type TaskLocation } from "../mesos/sandbox";
 import { NamedLines } from "../named-lines";
 import { isPassing } from "./error";
 import type { Workplace } from "./workplace";
@@ -29,7 +29,7 @@ class TaskLog {
 
   constructor(
     private readonly sandboxes: Sandboxes,
-    private readonly place: TaskPlace,
+    private readonly place: TaskLocation,
     name: string,
     print: (text: string) => void,
     isNew: boolean,
@@ -57,7 +57,7 @@ class TaskLog {
 }
 
 /** The tasks of an app; when it has none, the one that failed last. */
-async function placesOf({ marathon }: Workplace, id: string): Promise<TaskPlace[]> {
+async function placesOf({ marathon }: Workplace, id: string): Promise<TaskLocation[]> {
   const app = await marathon.tryFindApp(id, ["apps.tasks", "apps.lastTaskFailure"]);
   const tasks = (app?.tasks ?? []).map((task) => ({ taskId: task.id, host: task.host }));
   return tasks.length === 0 && app?.lastTaskFailure ? [app.lastTaskFailure] : tasks;
@@ -79,7 +79,7 @@ export async function printAppLog(
   const sandboxes = new Sandboxes(cluster.link.dial, frameworkId);
   const logs = new Map<string, TaskLog>();
   const ended = new Set<string>();
-  let places: TaskPlace[] = [];
+  let places: TaskLocation[] = [];
   for (let isFirst = true; ; isFirst = false) {
     places = await placesOf(cluster, id).catch((error) => {
       if (isFirst || !isPassing(error)) throw error;

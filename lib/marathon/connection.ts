@@ -1,7 +1,7 @@
 import http from "node:http";
 import https from "node:https";
 import type { LookupFunction } from "node:net";
-import { type Credentials, pairOf } from "../credentials";
+import { type Credentials, formatCredentials } from "../credentials";
 
 /** How to reach a Marathon. */
 export interface ConnectionOptions {
@@ -44,7 +44,7 @@ export function open(url: URL, options: ConnectionOptions, request: Request): Pr
       signal: request.signal,
       agent: request.agent,
       lookup: options.lookup,
-      auth: options.credentials && pairOf(options.credentials),
+      auth: options.credentials && formatCredentials(options.credentials),
       // The front door has a certificate of the cluster's own authority for whoever names no host in TLS.
       ...(secure && options.ca !== undefined ? { ca: options.ca, servername: "" } : {}),
     });

@@ -1,4 +1,4 @@
-import type { Dial } from "../http/ask";
+import type { Dial } from "../http/tunnel";
 import type { MarathonClient } from "./client";
 
 /** A cluster as those see it who work with its apps. */

@@ -1,4 +1,4 @@
-import { letGoOfVolumes } from "../../templates/storage/let-go";
+import { releaseVolumesCommand } from "../../templates/storage/release-volumes";
 import type { Progress } from "../progress";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 
@@ -15,7 +15,7 @@ export async function shutDownAgent(slave: SshTarget, tell: Progress): Promise<v
   try {
     connection = await SshConnection.connect(slave);
     tell(`${slave.hostname}: gives its block volumes back`);
-    await connection.exec(letGoOfVolumes(volumesLimitSeconds), (volumesLimitSeconds + 5) * 1000);
+    await connection.exec(releaseVolumesCommand(volumesLimitSeconds), (volumesLimitSeconds + 5) * 1000);
   } catch (error) {
     tell(`${slave.hostname}: its block volumes were not given back: ${(error as Error).message}`);
   }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { Dial } from "@drover/lib/http/ask";
+import type { Dial } from "@drover/lib/http/tunnel";
 import type { Member } from "../ready/checks";
 import type { MesosOperator } from "./mesos-operator";
 import { type AgentTask, tasksOn } from "./tasks";

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { ask, type Dial } from "@drover/lib/http/ask";
+import { type Dial, tunnelRequest } from "@drover/lib/http/tunnel";
 import type { Attribute, Resource } from "@drover/lib/mesos/types";
 import { mesosMasterPort } from "@drover/lib/ports";
 import { electedMaster, type Member } from "../ready/checks";
@@ -149,7 +149,7 @@ export class MesosOperator {
       try {
         this.leader ??= await electedMaster(this.dial, this.core);
         const question = { method: "POST", path: "/api/v1", body, limitMs: answerLimitMs };
-        const { status, body: text } = await ask(this.dial, this.leader.address, mesosMasterPort, question);
+        const { status, body: text } = await tunnelRequest(this.dial, this.leader.address, mesosMasterPort, question);
         if (status === 200) return (text === "" ? undefined : JSON.parse(text)) as T;
         if (status >= 400 && status < 500) throw new MesosRefusal(type, status, text);
         throw new Error(`the master answers ${status}`);

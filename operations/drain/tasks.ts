@@ -1,4 +1,4 @@
-import { ask, type Dial } from "@drover/lib/http/ask";
+import { type Dial, tunnelRequest } from "@drover/lib/http/tunnel";
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import { isPassing, MarathonError } from "@drover/lib/marathon/error";
 import type { Task } from "@drover/lib/marathon/types";
@@ -22,7 +22,7 @@ const answerLimitMs = 3_000;
 /** What an agent runs or is about to run, by its own account. @throws Error when it does not answer */
 export async function tasksOn(dial: Dial, { hostname, address }: Member): Promise<AgentTask[]> {
   const question = { method: "POST", path: "/api/v1", body: '{"type":"GET_TASKS"}', limitMs: answerLimitMs };
-  const { status, body } = await withTimeout(hostname, ask(dial, address, mesosAgentPort, question));
+  const { status, body } = await withTimeout(hostname, tunnelRequest(dial, address, mesosAgentPort, question));
   if (status !== 200) throw new Error(`the agent on ${hostname} answers ${status}`);
   const { get_tasks } = JSON.parse(body) as { get_tasks: Record<string, MesosTask[] | undefined> };
   return ["pending_tasks", "queued_tasks", "launched_tasks"]

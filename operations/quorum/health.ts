@@ -1,4 +1,4 @@
-import { type Dial, get } from "@drover/lib/http/ask";
+import { type Dial, get } from "@drover/lib/http/tunnel";
 import { mesosMasterPort } from "@drover/lib/ports";
 import { type BrickHeal, parseHeal } from "../gluster/parse";
 import { GlusterServer } from "../gluster/server";

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { Dial } from "@drover/lib/http/ask";
+import type { Dial } from "@drover/lib/http/tunnel";
 import { mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
 import type { Member } from "../ready/checks";
 import { ClusterLink } from "../ready/link";

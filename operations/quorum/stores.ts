@@ -1,5 +1,5 @@
 import { PassThrough } from "node:stream";
-import type { Dial } from "@drover/lib/http/ask";
+import type { Dial } from "@drover/lib/http/tunnel";
 import { MesosOperator } from "../drain/mesos-operator";
 import { electedMaster, type Member, zooKeeperMode } from "../ready/checks";
 import { SshConnection, type SshTarget } from "../ssh/connection";

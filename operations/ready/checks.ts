@@ -1,7 +1,7 @@
 import { request } from "node:https";
 import type { Duplex } from "node:stream";
-import { alwaysAt } from "@drover/lib/http/always-at";
-import { type Dial, get } from "@drover/lib/http/ask";
+import { fixedLookup } from "@drover/lib/http/fixed-lookup";
+import { type Dial, get } from "@drover/lib/http/tunnel";
 import { chronosPort, marathonPort, mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
 import * as dns from "dns-packet";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
@@ -213,7 +213,7 @@ export async function checkLoadBalancer(door: FrontDoor): Promise<void> {
       {
         host: `marathon.${door.domain}`,
         port: door.httpsPort,
-        lookup: alwaysAt(door.address),
+        lookup: fixedLookup(door.address),
         // Whoever names no host in TLS gets the cluster's own certificate.
         servername: "",
         path: HEALTH_PATH,

@@ -1,4 +1,4 @@
-import type { Dial } from "@drover/lib/http/ask";
+import type { Dial } from "@drover/lib/http/tunnel";
 import { masterProblem } from "../quorum/health";
 import { chronosLeader, type Member, marathonLeader } from "./checks";
 

@@ -1,4 +1,4 @@
-import type { Dial } from "@drover/lib/http/ask";
+import type { Dial } from "@drover/lib/http/tunnel";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { credentialsAt, type Keyring, readKeyring } from "./keyring";
 

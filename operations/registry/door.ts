@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { request } from "node:https";
 import type { AddressInfo } from "node:net";
-import { alwaysAt } from "@drover/lib/http/always-at";
+import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import type { FrontDoor } from "../ready/checks";
 
 /** Silence after which a request is given up; Docker tries it again. */
@@ -25,7 +25,7 @@ export async function openRegistryDoor(
   { caCertificate, address }: Pick<FrontDoor, "address" | "caCertificate">,
 ): Promise<Door> {
   const { host } = new URL(url);
-  const connection = { ca: caCertificate, servername: "", lookup: alwaysAt(address), timeout: silenceLimitMs };
+  const connection = { ca: caCertificate, servername: "", lookup: fixedLookup(address), timeout: silenceLimitMs };
   const server = createServer((asked, reply) => {
     const { method, url: path, headers } = asked;
     const passedOn = request(url, { ...connection, method, path, headers: { ...headers, host } }, (answer) => {

@@ -3,7 +3,7 @@ import { isPassing } from "@drover/lib/marathon/error";
 import { appTrouble, isUp, stateOf } from "@drover/lib/marathon/trouble";
 import type { App, TaskFailure } from "@drover/lib/marathon/types";
 import type { Workplace } from "@drover/lib/marathon/workplace";
-import { outputFiles, Sandboxes, type TaskPlace } from "@drover/lib/mesos/sandbox";
+import { outputFiles, Sandboxes, type TaskLocation } from "@drover/lib/mesos/sandbox";
 
 const pollMs = 500;
 
@@ -14,7 +14,7 @@ const provenMs = 2_000;
 const shownLines = 10;
 
 /** The end of what a task has written, as lines for an error; empty when it wrote nothing, or that is gone. */
-async function lastWords(cluster: Workplace, place: TaskPlace): Promise<string> {
+async function lastWords(cluster: Workplace, place: TaskLocation): Promise<string> {
   const { frameworkId = "" } = await cluster.marathon.info();
   const sandboxes = new Sandboxes(cluster.link.dial, frameworkId);
   const read = (file: string) => sandboxes.end(place, file, shownLines).catch(() => ({ data: "" }));
@@ -25,7 +25,7 @@ async function lastWords(cluster: Workplace, place: TaskPlace): Promise<string> 
 }
 
 /** A task that fails its health check, with the last reason. */
-function unhealthyTask({ tasks = [] }: App): (TaskPlace & { cause: string }) | undefined {
+function unhealthyTask({ tasks = [] }: App): (TaskLocation & { cause: string }) | undefined {
   for (const { id, host, healthCheckResults = [] } of tasks) {
     const result = healthCheckResults.find(({ alive }) => !alive);
     if (result) return { taskId: id, host, cause: result.lastFailureCause ?? "no answer" };

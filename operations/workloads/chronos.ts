@@ -1,5 +1,5 @@
-import type { Answer } from "@drover/lib/http/ask";
-import { ask } from "@drover/lib/http/ask";
+import type { TunnelResponse } from "@drover/lib/http/tunnel";
+import { tunnelRequest } from "@drover/lib/http/tunnel";
 import { chronosPort } from "@drover/lib/ports";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
@@ -10,7 +10,7 @@ export type ChronosPlacement = "core" | "marathon";
 
 const limitMs = 10_000;
 
-export type AskChronos = (method: string, path: string, body?: object) => Promise<Answer>;
+export type AskChronos = (method: string, path: string, body?: object) => Promise<TunnelResponse>;
 
 /** `address` and port of each instance. */
 async function instances(core: readonly SshTarget[], placement: ChronosPlacement): Promise<[string, number][]> {
@@ -33,7 +33,7 @@ export async function withChronos<T>(
       let problem = new Error("there is no instance of Chronos");
       for (const [address, instancePort] of places) {
         try {
-          return await ask(link.dial, address, instancePort, question);
+          return await tunnelRequest(link.dial, address, instancePort, question);
         } catch (error) {
           problem = error as Error;
         }

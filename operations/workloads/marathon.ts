@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { ask } from "@drover/lib/http/ask";
+import { tunnelRequest } from "@drover/lib/http/tunnel";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import type { Answer } from "@drover/lib/marathon/connection";
 import type { Workplace } from "@drover/lib/marathon/workplace";
@@ -30,7 +30,7 @@ export async function withMarathon<T>(
     urls: core.map(({ address }) => `http://${address}:${marathonPort}`),
     exchange: ({ hostname, pathname, search }, { method, body, timeoutMs }) =>
       pastElection(() =>
-        ask(link.dial, hostname, marathonPort, {
+        tunnelRequest(link.dial, hostname, marathonPort, {
           method,
           path: pathname + search,
           body: body === undefined ? undefined : JSON.stringify(body),

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { loginTicket, viewerOf } from "@drover/lib/access";
+import { loginTicket, viewerLogin } from "@drover/lib/access";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import type { Browser, Page } from "playwright-core";
@@ -247,7 +247,7 @@ it(
   "shows all to a user who may only look, and offers no changes",
   async () => {
     const visitor = await newVisitor(browser, `${door.url}/#/apps/greeter`);
-    await logIn(visitor, viewerOf(owner));
+    await logIn(visitor, viewerLogin(owner));
     await visitor.getByText("2 of 2 running").waitFor();
     await visitor.getByText("may only look").waitFor();
     await visitor.getByRole("region", { name: "Definition" }).getByText('"cpus": 0.1').waitFor();
@@ -319,7 +319,7 @@ it(
     await commands.run("a:task#1", "echo '<b>'$((6 * 7))");
     await commands.state("a:task#1", "TASK_FINISHED");
     const visitor = await newVisitor(browser, door.url.replace("//", "//mesos."));
-    await logIn(visitor, viewerOf(owner));
+    await logIn(visitor, viewerLogin(owner));
     await visitor.getByRole("row", { name: "a:task#1" }).getByRole("link", { name: "stdout" }).click();
     await visitor.getByText("<b>42").waitFor();
   },

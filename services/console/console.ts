@@ -1,6 +1,6 @@
 import type { RequestListener, Server } from "node:http";
 import { accessHeader } from "@drover/lib/access";
-import { isAuthentic } from "@drover/lib/http/basic-auth";
+import { isAuthenticated } from "@drover/lib/http/basic-auth";
 import { HttpError, json, text } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
@@ -60,7 +60,7 @@ export class Console {
       onError: (error) =>
         json(error instanceof Refusal ? error.body : { message: error.message }, error.status, error.headers),
       translate,
-      onFault: (error, { method, path }) =>
+      onUnexpectedError: (error, { method, path }) =>
         log.error({ error: (error as Error).message, method, path }, "request failed"),
     });
     addPageRoutes(this.router, page);
@@ -97,7 +97,7 @@ export class Console {
   /** Takes the web sockets of a node:http server. */
   attach(server: Server): void {
     server.on("upgrade", (request, socket, head) => {
-      if (isAuthentic(request, this.settings.core_credentials)) this.shells.upgrade(request, socket, head);
+      if (isAuthenticated(request, this.settings.core_credentials)) this.shells.upgrade(request, socket, head);
       else socket.destroy();
     });
   }

@@ -1,4 +1,4 @@
-import { behindPassword } from "@drover/lib/http/basic-auth";
+import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { Console } from "./console";
@@ -25,7 +25,7 @@ async function main(): Promise<void> {
       "terminal.js": terminalScript,
     };
     const console = new Console(settings, files, log);
-    const handle = behindPassword(console.handle, settings.core_credentials, "/health");
+    const handle = withBasicAuth(console.handle, settings.core_credentials, "/health");
     const server = await listen(handle, settings.listen.port, settings.listen.host);
     console.attach(server.server);
     log.info(settings.listen, "started");

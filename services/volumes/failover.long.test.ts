@@ -64,7 +64,7 @@ test("a slave that cannot reach ZooKeeper stops its container and unmounts befor
   expect(Date.parse(String(given?.time))).toBeLessThan(Date.parse(String(taken?.time)));
   // Nothing had to be taken by force.
   expect(await other.logged("attached to a server without a lease: detached by force")).toEqual([]);
-  link.mend();
+  link.restore();
   await old.sh("docker rm -f writer");
   await waitFor("one slave without it", async () => (await mountsOf(other, "parted")) === 0, 60_000);
   expect(await old.run("parted", `${whole} | /bin/busybox wc -l`, "--rm")).toBe(await rows);

@@ -2,7 +2,7 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { blockStoreFolder } from "@drover/lib/block-volume";
-import { behindPassword } from "@drover/lib/http/basic-auth";
+import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { listen } from "@drover/lib/http/server";
 import { createLogger, type Logger } from "@drover/lib/log";
 import { LoopBackend } from "./cloud/loop/loop-backend";
@@ -46,7 +46,7 @@ async function serve(settings: Settings, log: Logger): Promise<void> {
     await listenOnSocket(plugin.handle, join(settings.pluginFolder, `${name}.sock`));
   }
   await listenOnSocket(controlApi(driver).handle, settings.controlSocket);
-  const report = behindPassword(reportApi(backend, leases).handle, settings.httpCredentials);
+  const report = withBasicAuth(reportApi(backend, leases).handle, settings.httpCredentials);
   await listen(report, settings.listen.port, settings.listen.host);
   log.info({ backend: settings.backend, server: backend.server, slave }, "started");
   for (;;) {

@@ -1,6 +1,6 @@
 import { marathonPort, mesosAgentPort, mesosMasterPort } from "@drover/lib/ports";
 import type { MachineFile } from "../cloud-init/user-data";
-import { letGoOfVolumes } from "../storage/let-go";
+import { releaseVolumesCommand } from "../storage/release-volumes";
 
 const program = "/usr/local/sbin/drover-leave";
 
@@ -76,7 +76,7 @@ def leave(event):
     mesos("DRAIN_AGENT", agent_id=agent, max_grace_period={"seconds": grace})
     until = time.time() + grace
     while time.time() < until and has_tasks(): time.sleep(0.5)
-    subprocess.run(${JSON.stringify(letGoOfVolumes(volumesLimitSeconds))}, shell=True)
+    subprocess.run(${JSON.stringify(releaseVolumesCommand(volumesLimitSeconds))}, shell=True)
     subprocess.run(["systemctl", "stop", "mesos-agent"])
     mesos("MARK_AGENT_GONE", agent_id=agent)
     ask(f"{metadata}/scheduledevents?api-version=2020-07-01", {"StartRequests": [{"EventId": event["EventId"]}]})

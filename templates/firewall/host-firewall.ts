@@ -1,4 +1,4 @@
-import { plainUser } from "@drover/lib/framework/confinement";
+import { unprivilegedUser } from "@drover/lib/framework/confinement";
 import { mesosAgentPort } from "@drover/lib/ports";
 import { type OpenPort, openPorts } from "./open-ports";
 
@@ -102,7 +102,7 @@ function fromTasks(args: HostFirewallArgs, version: 4 | 6): string[] {
   const own = [
     // A task without a container could get into these by cron, or by a systemd of its user's own.
     ...["system", "user"].map(
-      (slice) => `-m cgroup --path $(group ${slice}.slice) -m owner ! --uid-owner ${plainUser} -j RETURN`,
+      (slice) => `-m cgroup --path $(group ${slice}.slice) -m owner ! --uid-owner ${unprivilegedUser} -j RETURN`,
     ),
     ...agentOnly.map(
       ({ port }) => `-p tcp --dport ${port} -m cgroup --path $(group tasks.slice) -m owner --uid-owner 0 -j RETURN`,

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { auditPath } from "@drover/lib/door";
+import { auditPath } from "@drover/lib/auth-api";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { parse } from "yaml";
 import { runningOutputs } from "../../cli/cluster/outputs";

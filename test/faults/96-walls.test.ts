@@ -104,7 +104,7 @@ it.each([
   ["docker.sock", "jobs", { container: { type: "DOCKER", image, volumes: [socket] } }],
 ])("%s is refused to %s", async (what, kind, definition) => {
   const { body } = await post(kind, { [kind === "jobs" ? "name" : "id"]: "greedy", ...definition });
-  expect(body).toMatch(new RegExp(`${what}.* is only for what drover:unconfined lists`));
+  expect(body).toMatch(new RegExp(`${what}.* requires an entry in drover:unconfined`));
 });
 
 const folder = (name: string) => ({ containerPath: "/v", hostPath: `/mnt/gv0/${name}`, mode: "RW" });

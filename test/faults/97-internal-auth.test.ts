@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { alwaysAt } from "@drover/lib/http/always-at";
+import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { marathonPort, mesosAgentPort, mesosMasterPort } from "@drover/lib/ports";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
@@ -109,7 +109,7 @@ it("logs, names, pulls, pods and the console's shell work", async () => {
     origin: endpoints.frontDoor,
     auth: `${credentials.username}:${credentials.password}`,
     ca: caCertificate,
-    lookup: alwaysAt(frontDoorAddress),
+    lookup: fixedLookup(frontDoorAddress),
   };
   const shell = new WebSocket(`${endpoints.frontDoor}/api/shell/demo-nginx?task=${task}`, options);
   let shown = "";

@@ -1,4 +1,4 @@
-import { pusherOf } from "@drover/lib/access";
+import { registryPushLogin } from "@drover/lib/access";
 import { compareSync } from "bcryptjs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -32,9 +32,9 @@ describe("the registry for images of apps", async () => {
     expect(given.KEY_FILE).toBe(memberKey);
     const [user, hash = ""] = given.WRITERS_FILE?.split(":") ?? [];
     expect(user).toBe(identity.username);
-    expect(compareSync(pusherOf({ username: identity.username, password: secrets.password }).password, hash)).toBe(
-      true,
-    );
+    expect(
+      compareSync(registryPushLogin({ username: identity.username, password: secrets.password }).password, hash),
+    ).toBe(true);
   });
 
   it("is trusted by every slave, which has its image and no login", () => {

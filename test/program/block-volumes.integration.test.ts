@@ -1,4 +1,4 @@
-import { volumeMarks } from "@drover/lib/block-volume";
+import { volumeTags } from "@drover/lib/block-volume";
 import { describe, expect, it } from "vitest";
 import { build, ofType, shipped } from "./program";
 
@@ -30,14 +30,14 @@ describe("declared block volumes", async () => {
       name: "pgdata",
       size: 20,
       volumeType: "LUKS",
-      metadata: volumeMarks("openstack", "xfs"),
+      metadata: volumeTags("openstack", "xfs"),
     });
     const disks = ofType(azure, "azure-native:compute:Disk");
     expect(disks.get("volume-pgdata")?.inputs).toMatchObject({
       diskName: "pgdata",
       diskSizeGB: 20,
       sku: { name: "StandardSSD_ZRS" },
-      tags: volumeMarks("azure", "xfs"),
+      tags: volumeTags("azure", "xfs"),
     });
     expect(disks.get("volume-pgdata")?.inputs).not.toHaveProperty("zones");
     expect(disks.get("volume-near")?.inputs).toMatchObject({ sku: { name: "Premium_LRS" }, zones: ["2"] });

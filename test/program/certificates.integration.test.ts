@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { FrontDoorCertificates } from "@drover/lib/front-door-certificates";
+import type { IngressCertificates } from "@drover/lib/ingress-certificates";
 import { afterAll, expect, it } from "vitest";
 import { testCertificate } from "../../templates/haproxy/test/certificate";
 import { build, containers, shipped } from "./program";
@@ -26,7 +26,7 @@ it("edges have a given certificate with its key, and the account that others are
   const all = containers(await withCertificate({ file, key, acme: { email: "ops@shop.example", caFile: file } }));
   const contentOf = (service: string, name: string) =>
     all.get(`${service}-ops100`)?.uploads?.find((upload) => upload.file === name)?.content ?? "";
-  const certificates = JSON.parse(contentOf("edge", "/certificates.json")) as FrontDoorCertificates;
+  const certificates = JSON.parse(contentOf("edge", "/certificates.json")) as IngressCertificates;
   expect(certificates.given[1]).toContain(key);
   expect(certificates.acme).toMatchObject({
     directory: "https://acme-v02.api.letsencrypt.org/directory",

@@ -1,4 +1,4 @@
-import { viewerOf } from "@drover/lib/access";
+import { viewerLogin } from "@drover/lib/access";
 import { describe, expect, it } from "vitest";
 import { build, identity, secrets } from "./program";
 
@@ -45,7 +45,7 @@ describe.each([
 
   it("give the way in", () => {
     const owner = { username: identity.username, password: secrets.password };
-    expect(outputs.credentials).toEqual({ ...owner, viewer: viewerOf(owner) });
+    expect(outputs.credentials).toEqual({ ...owner, viewer: viewerLogin(owner) });
     expect(outputs.caCertificate).toBe(identity.caCertificate);
     expect(outputs.ssh).toEqual({ user: "drover", privateKey: secrets.sshPrivateKey });
   });

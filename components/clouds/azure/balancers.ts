@@ -1,7 +1,7 @@
 import { mesosAgentPort } from "@drover/lib/ports";
 import * as network from "@pulumi/azure-native/network";
 import * as pulumi from "@pulumi/pulumi";
-import { frontDoorPolicy } from "../../../templates/haproxy/settings";
+import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
 import { doorPorts, resourceName } from "../settings";
 import { allZones, idOf, placed, type Scope } from "./scope";
 
@@ -17,7 +17,7 @@ function parts(scope: Scope, part: string) {
   };
 }
 
-const { ports, probePath, probeSeconds, failures, silentMinutes } = frontDoorPolicy;
+const { ports, probePath, probeSeconds, failures, idleMinutes } = loadBalancerPolicy;
 
 /** What both balancers' probes have in common. */
 const probe = { name: "health", protocol: "Http", numberOfProbes: failures, probeThreshold: failures };
@@ -68,7 +68,7 @@ export function frontDoorBalancer(scope: Scope): FrontDoorBalancer {
         // The NAT gateway is the way out.
         disableOutboundSnat: true,
         enableTcpReset: true,
-        idleTimeoutInMinutes: Math.min(silentMinutes, longestIdle),
+        idleTimeoutInMinutes: Math.min(idleMinutes, longestIdle),
       })),
     },
     opts,

@@ -1,4 +1,4 @@
-import { formattedMark, volumeMarks } from "@drover/lib/block-volume";
+import { formattedTag, volumeTags } from "@drover/lib/block-volume";
 import * as compute from "@pulumi/azure-native/compute";
 import { importable, keptIf } from "../../retention";
 import { declaredVolume } from "../../storage/block-volume";
@@ -14,7 +14,7 @@ export function managedDisk(scope: Scope, volume: PlannedVolume): compute.Disk {
     `volume-${name}`,
     {
       ...place,
-      tags: { ...place.tags, ...volumeMarks(environment.name, fs) },
+      tags: { ...place.tags, ...volumeTags(environment.name, fs) },
       diskName: name,
       sku: type === undefined ? undefined : { name: type },
       diskSizeGB: sizeGb,
@@ -29,7 +29,7 @@ export function managedDisk(scope: Scope, volume: PlannedVolume): compute.Disk {
       ...importable,
       dependsOn: declaredVolume(volume, { parent: opts.parent }),
       // The volume driver sets this tag.
-      ignoreChanges: [`tags["${formattedMark}"]`],
+      ignoreChanges: [`tags["${formattedTag}"]`],
     },
   );
 }

@@ -6,7 +6,7 @@ import { frontDoorAddress, gatewayAddress } from "../../../stacks/addresses";
 import { ConfigurationError, type Environment, type PlannedMachine } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
 import { renderMetaData } from "../../../templates/cloud-init/user-data";
-import { renderFrontDoor } from "../../../templates/haproxy/front-door";
+import { renderLoadBalancer } from "../../../templates/haproxy/load-balancer";
 import type { Cloud, FrontDoor, Slaves } from "../../cloud";
 import { engineLimits } from "../../engine-limits";
 import { imageOf } from "../../images";
@@ -110,7 +110,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
 
   frontDoor(core: readonly CoreMachine[]): FrontDoor {
     const { httpPort, httpsPort, ports } = this.environment.frontDoor;
-    const config = renderFrontDoor({
+    const config = renderLoadBalancer({
       ports,
       servers: core.map(({ hostname, address }) => ({ name: hostname, address })),
       httpPort: 80,

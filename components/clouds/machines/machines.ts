@@ -4,7 +4,7 @@ import { cloudFacts } from "../../../stacks/clouds";
 import type { Environment, PlannedMachine } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
 import { firewall } from "../../../templates/firewall/firewall";
-import { frontDoorPolicy } from "../../../templates/haproxy/settings";
+import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
 import type { Cloud, FrontDoor, Slaves } from "../../cloud";
 import { builtImages } from "../../images";
 import type { LocalSetUp } from "../../local-setup";
@@ -20,7 +20,7 @@ export interface MachinesCloudArgs {
   local: LocalSetUp;
 }
 
-const { ports } = frontDoorPolicy;
+const { ports } = loadBalancerPolicy;
 
 /** Machines that somebody has made before: they are set up, and left as they were when the cluster goes. */
 export class MachinesCloud extends pulumi.ComponentResource implements Cloud {

@@ -1,4 +1,4 @@
-import { formattedMark, volumeMarks } from "@drover/lib/block-volume";
+import { formattedTag, volumeTags } from "@drover/lib/block-volume";
 import * as blockstorage from "@pulumi/openstack/blockstorage";
 import { importable, keptIf } from "../../retention";
 import { declaredVolume } from "../../storage/block-volume";
@@ -18,7 +18,7 @@ export function cinderVolume(scope: Scope, volume: PlannedVolume): blockstorage.
       volumeType: type,
       availabilityZone: zone,
       enableOnlineResize: true,
-      metadata: { ...tagsOf(environment, "block-volume"), ...volumeMarks(environment.name, fs) },
+      metadata: { ...tagsOf(environment, "block-volume"), ...volumeTags(environment.name, fs) },
     },
     {
       ...opts,
@@ -26,7 +26,7 @@ export function cinderVolume(scope: Scope, volume: PlannedVolume): blockstorage.
       ...importable,
       dependsOn: declaredVolume(volume, { parent: opts.parent }),
       // The volume driver sets this key.
-      ignoreChanges: [`metadata["${formattedMark}"]`],
+      ignoreChanges: [`metadata["${formattedTag}"]`],
     },
   );
 }

@@ -2,17 +2,17 @@ import * as loadbalancer from "@pulumi/openstack/loadbalancer";
 import * as networking from "@pulumi/openstack/networking";
 import type * as pulumi from "@pulumi/pulumi";
 import { frontDoorAddress } from "../../../stacks/addresses";
-import { frontDoorPolicy } from "../../../templates/haproxy/settings";
+import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
 import type { FrontDoor } from "../../cloud";
 import type { CoreMachine } from "../../machines/machine";
 import { doorPorts, resourceName } from "../settings";
 import type { ClusterNetwork } from "./network";
 import { type Scope, tagsOfStack } from "./scope";
 
-const { ports, probePath, probeSeconds, failures, silentMinutes } = frontDoorPolicy;
+const { ports, probePath, probeSeconds, failures, idleMinutes } = loadBalancerPolicy;
 
 /** Octavia counts in milliseconds. */
-const silentMs = silentMinutes * 60_000;
+const silentMs = idleMinutes * 60_000;
 
 /** The public address of the front door, on a port that the load balancer or keepalived holds. */
 function publicAddress(

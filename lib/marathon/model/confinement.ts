@@ -1,8 +1,8 @@
-import { beyondConfinement, type Confinement, type Wishes } from "../../framework/confinement";
+import { type Confinement, confinementViolations, type HostAccess } from "../../framework/confinement";
 import type { AppDefinition, ErrorDetail } from "../types";
 import { isPod, type PodSpec, type RunSpec } from "./run-spec";
 
-function appWishes({ container, env, fetch, networks }: AppDefinition): Wishes {
+function appWishes({ container, env, fetch, networks }: AppDefinition): HostAccess {
   const { volumes = [], docker } = container ?? {};
   const external = volumes.flatMap((volume) => ("external" in volume ? volume.external : []));
   return {
@@ -20,7 +20,7 @@ function appWishes({ container, env, fetch, networks }: AppDefinition): Wishes {
   };
 }
 
-function podWishes({ pod }: PodSpec): Wishes {
+function podWishes({ pod }: PodSpec): HostAccess {
   return {
     plainInPod: pod.containers.some(({ image }) => image === undefined),
     imageVariables: [pod, ...pod.containers].flatMap(({ environment }) => Object.keys(environment)),
@@ -32,6 +32,6 @@ function podWishes({ pod }: PodSpec): Wishes {
 
 /** What `--confine_tasks` refuses of an app or a pod. */
 export function confinementProblems(spec: RunSpec, confinement: Confinement | undefined): ErrorDetail[] {
-  const errors = beyondConfinement(spec.id, isPod(spec) ? podWishes(spec) : appWishes(spec), confinement);
+  const errors = confinementViolations(spec.id, isPod(spec) ? podWishes(spec) : appWishes(spec), confinement);
   return errors.length > 0 ? [{ path: "/", errors }] : [];
 }

@@ -1,4 +1,4 @@
-import { type Attribute, isEndedByDrain, isTerminal, type TaskState, type TaskStatus } from "../../mesos/types";
+import { type Attribute, isKilledByDrain, isTerminal, type TaskState, type TaskStatus } from "../../mesos/types";
 import type { IpAddress } from "../types";
 
 /** What of an agent a constraint can ask for. */
@@ -99,7 +99,7 @@ export function withStatus(instance: Instance, status: TaskStatus, now: string):
     state,
     isConfirmed: true,
     // Its agent is being emptied: its successor need not wait for its end.
-    ...(isEndedByDrain(status) ? { goal: "stop" as const } : {}),
+    ...(isKilledByDrain(status) ? { goal: "stop" as const } : {}),
     ...(containers ? { containers } : {}),
     ...(state === "TASK_RUNNING" && instance.startedAt === undefined ? { startedAt: now } : {}),
     ...(since === undefined ? {} : { unreachableSince: since }),

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { pusherOf } from "@drover/lib/access";
-import { alwaysAt } from "@drover/lib/http/always-at";
+import { registryPushLogin } from "@drover/lib/access";
+import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { exchange } from "@drover/lib/marathon/connection";
 import type { Progress } from "../../../operations/progress";
 import type { FrontDoor } from "../../../operations/ready/checks";
@@ -22,7 +22,7 @@ const pollMs = 500;
 
 /** Waits until the registry answers at the front door; it asks for a password. */
 async function registryAnswers(url: URL, { address, caCertificate }: FrontDoor): Promise<void> {
-  const connection = { urls: [], ca: caCertificate, lookup: alwaysAt(address) };
+  const connection = { urls: [], ca: caCertificate, lookup: fixedLookup(address) };
   const until = Date.now() + doorLimitMs;
   for (;;) {
     const { status } = await exchange(url, connection, { method: "GET", timeoutMs: doorLimitMs });
@@ -39,7 +39,7 @@ async function push({ image, frontDoor, username, password }: AppImageInputs, pr
   await registryAnswers(new URL("/v2/", url), frontDoor);
   const door = await openRegistryDoor(url, frontDoor);
   try {
-    await pushImage(image, { registry: door.address, ...pusherOf({ username, password }) }, progress);
+    await pushImage(image, { registry: door.address, ...registryPushLogin({ username, password }) }, progress);
   } finally {
     door.close();
   }

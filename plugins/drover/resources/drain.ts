@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Dial } from "@drover/lib/http/ask";
+import type { Dial } from "@drover/lib/http/tunnel";
 import { shutDownAgent } from "../../../operations/drain/agent-service";
 import { type DrainArgs, drain } from "../../../operations/drain/drain";
 import { assertNotLastActiveSlave } from "../../../operations/drain/last-slave";

@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { LeaderProxy } from "@drover/lib/framework/leader-proxy";
 import { type Leadership, leadershipSettled } from "@drover/lib/framework/leadership";
-import { isAuthentic, refuse } from "@drover/lib/http/basic-auth";
+import { isAuthenticated, sendUnauthorized } from "@drover/lib/http/basic-auth";
 import { HttpError, json, text } from "@drover/lib/http/reply";
 import { originForm, Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
@@ -47,7 +47,7 @@ export function apiListener(options: ApiOptions): RequestListener {
     response.setHeader("Access-Control-Allow-Origin", "*");
     request.url = withoutTrailingSlash(originForm(request.url));
     const isPing = request.url === "/ping";
-    if (!isPing && !isAuthentic(request, settings.http_credentials)) refuse(response, realm);
+    if (!isPing && !isAuthenticated(request, settings.http_credentials)) sendUnauthorized(response, realm);
     else void answer(request, response);
   };
 }
@@ -70,7 +70,7 @@ function leaderRouter({ settings, address, leadership, log }: ApiOptions): Route
   };
   const router = new Router({
     onError: errorReply,
-    onFault: (error, { method, path }) =>
+    onUnexpectedError: (error, { method, path }) =>
       log.error({ error: (error as Error).message, method, path }, "request failed"),
   });
   const jobs = {

@@ -1,5 +1,5 @@
 import type { Logger } from "@drover/lib/log";
-import { isEndedByDrain, isTerminal, type TaskStatus } from "@drover/lib/mesos/types";
+import { isKilledByDrain, isTerminal, type TaskStatus } from "@drover/lib/mesos/types";
 import { blockVolumesOf, volumesHeldBy } from "../model/block-volumes";
 import type { ActiveRun, JobRecord } from "../model/run";
 import { parseTaskId } from "../model/task-id";
@@ -136,7 +136,7 @@ function isKilled(run: ActiveRun): boolean {
 /** Only the agent's own update names the drain; an answer to a reconciliation may come before or after it. */
 function withKillNoted(run: ActiveRun, status: TaskStatus): ActiveRun {
   if (status.state !== "TASK_KILLING" && status.state !== "TASK_KILLED") return run;
-  const killedBy = isEndedByDrain(status) ? "drain" : (run.killedBy ?? "other");
+  const killedBy = isKilledByDrain(status) ? "drain" : (run.killedBy ?? "other");
   return killedBy === run.killedBy ? run : { ...run, killedBy };
 }
 

@@ -1,4 +1,4 @@
-import { beyondConfinement, type Wishes } from "@drover/lib/framework/confinement";
+import { confinementViolations, type HostAccess } from "@drover/lib/framework/confinement";
 import { HttpError } from "@drover/lib/http/reply";
 import { nearest } from "@drover/lib/nearest";
 import { requirementFailed } from "./bad-request";
@@ -73,12 +73,12 @@ function read(body: Buffer, defaults: JobDefaults): Common {
   if (job.fetch.length > 0 && job.uris.length > 0) {
     throw new HttpError(400, `Tried to add both uri (deprecated) and fetch parameters on ${job.name}`);
   }
-  const refused = beyondConfinement(job.name, wishesOf(job), defaults.confinement);
+  const refused = confinementViolations(job.name, wishesOf(job), defaults.confinement);
   if (refused.length > 0) throw requirementFailed(refused.join("; "));
   return job;
 }
 
-function wishesOf({ container, environmentVariables, executor, fetch, uris }: Common): Wishes {
+function wishesOf({ container, environmentVariables, executor, fetch, uris }: Common): HostAccess {
   const { volumes = [], networkInfos = [], networkName = "", parameters } = container ?? {};
   return {
     hostPaths: volumes.flatMap(({ hostPath }) => hostPath ?? []),

@@ -1,4 +1,4 @@
-import { type Confinement, isConfined, plainUser } from "@drover/lib/framework/confinement";
+import { type Confinement, isConfined, unprivilegedUser } from "@drover/lib/framework/confinement";
 import { taskVariables } from "@drover/lib/mesos/task-variables";
 import type { CommandInfo, Offer, Resource, TaskInfo } from "@drover/lib/mesos/types";
 import type { Job } from "../model/job";
@@ -21,7 +21,7 @@ export function taskInfo(
 ): TaskInfo {
   const environment = { variables: taskVariables(taskEnvironment(job, run, offer.hostname), secretsKey) };
   const container = job.container ? { container: containerInfo(job.container) } : {};
-  const name = !job.container && isConfined(job.name, confinement) ? plainUser : job.runAsUser;
+  const name = !job.container && isConfined(job.name, confinement) ? unprivilegedUser : job.runAsUser;
   const user = name === "" ? {} : { user: name };
   return {
     name: `ChronosTask:${job.name}`,

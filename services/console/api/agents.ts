@@ -1,5 +1,5 @@
 import { connect } from "node:net";
-import type { Dial } from "@drover/lib/http/ask";
+import type { Dial } from "@drover/lib/http/tunnel";
 import type { Instances } from "../instances";
 import { type Agent, slaveRow } from "../live/slaves-watch";
 import { visitorCredentials } from "../own-credentials";

@@ -6,7 +6,7 @@ import { buildTestImage, docker } from "@drover/lib/test/image";
 import { freePort } from "@drover/lib/test/port";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { HEALTH } from "../../../templates/haproxy/alias";
-import { renderFrontProxy } from "../../../templates/haproxy/front-proxy";
+import { renderIngressProxy } from "../../../templates/haproxy/ingress-proxy";
 import { writeTestCertificate } from "../../../templates/haproxy/test/certificate";
 
 export const owner = { username: "admin", password: "s3cret" };
@@ -27,14 +27,14 @@ export async function startFrontProxy(
   const file = (name: string) => join(directory, name);
   mkdirSync(file("current"));
   const paths = { socketDir: "/run/haproxy", routesDir: directory };
-  const config = renderFrontProxy({
+  const config = renderIngressProxy({
     ...{ domain, httpPort, httpsPort, publicHttpsPort: httpsPort, ...paths },
     access: accessSecrets(owner),
     aliases: [
       { name: "mesos", check: HEALTH, servers: [{ name: "ops100", address: "127.0.0.1", port: masterPort }] },
       {
         name: "console",
-        isStart: true,
+        isDefault: true,
         check: HEALTH,
         servers: [{ name: "ops100", address: "127.0.0.1", port: consolePort }],
       },

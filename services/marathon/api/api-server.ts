@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type Leadership, leadershipSettled } from "@drover/lib/framework/leadership";
-import { isAuthentic, refuse } from "@drover/lib/http/basic-auth";
+import { isAuthenticated, sendUnauthorized } from "@drover/lib/http/basic-auth";
 import { type HttpError, json, type Reply, text } from "@drover/lib/http/reply";
 import { originForm, Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
@@ -55,7 +55,7 @@ export function apiListener(options: ApiOptions): RequestListener {
     request.url = withoutTrailingSlash(originForm(request.url));
     const [path = "/"] = request.url.split("?");
     const isOwn = /^\/(ping|help|logging|config)$|^\/metrics(\/|$)/.test(path);
-    if (!isAllowed(request, path, settings)) refuse(response, settings.http_realm);
+    if (!isAllowed(request, path, settings)) sendUnauthorized(response, settings.http_realm);
     else if (isOwn) void own.handle(request, response);
     else void answer(request, response);
   };
@@ -63,9 +63,9 @@ export function apiListener(options: ApiOptions): RequestListener {
 
 /** Slaves read apps for their proxies' routes, and say that they leave; they start nothing. */
 function isAllowed(request: IncomingMessage, path: string, settings: Settings): boolean {
-  if (path === "/ping" || isAuthentic(request, settings.http_credentials)) return true;
+  if (path === "/ping" || isAuthenticated(request, settings.http_credentials)) return true;
   const isForSlaves = request.method === "GET" || /^\/v2\/leaving-agents\/[\w-]+$/.test(path);
-  return isForSlaves && isAuthentic(request, settings.http_slave_credentials ?? []);
+  return isForSlaves && isAuthenticated(request, settings.http_slave_credentials ?? []);
 }
 
 /** What every instance answers itself. */
@@ -112,7 +112,7 @@ function errorsWith(log: Logger) {
       log.error({ error: error.message }, "request failed");
       return new ApiError(503, `a change that was asked for may have been made or not: ${error.message}`);
     },
-    onFault: (error: unknown, { method, path }: { method: string; path: string }) => {
+    onUnexpectedError: (error: unknown, { method, path }: { method: string; path: string }) => {
       log.error({ error: (error as Error).message, stack: (error as Error).stack, method, path }, "request failed");
     },
   };

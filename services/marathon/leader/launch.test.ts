@@ -8,7 +8,7 @@ import { emptyRoot } from "@drover/lib/marathon/model/root";
 import type { RunSpec, Unversioned } from "@drover/lib/marathon/model/run-spec";
 import { rules } from "@drover/lib/marathon/test/sample-app";
 import type { Offer } from "@drover/lib/mesos/types";
-import { nearly } from "@drover/lib/test/schema-arbitrary";
+import { almostValid } from "@drover/lib/test/schema-arbitrary";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { prepareChange } from "./change-preparation";
@@ -46,10 +46,14 @@ function accepted(read: () => Unversioned): RunSpec | undefined {
 test.each<[string, fc.Arbitrary<unknown>, (body: object) => Unversioned]>([
   [
     "app",
-    nearly(appSchema),
+    almostValid(appSchema),
     (body) => completeApp("/a", readNewApp({ cmd: "x", ...body, id: "/a" }, "/", rules).app, rules),
   ],
-  ["pod", nearly(podSchema), (body) => readPod({ containers: [container], ...body, id: "/a" }, rules, root.groups)],
+  [
+    "pod",
+    almostValid(podSchema),
+    (body) => readPod({ containers: [container], ...body, id: "/a" }, rules, root.groups),
+  ],
 ])(
   "whatever %s is taken can be tried on an offer",
   (_, bodies, read) => {

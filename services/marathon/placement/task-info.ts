@@ -1,4 +1,4 @@
-import { type Confinement, isConfined, plainUser } from "@drover/lib/framework/confinement";
+import { type Confinement, isConfined, unprivilegedUser } from "@drover/lib/framework/confinement";
 import { mesosName } from "@drover/lib/marathon/model/path-id";
 import { appPorts, listeningPort } from "@drover/lib/marathon/model/ports";
 import type { AppDefinition } from "@drover/lib/marathon/types";
@@ -42,7 +42,7 @@ export function taskInfo(placement: Placement, settings: TaskInfoSettings): Task
   const labels = Object.entries(app.labels).map(([key, value]) => ({ key, value }));
   const limits = launchLimits(app.resourceLimits);
   const grace = app.taskKillGracePeriodSeconds;
-  const user = container?.type !== "DOCKER" && isConfined(app.id, settings.confinement) ? plainUser : app.user;
+  const user = container?.type !== "DOCKER" && isConfined(app.id, settings.confinement) ? unprivilegedUser : app.user;
   return {
     name: mesosName(app.id),
     task_id: { value: taskId },

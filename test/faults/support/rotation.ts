@@ -1,4 +1,4 @@
-import { type Login, pusherOf } from "@drover/lib/access";
+import { type Login, registryPushLogin } from "@drover/lib/access";
 import { expect } from "vitest";
 import { sshTarget } from "../../../cli/cluster/ssh-targets";
 import { type Outputs, outputs } from "../../../cli/pulumi/stack";
@@ -33,7 +33,7 @@ async function answersTo({ credentials, ssh }: Outputs, now: Outputs) {
   return {
     ssh: [...new Set(await Promise.all(logins))],
     door: await status("marathon", "/v2/info", credentials),
-    registry: await status("docker", "/v2/", pusherOf(credentials)),
+    registry: await status("docker", "/v2/", registryPushLogin(credentials)),
   };
 }
 

@@ -1,5 +1,5 @@
-import { accessSecrets, pusherOf } from "@drover/lib/access";
-import { type Credentials, pairOf } from "@drover/lib/credentials";
+import { accessSecrets, registryPushLogin } from "@drover/lib/access";
+import { type Credentials, formatCredentials } from "@drover/lib/credentials";
 import * as ports from "@drover/lib/ports";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
 import { coreTargets } from "../../../cli/cluster/ssh-targets";
@@ -34,7 +34,7 @@ export async function presentLogins(): Promise<Logins> {
 
 /** The status that a core machine is answered with. */
 export async function statusOf(url: string, login?: Credentials, method = "GET"): Promise<number> {
-  const user = login ? `user = ${pairOf(login)}` : "";
+  const user = login ? `user = ${formatCredentials(login)}` : "";
   return Number(
     await on("ops100", `curl -s -m 30 -o /dev/null -w '%{http_code}' -X ${method} -K - '${url}' <<< '${user}'`),
   );
@@ -99,10 +99,10 @@ export async function secretsOf(logins: Logins): Promise<string[]> {
   const { credentials } = await outputs(stack);
   return [
     ...(await secretsOfState()),
-    ...[credentials, credentials.viewer, pusherOf(credentials)].map(({ password }) => password),
+    ...[credentials, credentials.viewer, registryPushLogin(credentials)].map(({ password }) => password),
     accessSecrets(credentials).sessionKey,
     logins.seedInUse.secret,
-    ...roles.flatMap((login) => [login.password, btoa(pairOf(login))]),
+    ...roles.flatMap((login) => [login.password, btoa(formatCredentials(login))]),
     ...["marathon", "chronos"].map((name) => logins.framework(name).secret),
     ...circles.map(({ key }) => key.split("\n")[2] ?? ""),
   ];

@@ -1,5 +1,5 @@
 import { maxSizeGb } from "@drover/lib/azure-disk";
-import { clusterMark, fileSystems, formattedMark, fsMark, volumeMarks } from "@drover/lib/block-volume";
+import { clusterTag, fileSystems, formattedTag, fsTag, volumeTags } from "@drover/lib/block-volume";
 import * as z from "zod";
 import { BadRequest } from "../../bad-request";
 import { KeyedQueue } from "../../keyed-queue";
@@ -96,8 +96,8 @@ export class AzureDiskBackend implements Backend {
   async find(name: string): Promise<CloudVolume | undefined> {
     const disk = await this.read(name);
     if (!disk) return undefined;
-    if (disk.tags[clusterMark] !== this.args.cluster) {
-      const detail = `this disk is not this cluster's; give it the tag ${clusterMark}=${this.args.cluster} to hand it over`;
+    if (disk.tags[clusterTag] !== this.args.cluster) {
+      const detail = `this disk is not this cluster's; give it the tag ${clusterTag}=${this.args.cluster} to hand it over`;
       throw this.args.http.error(name, "find", detail);
     }
     return shown(disk);
@@ -126,7 +126,7 @@ export class AzureDiskBackend implements Backend {
         location: machine.location,
         zones,
         sku: { name: sku },
-        tags: volumeMarks(cluster, fs),
+        tags: volumeTags(cluster, fs),
         properties: { creationData, diskSizeGB: sizeGb },
       },
     });
@@ -170,7 +170,7 @@ export class AzureDiskBackend implements Backend {
   async recordFormat({ name }: CloudVolume, formatted: FormatRecord): Promise<void> {
     const disk = await this.read(name);
     if (!disk) throw this.args.http.error(name, "record format", "the disk no longer exists");
-    const body = { tags: { ...disk.tags, [formattedMark]: formatted } };
+    const body = { tags: { ...disk.tags, [formattedTag]: formatted } };
     await this.args.management.change(`${this.disks()}/${name}?${diskApi}`, { volume: name, method: "PATCH", body });
   }
 
@@ -206,7 +206,7 @@ export class AzureDiskBackend implements Backend {
       method: "PUT",
       body: {
         location: machine.location,
-        tags: { [clusterMark]: cluster },
+        tags: { [clusterTag]: cluster },
         properties: { creationData: { createOption: "Copy", sourceResourceId: id }, incremental: true },
       },
     });
@@ -235,7 +235,7 @@ export class AzureDiskBackend implements Backend {
       found.push(...z.array(shape).parse(value));
       path = nextLink;
     }
-    return found.filter(({ tags }) => tags[clusterMark] === this.args.cluster);
+    return found.filter(({ tags }) => tags[clusterTag] === this.args.cluster);
   }
 
   /** The id of a snapshot of this cluster's. @throws CloudError when it is not there, or another's */
@@ -243,7 +243,7 @@ export class AzureDiskBackend implements Backend {
     const id = this.snapshotId(snapshot);
     const call = { volume, method: "GET" as const, accept: [404] };
     const { status, body } = await this.args.management.call(`${id}?${diskApi}`, call);
-    const isOurs = status !== 404 && marked.parse(body).tags[clusterMark] === this.args.cluster;
+    const isOurs = status !== 404 && marked.parse(body).tags[clusterTag] === this.args.cluster;
     if (!isOurs) throw this.args.http.error(volume, "find snapshot", `this cluster has no snapshot ${snapshot}`);
     return id;
   }
@@ -330,13 +330,13 @@ function isSame(one: string | null | undefined, other: string | undefined): bool
 }
 
 function shown({ id, name, managedBy, sku, tags, properties }: Disk): CloudVolume {
-  const fs = fileSystems.find((known) => known === tags[fsMark]) ?? "ext4";
+  const fs = fileSystems.find((known) => known === tags[fsTag]) ?? "ext4";
   return {
     id,
     name: name.toLowerCase(),
     sizeGb: properties.diskSizeGB,
     fs,
-    formatted: parseFormatRecord(tags[formattedMark], fs),
+    formatted: parseFormatRecord(tags[formattedTag], fs),
     type: sku?.name,
     encrypted: true,
     createdAt: properties.timeCreated,

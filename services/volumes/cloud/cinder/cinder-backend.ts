@@ -1,4 +1,4 @@
-import { clusterMark, fileSystems, formattedMark, fsMark, volumeMarks } from "@drover/lib/block-volume";
+import { clusterTag, fileSystems, formattedTag, fsTag, volumeTags } from "@drover/lib/block-volume";
 import * as z from "zod";
 import {
   type Backend,
@@ -85,7 +85,7 @@ export class CinderBackend implements Backend {
           size: spec.sizeGb,
           // A snapshot's copy has the type of its volume: Cinder may refuse another.
           volume_type: spec.type ?? (spec.snapshot ? undefined : this.args.defaultType),
-          metadata: volumeMarks(this.args.cluster, spec.fs),
+          metadata: volumeTags(this.args.cluster, spec.fs),
           snapshot_id: spec.snapshot && (await this.snapshotId(name, spec.snapshot)),
         },
       },
@@ -135,7 +135,7 @@ export class CinderBackend implements Backend {
 
   /** Updates the volume itself, since the credential's access rules exclude `/metadata`. That replaces all keys. */
   async recordFormat({ name, id }: CloudVolume, formatted: FormatRecord): Promise<void> {
-    const metadata = { ...(await this.get(name, id)).metadata, [formattedMark]: formatted };
+    const metadata = { ...(await this.get(name, id)).metadata, [formattedTag]: formatted };
     await this.volume(name, "PUT", `/volumes/${id}`, { body: { volume: { metadata } } });
   }
 
@@ -183,7 +183,7 @@ export class CinderBackend implements Backend {
   async snapshot({ name, id }: CloudVolume, snapshot: string): Promise<void> {
     if (await this.findSnapshot(name, snapshot))
       throw this.fail(name, "snapshot", `there is a snapshot ${snapshot} already`);
-    const metadata = { [clusterMark]: this.args.cluster };
+    const metadata = { [clusterTag]: this.args.cluster };
     await this.volume(name, "POST", "/snapshots", {
       body: { snapshot: { volume_id: id, name: snapshot, force: true, metadata } },
     });
@@ -239,7 +239,7 @@ export class CinderBackend implements Backend {
       found.push(...z.array(shape).parse(body[kind]));
       path = links.parse(body[`${kind}_links`]).find(({ rel }) => rel === "next")?.href;
     }
-    return found.filter(({ metadata }) => metadata[clusterMark] === this.args.cluster);
+    return found.filter(({ metadata }) => metadata[clusterTag] === this.args.cluster);
   }
 
   private async get(name: string, id: string): Promise<Shape> {
@@ -297,13 +297,13 @@ function utc(time: string | null | undefined): string | undefined {
 }
 
 function shown({ id, name, size, volume_type, encrypted, created_at, metadata, attachments }: Shape): CloudVolume {
-  const fs = fileSystems.find((known) => known === metadata[fsMark]) ?? "ext4";
+  const fs = fileSystems.find((known) => known === metadata[fsTag]) ?? "ext4";
   return {
     id,
     name: name ?? "",
     sizeGb: size,
     fs,
-    formatted: parseFormatRecord(metadata[formattedMark], fs),
+    formatted: parseFormatRecord(metadata[formattedTag], fs),
     type: volume_type ?? undefined,
     encrypted,
     createdAt: utc(created_at),
