@@ -1,11 +1,11 @@
-# Chronos, started like upstream's image.
+# Chronos, with the interface of upstream's image.
 #
 # Run contract
-#   command  upstream's flags as arguments (--zk_hosts … --master …), or as variables CHRONOS_<FLAG>
-#            /chronos/bin/start.sh starts it from a shell, as upstream's does
-#   ports    PORT0: HTTP, over --http_port; PORT1 (the port of Mesos' library) is not used; host network
+#   command  upstream's flags as arguments (--zk_hosts … --master …), or as CHRONOS_<FLAG> variables
+#            /chronos/bin/start.sh starts it from a shell, as in upstream's image
+#   ports    PORT0: HTTP, overrides --http_port; PORT1 (libmesos) is unused; host network
 #   user     any
-#   health   GET /ping: 200 where the leader answers, by this instance or through it
+#   health   GET /ping: 200 if this instance is the leader or can proxy to it
 FROM debian:bookworm-slim
 COPY node /usr/local/bin/node
 COPY start.sh /chronos/bin/start.sh

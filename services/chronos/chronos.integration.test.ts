@@ -9,13 +9,13 @@ import { ChronosApi } from "./test/chronos-api";
 import type { ChronosProcess } from "./test/chronos-process";
 import { containerLabel, TestCluster } from "./test/test-cluster";
 
-const secretsKey = "a key of tests";
+const secretsKey = "test key";
 let cluster: TestCluster;
 let chronos: ChronosProcess;
 beforeAll(async () => {
   cluster = await TestCluster.start();
   chronos = await cluster.chronos("/alone", { secrets_key: secretsKey });
-  await chronos.answers();
+  await chronos.waitUntilReady();
 }, 180_000);
 afterAll(() => cluster?.mesos.remove(), 60_000);
 afterEach(({ task }) => {
@@ -38,17 +38,17 @@ test("a job with an image runs in a container", async () => {
   expect(readFileSync(join(cluster.mesos.directory, "in-docker"), "utf8")).toBe("in-docker\n");
 });
 
-test("a failed run is tried again with the next attempt, as often as it may; the history tells of all", async () => {
+test("a failed run is retried up to its limit, and the history lists every attempt", async () => {
   const command = 'test "$CHRONOS_JOB_RUN_ATTEMPT" = 2';
   await chronos.call("POST", "iso8601", { name: "third", command, schedule: "R1//PT1H", retries: 2, ...small });
   const job = await chronos.succeeded("third", 1, 60_000);
   expect(job).toMatchObject({ errorCount: 0, lastError: "" });
   const { taskStatHistory } = (await chronos.get("job/stat/third")).body;
-  const told = taskStatHistory.map(({ taskId, status }: { taskId: string; status: string }) => [
+  const attempts = taskStatHistory.map(({ taskId, status }: { taskId: string; status: string }) => [
     taskId.split(":")[2],
     status,
   ]);
-  expect(told).toEqual([
+  expect(attempts).toEqual([
     ["2", "Success"],
     ["1", "Fail"],
     ["0", "Fail"],
@@ -56,30 +56,30 @@ test("a failed run is tried again with the next attempt, as often as it may; the
   expect(taskStatHistory[0]).toMatchObject({ jobName: "third", duration: expect.stringMatching(/^\d+s$/) });
 }, 60_000);
 
-test("a sealed variable is opened for the job's task; one of another key is refused", async () => {
-  const witness = join(cluster.mesos.directory, "sealed");
-  const job = { name: "sealed", command: `echo $TOKEN > ${witness}`, schedule: "R1//PT1H", ...small };
+test("a sealed variable is decrypted for the task, and one sealed with another key is rejected", async () => {
+  const outputFile = join(cluster.mesos.directory, "sealed");
+  const job = { name: "sealed", command: `echo $TOKEN > ${outputFile}`, schedule: "R1//PT1H", ...small };
   const withToken = (value: string) => ({ ...job, environmentVariables: [{ name: "TOKEN", value }] });
   const foreign = await chronos.call("POST", "iso8601", withToken(seal("another key", "value")));
   expect([foreign.status, foreign.body.message]).toEqual([400, expect.stringContaining("TOKEN")]);
   expect((await chronos.call("POST", "iso8601", withToken(seal(secretsKey, "value")))).status).toBe(204);
   await chronos.succeeded("sealed", 1, 60_000);
-  expect(readFileSync(witness, "utf8")).toBe("value\n");
+  expect(readFileSync(outputFile, "utf8")).toBe("value\n");
 }, 60_000);
 
-test("constraints say where a job runs", async () => {
-  const witness = join(cluster.mesos.directory, "where");
-  const job = { name: "where", command: `echo $HOST > ${witness}`, schedule: "R1//PT1H", ...small };
+test("constraints select the agent", async () => {
+  const outputFile = join(cluster.mesos.directory, "where");
+  const job = { name: "where", command: `echo $HOST > ${outputFile}`, schedule: "R1//PT1H", ...small };
   await chronos.call("POST", "iso8601", { ...job, constraints: [["rack", "LIKE", "r2"]] });
   await chronos.succeeded("where", 1, 60_000);
-  expect(readFileSync(witness, "utf8")).toBe("127.0.0.2\n");
+  expect(readFileSync(outputFile, "utf8")).toBe("127.0.0.2\n");
 }, 60_000);
 
-test("an async job of 2.x has succeeded when its task says so", async () => {
+test("an async job of 2.x succeeds when its task reports success", async () => {
   const job = { name: "async", command: "true", async: true, schedule: "R1//PT1H", ...small };
   await chronos.call("PUT", "/scheduler/iso8601", job);
   await waitFor(
-    "its task's end",
+    "the task to exit",
     async () => chronos.process.output.includes(':0:async:","state":"TASK_FINISHED"'),
     60_000,
   );
@@ -93,9 +93,13 @@ test("an async job of 2.x has succeeded when its task says so", async () => {
 test("a job that is deleted while it runs leaves no task behind", async () => {
   const job = { name: "gone", command: "exec sleep 1234", schedule: "R1//PT1H", ...small };
   await chronos.call("POST", "iso8601", job);
-  await waitFor("its start", async () => (await chronos.state("gone")) === "1 running", 60_000);
+  await waitFor("the task to start", async () => (await chronos.state("gone")) === "1 running", 60_000);
   expect((await chronos.call("DELETE", "job/gone")).status).toBe(204);
-  await waitFor("the end of its task", () => chronos.process.output.includes(':gone:","state":"TASK_KILLED"'), 60_000);
+  await waitFor(
+    "the task to be killed",
+    () => chronos.process.output.includes(':gone:","state":"TASK_KILLED"'),
+    60_000,
+  );
 });
 
 test("a recreated job starts only after the container of the deleted one has left their volume", async () => {
@@ -130,7 +134,7 @@ test("a drained run that exits 0 during a leader failover is retried, and starts
     return (await callJson("POST", `${cluster.mesos.masterUrl}/api/v1`, body)).status;
   };
   const first = await cluster.chronos("/drain");
-  await first.answers(60_000);
+  await first.waitUntilReady(60_000);
   const onTerm = `until [ -e ${file("exit")} ]; do sleep 0.05; done; exit 0`;
   const firstAttempt = `trap '${onTerm}' TERM; touch ${file("up")}; sleep 1000 & wait`;
   const command = `if [ $CHRONOS_JOB_RUN_ATTEMPT = 0 ]; then ${firstAttempt}; else echo retry >> ${file("runs")}; fi`;
@@ -139,7 +143,7 @@ test("a drained run that exits 0 during a leader failover is retried, and starts
   await first.call("POST", "iso8601", { name: "parent", schedule: "R1//PT1H", command, ...small });
   await waitFor("the first attempt", () => existsSync(file("up")), 60_000);
   const history = async (api: ChronosApi) => (await api.get("job/stat/parent")).body.taskStatHistory;
-  const { slaveId } = await waitFor("its status", async () => (await history(first))[0], 60_000);
+  const { slaveId } = await waitFor("the task's status", async () => (await history(first))[0], 60_000);
 
   await first.process.end("SIGTERM");
   expect(await operator("DRAIN_AGENT", slaveId)).toBe(200);
@@ -152,27 +156,27 @@ test("a drained run that exits 0 during a leader failover is retried, and starts
   expect(await history(second)).toMatchObject([{ status: "Success" }, { status: "Fail" }]);
 }, 240_000);
 
-test("data in a newer format is refused by name and left unchanged", async () => {
+test("data in a newer format is rejected by name and left unchanged", async () => {
   const client = await cluster.mesos.zookeeper.client({ sessionTimeoutMs: 60_000 });
   onTestFinished(() => client.close());
   expect((await client.get("/alone/state")).data.toString()).toBe('{"formatVersion":1}');
   await client.mkdirp("/newer/state");
   await client.set("/newer/state", Buffer.from('{"formatVersion":2}'));
   const older = await cluster.chronos("/newer");
-  const refusal = "cannot read Chronos's data in ZooKeeper at /newer/state: it has format version 2";
-  await waitFor("the refusal", () => older.process.output.includes(refusal), 60_000);
+  const rejection = "cannot read Chronos's data in ZooKeeper at /newer/state: it has format version 2";
+  await waitFor("the rejection", () => older.process.output.includes(rejection), 60_000);
   expect([await client.children("/newer"), await client.children("/newer/state")]).toEqual([["state"], []]);
   await older.process.end("SIGKILL");
 }, 90_000);
 
-test("disabled after failures, and closed without the password", async () => {
+test("requests need the password, and a job is disabled after its failure limit", async () => {
   const strict = await cluster.chronos("/strict", { disable_after_failures: "1", http_credentials: "user:secret" });
   await waitFor("Chronos", async () => (await strict.get("/ping")).status === 200, 60_000);
-  const refused = await strict.get("jobs");
-  expect([refused.status, refused.headers.get("www-authenticate")]).toEqual([401, 'Basic realm="Mesosphere"']);
+  const rejected = await strict.get("jobs");
+  expect([rejected.status, rejected.headers.get("www-authenticate")]).toEqual([401, 'Basic realm="Mesosphere"']);
   const user = new ChronosApi(strict.url, `Basic ${Buffer.from("user:secret").toString("base64")}`);
   const job = { name: "bad", command: "false", retries: 0, schedule: "R//PT1S", ...small };
   expect((await user.call("POST", "iso8601", job)).status).toBe(204);
-  await waitFor("the end of it", async () => (await user.job("bad")).disabled === true, 60_000);
+  await waitFor("the job to be disabled", async () => (await user.job("bad")).disabled === true, 60_000);
   expect(await user.job("bad")).toMatchObject({ errorCount: 1, errorsSinceLastSuccess: 1 });
 });

@@ -8,14 +8,13 @@ import type { Settings } from "./settings";
 
 export interface Chronos {
   port: number;
-  /** Leaves the election, so that another leads at once, and stops. Tasks run on. */
+  /** Leaves the election, so that another instance leads at once. Tasks keep running. */
   close(): Promise<void>;
 }
 
 /**
- * Starts one instance: serves HTTP, takes part in the election and leads when elected. Nothing has to be there yet:
- * ZooKeeper and Mesos are waited for.
- * @throws Error when the port is taken
+ * Starts an instance, which serves HTTP and joins the leader election. It waits for ZooKeeper and Mesos to be available.
+ * @throws Error if the port is in use
  */
 export async function startChronos(settings: Settings, log: Logger): Promise<Chronos> {
   const leadership: Leadership<Leader> = {};
@@ -27,7 +26,7 @@ export async function startChronos(settings: Settings, log: Logger): Promise<Chr
   return {
     port: http.port,
     close: async () => {
-      // What is under way is answered by one who still leads.
+      // Finish in-flight requests while this instance still leads.
       await http.close();
       await candidate.close();
     },

@@ -9,7 +9,7 @@ async function main(): Promise<void> {
   log.info({ port: chronos.port }, "serving");
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.once(signal, () => {
-      log.info({ signal }, "leaving");
+      log.info({ signal }, "shutting down");
       void chronos.close().finally(() => process.exit(0));
     });
   }

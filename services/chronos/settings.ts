@@ -19,7 +19,7 @@ import { parseZookeeperUrl } from "@drover/lib/zookeeper/url";
 const prefix = "CHRONOS_";
 const week = 7 * 24 * 3600;
 
-/** Flags of upstream that must not go unheeded: somebody relies on what they do, and it is not done here. */
+/** Upstream flags that Drover does not implement. They are rejected, because ignoring them would be unsafe. */
 const unsupported = [
   "mail_server",
   "mail_user",
@@ -40,12 +40,12 @@ const unsupported = [
 ];
 
 /**
- * Flags that change nothing here: `task_epsilon` does nothing in 3.x, `cluster_name` goes to Cassandra only, and runs
- * that wait always ask for offers.
+ * Accepted without effect: `task_epsilon` does nothing in 3.x, `cluster_name` is only for Cassandra, and queued runs
+ * always revive offers.
  */
 const ignored = ["task_epsilon", "cluster_name", "revive_offers_for_new_jobs"];
 
-/** Upstream's flags that mean something here, with upstream's defaults; only `secrets_key` is not upstream's. */
+/** The supported upstream flags with upstream's defaults. Drover adds `secrets_key`. */
 const table = {
   master: requiredFlag((text) => text),
   zk_hosts: { parse: parseHosts, initial: "localhost:2181" },
@@ -81,25 +81,24 @@ const table = {
 export type Settings = FlagValues<typeof table>;
 
 /**
- * Reads the settings: from arguments (`--zk_hosts h:2181`), as upstream's image gets them, or from variables
- * (`CHRONOS_ZK_HOSTS`), as other images do. `PORT0` is the HTTP port, as in upstream's image; Mesos' library wants
- * `PORT1`, here nothing does.
- * @throws FlagError for values that cannot be read, Error for what is unknown, contradicts itself or is not done here
+ * Reads flags from arguments (`--zk_hosts h:2181`), as upstream's image does, or from variables (`CHRONOS_ZK_HOSTS`), as
+ * other images do. `PORT0` is the HTTP port, as upstream has it; `PORT1`, for libmesos, is unused.
+ * @throws FlagError for invalid values, Error for unknown, conflicting or unsupported flags
  */
 export function readSettings(args: readonly string[], environment: Record<string, string | undefined>): Settings {
   const given: Record<string, string | undefined> = {};
   for (const [name, value] of [...fromEnvironment(environment), ...fromArguments(args)])
     given[variableOf(name)] = value;
-  const refused = unsupported.filter((name) => given[variableOf(name)] !== undefined);
-  if (refused.length > 0) throw new Error(`${refused.join(", ")}: not supported by this Chronos, remove it`);
+  const rejected = unsupported.filter((name) => given[variableOf(name)] !== undefined);
+  if (rejected.length > 0) throw new Error(`${rejected.join(", ")}: not supported by this Chronos, remove it`);
   if (environment.PORT0 !== undefined) given[variableOf("http_port")] = environment.PORT0;
   const { values } = parseFlags(table, given, { prefix, others: ignored.map(variableOf) });
   return values;
 }
 
 /**
- * Principal and secret for the master; undefined when authentication is off.
- * @throws Error when only one of them is given
+ * The credentials for the Mesos master; undefined when authentication is off.
+ * @throws Error if the secret file is set without a principal
  */
 export function mesosCredentials(settings: Settings): { principal: string; secret: string } | undefined {
   const { mesos_authentication_principal: principal, mesos_authentication_secret_file: file } = settings;
@@ -119,13 +118,13 @@ function fromEnvironment(environment: Record<string, string | undefined>): [name
   );
 }
 
-/** `--name value`, `--name=value`; a switch stands alone, off as `--no_name`. */
+/** Parses `--name value`, `--name=value` and bare switches. */
 function fromArguments(args: readonly string[]): [name: string, value: string][] {
   const found: [string, string][] = [];
   const rest = [...args];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const [, name, inline] = /^--([a-z][a-z0-9_-]*)(?:=(.*))?$/s.exec(word) ?? [];
-    if (name === undefined) throw new Error(`'${word}' is not understood: write --flag value`);
+    if (name === undefined) throw new Error(`unexpected argument '${word}': use --flag value`);
     const flag = name.replaceAll("-", "_");
     const isSwitch = inline === undefined && (rest[0] === undefined || rest[0].startsWith("--"));
     found.push([flag, inline ?? (isSwitch ? "true" : (rest.shift() ?? ""))]);
@@ -137,20 +136,20 @@ function variableOf(name: string): string {
   return prefix + name.toUpperCase();
 }
 
-/** `h:p,h:p`, or a ZooKeeper URL whose path does not count. */
+/** Parses `host:port,host:port`, or a ZooKeeper URL whose path is ignored. */
 function parseHosts(text: string): string[] {
-  if (/@/.test(text)) throw new Error("must not hold a password: give it as zk_auth");
+  if (/@/.test(text)) throw new Error("must not contain a password: set zk_auth instead");
   return parseZookeeperUrl(text.startsWith("zk://") ? text : `zk://${text}`).servers;
 }
 
 function parsePath(text: string): string {
-  if (!/^(\/[\w.-]+)+$/.test(text)) throw new Error(`'${text}' is no path: write /chronos/state`);
+  if (!/^(\/[\w.-]+)+$/.test(text)) throw new Error(`'${text}' is not a valid path: use one such as /chronos/state`);
   return text;
 }
 
 function parseAmount(text: string): number {
   const amount = Number(text);
   if (text.trim() === "" || !(amount > 0) || !Number.isFinite(amount))
-    throw new Error(`'${text}' is not a number above 0`);
+    throw new Error(`'${text}' is not a number greater than 0`);
   return amount;
 }

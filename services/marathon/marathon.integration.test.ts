@@ -37,36 +37,36 @@ interface TaskJson {
 
 const idsOf = (tasks: TaskJson[]) => tasks.map(({ id }) => id).sort();
 
-describe("one Marathon", () => {
+describe("a single Marathon", () => {
   let marathon: MarathonProcess;
   beforeAll(async () => {
     marathon = await cluster.marathon("/marathon", {
       MARATHON_ENABLE_FEATURES: "external_volumes,task_killing,secrets",
-      MARATHON_SECRETS_KEY: "a key of tests",
+      MARATHON_SECRETS_KEY: "test key",
     });
-    await marathon.leads();
+    await marathon.waitUntilLeader();
   }, 30_000);
 
-  /** Creates an app and waits until it runs as wanted. */
+  /** Creates an app and waits for its deployment. */
   async function run(app: { id: string; [field: string]: unknown }): Promise<TaskJson[]> {
     const { status, body } = await marathon.call("PUT", `/v2/apps${app.id}`, app);
     expect([200, 201], JSON.stringify(body)).toContain(status);
-    await marathon.settled();
+    await marathon.waitForDeployments();
     return marathon.running(app.id);
   }
 
   async function remove(id: string): Promise<void> {
     expect((await marathon.call("DELETE", `/v2/apps${id}`)).status).toBe(200);
-    await marathon.settled();
+    await marathon.waitForDeployments();
   }
 
-  test("an app is launched, found healthy, and a task that dies is replaced", async () => {
+  test("an app becomes healthy, and a killed task is replaced", async () => {
     const app = { id: "/web", cmd: webServer, ...small, instances: 2, healthChecks: [httpCheck] };
     const created = await marathon.call("POST", "/v2/apps", app);
     expect(created.status).toBe(201);
     expect(created.headers.get("location")).toBe("/v2/apps/web");
     expect(created.body.deployments).toEqual([{ id: created.headers.get("marathon-deployment-id") }]);
-    await marathon.settled();
+    await marathon.waitForDeployments();
     const { body } = await marathon.get("/v2/apps/web");
     expect(body.app).toMatchObject({ tasksRunning: 2, tasksHealthy: 2, tasksUnhealthy: 0, tasksStaged: 0 });
     const [first] = await marathon.running("/web");
@@ -81,7 +81,7 @@ describe("one Marathon", () => {
     expect((await marathon.get("/v2/apps/web")).status).toBe(404);
   });
 
-  test("a pod behind a bridge is found healthy, and answers at its port of the agent", async () => {
+  test("a pod in bridge mode becomes healthy and responds on its host port", async () => {
     const web = {
       name: "web",
       resources: small,
@@ -93,14 +93,14 @@ describe("one Marathon", () => {
     const pod = { id: "/bridged", containers: [web], networks: [{ mode: "container/bridge" }] };
     const created = await marathon.call("POST", "/v2/pods", pod);
     expect(created.status, JSON.stringify(created.body)).toBe(201);
-    await marathon.settled();
+    await marathon.waitForDeployments();
     const [{ containers }] = (await marathon.get("/v2/pods/bridged::status")).body.instances;
     expect((await fetch(`http://127.0.0.1:${containers[0].endpoints[0].allocatedHostPort}`)).status).toBe(200);
     await marathon.call("DELETE", "/v2/pods/bridged");
-    await marathon.settled();
+    await marathon.waitForDeployments();
   });
 
-  test("an image is run also where the container's type is MESOS", async () => {
+  test("a container of type MESOS can run an image", async () => {
     const container = {
       type: "MESOS",
       docker: { image: "debian:bookworm-slim" },
@@ -131,7 +131,7 @@ describe("one Marathon", () => {
     await remove("/ports");
   });
 
-  test("a Docker image behind a bridge, as posted before Marathon 1.5", async () => {
+  test("a Docker app in bridge mode runs from the format before Marathon 1.5", async () => {
     const tasks = await run({
       id: "/demo",
       cmd: serverInImage,
@@ -160,8 +160,8 @@ describe("one Marathon", () => {
     await remove("/demo");
   });
 
-  test("a task that stays unhealthy is killed and replaced; one that fails is started later each time", async () => {
-    const [task] = await run({ id: "/sick", cmd: webServer, ...small, healthChecks: [httpCheck] });
+  test("an unhealthy task is replaced, and a failing task gets launch backoff", async () => {
+    const [task] = await run({ id: "/unhealthy", cmd: webServer, ...small, healthChecks: [httpCheck] });
     const agent = cluster.mesos.agents.find((_, index) => task?.host === `127.0.0.${index + 1}`);
     const sandbox = (
       await agent?.json<{ frameworks: { executors: { id: string; directory: string }[] }[] }>("/state")
@@ -170,10 +170,10 @@ describe("one Marathon", () => {
       .find(({ id }) => id === task?.id)?.directory;
     writeFileSync(`${sandbox}/status`, "500");
     await waitFor("another task", async () => {
-      const ids = idsOf(await marathon.running("/sick"));
+      const ids = idsOf(await marathon.running("/unhealthy"));
       return ids.length === 1 && !ids.includes(task?.id ?? "");
     });
-    await remove("/sick");
+    await remove("/unhealthy");
     await marathon.call("POST", "/v2/apps", { id: "/fails", cmd: "exit 3", ...small, backoffSeconds: 30 });
     await waitFor("the delay", async () => {
       const [first] = (await marathon.get("/v2/queue")).body.queue;
@@ -185,7 +185,7 @@ describe("one Marathon", () => {
     await remove("/fails");
   });
 
-  test("TCP is checked by the leader, a command by the agent, which ends the task when it fails", async () => {
+  test("the leader runs TCP checks; the agent runs command checks and kills on failure", async () => {
     const times = { gracePeriodSeconds: 0, intervalSeconds: 1, maxConsecutiveFailures: 1 };
     await run({
       id: "/tcp",
@@ -195,26 +195,26 @@ describe("one Marathon", () => {
     });
     expect((await marathon.get("/v2/apps/tcp")).body.app.tasksHealthy).toBe(1);
     await remove("/tcp");
-    const sick = join(cluster.mesos.directory, "sick");
-    const check = { protocol: "COMMAND", command: { value: `test ! -e ${sick}` }, delaySeconds: 0, ...times };
+    const unhealthy = join(cluster.mesos.directory, "unhealthy");
+    const check = { protocol: "COMMAND", command: { value: `test ! -e ${unhealthy}` }, delaySeconds: 0, ...times };
     const [task] = await run({ id: "/command", cmd: "sleep 1000", ...small, healthChecks: [check] });
     expect((await marathon.get("/v2/apps/command")).body.app.tasksHealthy).toBe(1);
-    writeFileSync(sick, "");
+    writeFileSync(unhealthy, "");
     const tasks = async (): Promise<TaskJson[]> => (await marathon.get("/v2/apps/command/tasks")).body.tasks;
-    await waitFor("the end of the task", async () => !idsOf(await tasks()).includes(task?.id ?? ""));
-    rmSync(sick);
-    await waitFor("a healthy one", async () => (await marathon.get("/v2/apps/command")).body.app.tasksHealthy === 1);
+    await waitFor("the task to exit", async () => !idsOf(await tasks()).includes(task?.id ?? ""));
+    rmSync(unhealthy);
+    await waitFor("a healthy task", async () => (await marathon.get("/v2/apps/command")).body.app.tasksHealthy === 1);
     await remove("/command");
   });
 
-  test("a secret is known to its task, and to nobody who asks Marathon, Mesos or ZooKeeper", async () => {
+  test("a secret reaches its task, and is not exposed by Marathon, Mesos or ZooKeeper", async () => {
     const value = "known-to-the-task";
     const { source } = (await marathon.call("POST", "/v2/secrets", { value })).body;
     const seen = join(cluster.mesos.directory, "seen");
     const env = { NAMED: { secret: "token" }, SEALED: source };
     const cmd = `echo $NAMED $SEALED > ${seen}; exec sleep 1000`;
     await run({ id: "/secret", cmd, ...small, env, secrets: { token: { source } } });
-    expect(await waitFor("its words", () => existsSync(seen) && readFileSync(seen, "utf8"))).toBe(
+    expect(await waitFor("the task's output", () => existsSync(seen) && readFileSync(seen, "utf8"))).toBe(
       `${value} ${value}\n`,
     );
     const { body } = await marathon.get("/v2/apps/secret");
@@ -228,8 +228,12 @@ describe("one Marathon", () => {
     await client.close();
     const servers = [cluster.mesos.masterUrl, ...cluster.mesos.agents.map(({ url }) => url)];
     const states = await Promise.all(servers.map(async (url) => (await fetch(`${url}/state`)).text()));
-    const told = [state, ...states, JSON.stringify(body), cluster.mesos.logs()].join();
-    expect([told.includes(source), told.includes(value), told.includes(btoa(value))]).toEqual([true, false, false]);
+    const exposed = [state, ...states, JSON.stringify(body), cluster.mesos.logs()].join();
+    expect([exposed.includes(source), exposed.includes(value), exposed.includes(btoa(value))]).toEqual([
+      true,
+      false,
+      false,
+    ]);
     await remove("/secret");
   });
 
@@ -239,7 +243,7 @@ describe("one Marathon", () => {
     const volumes = async () => (await marathon.get("/v2/persistent-volumes")).body.volumes;
     expect(await volumes()).toMatchObject([{ appId: "/shop/db", host: task?.host, status: "in-use" }]);
     await marathon.call("PUT", "/v2/groups/shop", { apps: [] });
-    await marathon.settled();
+    await marathon.waitForDeployments();
     await run({ id: "/shop/web", role: "shop", cmd: "exec sleep 1000", ...small });
     const [kept] = await volumes();
     expect(kept).toMatchObject({ appId: "/shop/db", role: "shop", host: task?.host, status: "unknown" });
@@ -265,7 +269,7 @@ describe("one Marathon", () => {
     await remove("/writer");
   });
 
-  test("readiness gates a deployment, not more", async () => {
+  test("a deployment waits for readiness checks", async () => {
     const readinessChecks = [{ portName: "api", path: "/", intervalSeconds: 1, httpStatusCodesForReady: [204] }];
     const portDefinitions = [{ port: 0, name: "api" }];
     const app = { id: "/ready", cmd: webServer, ...small, portDefinitions, readinessChecks };
@@ -278,7 +282,7 @@ describe("one Marathon", () => {
     await marathon.call("PUT", "/v2/apps/ready?force=true", {
       readinessChecks: [{ ...readinessChecks[0], httpStatusCodesForReady: [200] }],
     });
-    await marathon.settled();
+    await marathon.waitForDeployments();
     await remove("/ready");
   });
 });

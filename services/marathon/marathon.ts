@@ -14,22 +14,22 @@ import { dataFormat, Store } from "./state/store";
 export interface MarathonOptions {
   settings: Settings;
   log: Logger;
-  /** This instance cannot go on (leadership lost, abdicated, state unreadable): end the process with an error. */
+  /** Called after losing leadership, abdicating or failing to read the state. The process must exit with an error. */
   onEnd: (reason: string) => void;
 }
 
 export interface Marathon {
   port: number;
-  /** Leaves the election, so that another leads at once, and stops. Tasks run on. */
+  /** Leaves the election, so that another instance leads at once. Tasks keep running. */
   close(): Promise<void>;
 }
 
-/** Time for the answer to `DELETE /v2/leader` to arrive. */
+/** Time for the response to `DELETE /v2/leader` to be sent. */
 const abdicationMs = 500;
 
 /**
- * Starts one instance: serves HTTP, takes part in the election and leads when elected.
- * @throws Error when ZooKeeper cannot be reached or holds a newer data format, or the port is taken
+ * Starts an instance, which serves HTTP and joins the leader election.
+ * @throws Error if ZooKeeper is unreachable or has a newer data format, or the port is in use
  */
 export async function startMarathon({ settings, log, onEnd }: MarathonOptions): Promise<Marathon> {
   const { servers, path, credentials } = settings.zk;
@@ -40,7 +40,7 @@ export async function startMarathon({ settings, log, onEnd }: MarathonOptions): 
     operationTimeoutMs: settings.zk_timeout,
   });
   const statePath = `${path === "/" ? "" : path}/state`;
-  // An instance that could not lead must not take part in the election.
+  // An instance that cannot read the data must not join the election.
   await assertSupportedFormat(zookeeper, statePath, dataFormat).catch(async (error: unknown) => {
     await zookeeper.close();
     throw error;
@@ -66,7 +66,7 @@ export async function startMarathon({ settings, log, onEnd }: MarathonOptions): 
       compressAboveBytes: settings.zk_compression ? settings.zk_compression_threshold : Number.POSITIVE_INFINITY,
       maxVersions: settings.zk_max_versions,
     };
-    leadership.leader = await Leader.take({
+    leadership.leader = await Leader.start({
       settings,
       store: new Store(zookeeper, statePath, limits, log),
       detector: createMasterDetector(settings.master, settings.zk_session_timeout),
@@ -92,7 +92,7 @@ export async function startMarathon({ settings, log, onEnd }: MarathonOptions): 
     port: http.port,
     close: async () => {
       hasEnded = true;
-      // What is under way is answered by one who still leads.
+      // Finish in-flight requests while this instance still leads.
       await http.close();
       leadership.leader?.close();
       await latch.close().catch(() => {});

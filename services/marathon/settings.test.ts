@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { configView } from "./api/info-view";
 import { mesosCredentials, readSettings } from "./settings";
 
-const least = { MARATHON_MASTER: "zk://h:2181/mesos" };
+const minimal = { MARATHON_MASTER: "zk://h:2181/mesos" };
 
-test("upstream's defaults; variables of other versions are ignored and named", () => {
-  const { settings, ignored } = readSettings({ ...least, MARATHON_EVENT_SUBSCRIBER: "http_callback", OTHER: "x" });
+test("uses upstream's defaults, and reports unknown variables as ignored", () => {
+  const { settings, ignored } = readSettings({ ...minimal, MARATHON_EVENT_SUBSCRIBER: "http_callback", OTHER: "x" });
   expect(settings).toMatchObject({
     zk: { servers: ["localhost:2181"], path: "/marathon" },
     http_port: 8080,
@@ -20,9 +20,9 @@ test("upstream's defaults; variables of other versions are ignored and named", (
   expect(ignored).toEqual(["MARATHON_EVENT_SUBSCRIBER"]);
 });
 
-test("switches, credentials and features", () => {
+test("parses switches, credentials and features", () => {
   const { settings } = readSettings({
-    ...least,
+    ...minimal,
     MARATHON_DISABLE_CHECKPOINT: "",
     MARATHON_DISABLE_ZK_COMPRESSION: "",
     MESOSPHERE_HTTP_CREDENTIALS: "u:p:q",
@@ -35,18 +35,18 @@ test("switches, credentials and features", () => {
 
 test.each([
   [{}, "MARATHON_MASTER is missing"],
-  [{ ...least, MARATHON_HTTP_PORT: "x" }, "MARATHON_HTTP_PORT"],
-  [{ ...least, MARATHON_ENABLE_FEATURES: "magic" }, "unsupported features magic"],
-  [{ ...least, MARATHON_ENABLE_FEATURES: "secrets" }, "needs MARATHON_SECRETS_KEY"],
-  [{ ...least, MARATHON_SSL_KEYSTORE_PATH: "/k" }, "MARATHON_SSL_KEYSTORE_PATH: not supported"],
-  [{ ...least, MARATHON_LOGGING_LEVEL: "loud" }, "'loud' is not a level"],
-  [{ ...least, MARATHON_LOCAL_PORT_MIN: "9", MARATHON_LOCAL_PORT_MAX: "8" }, "LOCAL_PORT_MIN is above"],
-])("%j is refused", (environment, message) => {
+  [{ ...minimal, MARATHON_HTTP_PORT: "x" }, "MARATHON_HTTP_PORT"],
+  [{ ...minimal, MARATHON_ENABLE_FEATURES: "magic" }, "unsupported features magic"],
+  [{ ...minimal, MARATHON_ENABLE_FEATURES: "secrets" }, "needs MARATHON_SECRETS_KEY"],
+  [{ ...minimal, MARATHON_SSL_KEYSTORE_PATH: "/k" }, "MARATHON_SSL_KEYSTORE_PATH: not supported"],
+  [{ ...minimal, MARATHON_LOGGING_LEVEL: "loud" }, "'loud' is not a log level"],
+  [{ ...minimal, MARATHON_LOCAL_PORT_MIN: "9", MARATHON_LOCAL_PORT_MAX: "8" }, "LOCAL_PORT_MIN is greater than"],
+])("rejects %j", (environment, message) => {
   expect(() => readSettings(environment)).toThrow(message);
 });
 
-test("authentication without a principal or secret is refused", () => {
-  const { settings } = readSettings({ ...least, MARATHON_MESOS_AUTHENTICATION: "" });
+test("rejects authentication without a principal or secret", () => {
+  const { settings } = readSettings({ ...minimal, MARATHON_MESOS_AUTHENTICATION: "" });
   expect(() => mesosCredentials(settings)).toThrow("MARATHON_MESOS_AUTHENTICATION_PRINCIPAL");
 });
 

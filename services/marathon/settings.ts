@@ -19,10 +19,10 @@ import { parseZookeeperUrl } from "@drover/lib/zookeeper/url";
 const prefix = "MARATHON_";
 const day = 24 * 3600;
 
-/** What `--enable_features` may name here; `vips` has no effect, it is about labels that others read. */
+/** The supported values of `--enable_features`. `vips` has no effect, since other services read its labels. */
 const features = ["vips", "task_killing", "external_volumes", "gpu_resources", "maintenance_mode", "secrets"] as const;
 
-/** Flags of upstream that must not go unheeded: somebody relies on what they do, and it is not done here. */
+/** Upstream flags that Drover does not implement. They are rejected, because ignoring them would be unsafe. */
 const unsupported = [
   "DISABLE_HTTP",
   "SSL_KEYSTORE_PATH",
@@ -35,8 +35,8 @@ const unsupported = [
 ];
 
 /**
- * Upstream's flags that mean something here, with upstream's defaults; each is the variable `MARATHON_<NAME>`. Only
- * `secrets_key` and `http_slave_credentials` are not upstream's, which has plugins for secrets and for rights.
+ * The supported upstream flags with upstream's defaults, each read from `MARATHON_<NAME>`. Drover adds `secrets_key` and
+ * `http_slave_credentials`; upstream uses plugins for secrets and authorization.
  */
 const table = {
   master: requiredFlag((text) => text),
@@ -96,18 +96,15 @@ export type Settings = FlagValues<typeof table>;
 
 export interface ReadSettings {
   settings: Settings;
-  /** Variables with the prefix that mean nothing here. Upstream ignores those, too; worth a warning. */
+  /** Unknown `MARATHON_*` variables. Upstream ignores them too, but they deserve a warning. */
   ignored: string[];
 }
 
-/**
- * Reads the settings from the environment.
- * @throws FlagError for values that cannot be read, Error for contradictions and for what is not done here
- */
+/** @throws FlagError for invalid values, Error for conflicting or unsupported flags */
 export function readSettings(environment: Record<string, string | undefined>): ReadSettings {
-  const asked = unsupported.filter((name) => environment[prefix + name] !== undefined);
-  if (asked.length > 0) {
-    throw new Error(`${asked.map((name) => prefix + name).join(", ")}: not supported by this Marathon, remove it`);
+  const rejected = unsupported.filter((name) => environment[prefix + name] !== undefined);
+  if (rejected.length > 0) {
+    throw new Error(`${rejected.map((name) => prefix + name).join(", ")}: not supported by this Marathon, remove it`);
   }
   const names = Object.keys(table);
   const known = new Set(names.flatMap((name) => [name.toUpperCase(), `DISABLE_${name.toUpperCase()}`]));
@@ -121,19 +118,17 @@ export function readSettings(environment: Record<string, string | undefined>): R
     http_credentials: values.http_credentials ?? (shared ? parseCredentials(shared) : undefined),
   };
   if (settings.local_port_min > settings.local_port_max) {
-    throw new Error(`${prefix}LOCAL_PORT_MIN is above ${prefix}LOCAL_PORT_MAX: no service port could be given`);
+    throw new Error(`${prefix}LOCAL_PORT_MIN is greater than ${prefix}LOCAL_PORT_MAX: no service port can be assigned`);
   }
   if (settings.enable_features.has("secrets") && !settings.secrets_key) {
-    throw new Error(
-      `the feature secrets needs ${prefix}SECRETS_KEY: a text that nobody can guess, or file://<its path>`,
-    );
+    throw new Error(`the secrets feature needs ${prefix}SECRETS_KEY: set a random string or file://<path>`);
   }
   return { settings, ignored };
 }
 
 /**
- * Principal and secret for the master; undefined when authentication is off.
- * @throws Error when it is on and one of them is missing
+ * The credentials for the Mesos master; undefined when authentication is off.
+ * @throws Error if the principal or secret is missing
  */
 export function mesosCredentials(settings: Settings): { principal: string; secret: string } | undefined {
   if (!settings.mesos_authentication) return undefined;
@@ -148,12 +143,12 @@ export function mesosCredentials(settings: Settings): { principal: string; secre
   return { principal, secret };
 }
 
-/** Upstream's levels, as pino calls them. */
+/** Maps upstream's log levels to pino's. */
 function parseLoggingLevel(text: string): string {
   const levels: Record<string, string> = { all: "trace", off: "silent", critical: "fatal" };
   const level = levels[text.toLowerCase()] ?? text.toLowerCase();
   if (!["trace", "debug", "info", "warn", "error", "fatal", "silent"].includes(level)) {
-    throw new Error(`'${text}' is not a level: use trace, debug, info, warn, error, fatal, all or off`);
+    throw new Error(`'${text}' is not a log level: use trace, debug, info, warn, error, fatal, all or off`);
   }
   return level;
 }
@@ -165,6 +160,6 @@ function parseFeatures(text: string): Set<string> {
     .filter(Boolean);
   const unknown = given.filter((each) => !features.some((feature) => feature === each));
   if (unknown.length > 0)
-    throw new Error(`unsupported features ${unknown.join(", ")}; there are ${features.join(", ")}`);
+    throw new Error(`unsupported features ${unknown.join(", ")}; supported: ${features.join(", ")}`);
   return new Set(given);
 }

@@ -5,12 +5,12 @@ import { basename, join } from "node:path";
 import { rootCertificates } from "node:tls";
 import { docker } from "@drover/lib/test/image";
 
-/** What this computer trusts, a proxy's own authority among them; package managers in a build have to trust it, too. */
+/** The host's CA bundle, which may include a proxy's CA. Package managers in the build need it too. */
 const systemTrust = "/etc/ssl/certs/ca-certificates.crt";
 
 /**
- * Builds the image of a client that others wrote; Docker's cache makes repeats cheap.
- * @param folder with a Dockerfile, which finds the trusted authorities as `ca.crt`, or with requirements.txt and main.py
+ * Builds the image of a third-party client. Docker's cache makes rebuilds cheap.
+ * @param folder contains a Dockerfile, which gets the CA bundle as `ca.crt`, or requirements.txt and main.py
  * @returns the tag
  */
 export async function buildClientImage(folder: string): Promise<string> {
@@ -29,7 +29,7 @@ export async function buildClientImage(folder: string): Promise<string> {
   }
 }
 
-/** Runs a client's program on this computer's network and gives what it prints. @throws Error with its own words */
+/** Runs a client on the host network and returns its output. @throws Error with the client's error output */
 export function runClient(tag: string, ...args: string[]): Promise<string> {
   return docker("run", "--rm", "--network", "host", "--label", "drover.test=clients", tag, ...args);
 }

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 
 /**
- * Installs a client from npm, apart from the project's own packages.
- * @param source a folder with package.json, its lock and a program
- * @returns the folder in which that program runs
+ * Installs an npm client separately from the project's dependencies.
+ * @param source a folder with package.json, its lock file and a test program
+ * @returns the program's working directory
  */
 export async function installNpmClient(source: string, name: string): Promise<string> {
   const cwd = join(__dirname, "../../.drover/clients", name);

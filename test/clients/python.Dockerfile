@@ -1,4 +1,4 @@
-# A client of PyPI, unchanged, in the versions of requirements.txt, and a program that drives it.
+# An unmodified client from PyPI, pinned by requirements.txt, and a test program for it.
 FROM debian:bookworm-slim
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends python3-pip >/dev/null \

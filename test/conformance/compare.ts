@@ -1,20 +1,20 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
 
-/** One field in which two answers differ; `undefined` where an answer does not have it. */
+/** A field in which two responses differ. A missing value is `undefined`. */
 export interface Difference {
   /** `/app/portDefinitions/0/port` */
   path: string;
-  original: unknown;
-  here: unknown;
+  upstream: unknown;
+  actual: unknown;
 }
 
-/** Compares two answers field by field. Ids, times, addresses and ports that are given out are equal to any others. */
-export function compare(original: Json, here: Json, path = ""): Difference[] {
-  if (!isObject(original) || !isObject(here) || Array.isArray(original) !== Array.isArray(here)) {
-    const isSame = Object.is(general(original, path), general(here, path));
-    return isSame ? [] : [{ path, original, here }];
+/** Compares two responses field by field, ignoring generated ids, times, addresses and ports. */
+export function compare(upstream: Json, actual: Json, path = ""): Difference[] {
+  if (!isObject(upstream) || !isObject(actual) || Array.isArray(upstream) !== Array.isArray(actual)) {
+    const isSame = Object.is(normalize(upstream, path), normalize(actual, path));
+    return isSame ? [] : [{ path, upstream, actual }];
   }
-  const [a, b] = [sorted(original, path), sorted(here, path)];
+  const [a, b] = [sorted(upstream, path), sorted(actual, path)];
   return [...new Set([...Object.keys(a), ...Object.keys(b)])].flatMap((key) =>
     compare(a[key], b[key], `${path}/${key}`),
   );
@@ -24,14 +24,14 @@ function isObject(value: unknown): value is Json {
   return typeof value === "object" && value !== null;
 }
 
-/** What is wrong with a request may be told in any order. */
+/** Validation errors may come in any order. */
 function sorted(value: Json, path: string): Json {
   return path === "/details" && Array.isArray(value)
     ? [...value].sort((a, b) => String(a.path).localeCompare(String(b.path)))
     : value;
 }
 
-function general(value: unknown, path: string): unknown {
+function normalize(value: unknown, path: string): unknown {
   if (typeof value === "number" && value >= 10_000 && /port/i.test(path)) return "a port";
   if (typeof value !== "string") return value;
   return value

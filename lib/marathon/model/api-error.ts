@@ -1,7 +1,7 @@
 import { HttpError } from "../../http/reply";
 import type { ErrorBody, ErrorDetail } from "../types";
 
-/** An error answer in Marathon's form. */
+/** An error response in Marathon's format. */
 export class ApiError extends HttpError {
   readonly body: ErrorBody;
 
@@ -13,22 +13,22 @@ export class ApiError extends HttpError {
   }
 }
 
-/** JSON of the wrong shape: a number where a string belongs and the like. */
+/** The body has the wrong shape, such as a number instead of a string. */
 export function invalidJson(details: ErrorDetail[]): ApiError {
   return new ApiError(422, { message: "Invalid JSON", details });
 }
 
-/** Well-formed, but breaks a rule. */
+/** The body is well-formed but violates a validation rule. */
 export function invalidObject(details: ErrorDetail[]): ApiError {
   return new ApiError(422, { message: "Object is not valid", details });
 }
 
-/** @throws ApiError 422 when there are details */
-export function refuseInvalid(details: ErrorDetail[]): void {
+/** @throws ApiError 422 unless `details` is empty */
+export function assertValid(details: ErrorDetail[]): void {
   if (details.length > 0) throw invalidObject(details);
 }
 
-/** What is not there. Upstream has the list of details here, too, always empty. */
+/** A 404. Upstream includes an empty `details` list. */
 export function unknown(message: string): ApiError {
   return new ApiError(404, { message, details: [] });
 }
@@ -47,12 +47,12 @@ export function unknownGroup(id: string): ApiError {
   return unknown(`Group '${id}' does not exist`);
 }
 
-/** Upstream's words for what a feature of `--enable_features` would allow. */
+/** Upstream's message for a feature that is missing from `--enable_features`. */
 export function featureDisabled(path: string, feature: string): ErrorDetail {
   return { path, errors: [`Feature ${feature} is not enabled. Enable with --enable_features ${feature})`] };
 }
 
-/** What this Marathon does not do is refused, never ignored. */
+/** Unsupported fields are rejected, never ignored. */
 export function unsupported(path: string, what: string): ErrorDetail {
   return { path, errors: [`${what} not supported by this Marathon`] };
 }

@@ -20,7 +20,7 @@ export interface AppDefaults {
   role: string;
 }
 
-/** The fields that `update` gives, the rest as they are: what a partial update means. */
+/** Applies a partial update: omitted fields keep their current values. */
 export function mergeUpdate(current: AppDefinition, update: NetworkedApp): NetworkedApp {
   const { version: _version, versionInfo: _info, ...kept } = current;
   const merged: NetworkedApp = { ...kept, ...update };
@@ -29,7 +29,7 @@ export function mergeUpdate(current: AppDefinition, update: NetworkedApp): Netwo
   return merged;
 }
 
-/** Fills in Marathon's defaults. The id is made absolute, dependencies are taken relative to the app's group. */
+/** Fills in Marathon's defaults. Dependencies are resolved relative to the app's group. */
 export function completeApp(id: string, app: NetworkedApp, defaults: AppDefaults): UnversionedApp {
   const networks = app.networks?.length ? app.networks : [{ mode: "host" as const }];
   const isHost = isHostNetwork(networks);
@@ -97,7 +97,7 @@ function completeContainer(app: NetworkedApp, networks: Network[]): Container | 
 
 function completeVolume({ containerPath, hostPath, mode, external, persistent }: RawVolume): Volume {
   if (external) return { containerPath, mode: mode ?? "RW", external };
-  // A wrong mode is kept for the validation to refuse.
+  // An invalid mode is kept, so that validation can reject it.
   if (persistent) return { containerPath, mode: (mode ?? "RW") as "RW", persistent };
   return { containerPath, hostPath: hostPath ?? "", mode: mode ?? "RW" };
 }
@@ -160,7 +160,7 @@ function completeHealthCheck(check: HealthCheck): HealthCheck {
   };
 }
 
-/** With a volume that only one task may use the old task ends before the new one starts. */
+/** With a single-writer volume, the old task must exit before the new one starts. */
 function completeUpgrade(given: Partial<UpgradeStrategy> | undefined, container?: Container): UpgradeStrategy {
   const isSingle = container?.volumes.some((volume) => "external" in volume || "persistent" in volume) ?? false;
   return {
@@ -179,7 +179,7 @@ export function completeUnreachable(
   return { inactiveAfterSeconds, expungeAfterSeconds: given?.expungeAfterSeconds ?? inactiveAfterSeconds };
 }
 
-/** The named fields that are there. */
+/** Copies the listed fields that are defined. */
 function pick<T extends object, K extends keyof T>(
   from: T,
   keys: readonly K[],

@@ -3,7 +3,7 @@ import type { Fetch, Network } from "../types";
 import { invalidObject } from "./api-error";
 import type { RawApp, RawContainer } from "./app-schema";
 
-/** An app as it was sent, in the new form only. */
+/** A submitted app, converted to the networking format of Marathon 1.5. */
 export type NetworkedApp = Omit<RawApp, "ports" | "uris" | "ipAddress" | "container"> & {
   container?: Omit<RawContainer, "docker"> & {
     docker?: Omit<NonNullable<RawContainer["docker"]>, "network" | "portMappings">;
@@ -12,19 +12,17 @@ export type NetworkedApp = Omit<RawApp, "ports" | "uris" | "ipAddress" | "contai
 
 const archive = /\.(tar|gz|tgz|tbz2|tar\.bz2|txz|tar\.xz|zip)$/;
 
-/** Upstream's default `--mesos_bridge_name`, which `ipAddress.networkName` may use to ask for the bridge. */
+/** Upstream's default `--mesos_bridge_name`. As `ipAddress.networkName`, it selects bridge mode. */
 const upstreamBridgeName = "mesos-bridge";
 
 /**
- * Turns the networking of Marathon before 1.5 (`ports`, `ipAddress`, `container.docker.network` and
- * `.portMappings`, also `uris`) into that of 1.5.
- * @param defaultNetworkName network of apps that ask for a container network without a name
- * @throws ApiError 422 when both forms of one thing are given
+ * Converts the fields of Marathon before 1.5: `ports`, `uris`, `ipAddress`, and Docker's `network` and `portMappings`.
+ * @throws ApiError 422 if a legacy field and its replacement are both set
  */
-export function toNewForm(app: RawApp, defaultNetworkName?: string): NetworkedApp {
-  refuseMixture(app);
+export function migrateNetworking(app: RawApp, defaultNetworkName?: string): NetworkedApp {
+  assertSingleForm(app);
   const { ports, uris, ipAddress: _ipAddress, container: _container, ...rest } = app;
-  const networks = app.networks?.length ? app.networks : oldNetworks(app);
+  const networks = app.networks?.length ? app.networks : legacyNetworks(app);
   const portDefinitions = app.portDefinitions ?? ports?.map((port) => ({ port }));
   const container = withDiscoveryPorts(app);
   return {
@@ -36,29 +34,29 @@ export function toNewForm(app: RawApp, defaultNetworkName?: string): NetworkedAp
   };
 }
 
-function refuseMixture({ networks, ports, portDefinitions, uris, fetch, ipAddress, container }: RawApp): void {
+function assertSingleForm({ networks, ports, portDefinitions, uris, fetch, ipAddress, container }: RawApp): void {
   const docker = container?.docker;
-  const refuse = (both: boolean, message: string) => {
+  const reject = (both: boolean, message: string) => {
     if (both) throw invalidObject([{ path: "/", errors: [message] }]);
   };
   const hasNetworks = networks !== undefined && networks.length > 0;
-  refuse(hasNetworks && docker?.network !== undefined, "must not specify both networks and container.docker.network");
-  refuse(hasNetworks && ipAddress !== undefined, "must not specify both networks and ipAddress");
-  refuse(
+  reject(hasNetworks && docker?.network !== undefined, "must not specify both networks and container.docker.network");
+  reject(hasNetworks && ipAddress !== undefined, "must not specify both networks and ipAddress");
+  reject(
     (docker?.portMappings ?? []).length > 0 && container?.portMappings !== undefined,
     "cannot specify both container.portMappings and container.docker.portMappings",
   );
-  refuse(
+  reject(
     (ipAddress?.discovery?.ports ?? []).length > 0 && (container?.portMappings ?? docker?.portMappings) !== undefined,
     "container.portMappings and ipAddress.discovery.ports must not both be set",
   );
   const defined = portDefinitions?.map(({ port = 0 }) => port) ?? [];
-  const isTwofold = defined.length > 0 && (ports ?? []).length > 0 && !isDeepStrictEqual(ports, defined);
-  refuse(isTwofold, "cannot specify both ports and port definitions");
-  refuse((uris ?? []).length > 0 && (fetch ?? []).length > 0, "cannot specify both uris and fetch");
+  const portsConflict = defined.length > 0 && (ports ?? []).length > 0 && !isDeepStrictEqual(ports, defined);
+  reject(portsConflict, "cannot specify both ports and port definitions");
+  reject((uris ?? []).length > 0 && (fetch ?? []).length > 0, "cannot specify both uris and fetch");
 }
 
-function oldNetworks({ container, ipAddress }: RawApp): Network[] | undefined {
+function legacyNetworks({ container, ipAddress }: RawApp): Network[] | undefined {
   const name = ipAddress?.networkName;
   const labels = ipAddress?.labels ? { labels: ipAddress.labels } : {};
   const overlay: Network = { mode: "container", name, ...labels };
@@ -76,7 +74,7 @@ function oldNetworks({ container, ipAddress }: RawApp): Network[] | undefined {
   }
 }
 
-/** Gives a container network without a name the default one. @throws ApiError 422 when there is none */
+/** Applies the default name to an unnamed container network. @throws ApiError 422 if there is no default */
 export function namedNetwork(network: Network, defaultNetworkName?: string): Network {
   if (network.mode !== "container" || network.name !== undefined) return network;
   if (defaultNetworkName === undefined) {

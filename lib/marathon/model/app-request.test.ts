@@ -7,7 +7,7 @@ import { readApp, readNewApp, updatedApp } from "./app-request";
 import { appProblems } from "./app-validation";
 import { emptyRoot, withSpec } from "./root";
 
-/** All that is wrong with a body, as `path: message`. */
+/** The validation errors of a body, as `path: message`. */
 function problems(body: object): string[] {
   try {
     const details = appProblems(appOf(body), ["*"]);
@@ -25,7 +25,7 @@ const image = { image: "nginx" };
 const docker = { type: "DOCKER", docker: image };
 
 describe("defaults", () => {
-  test("of a plain command", () => {
+  test("are filled in for a plain command", () => {
     expect(appOf({ id: "a" })).toEqual({
       id: "/a",
       cmd: "x",
@@ -56,7 +56,7 @@ describe("defaults", () => {
     });
   });
 
-  test("of ports in a bridge, of a health check, of an external volume", () => {
+  test("are filled in for bridge ports, health checks and external volumes", () => {
     const app = appOf({
       container: {
         ...docker,
@@ -79,13 +79,13 @@ describe("defaults", () => {
   });
 });
 
-describe("the old networking form", () => {
+describe("legacy networking", () => {
   const old = (network: string, more: object = {}) => ({
     container: { type: "DOCKER", docker: { ...image, network, portMappings: [{ containerPort: 80, hostPort: 0 }] } },
     ...more,
   });
 
-  test("becomes the new one", () => {
+  test("is converted to the current format", () => {
     const bridge = appOf(old("BRIDGE", { ports: [0] }));
     expect(bridge.networks).toEqual([{ mode: "container/bridge" }]);
     expect(bridge.container?.docker).toEqual({
@@ -110,7 +110,7 @@ describe("the old networking form", () => {
     [{ ports: [1], portDefinitions: [{ port: 2 }] }, "ports and port definitions"],
     [{ uris: ["a"], fetch: [{ uri: "a" }] }, "uris and fetch"],
     [old("USER"), "Network name must be specified"],
-  ])("is refused beside the new one or when it is not enough: %j", (body, message) => {
+  ])("is rejected when incomplete or mixed with the current format: %j", (body, message) => {
     expect(problems(body).join()).toContain(message);
   });
 });
@@ -149,12 +149,12 @@ test.each([
     { container: { ...docker, volumes: [{ containerPath: "d", persistent: { size: 1 } }] } },
     "/role: Resident apps cannot have the role *",
   ],
-])("%j is refused", (body, message) => {
+])("rejects %j", (body, message) => {
   expect(problems(body).join("\n")).toContain(message);
 });
 
 describe("secrets", () => {
-  const key = "a key";
+  const key = "test key";
   const source = seal(key, "value");
   const withSecrets = { ...rules, features: new Set(["secrets"]), secretsKey: key };
   const problemsOf = (body: object) => {
@@ -171,14 +171,14 @@ describe("secrets", () => {
     [{ secrets: { s: { source: "a/name" } } }, ["/secrets/s/source"]],
     [{ env: { A: seal("another key", "value") } }, ["/env/A"]],
     [{ container: { ...docker, volumes: [{ containerPath: "f", secret: "s" }] } }, ["/container/volumes"]],
-  ])("%j: %j is wrong", (body, paths) => expect(problemsOf(body)).toEqual(paths));
+  ])("%j has errors at %j", (body, paths) => expect(problemsOf(body)).toEqual(paths));
 
-  test("nothing sealed is taken where the feature is off", () => {
+  test("rejects sealed values when the feature is off", () => {
     expect(problems({ env: { A: source } }).join()).toContain("/env: use of secret-references");
   });
 });
 
-test("an app with an external volume runs once, and not beside its successor", () => {
+test("an app with an external volume allows one instance and no over-capacity", () => {
   const volume = {
     containerPath: "/d",
     external: { name: "v", provider: "dvdi", options: { "dvdi/driver": "rexray" } },
@@ -200,12 +200,12 @@ describe("a partial update", () => {
     return updatedApp(root, "/app", readApp(body, "/", rules).app, true, rules);
   };
 
-  test("keeps what it leaves out", () => {
+  test("keeps omitted fields", () => {
     const updated = update({ env: { A: "b" }, instances: 3 }, { cmd: "y", labels: { l: "m" } });
     expect(updated).toMatchObject({ cmd: "y", env: { A: "b" }, instances: 3, labels: { l: "m" } });
   });
 
-  test("that changes the kind of network drops the ports of the old kind", () => {
+  test("drops the ports of the previous network mode", () => {
     const bridged = update(
       { portDefinitions: [{ port: 80 }] },
       { container: docker, networks: [{ mode: "container/bridge" }] },
@@ -220,7 +220,7 @@ describe("a partial update", () => {
   });
 });
 
-test("a missing field is told with what lacks it, however deep that is", () => {
+test("a missing-field error quotes the parent object unless it is nested too deeply", () => {
   const read = (body: object) => () => readNewApp(body, "/", rules);
   const missing = (object: string) =>
     expect.objectContaining({

@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { invalidObject, refuseInvalid } from "./api-error";
+import { assertValid, invalidObject } from "./api-error";
 import { type AppDefaults, completeApp, mergeUpdate } from "./app-definition";
-import { type NetworkedApp, toNewForm } from "./app-networking";
+import { migrateNetworking, type NetworkedApp } from "./app-networking";
 import { appSchema, newAppSchema, type RawApp } from "./app-schema";
 import { missingFeatures } from "./features";
 import { checkShape } from "./json-shape";
@@ -17,42 +17,39 @@ export interface AppRequestRules extends AppDefaults {
   defaultNetworkName?: string;
   /** Features of `--enable_features`. */
   features: ReadonlySet<string>;
-  /** `--secrets_key`; without it sealed secrets are taken as they are. */
+  /** `--secrets_key`. Without it, sealed secrets are not verified. */
   secretsKey?: string;
 }
 
-/** An app of a request: its shape is right and it asks for nothing that is not done here. */
+/** A submitted app that has a valid shape and uses only supported features. */
 export interface AppRequest {
-  /** Absolute; undefined when the request names none. */
+  /** Absolute; undefined if the request has no id. */
   id?: string;
   app: NetworkedApp;
 }
 
-/** Reads a new app. @param base group that a relative id belongs to @throws ApiError 422 */
+/** Parses a new app. Relative ids resolve against the group `base`. @throws ApiError 422 */
 export function readNewApp(body: unknown, base: string, rules: AppRequestRules): AppRequest {
   return toRequest(checkShape(newAppSchema, body), base, rules);
 }
 
-/** Reads the change of an app, which may name none. @throws ApiError 422 */
+/** Parses an app update, whose id is optional. @throws ApiError 422 */
 export function readApp(body: unknown, base: string, rules: AppRequestRules): AppRequest {
   return toRequest(checkShape(appSchema, body), base, rules);
 }
 
-/** Reads a list of apps. @throws ApiError 422 */
+/** @throws ApiError 422 */
 export function readApps(body: unknown, base: string, rules: AppRequestRules): AppRequest[] {
   return checkShape(z.array(appSchema), body).map((raw) => toRequest(raw, base, rules));
 }
 
-/** @throws ApiError 422 when the request names no app */
+/** @throws ApiError 422 if the request has no id */
 export function requiredId({ id }: AppRequest): string {
   if (id === undefined) throw invalidObject([{ path: "/id", errors: ["error.path.missing"] }]);
   return id;
 }
 
-/**
- * The definition that an update leads to.
- * @param isPartial what the update leaves out stays; otherwise it gets its default
- */
+/** Applies an update. @param isPartial omitted fields keep their values instead of reverting to the defaults */
 export function updatedApp(
   root: Root,
   id: string,
@@ -66,13 +63,13 @@ export function updatedApp(
 }
 
 export function toRequest(raw: RawApp, base: string, rules: AppRequestRules): AppRequest {
-  refuseInvalid([
+  assertValid([
     ...missingFeatures(raw, rules.features),
     ...secretProblems(raw.secrets, { "/env": raw.env }, rules),
     ...unsupportedFields(raw),
   ]);
   return {
     ...(raw.id === undefined ? {} : { id: absoluteId(raw.id, base) }),
-    app: toNewForm(raw, rules.defaultNetworkName),
+    app: migrateNetworking(raw, rules.defaultNetworkName),
   };
 }

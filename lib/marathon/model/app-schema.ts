@@ -1,25 +1,22 @@
 import * as z from "zod";
 import type { Constraint } from "../types";
 import { constraintOf, constraintProblem, operators } from "./constraint-validation";
-import { caselessEnum, largestInt } from "./json-shape";
+import { caseInsensitiveEnum, maxInt32 } from "./json-shape";
 import { isPath } from "./path-id";
 
-/**
- * The shape of an app in a request: the new networking form beside the old one, everything optional. What may stand
- * together, and what this Marathon does not do, is checked later.
- */
+/** The shape of an app in a request, in the current or legacy format. Cross-field rules are checked later. */
 
 export const labels = z.record(z.string(), z.string());
 export const variable = z.union([z.object({ secret: z.string() }), z.string()]);
 export const secrets = z.record(z.string(), z.object({ source: z.string() }));
-export const count = z.number().int().min(0).max(largestInt);
+export const count = z.number().int().min(0).max(maxInt32);
 export const path = z.string().min(1).refine(isPath, "error.pattern");
 export const seconds = z.number().min(0);
 export const portNumber = z.number().int().min(0).max(65535);
-const protocol = caselessEnum(["tcp", "udp", "udp,tcp", "tcp,udp"]).transform((given) =>
+const protocol = caseInsensitiveEnum(["tcp", "udp", "udp,tcp", "tcp,udp"]).transform((given) =>
   given === "tcp,udp" ? "udp,tcp" : given,
 );
-const volumeMode = caselessEnum(["RO", "RW"]);
+const volumeMode = caseInsensitiveEnum(["RO", "RW"]);
 export const share = z.number().min(0).max(1);
 
 export const portName = z
@@ -59,11 +56,11 @@ const volume = z.object({
     .optional(),
   persistent: z
     .object({
-      type: caselessEnum(["root", "path", "mount"]).default("root"),
+      type: caseInsensitiveEnum(["root", "path", "mount"]).default("root"),
       size: z.number().int(),
       maxSize: z.number().int().optional(),
       profileName: z.string().min(1).optional(),
-      constraints: z.array(z.tuple([z.string(), caselessEnum(["LIKE", "UNLIKE"]), z.string()])).default([]),
+      constraints: z.array(z.tuple([z.string(), caseInsensitiveEnum(["LIKE", "UNLIKE"]), z.string()])).default([]),
     })
     .optional(),
   secret: z.unknown().optional(),
@@ -75,12 +72,12 @@ const docker = z.object({
   forcePullImage: z.boolean().optional(),
   parameters: z.array(z.object({ key: z.string().min(1), value: z.string() })).optional(),
   pullConfig: z.unknown().optional(),
-  network: caselessEnum(["BRIDGE", "HOST", "USER", "NONE"]).optional(),
+  network: caseInsensitiveEnum(["BRIDGE", "HOST", "USER", "NONE"]).optional(),
   portMappings: z.array(portMapping).optional(),
 });
 
 const container = z.object({
-  type: caselessEnum(["DOCKER", "MESOS"]).optional(),
+  type: caseInsensitiveEnum(["DOCKER", "MESOS"]).optional(),
   docker: docker.optional(),
   volumes: z.array(volume).optional(),
   portMappings: z.array(portMapping).optional(),
@@ -88,7 +85,7 @@ const container = z.object({
 });
 
 export const network = z.object({
-  mode: caselessEnum(["host", "container", "container/bridge", "none"]).default("container"),
+  mode: caseInsensitiveEnum(["host", "container", "container/bridge", "none"]).default("container"),
   name: z.string().min(1).optional(),
   labels: labels.optional(),
 });
@@ -102,7 +99,9 @@ const ipAddress = z.object({
 });
 
 const healthCheck = z.object({
-  protocol: caselessEnum(["HTTP", "HTTPS", "TCP", "COMMAND", "MESOS_HTTP", "MESOS_HTTPS", "MESOS_TCP"]).default("HTTP"),
+  protocol: caseInsensitiveEnum(["HTTP", "HTTPS", "TCP", "COMMAND", "MESOS_HTTP", "MESOS_HTTPS", "MESOS_TCP"]).default(
+    "HTTP",
+  ),
   path: z.string().optional(),
   portIndex: count.optional(),
   port: portNumber.optional(),
@@ -113,12 +112,12 @@ const healthCheck = z.object({
   maxConsecutiveFailures: count.default(3),
   delaySeconds: seconds.optional(),
   ignoreHttp1xx: z.boolean().optional(),
-  ipProtocol: caselessEnum(["IPv4", "IPv6"]).optional(),
+  ipProtocol: caseInsensitiveEnum(["IPv4", "IPv6"]).optional(),
 });
 
 const readinessCheck = z.object({
   name: z.string().min(1).default("readinessCheck"),
-  protocol: caselessEnum(["HTTP", "HTTPS"]).default("HTTP"),
+  protocol: caseInsensitiveEnum(["HTTP", "HTTPS"]).default("HTTP"),
   path: z.string().default("/"),
   portName: z.string().default("http-api"),
   intervalSeconds: seconds.default(30),
@@ -135,8 +134,8 @@ export const fetch = z.object({
   destPath: z.string().optional(),
 });
 
-/** Operators as pods give them; apps give a list of texts, whose messages are of another kind. */
-export const constraintOperator = caselessEnum(operators);
+/** For pods. App constraints are string arrays, and have different error messages. */
+export const constraintOperator = caseInsensitiveEnum(operators);
 
 const constraints = z.array(z.array(z.string())).transform((all, context) =>
   all.map((given): Constraint => {
@@ -151,7 +150,7 @@ const resourceLimit = z.union([z.literal("unlimited"), z.number().min(0)]);
 export const resourceLimits = z.object({ cpus: resourceLimit.optional(), mem: resourceLimit.optional() });
 
 export const unreachableStrategy = z.union([
-  caselessEnum(["disabled"]),
+  caseInsensitiveEnum(["disabled"]),
   z.object({ inactiveAfterSeconds: seconds.optional(), expungeAfterSeconds: seconds.optional() }),
 ]);
 
@@ -190,12 +189,12 @@ export const appSchema = z.object({
     .object({ minimumHealthCapacity: share.optional(), maximumOverCapacity: share.optional() })
     .optional(),
   unreachableStrategy: unreachableStrategy.optional(),
-  killSelection: caselessEnum(["YOUNGEST_FIRST", "OLDEST_FIRST"]).optional(),
+  killSelection: caseInsensitiveEnum(["YOUNGEST_FIRST", "OLDEST_FIRST"]).optional(),
   taskKillGracePeriodSeconds: seconds.optional(),
   residency: z
     .object({
       relaunchEscalationTimeoutSeconds: count.optional(),
-      taskLostBehavior: caselessEnum(["WAIT_FOREVER", "RELAUNCH_AFTER_TIMEOUT"]).optional(),
+      taskLostBehavior: caseInsensitiveEnum(["WAIT_FOREVER", "RELAUNCH_AFTER_TIMEOUT"]).optional(),
     })
     .optional(),
   resourceLimits: resourceLimits.optional(),
@@ -204,10 +203,9 @@ export const appSchema = z.object({
   check: z.unknown().optional(),
 });
 
-/** A new app: it has to say where it belongs. */
 export const newAppSchema = appSchema.required({ id: true });
 
-/** An app as it was sent, in either networking form. */
+/** A submitted app, in either networking format. */
 export type RawApp = z.infer<typeof appSchema>;
 export type RawContainer = NonNullable<RawApp["container"]>;
 export type RawVolume = z.infer<typeof volume>;

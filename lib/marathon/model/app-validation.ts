@@ -1,7 +1,7 @@
 import type { AppDefinition, ErrorDetail } from "../types";
 import { usesPort } from "./health-check";
 import { networkProblems } from "./network-validation";
-import { problemsOfAppId } from "./path-id";
+import { appIdProblems } from "./path-id";
 import { appPorts } from "./ports";
 import { residencyProblems } from "./residency";
 import type { UnversionedApp } from "./run-spec";
@@ -10,11 +10,11 @@ import { volumeProblems } from "./volume-validation";
 
 type App = UnversionedApp | AppDefinition;
 
-/** Every rule that concerns one app alone. */
+/** Validates the rules that concern a single app. */
 export function appProblems(app: App, allowedRoles: readonly string[], previous?: AppDefinition): ErrorDetail[] {
   return [
-    ...details("/id", problemsOfAppId(app.id)),
-    ...whatToRun(app),
+    ...details("/id", appIdProblems(app.id)),
+    ...commandProblems(app),
     ...networkProblems(app),
     ...volumeProblems(app),
     ...roleProblems(app, allowedRoles),
@@ -25,7 +25,7 @@ export function appProblems(app: App, allowedRoles: readonly string[], previous?
     ...limitProblems(app),
     ...undefinedSecrets("/env", app.env, app.secrets),
     ...(app.gpus > 0 && app.container?.docker
-      ? details("/", ["GPU resources only work with the Mesos containerizer, and so without an image"])
+      ? details("/", ["GPU resources only work with the Mesos containerizer: remove the image"])
       : []),
     ...(app.labels.MARATHON_SINGLE_INSTANCE_APP === "true" && app.instances > 1
       ? details("/", ["Single instance app may only have one instance"])
@@ -37,7 +37,7 @@ function details(path: string, errors: string[]): ErrorDetail[] {
   return errors.length > 0 ? [{ path, errors }] : [];
 }
 
-function whatToRun({ cmd, args, container }: App): ErrorDetail[] {
+function commandProblems({ cmd, args, container }: App): ErrorDetail[] {
   const hasImage = container?.docker !== undefined;
   const errors: string[] = [];
   if (cmd === undefined ? args === undefined && !hasImage : (args ?? []).length > 0) {
@@ -52,12 +52,12 @@ function whatToRun({ cmd, args, container }: App): ErrorDetail[] {
 
 function roleProblems({ role, acceptedResourceRoles = [] }: App, allowedRoles: readonly string[]): ErrorDetail[] {
   const allowed = [...new Set(["*", role])];
-  const foreign = acceptedResourceRoles.filter((each) => !allowed.includes(each));
+  const disallowed = acceptedResourceRoles.filter((each) => !allowed.includes(each));
   return [
     ...(allowedRoles.includes(role)
       ? []
       : details("/role", [`got ${role}, expected one of: [${allowedRoles.join(", ")}]`])),
-    ...(foreign.length > 0
+    ...(disallowed.length > 0
       ? details("/acceptedResourceRoles", [`acceptedResourceRoles can only contain ${allowed.join(" and ")}`])
       : []),
   ];
@@ -83,18 +83,18 @@ function healthCheckProblems(app: App): ErrorDetail[] {
   ];
 }
 
-/** Of an app, or of a pod's container. */
+/** Validates the resource limits of an app or a pod's container. */
 export function limitProblems({
   cpus,
   mem,
   resourceLimits = {},
 }: Pick<App, "cpus" | "mem" | "resourceLimits">): ErrorDetail[] {
-  const asked = { cpus, mem };
+  const requests = { cpus, mem };
   return (["cpus", "mem"] as const).flatMap((name) => {
     const limit = resourceLimits[name];
-    const requested = Number.isInteger(asked[name]) ? asked[name].toFixed(1) : asked[name];
+    const requested = Number.isInteger(requests[name]) ? requests[name].toFixed(1) : requests[name];
     const message = `resource limit must be greater than or equal to requested resource (${requested})`;
-    return typeof limit === "number" && limit < asked[name] ? details(`/resourceLimits/${name}`, [message]) : [];
+    return typeof limit === "number" && limit < requests[name] ? details(`/resourceLimits/${name}`, [message]) : [];
   });
 }
 

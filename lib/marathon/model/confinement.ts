@@ -2,7 +2,7 @@ import { type Confinement, confinementViolations, type HostAccess } from "../../
 import type { AppDefinition, ErrorDetail } from "../types";
 import { isPod, type PodSpec, type RunSpec } from "./run-spec";
 
-function appWishes({ container, env, fetch, networks }: AppDefinition): HostAccess {
+function appAccess({ container, env, fetch, networks }: AppDefinition): HostAccess {
   const { volumes = [], docker } = container ?? {};
   const external = volumes.flatMap((volume) => ("external" in volume ? volume.external : []));
   return {
@@ -20,7 +20,7 @@ function appWishes({ container, env, fetch, networks }: AppDefinition): HostAcce
   };
 }
 
-function podWishes({ pod }: PodSpec): HostAccess {
+function podAccess({ pod }: PodSpec): HostAccess {
   return {
     plainInPod: pod.containers.some(({ image }) => image === undefined),
     imageVariables: [pod, ...pod.containers].flatMap(({ environment }) => Object.keys(environment)),
@@ -30,8 +30,8 @@ function podWishes({ pod }: PodSpec): HostAccess {
   };
 }
 
-/** What `--confine_tasks` refuses of an app or a pod. */
+/** Violations of `--confine_tasks`. */
 export function confinementProblems(spec: RunSpec, confinement: Confinement | undefined): ErrorDetail[] {
-  const errors = confinementViolations(spec.id, isPod(spec) ? podWishes(spec) : appWishes(spec), confinement);
+  const errors = confinementViolations(spec.id, isPod(spec) ? podAccess(spec) : appAccess(spec), confinement);
   return errors.length > 0 ? [{ path: "/", errors }] : [];
 }

@@ -6,7 +6,7 @@ export const operators = ["UNIQUE", "CLUSTER", "GROUP_BY", "LIKE", "MAX_PER", "U
 
 type Operator = (typeof operators)[number];
 
-/** What is wrong with a constraint as it was sent, `[field, operator, value?]`; undefined when nothing is. */
+/** Validates a submitted `[field, operator, value?]`. @returns the error message, if any */
 export function constraintProblem(given: readonly string[]): string | undefined {
   if (given.length < 2 || given.length > 3) return "Each constraint must have either 2 or 3 fields";
   const [field = "", name = "", value] = given;
@@ -47,7 +47,7 @@ function valueProblem(operator: Operator, value: string | undefined): string | u
   }
 }
 
-/** What Java parses as an `int`. */
+/** Whether Java can parse the text as an `int`. */
 function isWholeNumber(text: string): boolean {
   return /^[+-]?\d+$/.test(text) && (Number(text) | 0) === Number(text);
 }

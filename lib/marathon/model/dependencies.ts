@@ -2,8 +2,8 @@ import { isWithin } from "./path-id";
 import type { Root } from "./root";
 
 /**
- * The apps that have to be there before each of the given ones: an app's own dependencies and those of the groups it
- * is in, where a dependency on a group means all apps of that group. Only apps of the given list count.
+ * Maps each id to those of `ids` that must be deployed before it. Apps inherit the dependencies of their groups, and
+ * depending on a group means depending on all its apps.
  */
 export function dependenciesOf(root: Root, ids: readonly string[]): Map<string, Set<string>> {
   const result = new Map<string, Set<string>>();
@@ -18,10 +18,7 @@ export function dependenciesOf(root: Root, ids: readonly string[]): Map<string, 
   return result;
 }
 
-/**
- * Sorts apps into levels: each app's dependencies are in levels before its own.
- * @returns undefined when apps depend on each other in a circle
- */
+/** Sorts apps topologically into levels. @returns undefined if the dependencies form a cycle */
 export function dependencyLevels(dependencies: ReadonlyMap<string, ReadonlySet<string>>): string[][] | undefined {
   const levels: string[][] = [];
   const placed = new Set<string>();

@@ -2,7 +2,7 @@ import type { ErrorDetail } from "../types";
 import { featureDisabled, unsupported } from "./api-error";
 import type { RawApp } from "./app-schema";
 
-/** What an app asks for that `--enable_features` has not switched on, and secrets where they are not possible. */
+/** Errors for features that are missing from `--enable_features`, and for unsupported uses of secrets. */
 export function missingFeatures(app: RawApp, features: ReadonlySet<string>): ErrorDetail[] {
   const volumes = app.container?.volumes ?? [];
   const withExternal = volumes.flatMap((volume, index) =>
@@ -16,12 +16,12 @@ export function missingFeatures(app: RawApp, features: ReadonlySet<string>): Err
   return [
     ...withExternal,
     ...(asksForGpus ? [featureDisabled("/", "gpu_resources")] : []),
-    ...(hasSecretVolume ? [noSecretFile("/container/volumes", features)] : []),
+    ...(hasSecretVolume ? [fileSecretProblem("/container/volumes", features)] : []),
     ...(image?.pullConfig === undefined
       ? []
       : [
           app.container?.type === "MESOS"
-            ? noSecretFile("/container/docker/pullConfig", features)
+            ? fileSecretProblem("/container/docker/pullConfig", features)
             : {
                 path: "/container/docker/pullConfig",
                 errors: ["pullConfig is not supported with Docker containerizer"],
@@ -30,9 +30,9 @@ export function missingFeatures(app: RawApp, features: ReadonlySet<string>): Err
   ];
 }
 
-/** A secret that is to be a file. */
-export function noSecretFile(path: string, features: ReadonlySet<string>): ErrorDetail {
+/** The error for a file-based secret. */
+export function fileSecretProblem(path: string, features: ReadonlySet<string>): ErrorDetail {
   return features.has("secrets")
-    ? unsupported(path, "secrets in files, but for variables named …_FILE, are")
+    ? unsupported(path, "file-based secrets, except through variables named …_FILE, are")
     : featureDisabled(path, "secrets");
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { appOf, rules } from "../test/sample-app";
-import { readGroup, versionAsked, withPutGroup } from "./group-request";
+import { readGroup, rollbackVersionOf, withPutGroup } from "./group-request";
 import { rolesFor } from "./roles";
 import { emptyRoot, withSpec } from "./root";
 
@@ -11,11 +11,11 @@ const root = [appOf({ id: "/g/a", instances: 2 }), appOf({ id: "/g/s/b" }), appO
 );
 const put = (id: string, body: object) => {
   const group = readGroup(body);
-  versionAsked(group);
+  rollbackVersionOf(group);
   return withPutGroup(root, id, group, version, rules);
 };
 
-test("a list that is given replaces, one that is left out stays", () => {
+test("a submitted list replaces the stored one, and an omitted list is kept", () => {
   const apps = put("/g", { apps: [{ id: "new", cmd: "x" }] });
   expect([...apps.specs.keys()].sort()).toEqual(["/g/new", "/g/s/b", "/h/c"]);
   const groups = put("/g", { groups: [{ id: "t", apps: [{ id: "d", cmd: "x" }] }] });
@@ -36,7 +36,7 @@ test.each([
   [{ groups: [{ id: "s", enforceRole: true }] }, "/enforceRole"],
   [{ version: "v", scaleBy: 2 }, "/scaleBy"],
   [{ groups: [{ apps: [] }] }, "/groups(0)/id"],
-])("%j is refused at %s", (body, path) => {
+])("rejects %j at %s", (body, path) => {
   expect(() => put("/g", body)).toThrow(
     expect.objectContaining({
       body: expect.objectContaining({ details: expect.arrayContaining([expect.objectContaining({ path })]) }),
@@ -44,7 +44,7 @@ test.each([
   );
 });
 
-test("an app's role comes from its top-level group where that enforces it, else it may", () => {
+test("a top-level group's role is optional for its apps unless enforceRole is set", () => {
   const { groups } = put("/g", { enforceRole: true });
   expect(rolesFor("/g/s/b", groups, "*")).toEqual({ initial: "g", allowed: ["g"] });
   expect(rolesFor("/h/c", groups, "*")).toEqual({ initial: "*", allowed: ["*", "h"] });
@@ -53,10 +53,10 @@ test("an app's role comes from its top-level group where that enforces it, else 
   expect(created.specs.get("/new/a")?.role).toBe("new");
 });
 
-test("a group that is not there cannot be scaled", () => {
+test("a missing group cannot be scaled", () => {
   expect(() => put("/none", { scaleBy: 2 })).toThrow("does not exist");
 });
 
-test("an id of thousands of parts does not become thousands of groups before it is refused", () => {
+test("an id with thousands of segments does not create thousands of groups", () => {
   expect(put("/a".repeat(3000), {}).groups.size).toBeLessThan(200);
 });

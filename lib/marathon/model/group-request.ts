@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { ErrorDetail } from "../types";
-import { invalidObject, refuseInvalid, unknownGroup } from "./api-error";
+import { assertValid, invalidObject, unknownGroup } from "./api-error";
 import { completeApp } from "./app-definition";
 import { type AppRequestRules, requiredId, toRequest } from "./app-request";
 import { newAppSchema, path, type RawApp } from "./app-schema";
@@ -12,7 +12,7 @@ import { rolesFor } from "./roles";
 import { type GroupInfo, newGroup, type Root, withAncestors } from "./root";
 import { isPod, type RunSpec, type Unversioned, unversioned } from "./run-spec";
 
-/** A group as it was sent. What a list leaves out is removed; a list left out stays as it is. */
+/** A submitted group. Members missing from a list are removed; an omitted list is unchanged. */
 export interface RawGroup {
   id?: string;
   apps?: RawApp[];
@@ -42,127 +42,133 @@ export const groupSchema: z.ZodType<RawGroup> = z.lazy(() =>
   }),
 );
 
-/** Groups in groups: deeper ones nobody has, and a parser's stack ends somewhere. */
+/** Limits nested groups, so that parsing cannot overflow the stack. */
 const maxDepth = 50;
 
-/** Reads a group. @throws ApiError 422 */
+/** @throws ApiError 422 */
 export function readGroup(body: unknown): RawGroup {
   if (depthOf(body) > maxDepth) {
     throw invalidObject([{ path: "/groups", errors: [`must not be nested more than ${maxDepth} deep`] }]);
   }
   const group = checkShape(groupSchema, body);
-  refuseInvalid(missingIds(group, ""));
+  assertValid(missingIds(group, ""));
   return group;
 }
 
 /**
- * A group that only names a version asks for what it was then. The version of a whole exported group is ignored.
- * @throws ApiError 422 when a version or a factor comes with other things
+ * The version to roll back to, if the request has only a version. The version of a complete exported group is ignored.
+ * @throws ApiError 422 if `version` or `scaleBy` is combined with other fields
  */
-export function versionAsked({ id: _id, version, scaleBy, ...others }: RawGroup): string | undefined {
+export function rollbackVersionOf({ id: _id, version, scaleBy, ...others }: RawGroup): string | undefined {
   const isExport = others.apps && others.groups && others.dependencies && scaleBy === undefined;
   if (isExport) return undefined;
   const hasOthers = Object.values(others).some((value) => value !== undefined);
   const errors = ["not allowed in conjunction with other properties."];
-  refuseInvalid([
+  assertValid([
     ...(version !== undefined && (scaleBy !== undefined || hasOthers) ? [{ path: "/version", errors }] : []),
     ...(scaleBy !== undefined && (version !== undefined || hasOthers) ? [{ path: "/scaleBy", errors }] : []),
   ]);
   return version;
 }
 
-interface Wanted {
+interface DesiredRoot {
   specs: Map<string, Unversioned | RunSpec>;
   groups: ReadonlyMap<string, GroupInfo>;
 }
 
 /**
- * What is wanted when a group is put at an id.
- * @throws ApiError 422 when an app of it is wrong, 404 when one that is not there is to be scaled
+ * The desired state after `PUT /v2/groups/<id>`.
+ * @throws ApiError 422 for an invalid app, 404 when scaling a missing group
  */
-export function withPutGroup(root: Root, id: string, group: RawGroup, version: string, rules: AppRequestRules): Wanted {
-  const wanted: Wanted = { specs: new Map(root.specs), groups: root.groups };
-  if (group.scaleBy !== undefined) return scaled(wanted, root, id, group.scaleBy);
-  put(wanted, id, group, version, rules);
-  return wanted;
+export function withPutGroup(
+  root: Root,
+  id: string,
+  group: RawGroup,
+  version: string,
+  rules: AppRequestRules,
+): DesiredRoot {
+  const desired: DesiredRoot = { specs: new Map(root.specs), groups: root.groups };
+  if (group.scaleBy !== undefined) return scaled(desired, root, id, group.scaleBy);
+  put(desired, id, group, version, rules);
+  return desired;
 }
 
-/** What is wanted when everything in a group is to be as it was. */
-export function withFormerGroup(root: Root, id: string, former: Root): Wanted {
+/** The desired state after rolling a group back to `previous`. */
+export function withRolledBackGroup(root: Root, id: string, previous: Root): DesiredRoot {
   const outside = ([each]: [string, unknown]) => !isWithin(each, id);
   const inside = ([each]: [string, unknown]) => isWithin(each, id);
-  const specs = [...former.specs].filter(inside).map(([each, spec]): [string, Unversioned | RunSpec] => {
+  const specs = [...previous.specs].filter(inside).map(([each, spec]): [string, Unversioned | RunSpec] => {
     const current = root.specs.get(each);
     return [each, current?.version === spec.version ? current : unversioned(spec)];
   });
   return {
     specs: new Map<string, Unversioned | RunSpec>([...[...root.specs].filter(outside), ...specs]),
-    groups: new Map([...[...root.groups].filter(outside), ...[...former.groups].filter(inside)]),
+    groups: new Map([...[...root.groups].filter(outside), ...[...previous.groups].filter(inside)]),
   };
 }
 
-function put(wanted: Wanted, id: string, group: RawGroup, version: string, rules: AppRequestRules): void {
-  const before = wanted.groups.get(id) ?? newGroup(id, version);
+function put(desired: DesiredRoot, id: string, group: RawGroup, version: string, rules: AppRequestRules): void {
+  const before = desired.groups.get(id) ?? newGroup(id, version);
   const dependencies = group.dependencies?.map((each) => absoluteId(each, parentOf(id))) ?? before.dependencies;
-  const groups = withAncestors(wanted.groups, id, version);
+  const groups = withAncestors(desired.groups, id, version);
   const enforceRole = group.enforceRole === undefined ? {} : { enforceRole: group.enforceRole };
-  refuseInvalid(enforceRoleProblems(id, group, wanted.groups.get(id)));
-  wanted.groups = new Map(groups).set(id, { ...before, ...enforceRole, dependencies, version });
-  if (group.apps) putApps(wanted, id, group.apps, rules);
+  assertValid(enforceRoleProblems(id, group, desired.groups.get(id)));
+  desired.groups = new Map(groups).set(id, { ...before, ...enforceRole, dependencies, version });
+  if (group.apps) putApps(desired, id, group.apps, rules);
   for (const pod of group.pods ?? []) {
-    const spec = completePod(pod, rules, wanted.groups, id);
-    refuseForeign(spec.id, id, "/pods");
-    wanted.specs.set(spec.id, spec);
+    const spec = completePod(pod, rules, desired.groups, id);
+    assertChildOf(spec.id, id, "/pods");
+    desired.specs.set(spec.id, spec);
   }
   if (group.groups) {
     const kept = group.groups.map((child) => absoluteId(child.id ?? "", id));
-    for (const child of kept) refuseForeign(child, id, "/groups");
-    removeOthers(wanted, id, kept);
-    for (const child of group.groups) put(wanted, absoluteId(child.id ?? "", id), child, version, rules);
+    for (const child of kept) assertChildOf(child, id, "/groups");
+    removeOthers(desired, id, kept);
+    for (const child of group.groups) put(desired, absoluteId(child.id ?? "", id), child, version, rules);
   }
 }
 
-function putApps(wanted: Wanted, id: string, raw: RawApp[], rules: AppRequestRules): void {
+function putApps(desired: DesiredRoot, id: string, raw: RawApp[], rules: AppRequestRules): void {
   const requests = raw.map((each) => toRequest(each, id, rules));
   const ids = new Set(requests.map(requiredId));
-  for (const [other, spec] of [...wanted.specs]) {
-    if (!isPod(spec) && parentOf(other) === id && !ids.has(other)) wanted.specs.delete(other);
+  for (const [other, spec] of [...desired.specs]) {
+    if (!isPod(spec) && parentOf(other) === id && !ids.has(other)) desired.specs.delete(other);
   }
   for (const [index, request] of requests.entries()) {
     const appId = requiredId(request);
-    refuseForeign(appId, id, `/apps(${index})/id`);
-    wanted.specs.set(
+    assertChildOf(appId, id, `/apps(${index})/id`);
+    desired.specs.set(
       appId,
-      completeApp(appId, request.app, { role: rolesFor(appId, wanted.groups, rules.role).initial }),
+      completeApp(appId, request.app, { role: rolesFor(appId, desired.groups, rules.role).initial }),
     );
   }
 }
 
-/** @throws ApiError 422 for what does not lie in the group that lists it */
-function refuseForeign(id: string, group: string, path: string): void {
+/** @throws ApiError 422 unless `id` is a direct child of `group` */
+function assertChildOf(id: string, group: string, path: string): void {
   if (parentOf(id) === group && id !== group) return;
   throw invalidObject([{ path, errors: [`Identifier is not child of '${group}'`] }]);
 }
 
-/** Removes the groups within a group that a list does not name, with all that is in them. */
-function removeOthers(wanted: Wanted, id: string, kept: readonly string[]): void {
-  const stays = (each: string) => !isWithin(each, id) || each === id || kept.some((child) => isWithin(each, child));
-  wanted.groups = new Map([...wanted.groups].filter(([each]) => stays(each)));
-  for (const spec of [...wanted.specs.keys()]) {
-    if (parentOf(spec) !== id && !stays(spec)) wanted.specs.delete(spec);
+/** Removes the subgroups that are not in `kept`, with their contents. */
+function removeOthers(desired: DesiredRoot, id: string, kept: readonly string[]): void {
+  const isKept = (each: string) => !isWithin(each, id) || each === id || kept.some((child) => isWithin(each, child));
+  desired.groups = new Map([...desired.groups].filter(([each]) => isKept(each)));
+  for (const spec of [...desired.specs.keys()]) {
+    if (parentOf(spec) !== id && !isKept(spec)) desired.specs.delete(spec);
   }
 }
 
-function scaled(wanted: Wanted, root: Root, id: string, factor: number): Wanted {
+function scaled(desired: DesiredRoot, root: Root, id: string, factor: number): DesiredRoot {
   if (!root.groups.has(id)) throw unknownGroup(id);
   for (const spec of root.specs.values()) {
     if (!isWithin(spec.id, id)) continue;
-    wanted.specs.set(spec.id, { ...unversioned(spec), instances: Math.ceil(spec.instances * factor) });
+    desired.specs.set(spec.id, { ...unversioned(spec), instances: Math.ceil(spec.instances * factor) });
   }
-  return wanted;
+  return desired;
 }
 
-/** With the role of the apps in it their tasks would have to change, too: one thing at a time. */
+/** A role change restarts tasks, so it cannot be combined with changes to the group's members. */
 function enforceRoleProblems(id: string, group: RawGroup, before: GroupInfo | undefined): ErrorDetail[] {
   const { enforceRole } = group;
   const path = "/enforceRole";
@@ -177,12 +183,10 @@ function enforceRoleProblems(id: string, group: RawGroup, before: GroupInfo | un
 }
 
 function missingIds(group: RawGroup, path: string): ErrorDetail[] {
-  return [
-    ...(group.groups ?? []).flatMap((child, index) => [
-      ...(child.id === undefined ? [{ path: `${path}/groups(${index})/id`, errors: ["error.path.missing"] }] : []),
-      ...missingIds(child, `${path}/groups(${index})`),
-    ]),
-  ];
+  return (group.groups ?? []).flatMap((child, index) => [
+    ...(child.id === undefined ? [{ path: `${path}/groups(${index})/id`, errors: ["error.path.missing"] }] : []),
+    ...missingIds(child, `${path}/groups(${index})`),
+  ]);
 }
 
 function depthOf(body: unknown): number {

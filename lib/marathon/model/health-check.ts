@@ -1,11 +1,11 @@
 import type { HealthCheck, HealthCheckProtocol } from "../types";
 
-/** COMMAND and MESOS_* checks are done by the executor on the agent, the others by Marathon's leader. */
+/** The executor runs COMMAND and MESOS_* checks on the agent; Marathon's leader runs the others. */
 export function isMesosCheck(protocol: HealthCheckProtocol): boolean {
   return protocol === "COMMAND" || protocol.startsWith("MESOS_");
 }
 
-/** Mesos runs one health check per task. Of an app's Mesos checks only the first counts, as upstream. */
+/** Mesos runs one health check per task, so only an app's first Mesos check is used, as upstream does. */
 export function isUnusedCheck(checks: readonly HealthCheck[], index: number): boolean {
   const byMesos = checks.map(({ protocol }) => isMesosCheck(protocol));
   return byMesos[index] === true && byMesos.indexOf(true) !== index;

@@ -1,28 +1,28 @@
 import { type Attribute, isKilledByDrain, isTerminal, type TaskState, type TaskStatus } from "../../mesos/types";
 import type { IpAddress } from "../types";
 
-/** What of an agent a constraint can ask for. */
-export interface AgentFacts {
+/** The agent properties that constraints can match. */
+export interface AgentProperties {
   host: string;
   attributes: Attribute[];
   region?: string;
   zone?: string;
 }
 
-/** One container of a pod's instance: a Mesos task of its own. */
+/** A container of a pod instance. Each is a separate Mesos task. */
 export interface InstanceContainer {
   name: string;
   /** `<instance id>.<name>.<launch>` */
   taskId: string;
   state: TaskState;
-  /** As Mesos told last; undefined without a check. */
+  /** The last result from Mesos; undefined without a health check. */
   healthy?: boolean;
-  /** When the state was told, ISO 8601. */
+  /** When the state was reported, ISO 8601. */
   since: string;
   networks: { name?: string; addresses: string[] }[];
 }
 
-/** A volume that was made for an instance. */
+/** A persistent volume that was created for an instance. */
 export interface ReservedVolume {
   containerPath: string;
   /** `<app, / as #>#<path>#<uuid>` */
@@ -30,32 +30,29 @@ export interface ReservedVolume {
   uuid: string;
 }
 
-/** `RESERVED`: its task has ended, its volumes wait on their agent for the next one. */
+/** `RESERVED`: the task has exited, and its volumes stay on the agent for the next task. */
 export type InstanceState = TaskState | "RESERVED";
 
-/**
- * One task of an app, or the tasks of one pod, from the moment its offer is taken until its end is known. One with
- * volumes outlives its tasks. Never changed in place.
- */
-export interface Instance extends AgentFacts {
+/** An app's task or a pod's tasks, from launch to termination. Instances with volumes outlive their tasks. Immutable. */
+export interface Instance extends AgentProperties {
   /** `prod_web.instance-<uuid>` */
   id: string;
-  /** `<id>._app.<launch>`; of a pod the task of its first container. */
+  /** `<id>._app.<launch>`; for a pod, the task of the first container. */
   taskId: string;
   appId: string;
-  /** Version of the app that it was started from. */
+  /** The app version at launch. */
   version: string;
-  /** Since when the app's configuration was what it was started with; equal to the app's as long as it is up to date. */
+  /** The app's configuration version at launch. The instance is outdated once they differ. */
   configVersion: string;
   role: string;
   agentId: string;
-  /** By index of the app's ports; null where the app wants no host port. */
+  /** Indexed like the app's ports; null for ports without a host port. */
   hostPorts: (number | null)[];
-  /** The last state Mesos told; of a pod the one furthest from running. */
+  /** The last state from Mesos; for a pod, the container state furthest from running. */
   state: InstanceState;
-  /** Mesos has told of it at least once. */
+  /** Mesos has sent at least one status update. */
   isConfirmed: boolean;
-  /** `stop`: it has been told, or will be told, to end. */
+  /** `stop`: a kill was sent or is pending. */
   goal: "run" | "stop";
   /** ISO 8601. */
   stagedAt: string;
@@ -66,11 +63,10 @@ export interface Instance extends AgentFacts {
   containers?: InstanceContainer[];
   /** Present for apps with persistent volumes. */
   volumes?: ReservedVolume[];
-  /** Its volumes go when its task has ended. */
+  /** Destroy the volumes once the task has exited. */
   wipe?: boolean;
 }
 
-/** The Mesos tasks of an instance. */
 export function taskIdsOf({ taskId, containers }: Instance): string[] {
   return containers ? containers.map((each) => each.taskId) : [taskId];
 }
@@ -81,10 +77,10 @@ export function liveTaskIdsOf({ taskId, containers }: Instance): string[] {
   return containers.filter(({ state }) => !hasEnded(state)).map((each) => each.taskId);
 }
 
-/** From the furthest from running to the nearest: the first that one container is in is the state of the pod. */
+/** A pod has the first of these states that any of its containers is in. */
 const stateOrder: TaskState[] = ["TASK_UNREACHABLE", "TASK_KILLING", "TASK_STAGING", "TASK_STARTING", "TASK_RUNNING"];
 
-/** What a status update makes of an instance; its state is an ended one when all its tasks have ended. */
+/** Applies a status update. The instance becomes terminal only when all its tasks are. */
 export function withStatus(instance: Instance, status: TaskStatus, now: string): Instance {
   const { unreachableSince, ...rest } = instance;
   const containers = instance.containers?.map((each) =>
@@ -98,7 +94,7 @@ export function withStatus(instance: Instance, status: TaskStatus, now: string):
     ...rest,
     state,
     isConfirmed: true,
-    // Its agent is being emptied: its successor need not wait for its end.
+    // The agent is draining, so the replacement can start before this task exits.
     ...(isKilledByDrain(status) ? { goal: "stop" as const } : {}),
     ...(containers ? { containers } : {}),
     ...(state === "TASK_RUNNING" && instance.startedAt === undefined ? { startedAt: now } : {}),
@@ -121,12 +117,12 @@ function withContainerStatus(container: InstanceContainer, status: TaskStatus, n
   };
 }
 
-/** True when the task will never run (again). TASK_UNKNOWN: the master has never heard of it. */
+/** Whether the task is terminal, or unknown to the master. */
 export function hasEnded(state: InstanceState): boolean {
   return state !== "RESERVED" && (isTerminal(state) || state === "TASK_UNKNOWN");
 }
 
-/** Ended in a way that should slow down its successor. */
+/** Whether a terminal state triggers launch backoff. */
 export function isFailure(state: TaskState): boolean {
   return ["TASK_FAILED", "TASK_ERROR", "TASK_FINISHED", "TASK_DROPPED", "TASK_GONE"].includes(state);
 }

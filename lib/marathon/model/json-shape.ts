@@ -4,7 +4,7 @@ import { ApiError, invalidJson, invalidObject } from "./api-error";
 
 type Issue = z.core.$ZodIssue;
 
-/** Parses a request's body. @throws ApiError 400 with the parser's text */
+/** @throws ApiError 400 with the parser's message */
 export function parseJsonBody(body: Buffer): unknown {
   if (body.length === 0) throw new ApiError(400, { message: "Please specify data in JSON format", details: "no body" });
   try {
@@ -15,19 +15,19 @@ export function parseJsonBody(body: Buffer): unknown {
 }
 
 /**
- * Checks a value against its schema; fields the schema does not name are dropped, as upstream does.
- * @throws ApiError 422 "Invalid JSON" for types, bounds and patterns, "Object is not valid" for rules of our own
+ * Validates a value against a schema. Unknown fields are dropped, as upstream does.
+ * @throws ApiError 422 "Invalid JSON" for types, bounds and patterns; "Object is not valid" for custom rules
  */
 export function checkShape<T>(schema: z.ZodType<T>, value: unknown): T {
   const result = schema.safeParse(value);
   if (result.success) return result.data;
-  const issues = result.error.issues.flatMap(leaves);
+  const issues = result.error.issues.flatMap(leafIssues);
   const shape = issues.filter(({ code, message }) => code !== "custom" || message.startsWith("error."));
   throw shape.length > 0 ? invalidJson(toDetails(shape, value)) : invalidObject(toDetails(issues, value));
 }
 
-/** An enum that accepts its words in any letter case, as upstream does. */
-export function caselessEnum<const Words extends readonly [string, ...string[]]>(words: Words) {
+/** A case-insensitive enum, as upstream has. */
+export function caseInsensitiveEnum<const Words extends readonly [string, ...string[]]>(words: Words) {
   const canonical = (given: unknown): unknown =>
     words.find((word) => typeof given === "string" && word.toLowerCase() === given.toLowerCase()) ?? given;
   return z.preprocess(canonical, z.enum(words));
@@ -44,7 +44,7 @@ export function detailPath(path: readonly PropertyKey[]): string {
   return text || "/";
 }
 
-/** An explicit null means the same as a field left out. */
+/** An explicit null is treated as an omitted field. */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (typeof value !== "object" || value === null) return value;
@@ -52,11 +52,11 @@ function withoutNulls(value: unknown): unknown {
   return Object.fromEntries(given.map(([key, each]) => [key, withoutNulls(each)]));
 }
 
-/** The issues of a union's last branch stand for the union: the most general one comes last in the schemas. */
-function leaves(issue: Issue): Issue[] {
+/** For a union, reports the issues of its last branch, which the schemas make the most general one. */
+function leafIssues(issue: Issue): Issue[] {
   if (issue.code !== "invalid_union") return [issue];
   const branch = issue.errors.at(-1) ?? [];
-  return branch.flatMap((inner) => leaves({ ...inner, path: [...issue.path, ...inner.path] } as Issue));
+  return branch.flatMap((inner) => leafIssues({ ...inner, path: [...issue.path, ...inner.path] } as Issue));
 }
 
 function toDetails(issues: Issue[], sent: unknown): ErrorDetail[] {
@@ -68,22 +68,22 @@ function toDetails(issues: Issue[], sent: unknown): ErrorDetail[] {
   return [...byPath].map(([path, errors]) => ({ path, errors }));
 }
 
-/** In the words of upstream's JSON library. */
+/** Uses the messages of Play JSON, upstream's library. */
 function messageOf(issue: Issue, sent: unknown): string {
   const isSized = "origin" in issue && (issue.origin === "string" || issue.origin === "array");
   switch (issue.code) {
     case "invalid_type": {
       if (!/received undefined/.test(issue.message))
         return `error.expected.${playNames[issue.expected] ?? `js${issue.expected}`}`;
-      const holder = issue.path.slice(0, -1).reduce<unknown>((value, key) => Object(value)[key], sent);
-      return `'${String(issue.path.at(-1))}' is undefined on object: ${quoted(holder)}`;
+      const parent = issue.path.slice(0, -1).reduce<unknown>((value, key) => Object(value)[key], sent);
+      return `'${String(issue.path.at(-1))}' is undefined on object: ${quoted(parent)}`;
     }
     case "invalid_value":
       return "error.unknown.enum.literal";
     case "too_small":
       return isSized ? "error.minLength" : "error.min";
     case "too_big":
-      if (issue.maximum === largestInt) return "error.expected.int";
+      if (issue.maximum === maxInt32) return "error.expected.int";
       return isSized ? "error.maxLength" : "error.max";
     case "invalid_format":
       return "error.pattern";
@@ -92,7 +92,7 @@ function messageOf(issue: Issue, sent: unknown): string {
   }
 }
 
-/** The beginning of what was sent, for an error. */
+/** The truncated JSON of a value, for an error message. */
 function quoted(value: unknown): string {
   try {
     return JSON.stringify(value).slice(0, 1_000);
@@ -101,10 +101,10 @@ function quoted(value: unknown): string {
   }
 }
 
-/** Of upstream's whole numbers. */
-export const largestInt = 2 ** 31 - 1;
+/** Upstream's integers are 32-bit. */
+export const maxInt32 = 2 ** 31 - 1;
 
-/** zod's names of JSON types, as Play JSON calls them. */
+/** Maps zod's type names to those of Play JSON. */
 const playNames: Record<string, string> = {
   number: "jsnumber",
   int: "int",

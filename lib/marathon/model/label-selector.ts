@@ -1,20 +1,20 @@
 import { ApiError } from "./api-error";
 
-type Test = (labels: Readonly<Record<string, string>>) => boolean;
+type LabelPredicate = (labels: Readonly<Record<string, string>>) => boolean;
 
 const comma = /,(?![^()]*\))/;
 
 /**
- * Reads Marathon's label selectors: `k==v`, `k!=v`, `k in (a,b)`, `k notin (a,b)` and `k` (is set), joined by commas.
- * What does not have the label is never meant. A backslash keeps the character after it.
- * @throws ApiError 422 that names the part that is none of these
+ * Parses comma-separated label selectors: `k==v`, `k!=v`, `k in (a,b)`, `k notin (a,b)` and `k` (is set). A missing
+ * label never matches. A backslash escapes the next character.
+ * @throws ApiError 422 naming the invalid selector
  */
-export function parseLabelSelector(text: string): Test {
+export function parseLabelSelector(text: string): LabelPredicate {
   const tests = text.split(comma).map((part) => parseOne(part.trim()));
   return (labels) => tests.every((test) => test(labels));
 }
 
-function parseOne(text: string): Test {
+function parseOne(text: string): LabelPredicate {
   const [, key = "", operator, value] = /^([^\s=!()]+)\s*(?:(==|!=)\s*((?:\\.|[^\s=!()\\])+))?$/.exec(text) ?? [];
   if (key !== "") {
     const name = unquote(key);
@@ -25,7 +25,7 @@ function parseOne(text: string): Test {
   }
   const [, setKey = "", setOperator, list = ""] = /^([^\s=!()]+)\s+(in|notin)\s*\(([^()]*)\)$/.exec(text) ?? [];
   if (setKey === "") {
-    throw new ApiError(422, `Can not parse label selector ${text}: write k==v, k!=v, k in (a,b), k notin (a,b) or k`);
+    throw new ApiError(422, `Can not parse label selector ${text}: use k==v, k!=v, k in (a,b), k notin (a,b) or k`);
   }
   const name = unquote(setKey);
   const values = new Set(list.split(",").map((each) => unquote(each.trim())));

@@ -3,12 +3,12 @@ import { isEmpty } from "./json-shape";
 
 type Networked = Pick<AppDefinition, "networks" | "portDefinitions" | "container">;
 
-/** Which networks may stand together, and which kind of ports belongs to which. */
+/** Validates the combination of networks, and the ports for the network mode. */
 export function networkProblems(app: Networked): ErrorDetail[] {
   const { networks, portDefinitions = [], container } = app;
   const mappings = container?.portMappings ?? [];
   const of = (mode: string) => networks.filter((network) => network.mode === mode).length;
-  const problems: [wrong: boolean, path: string, message: string][] = [
+  const problems: [isInvalid: boolean, path: string, message: string][] = [
     [
       networks.length > 1 && networks.length !== of("container"),
       "/networks",
@@ -24,7 +24,7 @@ export function networkProblems(app: Networked): ErrorDetail[] {
       "/networks",
       "Bridge networks may not have names",
     ],
-    [hasRepeats(networks.flatMap(({ name }) => name ?? [])), "/networks", "Duplicate networks are not allowed"],
+    [hasDuplicates(networks.flatMap(({ name }) => name ?? [])), "/networks", "Duplicate networks are not allowed"],
     [
       of("container") > 1 && container?.docker !== undefined,
       "/",
@@ -33,7 +33,7 @@ export function networkProblems(app: Networked): ErrorDetail[] {
     [of("none") > 0 && mappings.length > 0, "/container/portMappings", "portMappings need a network"],
   ];
   return [
-    ...problems.filter(([wrong]) => wrong).map(([, path, message]) => ({ path, errors: [message] })),
+    ...problems.filter(([isInvalid]) => isInvalid).map(([, path, message]) => ({ path, errors: [message] })),
     ...portProblems(
       "/portDefinitions",
       portDefinitions,
@@ -47,31 +47,32 @@ export function networkProblems(app: Networked): ErrorDetail[] {
         hostPort ? protocol.split(",").map((each) => `${hostPort}/${each}`) : [],
       ),
     ),
-    ...foreignNetworkNames(app),
+    ...networkNameProblems(app),
   ];
 }
 
 function portProblems(path: string, ports: { name?: string }[], fixed: (string | number)[]): ErrorDetail[] {
   const errors = [
-    ...(hasRepeats(ports.flatMap(({ name }) => name ?? [])) ? ["Port names must be unique."] : []),
-    ...(hasRepeats(fixed) ? ["Ports must be unique."] : []),
+    ...(hasDuplicates(ports.flatMap(({ name }) => name ?? [])) ? ["Port names must be unique."] : []),
+    ...(hasDuplicates(fixed) ? ["Ports must be unique."] : []),
   ];
   return errors.length > 0 ? [{ path, errors }] : [];
 }
 
-function foreignNetworkNames({ networks, container }: Networked): ErrorDetail[] {
+function networkNameProblems({ networks, container }: Networked): ErrorDetail[] {
   const names = networks.flatMap(({ name }) => name ?? []);
   return (container?.portMappings ?? []).flatMap(({ networkNames = [], hostPort }, index) => {
     const path = `/container/portMappings(${index})/networkNames`;
-    const foreign = networkNames.filter((name) => !names.includes(name));
-    if (foreign.length > 0) return [{ path, errors: [`must name networks of the app, not ${foreign.join(", ")}`] }];
-    const isVague = names.length > 1 && hostPort !== undefined && networkNames.length !== 1;
+    const undeclared = networkNames.filter((name) => !names.includes(name));
+    if (undeclared.length > 0)
+      return [{ path, errors: [`must name networks of the app, not ${undeclared.join(", ")}`] }];
+    const isAmbiguous = names.length > 1 && hostPort !== undefined && networkNames.length !== 1;
     const message =
       "networkNames must be a single item list when hostPort is specified and more than 1 container network is defined";
-    return isVague ? [{ path: `/container/portMappings(${index})`, errors: [message] }] : [];
+    return isAmbiguous ? [{ path: `/container/portMappings(${index})`, errors: [message] }] : [];
   });
 }
 
-function hasRepeats(values: (string | number)[]): boolean {
+export function hasDuplicates(values: (string | number)[]): boolean {
   return new Set(values).size < values.length;
 }

@@ -1,6 +1,6 @@
 /** Ids of apps and groups: absolute paths such as `/prod/web`. The root group is `/`. */
 
-/** Upstream's words for what {@link isSegment} checks. To match it takes minutes for a long text, so nothing does. */
+/** Upstream's pattern for {@link isSegment}. Used only in messages, because it backtracks for minutes on long input. */
 const segmentPattern = "^(([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])\\.)*([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])$";
 
 /** Labels of lower-case letters, digits and inner hyphens, joined by dots. */
@@ -8,7 +8,7 @@ function isSegment(text: string): boolean {
   return text.split(".").every((label) => /^[a-z0-9-]+$/.test(label) && !label.startsWith("-") && !label.endsWith("-"));
 }
 
-/** Last segments that the URLs of the API need for themselves. */
+/** Final segments that would clash with API routes. */
 const reserved = new Set(["restart", "tasks", "versions", ".", ".."]);
 
 /** Makes an id absolute: relative ones start at `base`; `.` and `..` are resolved. */
@@ -21,28 +21,28 @@ export function absoluteId(id: string, base = "/"): string {
   return `/${segments.join("/")}`;
 }
 
-/** True for what can be read as an id, relative ones included. */
+/** Whether the text is a valid absolute or relative id. */
 export function isPath(text: string): boolean {
   return text.split("/").every((part) => ["", ".", ".."].includes(part) || isSegment(part));
 }
 
-/** What is wrong with an absolute id of an app; empty when nothing is. */
-export function problemsOfAppId(id: string): string[] {
+/** Validates an absolute app id. */
+export function appIdProblems(id: string): string[] {
   if (id === "/") return ["Path must contain at least one path element"];
   const last = id.slice(id.lastIndexOf("/") + 1);
   if (reserved.has(last))
     return [`must not end with any of the following reserved keywords: ${[...reserved].join(", ")}`];
-  return problemsOfGroupId(id);
+  return groupIdProblems(id);
 }
 
-/** Mesos takes ids of at most 255 characters, and a task's has that of its app, a UUID and two numbers in it. */
+/** Mesos limits task ids to 255 characters, and they contain the app id, a UUID and two numbers. */
 const maxLength = 190;
 
-/** What is wrong with an absolute id of a group; empty when nothing is. */
-export function problemsOfGroupId(id: string): string[] {
+/** Validates an absolute group id. */
+export function groupIdProblems(id: string): string[] {
   if (id.length > maxLength) return [`must not be longer than ${maxLength} characters`];
-  const wrong = segmentsOf(id).some((part) => !isSegment(part));
-  return wrong ? [`must fully match regular expression '${segmentPattern}' in every segment`] : [];
+  const isInvalid = segmentsOf(id).some((part) => !isSegment(part));
+  return isInvalid ? [`must fully match regular expression '${segmentPattern}' in every segment`] : [];
 }
 
 export function segmentsOf(id: string): string[] {
@@ -56,12 +56,12 @@ export function parentOf(id: string): string {
 
 /** All groups above an id, the root first. */
 export function ancestorsOf(id: string): string[] {
-  // One that is too long is refused later; all its ancestors would take the square of its length in memory.
+  // Validation rejects an overlong id later. Listing all its ancestors would take quadratic memory.
   const segments = segmentsOf(id.slice(0, maxLength));
   return segments.map((_, depth) => `/${segments.slice(0, depth).join("/")}`);
 }
 
-/** The nearest group that holds all of these apps; the root for none. */
+/** The closest common ancestor; the root group for an empty list. */
 export function commonGroup(ids: readonly string[]): string {
   const [first = "/", ...others] = ids;
   const shared = ancestorsOf(first).filter((group) => others.every((id) => isWithin(id, group)));

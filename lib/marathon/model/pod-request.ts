@@ -1,11 +1,11 @@
 import type { Endpoint, Pod, PodContainer, PodVolume, Resources } from "../pod-types";
 import type { ErrorDetail, HealthCheck, Network } from "../types";
-import { featureDisabled, refuseInvalid, unsupported } from "./api-error";
+import { assertValid, featureDisabled, unsupported } from "./api-error";
 import { completeUnreachable } from "./app-definition";
 import { namedNetwork } from "./app-networking";
 import type { AppRequestRules } from "./app-request";
 import { constraintOf } from "./constraint-validation";
-import { noSecretFile } from "./features";
+import { fileSecretProblem } from "./features";
 import { checkShape, isEmpty } from "./json-shape";
 import { absoluteId } from "./path-id";
 import { podSchema, type RawPod } from "./pod-schema";
@@ -14,18 +14,18 @@ import type { Root } from "./root";
 import type { UnversionedPod } from "./run-spec";
 import { secretProblems } from "./secrets";
 
-/** What the executor of a pod takes for itself. */
+/** The default resources of a pod's executor. */
 const defaultExecutor: Resources = { cpus: 0.1, mem: 32, disk: 10, gpus: 0 };
 
-/** Reads a pod and fills in the defaults. @throws ApiError 422 */
+/** Parses a pod and fills in the defaults. @throws ApiError 422 */
 export function readPod(body: unknown, rules: AppRequestRules, groups: Root["groups"]): UnversionedPod {
   return completePod(checkShape(podSchema, body), rules, groups, "/");
 }
 
-/** @param base group that a relative id belongs to @throws ApiError 422 for what is not done here */
+/** Relative ids resolve against the group `base`. @throws ApiError 422 for unsupported fields */
 export function completePod(raw: RawPod, rules: AppRequestRules, groups: Root["groups"], base: string): UnversionedPod {
   const id = absoluteId(raw.id, base);
-  refuseInvalid(refusals(raw, rules));
+  assertValid(unsupportedProblems(raw, rules));
   const { backoff = {}, upgrade = {}, placement, killSelection, unreachableStrategy } = raw.scheduling ?? {};
   const networks = raw.networks.map((each) => namedNetwork(each, rules.defaultNetworkName));
   const containers = raw.containers.map((container) => completeContainer(container, networks));
@@ -74,13 +74,13 @@ function completeContainer(raw: RawPod["containers"][number], networks: readonly
   return { ...container, image: kept };
 }
 
-/** The limits of a container's check in the form of an app's: what health of tasks is judged by. */
+/** Converts a container's health check to the app format, which the health monitor uses. */
 function asAppCheck(check: NonNullable<PodContainer["healthCheck"]>): HealthCheck {
   const { http, tcp, exec: _exec, ...times } = check;
   return { ...times, protocol: http ? "MESOS_HTTP" : tcp ? "MESOS_TCP" : "COMMAND" };
 }
 
-function refusals(raw: RawPod, rules: AppRequestRules): ErrorDetail[] {
+function unsupportedProblems(raw: RawPod, rules: AppRequestRules): ErrorDetail[] {
   const { features } = rules;
   const environments = raw.containers.map(({ environment }, index) => [
     `/containers(${index})/environment`,
@@ -95,13 +95,13 @@ function refusals(raw: RawPod, rules: AppRequestRules): ErrorDetail[] {
     ...raw.containers.flatMap((container, index) => [
       ...(container.image?.pullConfig === undefined
         ? []
-        : [noSecretFile(`/containers(${index})/image/pullConfig`, features)]),
+        : [fileSecretProblem(`/containers(${index})/image/pullConfig`, features)]),
       ...(isEmpty(container.linuxInfo)
         ? []
         : [unsupported(`/containers(${index})/linuxInfo`, "Linux settings of a container are")]),
     ]),
     ...raw.volumes.flatMap(({ secret, persistent }, index) => [
-      ...(secret === undefined ? [] : [noSecretFile(`/volumes(${index})`, features)]),
+      ...(secret === undefined ? [] : [fileSecretProblem(`/volumes(${index})`, features)]),
       ...(persistent === undefined
         ? []
         : [unsupported(`/volumes(${index})/persistent`, "persistent volumes of pods are")]),

@@ -12,9 +12,9 @@ import {
   unreachableStrategy,
   variable,
 } from "./app-schema";
-import { caselessEnum } from "./json-shape";
+import { caseInsensitiveEnum } from "./json-shape";
 
-/** The shape of a pod in a request. What may stand together is checked later. */
+/** The shape of a pod in a request. Cross-field rules are checked later. */
 
 const name = z
   .string()
@@ -40,7 +40,7 @@ const healthCheck = z.object({
     .object({
       endpoint: name,
       path: z.string().min(1).max(1024).default("/"),
-      scheme: caselessEnum(["HTTP", "HTTPS"]).default("HTTP"),
+      scheme: caseInsensitiveEnum(["HTTP", "HTTPS"]).default("HTTP"),
     })
     .optional(),
   tcp: z.object({ endpoint: name }).optional(),
@@ -59,7 +59,7 @@ const resources = z.object({
   gpus: count.default(0),
 });
 
-/** Without `cpus` and `mem` of its own, because the executor has other defaults than a container. */
+/** `cpus` and `mem` have no defaults here, because the executor's defaults differ from a container's. */
 const executorResources = resources.extend({ cpus: z.number().min(0.001), mem: z.number().min(0.001) }).partial();
 
 const container = z.object({
@@ -70,7 +70,7 @@ const container = z.object({
   endpoints: z.array(endpoint).default([]),
   image: z
     .object({
-      kind: caselessEnum(["DOCKER"]),
+      kind: caseInsensitiveEnum(["DOCKER"]),
       id: z.string().min(1).max(1024),
       forcePull: z.boolean().default(false),
       labels: labels.default({}),
@@ -114,7 +114,7 @@ const scheduling = z.object({
       acceptedResourceRoles: z.array(z.string().min(1)).default([]),
     })
     .optional(),
-  killSelection: caselessEnum(["YOUNGEST_FIRST", "OLDEST_FIRST"]).optional(),
+  killSelection: caseInsensitiveEnum(["YOUNGEST_FIRST", "OLDEST_FIRST"]).optional(),
   unreachableStrategy: unreachableStrategy.optional(),
 });
 
@@ -127,15 +127,15 @@ export const podSchema = z.object({
   containers: z.array(container).min(1),
   volumes: z.array(volume).default([]),
   networks: z.array(network).default([]),
-  scaling: z.object({ kind: caselessEnum(["fixed"]), instances: count.default(1) }).optional(),
+  scaling: z.object({ kind: caseInsensitiveEnum(["fixed"]), instances: count.default(1) }).optional(),
   scheduling: scheduling.optional(),
   executorResources: executorResources.optional(),
   role: z.string().min(1).optional(),
   version: z.string().optional(),
-  // Known to upstream, refused here (pod-request.ts).
+  // Known to upstream, rejected here (pod-request.ts).
   linuxInfo: z.unknown().optional(),
   legacySharedCgroups: z.boolean().optional(),
 });
 
-/** A pod as it was sent, with what has a default of its own. */
+/** A submitted pod with the schema's defaults applied. */
 export type RawPod = z.infer<typeof podSchema>;

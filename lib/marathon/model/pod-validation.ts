@@ -2,32 +2,32 @@ import type { PodContainer } from "../pod-types";
 import type { ErrorDetail, Network } from "../types";
 import { unsupported } from "./api-error";
 import { constraintProblem } from "./constraint-validation";
-import { networkProblems } from "./network-validation";
-import { problemsOfAppId } from "./path-id";
+import { hasDuplicates, networkProblems } from "./network-validation";
+import { appIdProblems } from "./path-id";
 import { endpointsOf } from "./pod-request";
 import type { UnversionedPod } from "./run-spec";
 import { undefinedSecrets } from "./secrets";
 
-/** Every rule that concerns one pod alone. */
+/** Validates the rules that concern a single pod. */
 export function podProblems(spec: UnversionedPod, allowedRoles: readonly string[]): ErrorDetail[] {
   const { id, role, acceptedResourceRoles = [], constraints, pod } = spec;
   const { containers, volumes, networks } = pod;
   const endpoints = endpointsOf(pod);
   const mounts = new Set(containers.flatMap(({ volumeMounts }) => volumeMounts.map(({ name }) => name)));
   const roles = [...new Set(["*", role])];
-  const problems: [wrong: boolean, path: string, message: string][] = [
-    ...problemsOfAppId(id).map((message): [boolean, string, string] => [true, "/id", message]),
+  const problems: [isInvalid: boolean, path: string, message: string][] = [
+    ...appIdProblems(id).map((message): [boolean, string, string] => [true, "/id", message]),
     [!allowedRoles.includes(role), "/role", `got ${role}, expected one of: [${allowedRoles.join(", ")}]`],
     [
       acceptedResourceRoles.some((each) => !roles.includes(each)),
       "/acceptedResourceRoles",
       `acceptedResourceRoles can only contain ${roles.join(" and ")}`,
     ],
-    [repeats(containers.map(({ name }) => name)), "/containers", "container names must be unique"],
-    [repeats(volumes.map(({ name }) => name)), "/volumes", "volume names are unique"],
-    [repeats(endpoints.map(({ name }) => name)), "/", "endpoint names are unique"],
-    [repeats(fixed(endpoints.map((each) => each.containerPort))), "/", "container ports must be unique"],
-    [repeats(fixed(endpoints.map((each) => each.hostPort))), "/", "host ports must be unique"],
+    [hasDuplicates(containers.map(({ name }) => name)), "/containers", "container names must be unique"],
+    [hasDuplicates(volumes.map(({ name }) => name)), "/volumes", "volume names are unique"],
+    [hasDuplicates(endpoints.map(({ name }) => name)), "/", "endpoint names are unique"],
+    [hasDuplicates(fixedPorts(endpoints.map((each) => each.containerPort))), "/", "container ports must be unique"],
+    [hasDuplicates(fixedPorts(endpoints.map((each) => each.hostPort))), "/", "host ports must be unique"],
     ...volumes.map(({ name }, index): [boolean, string, string] => [
       !mounts.has(name),
       `/volumes(${index})`,
@@ -40,7 +40,7 @@ export function podProblems(spec: UnversionedPod, allowedRoles: readonly string[
   ];
   const names = new Set(volumes.map(({ name }) => name));
   return [
-    ...problems.filter(([wrong]) => wrong).map(([, path, message]) => ({ path, errors: [message] })),
+    ...problems.filter(([isInvalid]) => isInvalid).map(([, path, message]) => ({ path, errors: [message] })),
     ...networkProblems({ networks }),
     ...(networks.length > 1 ? [unsupported("/networks", "several networks of a pod are")] : []),
     ...undefinedSecrets("/environment", pod.environment, pod.secrets),
@@ -60,7 +60,7 @@ function containerProblems(
   const { endpoints, exec, image, healthCheck, volumeMounts } = container;
   const isHost = networks.some(({ mode }) => mode === "host");
   const isOverlay = networks.some(({ mode }) => mode === "container");
-  const problems: [wrong: boolean, path: string, message: string][] = [
+  const problems: [isInvalid: boolean, path: string, message: string][] = [
     [exec === undefined && image === undefined, "", "must have a command (exec) or an image"],
     ...endpoints.flatMap((endpoint, index): [boolean, string, string][] => {
       const at = `/endpoints(${index})/containerPort`;
@@ -68,7 +68,7 @@ function containerProblems(
         [isHost && endpoint.containerPort !== undefined, at, "is not allowed when using host-mode networking"],
         [isOverlay && endpoint.containerPort === undefined, at, "is required when using container-mode networking"],
         [
-          repeats(endpoint.protocol),
+          hasDuplicates(endpoint.protocol),
           `/endpoints(${index})/protocol`,
           "Duplicate protocols within the same endpoint are not allowed",
         ],
@@ -86,7 +86,9 @@ function containerProblems(
         )
       : []),
   ];
-  return problems.filter(([wrong]) => wrong).map(([, at, message]) => ({ path: `${path}${at}`, errors: [message] }));
+  return problems
+    .filter(([isInvalid]) => isInvalid)
+    .map(([, at, message]) => ({ path: `${path}${at}`, errors: [message] }));
 }
 
 function healthCheckProblems(
@@ -104,10 +106,6 @@ function healthCheckProblems(
   ];
 }
 
-function repeats(values: readonly (string | number)[]): boolean {
-  return new Set(values).size < values.length;
-}
-
-function fixed(ports: readonly (number | undefined)[]): number[] {
+function fixedPorts(ports: readonly (number | undefined)[]): number[] {
   return ports.filter((port): port is number => port !== undefined && port !== 0);
 }

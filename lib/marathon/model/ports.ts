@@ -1,9 +1,9 @@
 import type { AppDefinition, PortProtocol } from "../types";
 import { isHostNetwork } from "./app-definition";
 
-/** One port of an app, whether by definition (host network) or mapping (container network). */
+/** A port definition (host network) or port mapping (container network). */
 export interface AppPort {
-  /** Port wanted on the agent; 0: any; undefined: none. */
+  /** 0 for a dynamic host port; undefined for none. */
   hostPort: number | undefined;
   /** Port inside the container; 0: the same as on the agent; undefined in host networking. */
   containerPort: number | undefined;
@@ -13,10 +13,10 @@ export interface AppPort {
   labels: Record<string, string>;
 }
 
-type Ported = Pick<AppDefinition, "networks" | "portDefinitions" | "container" | "requirePorts">;
+type AppWithPorts = Pick<AppDefinition, "networks" | "portDefinitions" | "container" | "requirePorts">;
 
 /** The app's ports in the order of their indices. */
-export function appPorts(app: Ported): AppPort[] {
+export function appPorts(app: AppWithPorts): AppPort[] {
   if (isHostNetwork(app.networks)) {
     return (app.portDefinitions ?? []).map(({ port, protocol, name, labels }) => ({
       hostPort: app.requirePorts ? port : 0,
@@ -41,15 +41,15 @@ export function appPorts(app: Ported): AppPort[] {
 const firstGeneratedPort = 20_000;
 
 /** The port that the task listens on. One that has neither a container port nor a host port gets an unused number. */
-export function listeningPort(app: Ported, hostPorts: readonly (number | null)[], index: number): number {
+export function listeningPort(app: AppWithPorts, hostPorts: readonly (number | null)[], index: number): number {
   const inside = appPorts(app).map(({ containerPort }, at) => containerPort || hostPorts[at] || 0);
   let generated = firstGeneratedPort + index;
   while (inside.includes(generated)) generated += inside.length;
   return inside[index] || generated;
 }
 
-/** The app with other service ports, in the order of its ports. */
-export function withServicePorts<T extends Ported>(app: T, servicePorts: readonly number[]): T {
+/** Replaces the app's service ports, by port index. */
+export function withServicePorts<T extends AppWithPorts>(app: T, servicePorts: readonly number[]): T {
   if (isHostNetwork(app.networks)) {
     const portDefinitions = app.portDefinitions?.map((each, index) => ({
       ...each,

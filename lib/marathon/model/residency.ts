@@ -3,13 +3,13 @@ import type { AppDefinition, ErrorDetail, PersistentVolume } from "../types";
 import { appPorts } from "./ports";
 import { isPod, type RunSpec, type UnversionedApp } from "./run-spec";
 
-/** Persistent volumes of an app; none for pods, which cannot have any here. */
+/** Empty for pods, which do not support persistent volumes. */
 export function persistentVolumes(spec: Pick<AppDefinition, "container"> | RunSpec): PersistentVolume[] {
   const container = "container" in spec ? spec.container : undefined;
   return (container?.volumes ?? []).filter((volume): volume is PersistentVolume => "persistent" in volume);
 }
 
-/** True for what keeps reservations and volumes when its tasks end. */
+/** Whether the app keeps its reservations and volumes when its tasks exit. */
 export function isResident(spec: RunSpec): boolean {
   return !isPod(spec) && persistentVolumes(spec).length > 0;
 }
@@ -21,7 +21,7 @@ export function residencyProblems(app: UnversionedApp, previous?: AppDefinition)
   );
   const isResidentApp = persistentVolumes(app).length > 0;
   if (!isResidentApp || volumes.length > 0) return volumes;
-  const problems: [wrong: boolean, path: string, message: string][] = [
+  const problems: [isInvalid: boolean, path: string, message: string][] = [
     [app.role === "*", "/role", "Resident apps cannot have the role *"],
     [
       app.unreachableStrategy !== "disabled",
@@ -31,12 +31,12 @@ export function residencyProblems(app: UnversionedApp, previous?: AppDefinition)
     [app.upgradeStrategy.maximumOverCapacity !== 0, "/upgradeStrategy/maximumOverCapacity", "must be equal to 0"],
     ...(previous && isResident(previous) ? changeProblems(app, previous) : []),
   ];
-  return problems.filter(([wrong]) => wrong).map(([, path, message]) => ({ path, errors: [message] }));
+  return problems.filter(([isInvalid]) => isInvalid).map(([, path, message]) => ({ path, errors: [message] }));
 }
 
 function volumeProblems(path: string, { containerPath, mode, persistent }: PersistentVolume): ErrorDetail[] {
   const { type, size, maxSize, constraints } = persistent;
-  const problems: [wrong: boolean, path: string, message: string][] = [
+  const problems: [isInvalid: boolean, path: string, message: string][] = [
     [size <= 0, "/persistent/size", `got ${size}, expected more than 0`],
     [maxSize !== undefined && type !== "mount", "/persistent", "Only mount volumes can have maxSize"],
     [maxSize !== undefined && maxSize <= size, "/persistent", "Max size must be larger than size"],
@@ -45,10 +45,12 @@ function volumeProblems(path: string, { containerPath, mode, persistent }: Persi
     [/^\.{1,2}$/.test(containerPath), "/containerPath", "must not be . or .."],
     [mode !== "RW", "/mode", "does not equal RW"],
   ];
-  return problems.filter(([wrong]) => wrong).map(([, at, message]) => ({ path: `${path}${at}`, errors: [message] }));
+  return problems
+    .filter(([isInvalid]) => isInvalid)
+    .map(([, at, message]) => ({ path: `${path}${at}`, errors: [message] }));
 }
 
-/** What is reserved cannot change with the app. */
+/** An update cannot change reserved resources. */
 function changeProblems(app: UnversionedApp, previous: AppDefinition): [boolean, string, string][] {
   const resources = (["cpus", "mem", "disk", "gpus"] as const).filter((name) => app[name] !== previous[name]);
   const ports = (one: UnversionedApp) => appPorts(one).map(({ hostPort }) => hostPort);

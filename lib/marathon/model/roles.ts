@@ -3,13 +3,13 @@ import type { GroupInfo } from "./root";
 
 /** The Mesos roles that an app or pod may have. */
 export interface Roles {
-  /** Of those that name none. */
+  /** The default role. */
   initial: string;
   allowed: string[];
 }
 
 /**
- * What lies in a top-level group may have the group's name as its role, and must if the group has `enforceRole`.
+ * Members of a top-level group may use the group's name as their role, and must if the group has `enforceRole`.
  * @param frameworkRole `--mesos_role`
  */
 export function rolesFor(id: string, groups: ReadonlyMap<string, GroupInfo>, frameworkRole: string): Roles {

@@ -1,24 +1,24 @@
 import type { ErrorDetail } from "../types";
 import { dependenciesOf, dependencyLevels } from "./dependencies";
-import { problemsOfGroupId } from "./path-id";
+import { groupIdProblems } from "./path-id";
 import { appsOf, type Root } from "./root";
 import { exclusiveVolumes } from "./volume-validation";
 
-/** Rules that concern apps and groups together. */
+/** Validates the rules that span apps and groups. */
 export function rootProblems(root: Root): ErrorDetail[] {
-  return [...groupIdProblems(root), ...sharedVolumes(root), ...circles(root)];
+  return [...groupProblems(root), ...sharedVolumeProblems(root), ...cycleProblems(root)];
 }
 
-function groupIdProblems({ specs, groups }: Root): ErrorDetail[] {
+function groupProblems({ specs, groups }: Root): ErrorDetail[] {
   return [...groups.keys()].flatMap((id) => [
-    ...problemsOfGroupId(id).map((error) => ({ path: "/id", errors: [`${id.slice(0, 200)} ${error}`] })),
+    ...groupIdProblems(id).map((error) => ({ path: "/id", errors: [`${id.slice(0, 200)} ${error}`] })),
     ...(specs.has(id)
       ? [{ path: "/id", errors: [`Groups and Applications may not have the same identifier, but ${id} is both.`] }]
       : []),
   ]);
 }
 
-function sharedVolumes(root: Root): ErrorDetail[] {
+function sharedVolumeProblems(root: Root): ErrorDetail[] {
   const users = new Map<string, string[]>();
   for (const app of appsOf(root)) {
     for (const name of exclusiveVolumes(app)) users.set(name, [...(users.get(name) ?? []), app.id]);
@@ -31,7 +31,7 @@ function sharedVolumes(root: Root): ErrorDetail[] {
     }));
 }
 
-function circles(root: Root): ErrorDetail[] {
+function cycleProblems(root: Root): ErrorDetail[] {
   const levels = dependencyLevels(dependenciesOf(root, [...root.specs.keys()]));
   return levels ? [] : [{ path: "/", errors: ["Dependency graph has cyclic dependencies."] }];
 }

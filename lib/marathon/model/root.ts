@@ -2,16 +2,16 @@ import type { AppDefinition } from "../types";
 import { ancestorsOf, isWithin } from "./path-id";
 import { isPod, type PodSpec, type RunSpec } from "./run-spec";
 
-/** What a group has of its own; its apps and pods are found by their ids. */
+/** A group's own fields. Membership is derived from the ids of apps and pods. */
 export interface GroupInfo {
   id: string;
   dependencies: string[];
   version: string;
-  /** Top-level groups only: what is in it has the group's name as its Mesos role. */
+  /** Top-level groups only: members must use the group's name as their Mesos role. */
   enforceRole?: boolean;
 }
 
-/** All apps, pods and groups that are wanted. Never changed in place. */
+/** The desired state of all apps, pods and groups. Immutable. */
 export interface Root {
   specs: ReadonlyMap<string, RunSpec>;
   groups: ReadonlyMap<string, GroupInfo>;
@@ -25,7 +25,7 @@ export function newGroup(id: string, version: string): GroupInfo {
   return { id, dependencies: [], version };
 }
 
-/** Adds or replaces an app or pod; the groups above it come into being with it. */
+/** Adds or replaces an app or pod, and creates its missing ancestor groups. */
 export function withSpec(root: Root, spec: RunSpec): Root {
   const specs = new Map(root.specs).set(spec.id, spec);
   return { specs, groups: withAncestors(root.groups, spec.id, spec.version) };
@@ -37,10 +37,10 @@ export function withoutSpec(root: Root, id: string): Root {
   return { ...root, specs };
 }
 
-/** Removes a group with everything in it; of the root group only what is in it. */
+/** Removes a group and its contents. The root group is only emptied. */
 export function withoutGroup(root: Root, id: string): Root {
-  const stays = ([each]: [string, unknown]) => !isWithin(each, id) || each === "/";
-  return { specs: new Map([...root.specs].filter(stays)), groups: new Map([...root.groups].filter(stays)) };
+  const isKept = ([each]: [string, unknown]) => !isWithin(each, id) || each === "/";
+  return { specs: new Map([...root.specs].filter(isKept)), groups: new Map([...root.groups].filter(isKept)) };
 }
 
 export function appOf({ specs }: Root, id: string): AppDefinition | undefined {
@@ -65,7 +65,7 @@ export function appsWithin(root: Root, group: string): AppDefinition[] {
   return appsOf(root).filter((app) => isWithin(app.id, group));
 }
 
-/** The groups with those above an app, pod or group that were not there. */
+/** Adds the missing ancestor groups of an id. */
 export function withAncestors(
   groups: ReadonlyMap<string, GroupInfo>,
   id: string,

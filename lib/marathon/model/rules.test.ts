@@ -7,12 +7,12 @@ import { parseLabelSelector } from "./label-selector";
 import {
   absoluteId,
   ancestorsOf,
+  appIdProblems,
   commonGroup,
   isPath,
   isWithin,
   mesosName,
   parentOf,
-  problemsOfAppId,
   underscored,
 } from "./path-id";
 import { appPorts } from "./ports";
@@ -31,7 +31,7 @@ describe("ids", () => {
     ["../b", "/g/h", "/g/b"],
   ])("%s in %s is %s", (id, base, absolute) => expect(absoluteId(id, base)).toBe(absolute));
 
-  test("give names", () => {
+  test("convert to Mesos names and resolve their ancestors", () => {
     expect(mesosName("/prod/web")).toBe("web.prod");
     expect(underscored("/prod/web")).toBe("prod_web");
     expect([parentOf("/a/b"), parentOf("/a"), ancestorsOf("/a/b")]).toEqual(["/a", "/", ["/", "/a"]]);
@@ -39,13 +39,13 @@ describe("ids", () => {
     expect([isWithin("/ab", "/a"), isWithin("/a/b", "/a"), isWithin("/x", "/")]).toEqual([false, true, true]);
   });
 
-  test.each(["/a", "/a-b/c.d", "/1", "/a/b/c"])("%s is valid", (id) => expect(problemsOfAppId(id)).toEqual([]));
-  test.each(["/", "/A", "/a_b", "/-a", "/a-", "/a/restart", "/a b", "/ä"])("%s is not", (id) =>
-    expect(problemsOfAppId(id)).toHaveLength(1),
+  test.each(["/a", "/a-b/c.d", "/1", "/a/b/c"])("%s is valid", (id) => expect(appIdProblems(id)).toEqual([]));
+  test.each(["/", "/A", "/a_b", "/-a", "/a-", "/a/restart", "/a b", "/ä"])("%s is invalid", (id) =>
+    expect(appIdProblems(id)).toHaveLength(1),
   );
 });
 
-test("a long id keeps nobody waiting", () => {
+test("validates a very long id without backtracking", () => {
   const long = "x".repeat(1_000_000);
   expect([isPath(long), isPath(`${long}_`), isPath("../a.b/c-d/"), isPath("a..b"), isPath("a-")]).toEqual([
     ...[true, false, true, false, false],
@@ -64,12 +64,12 @@ describe("label selectors", () => {
     ["empty", true],
     ["none", false],
   ])("%s: %s", (selector, fits) => expect(parseLabelSelector(selector)(labels)).toBe(fits));
-  test.each(["", "a=b", "a in b", "a in (b", "a==b==c"])("%j is refused", (selector) =>
+  test.each(["", "a=b", "a in b", "a in (b", "a==b==c"])("rejects %j", (selector) =>
     expect(() => parseLabelSelector(selector)).toThrow("Can not parse label selector"),
   );
 });
 
-test("service ports are unique, given ones stay, former ones are kept, none is asked for twice", () => {
+test("assigned service ports are unique and stable, and explicit ones are kept", () => {
   const ports = fc.array(fc.constantFrom(0, 0, 0, 101, 102), { maxLength: 3 });
   fc.assert(
     fc.property(fc.array(ports, { maxLength: 5 }), fc.array(ports, { maxLength: 5 }), (before, now) => {
@@ -92,14 +92,14 @@ test("service ports are unique, given ones stay, former ones are kept, none is a
   );
 });
 
-test("no service port left is an error that names the range", () => {
+test("an exhausted service port range is named in the error", () => {
   expect(() => assignServicePorts([appOf({}), appOf({ id: "/b" })], new Map(), { first: 1, last: 1 })).toThrow(
     "no service port is free from 1 to 1",
   );
 });
 
 describe("versions", () => {
-  test("a change of the number alone leaves the configuration's version", () => {
+  test("scaling keeps the configuration version", () => {
     const app = appOf({ instances: 1 });
     const { version: _version, ...bare } = app;
     expect(withVersion(bare, app, "2025-01-01T00:00:00.000Z")).toBe(app);
@@ -109,7 +109,7 @@ describe("versions", () => {
     expect(relabelled.versionInfo?.lastConfigChangeAt).toBe("2026-01-01T00:00:00.000Z");
   });
 
-  test("each is later than the last, whatever the clock does", () => {
+  test("increase even when the clock goes backwards", () => {
     const times = [5, 5, 3, 20];
     const clock = new VersionClock(() => times.shift() ?? 0);
     const given = [clock.next(), clock.next(), clock.next(), clock.next()];
@@ -126,19 +126,19 @@ describe("groups", () => {
     appOf({ id: "/front", dependencies: ["/g"] }),
   ].reduce(withSpec, emptyRoot(version));
 
-  test("dependencies on apps and groups give the order", () => {
+  test("dependencies on apps and groups determine the order", () => {
     expect(dependencyLevels(dependenciesOf(root, [...root.specs.keys()]))).toEqual([["/g/db"], ["/g/web"], ["/front"]]);
     expect(rootProblems(root)).toEqual([]);
   });
 
-  test("circles and ids that are app and group at once are refused", () => {
-    const circle = withSpec(root, appOf({ id: "/g/db", dependencies: ["web"] }));
-    expect(rootProblems(circle)).toEqual([{ path: "/", errors: [expect.stringContaining("cyclic")] }]);
+  test("dependency cycles and ids shared by an app and a group are rejected", () => {
+    const cyclic = withSpec(root, appOf({ id: "/g/db", dependencies: ["web"] }));
+    expect(rootProblems(cyclic)).toEqual([{ path: "/", errors: [expect.stringContaining("cyclic")] }]);
     const both = withSpec(root, appOf({ id: "/g" }));
     expect(rootProblems(both)[0]?.errors[0]).toContain("/g is both");
   });
 
-  test("a group goes with all that is in it, the root group stays", () => {
+  test("removing a group removes its contents but never the root group", () => {
     const group = { id: "/g/sub", dependencies: [], version };
     const rest = withoutGroup({ ...root, groups: new Map(root.groups).set(group.id, group) }, "/g");
     expect([...rest.specs.keys()]).toEqual(["/front"]);

@@ -1,7 +1,7 @@
 import type { Pod } from "../pod-types";
 import type { AppDefinition } from "../types";
 
-/** What apps and pods have in common: how many, where, how they are replaced. */
+/** The fields shared by apps and pods: instance count, placement and upgrade behaviour. */
 export type Scheduling = Pick<
   AppDefinition,
   | "id"
@@ -22,7 +22,7 @@ export type Scheduling = Pick<
   | "readinessChecks"
 >;
 
-/** A pod as it is kept. Its health checks are those of its containers, in their order. */
+/** A stored pod. `healthChecks` lists its containers' checks in order. */
 export interface PodSpec extends Scheduling {
   pod: Pick<
     Pod,
@@ -30,10 +30,9 @@ export interface PodSpec extends Scheduling {
   >;
 }
 
-/** What Marathon runs: an app or a pod. */
 export type RunSpec = AppDefinition | PodSpec;
 
-/** Without the version, which only a deployment gives. */
+/** A definition before a deployment assigns its version. */
 export type UnversionedApp = Omit<AppDefinition, "version" | "versionInfo">;
 export type UnversionedPod = Omit<PodSpec, "version" | "versionInfo">;
 export type Unversioned = UnversionedApp | UnversionedPod;
@@ -44,7 +43,7 @@ export function isPod(spec: Unversioned): boolean {
   return "pod" in spec;
 }
 
-/** The definition without what its deployment gave it, to be deployed anew. */
+/** Strips the version, so that the definition can be redeployed. */
 export function unversioned(spec: AppDefinition): UnversionedApp;
 export function unversioned(spec: RunSpec): Unversioned;
 export function unversioned(spec: RunSpec): Unversioned {

@@ -3,10 +3,7 @@ import type { ErrorDetail, Secrets, Variables } from "../types";
 import { featureDisabled } from "./api-error";
 import type { AppRequestRules } from "./app-request";
 
-/**
- * What is wrong with the secrets of a request.
- * @param environments by their paths
- */
+/** Validates the secrets of a request. @param environments keyed by their paths in the request */
 export function secretProblems(
   secrets: Secrets = {},
   environments: Readonly<Record<string, Variables | undefined>>,
@@ -26,23 +23,23 @@ export function secretProblems(
       ),
     ];
   }
-  const isForeign = (text: string) =>
+  const cannotUnseal = (text: string) =>
     !isSealed(text) || (secretsKey !== undefined && unseal(secretsKey, text) === undefined);
-  const foreign = [
-    ...Object.entries(secrets).flatMap(([name, { source }]) => (isForeign(source) ? `/secrets/${name}/source` : [])),
+  const invalidPaths = [
+    ...Object.entries(secrets).flatMap(([name, { source }]) => (cannotUnseal(source) ? `/secrets/${name}/source` : [])),
     ...inEnvironments.flatMap(({ path, variables }) =>
       variables.flatMap(([name, value]) =>
-        typeof value === "string" && isSealed(value) && isForeign(value) ? `${path}/${name}` : [],
+        typeof value === "string" && isSealed(value) && cannotUnseal(value) ? `${path}/${name}` : [],
       ),
     ),
   ];
-  return foreign.map((path) => ({
+  return invalidPaths.map((path) => ({
     path,
-    errors: ["must be what this cluster's POST /v2/secrets answers for a value"],
+    errors: ["must be a sealed value from this cluster's POST /v2/secrets"],
   }));
 }
 
-/** References to secrets that the definition does not have. @param path of the environment */
+/** Errors for references to undefined secrets. @param path the environment's path in the request */
 export function undefinedSecrets(path: string, environment: Variables, secrets: Secrets = {}): ErrorDetail[] {
   return Object.entries(environment).flatMap(([name, value]) =>
     typeof value === "string" || Object.hasOwn(secrets, value.secret)
@@ -51,8 +48,8 @@ export function undefinedSecrets(path: string, environment: Variables, secrets: 
   );
 }
 
-/** An environment as texts: a reference becomes the sealed value that it names. */
-export function textsOf(environment: Variables, secrets: Secrets = {}): Record<string, string> {
+/** Replaces each secret reference with its sealed value. */
+export function resolveSecretRefs(environment: Variables, secrets: Secrets = {}): Record<string, string> {
   const texts = Object.entries(environment).map(([name, value]) => [
     name,
     typeof value === "string" ? value : (secrets[value.secret]?.source ?? ""),

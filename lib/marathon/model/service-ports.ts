@@ -3,17 +3,15 @@ import { appPorts, withServicePorts } from "./ports";
 import { isPod, type Unversioned } from "./run-spec";
 
 export interface PortRange {
-  /** First and last port that is given out. */
+  /** Both bounds are inclusive. */
   first: number;
   last: number;
 }
 
 /**
- * Gives every port of the apps (pods have none) that asks for a service port (0) one that is unique over the cluster: the one the app
- * had before at this position, else the lowest free one.
- * @param apps what is wanted; apps that ask for nothing are returned as they are
- * @param previous the apps before the change
- * @throws ApiError 422 when the range is used up
+ * Replaces each service port 0 with a port that is unique in the cluster: the app's previous port at that index, or else
+ * the lowest free one.
+ * @throws ApiError 422 if the range is exhausted
  */
 export function assignServicePorts<App extends Unversioned>(
   apps: readonly App[],
@@ -22,7 +20,7 @@ export function assignServicePorts<App extends Unversioned>(
 ): App[] {
   const taken = new Set(apps.flatMap(servicePortsOf));
   const kept = new Map<string, number[]>();
-  for (const app of apps.filter(asksForPorts)) {
+  for (const app of apps.filter(needsServicePorts)) {
     const before = previous.get(app.id);
     const old = before ? servicePortsOf(before) : [];
     const reused = servicePortsOf(app).map((servicePort, index) => {
@@ -36,7 +34,7 @@ export function assignServicePorts<App extends Unversioned>(
   const lowestFree = () => {
     while (taken.has(next)) next++;
     if (next > range.last) {
-      throw new ApiError(422, `no service port is free from ${range.first} to ${range.last} (--local_port_min, _max)`);
+      throw new ApiError(422, `no service port is free from ${range.first} to ${range.last}: raise --local_port_max`);
     }
     taken.add(next);
     return next;
@@ -45,16 +43,15 @@ export function assignServicePorts<App extends Unversioned>(
     const ports = kept.get(app.id);
     if (ports === undefined || isPod(app)) return app;
     const given = ports.map((port) => port || lowestFree());
-    // Only its ports change, so it stays what it was.
+    // Only the ports change, so the type is unchanged.
     return withServicePorts(app, given) as App;
   });
 }
 
-function asksForPorts(app: Unversioned): boolean {
+function needsServicePorts(app: Unversioned): boolean {
   return servicePortsOf(app).some((port) => port === 0);
 }
 
-/** Pods have none. */
 function servicePortsOf(spec: Unversioned): number[] {
   return isPod(spec) ? [] : appPorts(spec).map((port) => port.servicePort);
 }

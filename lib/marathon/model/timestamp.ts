@@ -1,17 +1,16 @@
 const versionPattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
 
-/** True for text that can be a version. */
 export function isVersion(text: string): boolean {
   return versionPattern.test(text);
 }
 
-/** Versions are times, so two of one leader must never be equal: each is at least a millisecond after the last. */
+/** Issues versions, which are timestamps. Each is at least a millisecond after the previous one. */
 export class VersionClock {
   private last = 0;
 
   constructor(private readonly now: () => number = Date.now) {}
 
-  /** Versions given from now on are later than this one. */
+  /** Ensures that later versions are newer than this one. */
   observe(version: string): void {
     this.last = Math.max(this.last, Date.parse(version));
   }

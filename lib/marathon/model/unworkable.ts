@@ -7,8 +7,8 @@ import { persistentVolumes } from "./residency";
 import { isPod, type PodSpec, type RunSpec, type UnversionedApp } from "./run-spec";
 
 /**
- * Reasons why a definition can never work, although earlier releases accepted it. A fault that the stored definition
- * already has is not reported, so that it can still be scaled and restarted.
+ * Reasons why a definition can never work, although earlier releases accepted it. Errors that the stored definition
+ * already has are not reported, so that it can still be scaled and restarted.
  */
 export function unworkableProblems(spec: RunSpec, stored: RunSpec | undefined): ErrorDetail[] {
   const known = stored ? problemsOf(stored) : [];

@@ -6,12 +6,12 @@ type WithVolumes = Pick<AppDefinition, "container" | "instances" | "upgradeStrat
 const optionPattern = /^[a-z0-9-]+\/[a-z0-9._:-]+$/i;
 const driverPattern = /^[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?$/;
 
-/** Volumes from the host and from a volume plugin (provider dvdi). */
+/** Validates host volumes and external (dvdi) volumes. */
 export function volumeProblems(app: WithVolumes): ErrorDetail[] {
   const { container, instances, upgradeStrategy } = app;
   const problems: ErrorDetail[] = [];
-  const add = (wrong: boolean, path: string, message: string) => {
-    if (wrong) problems.push({ path, errors: [message] });
+  const add = (isInvalid: boolean, path: string, message: string) => {
+    if (isInvalid) problems.push({ path, errors: [message] });
   };
   const external: ExternalVolume[] = [];
   for (const [index, volume] of (container?.volumes ?? []).entries()) {
@@ -46,15 +46,19 @@ function externalProblems(path: string, volume: ExternalVolume, isDocker: boolea
   const { options, size } = volume.external;
   const driver = options["dvdi/driver"];
   const problems: ErrorDetail[] = [];
-  const add = (wrong: boolean, at: string, message: string) => {
-    if (wrong) problems.push({ path: `${path}${at}`, errors: [message] });
+  const add = (isInvalid: boolean, at: string, message: string) => {
+    if (isInvalid) problems.push({ path: `${path}${at}`, errors: [message] });
   };
   add(driver === undefined, '/external/options/"dvdi/driver"', "not defined");
-  add(driver !== undefined && !driverPattern.test(driver), '/external/options/"dvdi/driver"', "is not a driver's name");
+  add(
+    driver !== undefined && !driverPattern.test(driver),
+    '/external/options/"dvdi/driver"',
+    "is not a valid driver name",
+  );
   const others = Object.keys(options).filter((name) => name !== "dvdi/driver");
   for (const name of others) {
     add(!optionPattern.test(name), `/external/options/"${name}"`, "must have a namespace, such as dvdi/");
-    // Docker's containerizer has no way to hand them on.
+    // The Docker containerizer cannot pass options to the driver.
     add(isDocker, `/external/options/"${name}"`, "is not possible with the Docker containerizer");
   }
   add(isDocker && size !== undefined, "/external/size", "is not possible with the Docker containerizer");

@@ -5,13 +5,12 @@ import { isAuthenticated, sendUnauthorized } from "@drover/lib/http/basic-auth";
 import { HttpError, json, text } from "@drover/lib/http/reply";
 import { originForm, Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
-import { changeJobs } from "../leader/job-actions";
+import { jobActions } from "../leader/job-actions";
 import type { Leader } from "../leader/leader";
 import { requirementFailed, unknownJob } from "../model/bad-request";
 import { csvGraph, dotGraph } from "../model/graph";
 import { currentState } from "../model/run";
 import type { Settings } from "../settings";
-import { VERSION } from "../version";
 import { addJobRoutes, jsonBody } from "./job-routes";
 import { metrics } from "./metrics";
 import { done, errorReply } from "./replies";
@@ -20,35 +19,34 @@ import { uiPage } from "./ui";
 
 export interface ApiOptions {
   settings: Settings;
-  /** `host:port` under which the others reach this instance. */
+  /** The `host:port` at which other instances reach this one. */
   address: string;
   leadership: Leadership<Leader>;
   log: Logger;
 }
 
+/** The Chronos release whose API Drover reports. */
+const chronosVersion = "3.0.2";
 const realm = "Mesosphere";
 const proxyLimits = { connectMs: 5_000, readMs: 10_000 };
 
-/**
- * Chronos' HTTP side: answers as the leader, once it has read its state, else hands everything on to whoever leads,
- * `/ping` as well.
- */
+/** Serves the API on the leader once it has loaded its state. A standby proxies every request, including `/ping`. */
 export function apiListener(options: ApiOptions): RequestListener {
   const { settings, address, leadership, log } = options;
   const router = leaderRouter(options);
-  const proxy = new LeaderProxy({ address, viaHeader: "x-chronos-via", ...proxyLimits, fail: notPassed, log });
-  const answer = async (request: IncomingMessage, response: ServerResponse, lost?: string): Promise<void> => {
-    await leadershipSettled(leadership, address, lost);
-    const again = lost === undefined ? (leader: string) => void answer(request, response, leader) : undefined;
+  const proxy = new LeaderProxy({ address, viaHeader: "x-chronos-via", ...proxyLimits, fail: proxyFailed, log });
+  const dispatch = async (request: IncomingMessage, response: ServerResponse, failedLeader?: string): Promise<void> => {
+    await leadershipSettled(leadership, address, failedLeader);
+    const retry = failedLeader === undefined ? (leader: string) => void dispatch(request, response, leader) : undefined;
     if (leadership.leader) await router.handle(request, response);
-    else proxy.handle(request, response, leadership.address, again);
+    else proxy.handle(request, response, leadership.address, retry);
   };
   return (request, response) => {
     response.setHeader("Access-Control-Allow-Origin", "*");
     request.url = withoutTrailingSlash(originForm(request.url));
     const isPing = request.url === "/ping";
     if (!isPing && !isAuthenticated(request, settings.http_credentials)) sendUnauthorized(response, realm);
-    else void answer(request, response);
+    else void dispatch(request, response);
   };
 }
 
@@ -57,8 +55,8 @@ function withoutTrailingSlash(url: string): string {
   return url.replace(/^([^?]+)\/(?=\?|$)/, "$1");
 }
 
-/** As upstream. */
-function notPassed(response: ServerResponse, problem: string): void {
+/** Uses upstream's message. */
+function proxyFailed(response: ServerResponse, problem: string): void {
   const text = `Error proxying request to leader (maybe the leadership just changed?)\n\nError:\n${problem}\n`;
   response.writeHead(500, { "Content-Type": "text/plain; charset=utf-8" }).end(text);
 }
@@ -66,7 +64,7 @@ function notPassed(response: ServerResponse, problem: string): void {
 function leaderRouter({ settings, address, leadership, log }: ApiOptions): Router {
   const leaderOf = () => {
     if (leadership.leader) return leadership.leader;
-    throw new HttpError(503, "this Chronos does not lead any more: try again in a moment");
+    throw new HttpError(503, "this Chronos is no longer the leader: try again in a moment");
   };
   const router = new Router({
     onError: errorReply,
@@ -91,15 +89,15 @@ function leaderRouter({ settings, address, leadership, log }: ApiOptions): Route
     .on("GET", "/", () => ({ status: 200, headers: { "Content-Type": "text/html; charset=utf-8" }, body: uiPage }))
     .on("GET", "/leader", () => json({ leader: address }));
   for (const base of ["/v1/scheduler", "/scheduler"]) {
-    const isOld = base === "/scheduler";
+    const isLegacy = base === "/scheduler";
     addCommonRoutes(router, base, { address, leaderOf });
     router.on("DELETE", `${base}/task/kill/:name`, async ({ params: { name = "" } }) => {
-      if (leaderOf().book.get(name) === undefined) throw unknownJob(name);
-      await changeJobs(leaderOf(), settings.job_history_limit).killTasks(name);
+      if (leaderOf().registry.get(name) === undefined) throw unknownJob(name);
+      await jobActions(leaderOf(), settings.job_history_limit).killTasks(name);
       return done;
     });
-    if (isOld) addOldRoutes(router, base, { leaderOf, historyLimit: settings.job_history_limit });
-    addJobRoutes(router, base, isOld, jobs);
+    if (isLegacy) addLegacyRoutes(router, base, { leaderOf, historyLimit: settings.job_history_limit });
+    addJobRoutes(router, base, isLegacy, jobs);
   }
   return router;
 }
@@ -110,9 +108,9 @@ interface LeaderRoutes {
 }
 
 function addCommonRoutes(router: Router, base: string, { address, leaderOf }: LeaderRoutes): void {
-  const all = () => leaderOf().book.all();
+  const all = () => leaderOf().registry.all();
   const stateOf = (name: string) => {
-    const record = leaderOf().book.get(name);
+    const record = leaderOf().registry.get(name);
     return record ? currentState(record.activity) : "idle";
   };
   router
@@ -128,16 +126,16 @@ function addCommonRoutes(router: Router, base: string, { address, leaderOf }: Le
     });
 }
 
-/** What 3.x has no more. */
-function addOldRoutes(
+/** The routes of 2.x that 3.x removed. */
+function addLegacyRoutes(
   router: Router,
   base: string,
   { leaderOf, historyLimit }: { leaderOf: LeaderRoutes["leaderOf"]; historyLimit: number },
 ): void {
   router
-    .on("GET", "/info", () => json({ version: VERSION }))
+    .on("GET", "/info", () => json({ version: chronosVersion }))
     .on("DELETE", `${base}/task/all`, async () => {
-      await changeJobs(leaderOf(), historyLimit).killAll();
+      await jobActions(leaderOf(), historyLimit).killAll();
       return done;
     })
     .on("PUT", `${base}/task/:taskId`, async (context) => {
@@ -154,7 +152,7 @@ function readStatusCode(body: Buffer): number {
     const { statusCode } = JSON.parse(body.toString("utf8")) as { statusCode: unknown };
     if (typeof statusCode === "number") return statusCode;
   } catch {
-    // the message below says what is wanted
+    // The error below describes the expected body.
   }
   throw requirementFailed('the body must be {"statusCode": a number}');
 }

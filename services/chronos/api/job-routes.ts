@@ -1,7 +1,7 @@
 import { HttpError, json, text } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
 import { isSealed, unseal } from "@drover/lib/sealed-secret";
-import { changeJobs, type JobActions } from "../leader/job-actions";
+import { type JobActions, jobActions } from "../leader/job-actions";
 import type { Leader } from "../leader/leader";
 import { requirementFailed, unknownJob } from "../model/bad-request";
 import { isScheduled, type Job, lastState, parentsOf } from "../model/job";
@@ -21,25 +21,22 @@ export interface JobRoutesOptions {
   historyLimit: number;
 }
 
-/**
- * Everything about jobs below one base path.
- * @param isOld 2.x: also takes PUT where 3.x wants POST
- */
-export function addJobRoutes(router: Router, base: string, isOld: boolean, options: JobRoutesOptions): void {
+/** Adds the job routes under one base path. @param isLegacy also accepts PUT where 3.x requires POST, as 2.x does */
+export function addJobRoutes(router: Router, base: string, isLegacy: boolean, options: JobRoutesOptions): void {
   const { leaderOf, defaults, secretsKey, historyLimit } = options;
-  const actions = (): JobActions => changeJobs(leaderOf(), historyLimit);
+  const actions = (): JobActions => jobActions(leaderOf(), historyLimit);
   const put = async (job: Job) => {
-    refuseForeignSecrets(job, secretsKey);
+    assertUnsealable(job, secretsKey);
     await actions().put(job);
     return done;
   };
-  const known = (context: Context): JobRecord => {
+  const findJob = (context: Context): JobRecord => {
     const { name = "" } = context.params;
-    const record = leaderOf().book.get(name);
+    const record = leaderOf().registry.get(name);
     if (record === undefined) throw unknownJob(name);
     return record;
   };
-  for (const method of isOld ? ["POST", "PUT"] : ["POST"]) {
+  for (const method of isLegacy ? ["POST", "PUT"] : ["POST"]) {
     router
       .on(method, `${base}/iso8601`, async (context) => {
         return put(readScheduledJob(await jsonBody(context), defaults));
@@ -52,19 +49,19 @@ export function addJobRoutes(router: Router, base: string, isOld: boolean, optio
     .on("GET", `${base}/jobs`, () =>
       json(
         leaderOf()
-          .book.all()
+          .registry.all()
           .map(({ job }) => listedJobView(job)),
       ),
     )
-    .on("GET", `${base}/jobs/summary`, () => json({ jobs: leaderOf().book.all().map(summary) }))
-    .on("GET", `${base}/jobs/search`, ({ query }) => json(search(leaderOf().book.all(), query)))
-    .on("GET", `${base}/job/stat/:name`, (context) => json(jobStatistics(known(context), leaderOf().statistics)))
+    .on("GET", `${base}/jobs/summary`, () => json({ jobs: leaderOf().registry.all().map(summary) }))
+    .on("GET", `${base}/jobs/search`, ({ query }) => json(search(leaderOf().registry.all(), query)))
+    .on("GET", `${base}/job/stat/:name`, (context) => json(jobStatistics(findJob(context), leaderOf().statistics)))
     .on("PUT", `${base}/job/success/:name`, async ({ params: { name = "" } }) => {
       const isKnown = await actions().markSuccess(name);
       return text(`marked job ${name} as successful: ${isKnown}`);
     })
     .on("POST", `${base}/job/:name/task/:taskId/progress`, async (context) => {
-      const { job } = known(context);
+      const { job } = findJob(context);
       const { taskId = "" } = context.params;
       const body = await jsonBody(context);
       if (parseTaskId(taskId) === undefined) throw requirementFailed(`Invalid task id format ${taskId}`);
@@ -74,19 +71,19 @@ export function addJobRoutes(router: Router, base: string, isOld: boolean, optio
       await actions().addProgress(job.name, taskId, readProgress(body));
       return done;
     })
-    .on("GET", `${base}/job/:name`, (context) => json(jobView(known(context).job)))
+    .on("GET", `${base}/job/:name`, (context) => json(jobView(findJob(context).job)))
     .on("PUT", `${base}/job/:name`, async (context) => {
       const given = context.query.get("arguments")?.trim();
-      await actions().runNow(known(context).job.name, given || undefined);
+      await actions().runNow(findJob(context).job.name, given || undefined);
       return done;
     })
     .on("DELETE", `${base}/job/:name`, async (context) => {
-      await actions().remove(known(context).job.name);
+      await actions().remove(findJob(context).job.name);
       return done;
     });
 }
 
-/** @throws HttpError 415 for a body that does not call itself JSON */
+/** @throws HttpError 415 unless the content type is JSON */
 export async function jsonBody({ request, body }: Context): Promise<Buffer> {
   const type = (request.headers["content-type"] ?? "").split(";")[0]?.trim().toLowerCase() ?? "";
   if (!/^(application|text)\/([\w.-]+\+)?json$/.test(type)) {
@@ -95,13 +92,13 @@ export async function jsonBody({ request, body }: Context): Promise<Buffer> {
   return body();
 }
 
-/** @throws HttpError 400 for a sealed variable that its tasks could not be given */
-function refuseForeignSecrets({ environmentVariables }: Job, key: string | undefined): void {
-  const isForeign = (text: string) => key === undefined || unseal(key, text) === undefined;
-  const foreign = environmentVariables.find(({ value }) => isSealed(value) && isForeign(value));
-  if (foreign === undefined) return;
-  const right = "a sealed value is what POST /v2/secrets of this cluster's Marathon answers";
-  throw requirementFailed(`environmentVariables ${foreign.name}: ${right}`);
+/** @throws HttpError 400 for a sealed variable that this cluster cannot decrypt */
+function assertUnsealable({ environmentVariables }: Job, key: string | undefined): void {
+  const cannotUnseal = (text: string) => key === undefined || unseal(key, text) === undefined;
+  const invalid = environmentVariables.find(({ value }) => isSealed(value) && cannotUnseal(value));
+  if (invalid === undefined) return;
+  const hint = "a sealed value must come from POST /v2/secrets of this cluster's Marathon";
+  throw requirementFailed(`environmentVariables ${invalid.name}: ${hint}`);
 }
 
 function summary({ job, activity }: JobRecord) {
@@ -119,7 +116,7 @@ function summary({ job, activity }: JobRecord) {
   };
 }
 
-/** `name` and `command` must both be contained; `any` brings back what has it in either. */
+/** A job matches if it contains both `name` and `command`, or contains `any` in either field. */
 function search(records: readonly JobRecord[], query: URLSearchParams) {
   const wanted = (key: string) => query.get(key)?.toLowerCase() ?? "";
   const [name, command, any] = [wanted("name"), wanted("command"), wanted("any")];
@@ -133,11 +130,11 @@ function search(records: readonly JobRecord[], query: URLSearchParams) {
   return found.slice(offset, offset + Math.max(0, wholeNumber(query, "limit", 10))).map(({ job }) => jobView(job));
 }
 
-/** @throws HttpError 404, which is what upstream's framework makes of a parameter it cannot read */
+/** @throws HttpError 404, as upstream's web framework does for an invalid parameter */
 function wholeNumber(query: URLSearchParams, key: string, initial: number): number {
   const text = query.get(key);
   if (text === null || text === "") return initial;
-  if (!/^-?\d{1,9}$/.test(text)) throw new HttpError(404, `${key}: '${text}' is not a whole number`);
+  if (!/^-?\d{1,9}$/.test(text)) throw new HttpError(404, `${key}: '${text}' is not an integer`);
   return Number(text);
 }
 

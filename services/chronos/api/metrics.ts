@@ -1,13 +1,13 @@
 import type { Leader } from "../leader/leader";
 
-/** `GET /metrics` in the form of the Dropwizard library; what only a leader knows is left out while it reads its state. */
+/** `GET /metrics` in Dropwizard's format. The leader's metrics are omitted until it has loaded its state. */
 export function metrics(leader: Leader | undefined): Record<string, unknown> {
   const { rss, heapUsed } = process.memoryUsage();
   const gauges: Record<string, number> = { "jvm.memory.total.used": rss, "jvm.memory.heap.used": heapUsed };
   const counters: Record<string, { count: number }> = {};
   const histograms: Record<string, unknown> = {};
   if (leader) {
-    const records = leader.book.all();
+    const records = leader.registry.all();
     const queued = records.filter(({ activity }) => activity.queued);
     const manager = "org.apache.mesos.chronos.scheduler.jobs.TaskManager";
     gauges[`${manager}.queueSize`] = queued.filter(({ job }) => !job.highPriority).length;

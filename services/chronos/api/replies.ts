@@ -13,7 +13,7 @@ const names: Record<number, string> = {
 
 export const done: Reply = empty(204);
 
-/** Upstream's form of an error: the status in words, and the exception's text. */
+/** Upstream's error format: the status text and the exception's message. */
 export function errorReply(error: HttpError): Reply {
   const status = names[error.status] ?? String(error.status);
   const message = error instanceof NoRouteError ? status : error.message;

@@ -10,7 +10,7 @@ export function jobStatistics({ job, activity }: JobRecord, statistics: Statisti
   };
 }
 
-/** `GET stats/{percentile}`: seconds, the slowest job first; nothing for a word that is no key of a histogram. */
+/** `GET stats/{percentile}`: seconds per job, slowest first. Empty for an unknown percentile. */
 export function allStatistics(names: readonly string[], statistics: Statistics, key: string) {
   return names
     .flatMap((name) => {
@@ -53,7 +53,7 @@ function time(ms: number | undefined): string {
   return ms === undefined ? "N/A" : DateTime.fromMillis(ms, { zone: "utc" }).toFormat("MM/dd/yy HH:mm:ss");
 }
 
-/** `1h2m3s`; hours and minutes only when there are some. */
+/** `1h2m3s`, omitting zero hours and minutes. */
 function duration(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
   const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];

@@ -1,6 +1,5 @@
 import { listPage } from "@drover/lib/framework/list-page";
 
-/** The jobs. */
 export const uiPage = listPage({
   service: "Chronos",
   items: "jobs",

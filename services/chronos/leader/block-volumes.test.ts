@@ -96,7 +96,7 @@ test("a run launched by an earlier release keeps its volume", async () => {
     chronos.zookeeper.nodes.set(path, Buffer.from(data.toString().replace(',"volumes":["data"]', "")));
   }
   chronos = await chronos.failOver();
-  expect(chronos.book.get("first")?.activity.active[0]).not.toHaveProperty("volumes");
+  expect(chronos.registry.get("first")?.activity.active[0]).not.toHaveProperty("volumes");
   await chronos.post(job("first", {}));
   await expectRunAfter(taskId, "second");
 });

@@ -12,12 +12,12 @@ export interface CandidateOptions {
   settings: Settings;
   /** `host:port` of this instance. */
   address: string;
-  /** Kept up to date for the HTTP side. */
+  /** Updated for the HTTP API. */
   leadership: Leadership<Leader>;
   log: Logger;
 }
 
-/** One stay in the election. */
+/** One ZooKeeper session in the election. */
 interface Term {
   zookeeper: ZookeeperClient;
   store: Store;
@@ -29,8 +29,8 @@ interface Term {
 const retryMs = 1_000;
 
 /**
- * Stands for election as long as the process lives. Whatever ends a term (the session is lost, the state cannot be
- * written, the master refuses the framework), the next one begins by itself.
+ * Takes part in the leader election for the life of the process. It rejoins whenever a term ends: after session loss, a
+ * failed write, or rejection by the Mesos master.
  */
 export class Candidate {
   private term: Term | undefined;
@@ -42,8 +42,8 @@ export class Candidate {
   start(): void {
     this.begin().catch((error: Error) => {
       const level = error instanceof UnsupportedFormatError ? "error" : "warn";
-      this.options.log[level]({ reason: error.message }, "cannot stand for election, tries again");
-      this.again();
+      this.options.log[level]({ reason: error.message }, "cannot join the leader election; retrying");
+      this.scheduleRetry();
     });
   }
 
@@ -86,7 +86,7 @@ export class Candidate {
   private async lead(term: Term): Promise<void> {
     const { settings, leadership, log } = this.options;
     log.info("elected");
-    const leader = await Leader.take({
+    const leader = await Leader.start({
       settings,
       store: term.store,
       detector: term.detector,
@@ -100,7 +100,7 @@ export class Candidate {
   private fail(term: Term, reason: string): void {
     if (term.isOver) return;
     this.options.log.error({ reason }, "stepping down");
-    void this.end(term).finally(() => this.again());
+    void this.end(term).finally(() => this.scheduleRetry());
   }
 
   private async end(term: Term): Promise<void> {
@@ -115,7 +115,7 @@ export class Candidate {
     await term.zookeeper.close();
   }
 
-  private again(): void {
+  private scheduleRetry(): void {
     if (!this.isClosed) this.retry = setTimeout(() => this.start(), retryMs);
   }
 }

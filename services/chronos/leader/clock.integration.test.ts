@@ -5,7 +5,7 @@ import { readScheduledJob } from "../model/job-request";
 import { noActivity } from "../model/run";
 import { Store } from "../state/store";
 import { Clock } from "./clock";
-import { JobBook } from "./job-registry";
+import { JobRegistry } from "./job-registry";
 
 let zookeeper: TestZookeeper;
 let client: ZookeeperClient;
@@ -18,7 +18,7 @@ afterAll(async () => {
   await zookeeper?.remove();
 });
 
-test("more jobs fall due at once than one request to ZooKeeper has room for: all of them are queued", async () => {
+test("all due jobs are queued, even if their writes exceed one ZooKeeper request", async () => {
   const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
   const count = 1_500;
   const schedule = `R/${new Date(Date.now() - 60_000).toISOString()}/P1D`;
@@ -28,13 +28,13 @@ test("more jobs fall due at once than one request to ZooKeeper has room for: all
   });
   const store = new Store(client, "/due");
   await store.open();
-  const book = new JobBook(store, () => {});
-  await book.changeEach((draft) => {
+  const registry = new JobRegistry(store, () => {});
+  await registry.changeEach((draft) => {
     for (const record of records) draft.put(record);
   });
   const writes: Promise<unknown>[] = [];
-  const clock = new Clock(book, 60_000, (work) => writes.push(work));
-  clock.look();
+  const clock = new Clock(registry, 60_000, (work) => writes.push(work));
+  clock.tick();
   clock.close();
   await Promise.all(writes);
   expect(writes).toHaveLength(1);

@@ -1,51 +1,51 @@
 import { isScheduled, type Job } from "../model/job";
 import type { JobRecord } from "../model/run";
 import { nextRunMs } from "../model/timetable";
-import type { JobBook } from "./job-registry";
-import { fallenDue, isBusy } from "./run-rules";
+import type { JobRegistry } from "./job-registry";
+import { isBusy, withDueRun } from "./run-rules";
 
-/** A period of zero must not keep the machine busy. */
+/** Prevents a busy loop for a period of zero. */
 const minWaitMs = 20;
 
-/** Puts runs into the queue when their time has come. */
+/** Queues runs when they are due. */
 export class Clock {
-  /** Parsed once for every definition: a schedule changes with each run only. */
+  /** Caches parsed schedules. A job object is replaced whenever its schedule changes. */
   private readonly dueTimes = new WeakMap<Job, number>();
   private timer: NodeJS.Timeout | undefined;
   private isClosed = false;
 
-  /** @param maxIdleMs time between two looks at least, `--leader_max_idle_time` */
+  /** @param maxIdleMs `--leader_max_idle_time`: the longest time between two checks */
   constructor(
-    private readonly book: JobBook,
+    private readonly registry: JobRegistry,
     private readonly maxIdleMs: number,
     private readonly watch: (work: Promise<unknown>) => void,
   ) {}
 
-  /** Looks at all jobs now, and sets the alarm for the next that is due. */
-  readonly look = (): void => {
+  /** Queues the runs that are due, and sets the timer for the next one. */
+  readonly tick = (): void => {
     clearTimeout(this.timer);
     if (this.isClosed) return;
     const nowMs = Date.now();
-    const due = this.book.all().filter((record) => this.nextMs(record) <= nowMs);
+    const due = this.registry.all().filter((record) => this.nextMs(record) <= nowMs);
     if (due.length > 0) {
       this.watch(
-        this.book.changeEach((draft) => {
-          for (const record of due) draft.put(fallenDue(record, nowMs));
+        this.registry.changeEach((draft) => {
+          for (const record of due) draft.put(withDueRun(record, nowMs));
         }),
       );
     }
-    this.setAlarm();
+    this.resetTimer();
   };
 
-  /** A change may have brought another job to the front. */
-  setAlarm(): void {
+  /** Call this after every change, since another job may now be due first. */
+  resetTimer(): void {
     clearTimeout(this.timer);
     if (this.isClosed) return;
-    const nextMs = this.book
+    const nextMs = this.registry
       .all()
-      .reduce((least, record) => Math.min(least, this.nextMs(record)), Number.POSITIVE_INFINITY);
+      .reduce((earliest, record) => Math.min(earliest, this.nextMs(record)), Number.POSITIVE_INFINITY);
     const waitMs = Math.min(Math.max(nextMs - Date.now(), minWaitMs), this.maxIdleMs);
-    this.timer = setTimeout(this.look, waitMs);
+    this.timer = setTimeout(this.tick, waitMs);
   }
 
   close(): void {
@@ -53,14 +53,14 @@ export class Clock {
     clearTimeout(this.timer);
   }
 
-  /** What has to wait for another run is looked at when that one ends: the end is a change. */
+  /** A busy job needs no timer: the end of its run is a change, which resets the timer. */
   private nextMs(record: JobRecord): number {
     if (isBusy(record)) return Number.POSITIVE_INFINITY;
     const delayed = record.activity.delayed.map(({ notBeforeMs }) => notBeforeMs);
     return Math.min(...delayed, this.scheduledMs(record.job));
   }
 
-  /** Infinite when the job never runs by the clock, or no more. */
+  /** Infinite for a job that is dependent, disabled or has no runs left. */
   private scheduledMs(job: Job): number {
     if (!isScheduled(job) || job.disabled) return Number.POSITIVE_INFINITY;
     const dueMs = this.dueTimes.get(job) ?? nextRunMs(job, Date.now()) ?? Number.POSITIVE_INFINITY;

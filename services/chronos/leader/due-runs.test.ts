@@ -49,7 +49,7 @@ describe.each(["this release", "an earlier release"])("a job stored by %s", (rel
     await chronos.post({ ...job, description: "edited" });
     expect(await chronos.runDue()).toEqual([]);
     expect(chronos.job("job")).toMatchObject({ description: "edited", schedule: next, successCount: 1, lastSuccess });
-    expect(chronos.book.get("job")?.activity.history).toHaveLength(1);
+    expect(chronos.registry.get("job")?.activity.history).toHaveLength(1);
   });
 
   test("recognizes its file, its export and an outdated export in any order", async () => {

@@ -7,13 +7,13 @@ import { mesosCredentials, type Settings } from "../settings";
 export interface FrameworkOptions {
   settings: Settings;
   detector: MasterDetector;
-  /** Of a former leader. */
+  /** The id stored by a previous leader. */
   frameworkId?: string;
   log: Logger;
   listener: SchedulerListener;
 }
 
-/** Chronos as a Mesos framework, without offers until it asks for them. */
+/** Creates the scheduler driver, with offers suppressed until they are needed. */
 export function createFramework({ settings, detector, frameworkId, log, listener }: FrameworkOptions): SchedulerDriver {
   const credentials = mesosCredentials(settings);
   return new SchedulerDriver({
@@ -29,8 +29,8 @@ export function createFramework({ settings, detector, frameworkId, log, listener
 }
 
 /**
- * Not PARTITION_AWARE, as upstream: a task on an agent that has gone is TASK_LOST and runs again elsewhere; Mesos kills
- * the old one should the agent come back. TASK_KILLING_STATE reveals kills that an executor reports as TASK_FINISHED.
+ * Like upstream, not PARTITION_AWARE: a task on an unreachable agent is TASK_LOST and is rerun elsewhere, and Mesos
+ * kills the old one if the agent returns. TASK_KILLING_STATE reveals kills that an executor reports as TASK_FINISHED.
  */
 function frameworkInfo(settings: Settings, id: string | undefined): FrameworkInfo {
   const principal = settings.mesos_authentication_principal;

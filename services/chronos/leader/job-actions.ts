@@ -1,6 +1,6 @@
 import { requirementFailed, unknownJob } from "../model/bad-request";
 import { volumesHeldBy } from "../model/block-volumes";
-import { childrenOf, orphaned, wouldBeCycle } from "../model/graph";
+import { childrenOf, orphaned, wouldCreateCycle } from "../model/graph";
 import { type Job, parentsOf } from "../model/job";
 import { afterPost } from "../model/job-update";
 import { type JobRecord, newRun } from "../model/run";
@@ -9,17 +9,19 @@ import type { Leader } from "./leader";
 import { afterSuccess, enqueued, killed, reported, withActive, withoutScheduledRun } from "./run-rules";
 import { triggerChildren } from "./triggers";
 
-/** What users do with jobs. Everything resolves when it is stored. */
+/** The API's operations on jobs. Each resolves once its change is stored. */
 export interface JobActions {
   /**
-   * Creates a job or updates it, see {@link afterPost}. A new job may name parents that come later.
-   * @throws HttpError 400 when an update names another parent that is not there, or the job would depend on itself
+   * Creates or updates a job; see {@link afterPost}. A new job may name parents that do not exist yet.
+   * @throws HttpError 400 if an update adds a missing parent, or the job would depend on itself
    */
   put(job: Job): Promise<void>;
-  /** Its children get its parents, or its schedule if they have no other parent. Its tasks are killed. */
+  /**
+   * Deletes a job and kills its tasks. Its children inherit its parents, or its schedule if they have no other parent.
+   */
   remove(name: string): Promise<void>;
-  /** @param given arguments of this run, in place of the job's own */
-  runNow(name: string, given: string | undefined): Promise<void>;
+  /** @param runArguments replaces the job's arguments for this run */
+  runNow(name: string, runArguments: string | undefined): Promise<void>;
   /** @returns false for an unknown job */
   markSuccess(name: string): Promise<boolean>;
   killTasks(name: string): Promise<void>;
@@ -28,30 +30,30 @@ export interface JobActions {
   addProgress(name: string, taskId: string, elements: number): Promise<void>;
 }
 
-/** @param historyLimit runs that are kept of each job */
-export function changeJobs(leader: Leader, historyLimit: number): JobActions {
-  const { book } = leader;
+/** @param historyLimit how many runs are kept per job */
+export function jobActions(leader: Leader, historyLimit: number): JobActions {
+  const { registry } = leader;
   const recordOf = (draft: Pick<Draft, "get">, name: string): JobRecord => {
     const record = draft.get(name);
     if (record === undefined) throw unknownJob(name);
     return record;
   };
   const kill = async (names: readonly string[]) => {
-    await book.changeEach((draft) => {
+    await registry.changeEach((draft) => {
       for (const name of names) draft.put(toBeKilled(recordOf(draft, name), historyLimit));
     });
-    leader.kill(names.flatMap((name) => book.get(name)?.activity.active ?? []));
+    leader.kill(names.flatMap((name) => registry.get(name)?.activity.active ?? []));
   };
   return {
     put: (job) =>
-      book.change((draft) => {
+      registry.change((draft) => {
         const before = draft.get(job.name);
-        const mayComeLater = parentsOf(before?.job ?? job);
-        const missing = parentsOf(job).filter((name) => !draft.get(name) && !mayComeLater.includes(name));
+        const forwardReferences = parentsOf(before?.job ?? job);
+        const missing = parentsOf(job).filter((name) => !draft.get(name) && !forwardReferences.includes(name));
         if (missing.length > 0) {
           throw requirementFailed(`JobSchedule ${job.name} does not have all parents defined: ${missing.join(", ")}`);
         }
-        if (wouldBeCycle(draft.jobs(), job.name, parentsOf(job))) {
+        if (wouldCreateCycle(draft.jobs(), job.name, parentsOf(job))) {
           throw requirementFailed(`JobSchedule ${job.name} would depend on itself: edge would induce a cycle`);
         }
         const { job: updated, activity } = afterPost(before && withRecordedVolumes(before), job, Date.now());
@@ -59,8 +61,8 @@ export function changeJobs(leader: Leader, historyLimit: number): JobActions {
       }),
 
     remove: async (name) => {
-      const tasks = book.get(name)?.activity.active ?? [];
-      await book.change((draft) => {
+      const tasks = registry.get(name)?.activity.active ?? [];
+      await registry.change((draft) => {
         const { job, activity } = recordOf(draft, name);
         for (const child of childrenOf(draft.jobs().values(), name)) {
           const record = recordOf(draft, child.name);
@@ -74,16 +76,16 @@ export function changeJobs(leader: Leader, historyLimit: number): JobActions {
       leader.kill(tasks);
     },
 
-    runNow: (name, given) =>
-      book.change((draft) => {
+    runNow: (name, runArguments) =>
+      registry.change((draft) => {
         const record = recordOf(draft, name);
         const nowMs = Date.now();
-        draft.put(enqueued(record, newRun(record.job, nowMs, 0, given), nowMs));
+        draft.put(enqueued(record, newRun(record.job, nowMs, 0, runArguments), nowMs));
       }),
 
     markSuccess: async (name) => {
-      if (book.get(name) === undefined) return false;
-      await book.change((draft) => {
+      if (registry.get(name) === undefined) return false;
+      await registry.change((draft) => {
         const nowMs = Date.now();
         const { job, activity } = recordOf(draft, name);
         draft.put({ job: afterSuccess({ job, activity }, nowMs), activity: { ...activity, rounds: {} } });
@@ -94,10 +96,10 @@ export function changeJobs(leader: Leader, historyLimit: number): JobActions {
 
     killTasks: (name) => kill([name]),
 
-    killAll: () => kill(book.all().map(({ job }) => job.name)),
+    killAll: () => kill(registry.all().map(({ job }) => job.name)),
 
     addProgress: (name, taskId, elements) =>
-      book.change((draft) => {
+      registry.change((draft) => {
         const record = recordOf(draft, name);
         const report = record.activity.history.find((each) => each.taskId === taskId);
         if (report === undefined) throw requirementFailed(`JobSchedule '${name}' has no task ${taskId}`);

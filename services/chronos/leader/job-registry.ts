@@ -3,7 +3,7 @@ import type { Job } from "../model/job";
 import type { DetachedTask, JobRecord } from "../model/run";
 import { encodeJob, type RecordChange, type Store } from "../state/store";
 
-/** The jobs as one change sees and leaves them. */
+/** The jobs as seen and modified by one change. */
 export class Draft {
   private readonly changed = new Map<string, JobRecord | undefined>();
 
@@ -57,8 +57,8 @@ export class Draft {
   }
 }
 
-/** All jobs of this Chronos: in memory, and written to the store in the order of the changes. */
-export class JobBook {
+/** All jobs in memory. Changes are written to the store in order. */
+export class JobRegistry {
   private readonly records = new Map<string, JobRecord>();
   private detached: readonly DetachedTask[] = [];
 
@@ -92,18 +92,15 @@ export class JobBook {
   }
 
   /**
-   * Changes jobs in one step: at once in memory; resolves when it is stored.
-   * @throws what `edit` throws, with nothing changed; HttpError 400 for a job that is too large
+   * Applies an atomic change in memory at once, and resolves when it is stored.
+   * @throws the error from `edit`, with nothing changed; HttpError 400 for a job that is too large
    */
   async change(edit: (draft: Draft) => void): Promise<void> {
     const { changes, detached } = this.apply(edit);
     if (changes.length > 0 || detached) await this.store.commit(changes, detached);
   }
 
-  /**
-   * As {@link change} for jobs that do not depend on each other, however many: a new leader may find only the first of
-   * them changed.
-   */
+  /** Like {@link change} for any number of independent jobs, but not atomic: a new leader may see only a prefix. */
   async changeEach(edit: (draft: Pick<Draft, "get" | "put">) => void): Promise<void> {
     const { changes } = this.apply(edit);
     if (changes.length > 0) await this.store.commitEach(changes);

@@ -17,7 +17,7 @@ async function startParent(fields: object = {}): Promise<string | undefined> {
 
 // Executors of earlier releases end with TASK_FINISHED when a killed task exits 0.
 test.each(["TASK_FINISHED", "TASK_KILLED"] as const)(
-  "a run killed on request is no success when a new leader gets %s",
+  "a run killed on request is not a success when a new leader gets %s",
   async (state) => {
     const taskId = await startParent();
     await chronos.actions.killTasks("parent");
@@ -28,7 +28,7 @@ test.each(["TASK_FINISHED", "TASK_KILLED"] as const)(
   },
 );
 
-test("a run that the agent kills is no success", async () => {
+test("a run that the agent kills is not a success", async () => {
   const taskId = await startParent();
   await chronos.update(taskId, "TASK_KILLING");
   await chronos.update(taskId, "TASK_FINISHED");
@@ -63,5 +63,5 @@ test("a killed async run cannot report a success", async () => {
 test("killing an async run that awaits its report ends the run", async () => {
   await chronos.update(await startParent({ async: true }), "TASK_FINISHED");
   await chronos.actions.killTasks("parent");
-  expect(chronos.book.get("parent")?.activity.active).toEqual([]);
+  expect(chronos.registry.get("parent")?.activity.active).toEqual([]);
 });

@@ -5,17 +5,17 @@ import { plainResources, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource, TaskInfo } from "@drover/lib/mesos/types";
 import { blockVolumesOf, needsAny } from "../model/block-volumes";
 import type { JobRecord } from "../model/run";
-import { fulfils } from "../placement/constraints";
+import { satisfiesConstraint } from "../placement/constraints";
 import { taskInfo } from "../placement/task-info";
-import type { JobBook } from "./job-registry";
+import type { JobRegistry } from "./job-registry";
 import { launched, mayRun } from "./run-rules";
 
-export interface LauncherParts {
-  book: JobBook;
+export interface LauncherOptions {
+  registry: JobRegistry;
   driver: SchedulerDriver;
   /** `--mesos_role` */
   role: string;
-  /** `--decline_offer_duration`; Mesos' own default when absent */
+  /** `--decline_offer_duration`; defaults to Mesos' own value */
   declineMs?: number;
   /** `--secrets_key` */
   secretsKey?: string;
@@ -30,25 +30,25 @@ interface OpenOffer {
   launches: { name: string; task: TaskInfo }[];
 }
 
-/** Uses offers for the runs that wait, and declines the others. */
+/** Matches offers to queued runs, and declines the rest. */
 export class Launcher {
-  constructor(private readonly parts: LauncherParts) {}
+  constructor(private readonly options: LauncherOptions) {}
 
   onOffers(offers: readonly Offer[]): void {
-    this.parts.watch(this.answer(offers));
+    this.options.watch(this.respond(offers));
   }
 
-  /** Runs count as launched, and are stored as such, before Mesos hears of them: none is ever unknown. */
-  private async answer(offers: readonly Offer[]): Promise<void> {
-    const { book, role, log } = this.parts;
+  /** Stores runs as launched before contacting Mesos, so that a new leader knows every task. */
+  private async respond(offers: readonly Offer[]): Promise<void> {
+    const { registry, role, log } = this.options;
     const open: OpenOffer[] = offers.map((offer) => ({
       offer,
       left: plainResources(offer.resources, new Set(["*", role])),
       launches: [],
     }));
-    const stored = book.changeEach((draft) => {
-      const inUse = book.volumesInUse();
-      for (const record of queuedRecords(book)) {
+    const stored = registry.changeEach((draft) => {
+      const inUse = registry.volumesInUse();
+      for (const record of queuedRecords(registry)) {
         if (!mayRun(record)) {
           draft.put(withoutQueued(record));
           continue;
@@ -61,17 +61,17 @@ export class Launcher {
     });
     await stored;
     // All calls are issued at once. A kill that overtook its launch would be answered TASK_LOST and free the volumes.
-    const answers = open.map(({ offer, launches }) =>
+    const responses = open.map(({ offer, launches }) =>
       this.send(offer, launches).catch((error: Error) => {
-        // The subscription is gone and the offer with it; whether the launch arrived only the master knows.
-        log.warn({ offer: offer.id.value, error: error.message }, "offer could not be answered");
+        // The subscription was lost, and the offer with it. Reconciliation shows whether the launch arrived.
+        log.warn({ offer: offer.id.value, error: error.message }, "cannot respond to offer");
       }),
     );
-    await Promise.all(answers);
+    await Promise.all(responses);
   }
 
   private async send(offer: Offer, launches: OpenOffer["launches"]): Promise<void> {
-    const { driver, declineMs, log } = this.parts;
+    const { driver, declineMs, log } = this.options;
     if (launches.length === 0) {
       await driver.decline([offer.id], declineMs === undefined ? undefined : { refuse_seconds: declineMs / 1000 });
       return;
@@ -85,12 +85,12 @@ export class Launcher {
     const { job, activity } = record;
     if (activity.queued === undefined) return undefined;
     for (const place of open) {
-      if (!job.constraints.every((constraint) => fulfils(constraint, place.offer))) continue;
+      if (!job.constraints.every((constraint) => satisfiesConstraint(constraint, place.offer))) continue;
       const taken = takeAll(place.left, { cpus: job.cpus, mem: job.mem, disk: job.disk });
       if (taken === undefined) continue;
       place.left = taken.left;
       const placement = { job, run: activity.queued, offer: place.offer, resources: taken.taken };
-      const task = taskInfo(placement, this.parts.secretsKey, this.parts.confinement);
+      const task = taskInfo(placement, this.options.secretsKey, this.options.confinement);
       place.launches.push({ name: job.name, task });
       return place;
     }
@@ -98,10 +98,10 @@ export class Launcher {
   }
 }
 
-/** High priority first, then those that wait longest. */
-function queuedRecords(book: JobBook): JobRecord[] {
+/** High priority first, then oldest first. */
+function queuedRecords(registry: JobRegistry): JobRecord[] {
   const key = ({ job, activity }: JobRecord) => [job.highPriority ? 0 : 1, activity.queued?.queuedAtMs ?? 0] as const;
-  return book
+  return registry
     .all()
     .filter(({ activity }) => activity.queued)
     .sort((a, b) => key(a)[0] - key(b)[0] || key(a)[1] - key(b)[1]);

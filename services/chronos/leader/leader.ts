@@ -9,7 +9,7 @@ import type { Settings } from "../settings";
 import type { Store } from "../state/store";
 import { Clock } from "./clock";
 import { createFramework } from "./framework";
-import { JobBook } from "./job-registry";
+import { JobRegistry } from "./job-registry";
 import { Launcher } from "./launcher";
 import { Reconciler } from "./reconciler";
 import { Statistics } from "./statistics";
@@ -20,13 +20,13 @@ export interface LeaderOptions {
   store: Store;
   detector: MasterDetector;
   log: Logger;
-  /** The leadership cannot go on: another has to be elected, or this one anew. */
+  /** Called when this instance can no longer lead, and a new election is needed. */
   onFatal: (reason: string) => void;
 }
 
-/** Everything only the leading instance does, wired together. */
+/** Wires together the components that run only on the leader. */
 export class Leader {
-  readonly book: JobBook;
+  readonly registry: JobRegistry;
   readonly statistics = new Statistics();
   readonly tracker: TaskTracker;
   private readonly driver: SchedulerDriver;
@@ -36,16 +36,16 @@ export class Leader {
   private readonly reconciler: Reconciler;
   private isClosed = false;
 
-  /** Takes the state over from a former leader and goes on from there. */
-  static async take(options: LeaderOptions): Promise<Leader> {
+  /** Loads the stored state and starts leading. */
+  static async start(options: LeaderOptions): Promise<Leader> {
     const records = await options.store.open();
     const detached = await options.store.detachedTasks();
     const frameworkId = await options.store.frameworkId();
     const leader = new Leader(options, frameworkId);
     options.log.info({ jobs: records.length, frameworkId }, "leading");
-    leader.book.load(records, detached);
+    leader.registry.load(records, detached);
     leader.driver.start();
-    leader.clock.look();
+    leader.clock.tick();
     leader.onChange();
     return leader;
   }
@@ -56,19 +56,19 @@ export class Leader {
   ) {
     const { settings, store, detector, log } = options;
     const watch = (work: Promise<unknown>) => this.watch(work);
-    this.book = new JobBook(store, () => this.onChange());
+    this.registry = new JobRegistry(store, () => this.onChange());
     this.driver = createFramework({
       ...{ settings, detector, log },
       ...(frameworkId ? { frameworkId } : {}),
       listener: {
         onEvent: (event) => this.onEvent(event),
-        onFatal: (message) => this.onRefused(message),
+        onFatal: (message) => this.onRejected(message),
       },
     });
-    const { book, driver, statistics } = this;
-    this.reconciler = new Reconciler(book, driver, settings.reconciliation_interval * 1000, log);
+    const { registry, driver, statistics } = this;
+    this.reconciler = new Reconciler(registry, driver, settings.reconciliation_interval * 1000, log);
     this.tracker = new TaskTracker({
-      ...{ book, statistics, log },
+      ...{ registry, statistics, log },
       rules: {
         retryMs: settings.failure_retry,
         disableAfter: settings.disable_after_failures,
@@ -76,10 +76,10 @@ export class Leader {
       },
       kill: (taskId, agentId) => this.reconciler.kill(taskId, agentId),
     });
-    this.clock = new Clock(book, settings.leader_max_idle_time, watch);
+    this.clock = new Clock(registry, settings.leader_max_idle_time, watch);
     this.interest = new OfferInterest(driver, settings.min_revive_offers_interval);
     this.launcher = new Launcher({
-      ...{ book, driver, log, watch },
+      ...{ registry, driver, log, watch },
       role: settings.mesos_role,
       confinement: settings,
       ...(settings.decline_offer_duration === undefined ? {} : { declineMs: settings.decline_offer_duration }),
@@ -91,12 +91,12 @@ export class Leader {
     return this.driver.frameworkId;
   }
 
-  /** Tells Mesos to end tasks, now and again until they have ended. */
+  /** Kills tasks, and retries until they are terminal. */
   kill(runs: readonly ActiveRun[]): void {
     for (const { taskId, agentId } of runs) this.reconciler.kill(taskId, agentId);
   }
 
-  /** Stops all work; tasks run on. */
+  /** Stops scheduling. Tasks keep running. */
   close(): void {
     this.isClosed = true;
     this.clock.close();
@@ -108,12 +108,12 @@ export class Leader {
   private onChange(): void {
     if (this.isClosed) return;
     // A run that waits for a volume needs no offer; it counts as new, and revives offers, once the volume is free.
-    const inUse = this.book.volumesInUse();
-    const queued = this.book
+    const inUse = this.registry.volumesInUse();
+    const queued = this.registry
       .all()
       .flatMap(({ job, activity }) => (activity.queued && !needsAny(job, inUse) ? [activity.queued.taskId] : []));
     this.interest.update(queued);
-    this.clock.setAlarm();
+    this.clock.resetTimer();
   }
 
   private onEvent(event: Event): void {
@@ -145,17 +145,17 @@ export class Leader {
     if (isTerminal(status.state)) this.reconciler.ended(status.task_id.value);
     await this.tracker.update(status);
     await this.driver.acknowledge(status).catch((error: Error) => {
-      // The agent sends it again.
-      log.warn({ taskId: status.task_id.value, error: error.message }, "update could not be acknowledged");
+      // The agent resends unacknowledged updates.
+      log.warn({ taskId: status.task_id.value, error: error.message }, "cannot acknowledge status update");
     });
   }
 
-  private onRefused(message: string): void {
-    // A framework that was removed never comes back: the next leader registers as a new one.
+  private onRejected(message: string): void {
+    // A removed framework cannot resubscribe, so the next leader must register a new one.
     const isRemoved = /framework has been removed|completed framework/i.test(message);
     const done = isRemoved ? this.options.store.saveFrameworkId(undefined) : Promise.resolve();
-    const tell = () => this.options.onFatal(`the Mesos master refuses this framework: ${message}`);
-    void done.then(tell, tell);
+    const stepDown = () => this.options.onFatal(`the Mesos master rejected this framework: ${message}`);
+    void done.then(stepDown, stepDown);
   }
 
   private watch(work: Promise<unknown>): void {

@@ -2,22 +2,22 @@ import type { Logger } from "@drover/lib/log";
 import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import type { ActiveRun } from "../model/run";
 import { parseTaskId } from "../model/task-id";
-import type { JobBook } from "./job-registry";
+import type { JobRegistry } from "./job-registry";
 
-/** A launch is on its way for this long at most; after that the master is asked whether it arrived. */
-const launchMs = 5_000;
+/** A launch that is still unconfirmed after this time is reconciled with the master. */
+const confirmTimeoutMs = 5_000;
 const tickMs = 5_000;
 
-/** Keeps what Mesos runs in line with what the book says: asks for states, and repeats kills until they are heard of. */
+/** Keeps Mesos in sync with the job registry: reconciles task states, and retries kills until tasks are terminal. */
 export class Reconciler {
-  /** Tasks to end that no run stands for, by their agents. */
+  /** Tasks to kill that belong to no run. Maps task id to agent id. */
   private readonly strays = new Map<string, string>();
   private readonly timer: NodeJS.Timeout;
-  private askedAtMs = 0;
+  private reconciledAtMs = 0;
 
   /** @param intervalMs `--reconciliation_interval` */
   constructor(
-    private readonly book: JobBook,
+    private readonly registry: JobRegistry,
     private readonly driver: SchedulerDriver,
     private readonly intervalMs: number,
     private readonly log: Logger,
@@ -29,19 +29,19 @@ export class Reconciler {
     clearInterval(this.timer);
   }
 
-  /** What happened while nobody listened. */
+  /** Catches up on updates that were missed while disconnected. */
   onSubscribed(): void {
-    this.askAll();
+    this.reconcileAll();
   }
 
   kill(taskId: string, agentId: string): void {
     const name = parseTaskId(taskId)?.jobName;
-    const isKnown = name && this.book.get(name)?.activity.active.some((run) => run.taskId === taskId);
+    const isKnown = name && this.registry.get(name)?.activity.active.some((run) => run.taskId === taskId);
     if (!isKnown) this.strays.set(taskId, agentId);
-    this.send(taskId, agentId);
+    this.sendKill(taskId, agentId);
   }
 
-  /** A stray has ended. */
+  /** Stops retrying the kill of a terminal stray task. */
   ended(taskId: string): void {
     this.strays.delete(taskId);
   }
@@ -49,40 +49,40 @@ export class Reconciler {
   private tick(): void {
     if (!this.driver.isSubscribed) return;
     const nowMs = Date.now();
-    if (nowMs - this.askedAtMs >= this.intervalMs) this.askAll();
+    if (nowMs - this.reconciledAtMs >= this.intervalMs) this.reconcileAll();
     const runs = this.runs();
-    const unheard = runs.filter((run) => !run.isConfirmed && run.launchedAtMs + launchMs <= nowMs);
-    if (unheard.length > 0) this.ask(unheard);
+    const unconfirmed = runs.filter((run) => !run.isConfirmed && run.launchedAtMs + confirmTimeoutMs <= nowMs);
+    if (unconfirmed.length > 0) this.reconcile(unconfirmed);
     const toKill = new Map(this.strays);
-    for (const task of [...runs, ...this.book.detachedTasks()])
+    for (const task of [...runs, ...this.registry.detachedTasks()])
       if (task.isToBeKilled) toKill.set(task.taskId, task.agentId);
-    for (const [taskId, agentId] of toKill) this.send(taskId, agentId);
+    for (const [taskId, agentId] of toKill) this.sendKill(taskId, agentId);
   }
 
-  /** The runs in the book, and whatever else of ours the master knows. A run just launched may not have arrived yet. */
-  private askAll(): void {
-    this.askedAtMs = Date.now();
-    const known = this.runs().filter((run) => run.isConfirmed || run.launchedAtMs + launchMs <= Date.now());
-    const tasks = [...known, ...this.book.detachedTasks()];
-    if (tasks.length > 0) this.ask(tasks);
+  /** Reconciles known tasks explicitly and all others implicitly. Skips launches that may still be in flight. */
+  private reconcileAll(): void {
+    this.reconciledAtMs = Date.now();
+    const known = this.runs().filter((run) => run.isConfirmed || run.launchedAtMs + confirmTimeoutMs <= Date.now());
+    const tasks = [...known, ...this.registry.detachedTasks()];
+    if (tasks.length > 0) this.reconcile(tasks);
     this.driver.reconcile([]).catch((error: Error) => this.warn(error));
   }
 
-  private ask(runs: readonly Pick<ActiveRun, "taskId" | "agentId">[]): void {
+  private reconcile(runs: readonly Pick<ActiveRun, "taskId" | "agentId">[]): void {
     this.driver
       .reconcile(runs.map(({ taskId, agentId }) => ({ taskId, agentId })))
       .catch((error: Error) => this.warn(error));
   }
 
-  private send(taskId: string, agentId: string): void {
+  private sendKill(taskId: string, agentId: string): void {
     this.driver.kill(taskId, agentId).catch((error: Error) => this.warn(error));
   }
 
   private runs(): ActiveRun[] {
-    return this.book.all().flatMap(({ activity }) => activity.active.filter((run) => !run.awaitsReport));
+    return this.registry.all().flatMap(({ activity }) => activity.active.filter((run) => !run.awaitsReport));
   }
 
   private warn(error: Error): void {
-    this.log.warn({ error: error.message }, "the master could not be asked");
+    this.log.warn({ error: error.message }, "request to the Mesos master failed");
   }
 }

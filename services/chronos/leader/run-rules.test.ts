@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { readScheduledJob } from "../model/job-request";
 import { type JobRecord, noActivity } from "../model/run";
-import { fallenDue, isBusy, launched, requeued, succeeded } from "./run-rules";
+import { isBusy, launched, requeued, succeeded, withDueRun } from "./run-rules";
 
 const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
 const startMs = Date.parse("2030-01-01T00:00:00Z");
@@ -11,18 +11,18 @@ function record(schedule: string, concurrent: boolean): JobRecord {
   return { job: readScheduledJob(Buffer.from(body), defaults), activity: noActivity };
 }
 
-test("a repetition is used up by the launch; one whose launch was lost comes back, though another waits", () => {
-  const due = fallenDue(record("R2/2030-01-01T00:00:00.000Z/PT10S", true), startMs);
+test("a launch uses one repetition, and a lost launch is requeued even while another run waits", () => {
+  const due = withDueRun(record("R2/2030-01-01T00:00:00.000Z/PT10S", true), startMs);
   expect(due.job).toMatchObject({ schedule: "R2/2030-01-01T00:00:00.000Z/PT10S" });
   const first = launched(due, "agent", startMs + 25_000);
   expect(first.job).toMatchObject({ schedule: "R1/2030-01-01T00:00:30.000Z/PT10S" });
   const [run] = first.activity.active;
   if (run === undefined) throw new Error("no run was launched");
 
-  const lost = requeued(fallenDue(first, startMs + 30_000), run, startMs + 31_000);
+  const lost = requeued(withDueRun(first, startMs + 30_000), run, startMs + 31_000);
   const second = launched(lost, "agent", startMs + 32_000);
   expect(second.job).toMatchObject({ schedule: "R0/2030-01-01T00:00:40.000Z/PT10S" });
-  const again = launched(fallenDue(second, startMs + 33_000), "agent", startMs + 33_000);
+  const again = launched(withDueRun(second, startMs + 33_000), "agent", startMs + 33_000);
   expect(again.job).toBe(second.job);
   expect(again.activity.active.map(({ taskId }) => taskId)).toContain(run.taskId);
 
@@ -30,8 +30,8 @@ test("a repetition is used up by the launch; one whose launch was lost comes bac
   expect(end.job).toMatchObject({ successCount: 2, disabled: true });
 });
 
-test("what falls due beside a run waits for its end, unless the job is concurrent", () => {
+test("a due run waits for the active run unless the job is concurrent", () => {
   const run = (concurrent: boolean) =>
-    launched(fallenDue(record("R/2030-01-01T00:00:00Z/PT1S", concurrent), startMs), "agent", startMs);
+    launched(withDueRun(record("R/2030-01-01T00:00:00Z/PT1S", concurrent), startMs), "agent", startMs);
   expect([isBusy(run(false)), isBusy(run(true))]).toEqual([true, false]);
 });

@@ -14,10 +14,7 @@ export interface RetryRules {
   historyLimit: number;
 }
 
-/**
- * Puts a run into the queue. It is dropped when one of the job waits already, when one runs and the job is not
- * concurrent, and when the job is disabled.
- */
+/** Queues a run. It is dropped if the job is already queued, is running and not concurrent, or is disabled. */
 export function enqueued(record: JobRecord, run: Run, nowMs: number): JobRecord {
   const { job, activity } = record;
   if (activity.queued || !mayRun(record)) return record;
@@ -29,13 +26,13 @@ export function mayRun({ job, activity }: JobRecord): boolean {
   return !job.disabled && (job.concurrent || activity.active.length === 0);
 }
 
-/** Whether what falls due now has to wait for another run of the job. */
+/** Whether a due run must wait for another run of the job. */
 export function isBusy({ job, activity }: JobRecord): boolean {
   return activity.queued !== undefined || (!job.concurrent && activity.active.length > 0);
 }
 
-/** Puts what is due into the queue of a job that is not busy: one run, those that wait for their turn first. */
-export function fallenDue(record: JobRecord, nowMs: number): JobRecord {
+/** Queues one due run of a job that is not busy. Delayed runs take precedence over the schedule. */
+export function withDueRun(record: JobRecord, nowMs: number): JobRecord {
   const { job, activity } = record;
   const first = activity.delayed.find(({ notBeforeMs }) => notBeforeMs <= nowMs);
   if (first === undefined) {
@@ -48,8 +45,8 @@ export function fallenDue(record: JobRecord, nowMs: number): JobRecord {
 }
 
 /**
- * The queued run gets its task. Only now a repetition of the schedule is used up, so none is lost while it waits. The
- * job's parents count from here on for its next run.
+ * Marks the queued run as launched. Only now does it use up a repetition, so that none is lost while it waits. The
+ * parents' success counts restart for the next run.
  */
 export function launched({ job, activity }: JobRecord, agentId: string, nowMs: number): JobRecord {
   const { queued, ...rest } = activity;
@@ -62,26 +59,26 @@ export function launched({ job, activity }: JobRecord, agentId: string, nowMs: n
   };
 }
 
-/** Takes back a run that never started: its repetition is used up already, so it waits for its turn. */
+/** Delays a run that never started. It is not rescheduled, because its repetition is already used. */
 export function requeued(record: JobRecord, run: ActiveRun, nowMs: number): JobRecord {
   const { agentId: _, launchedAtMs: __, isConfirmed: ___, startedAtMs: ____, volumes: _____, ...plain } = run;
   return withDelayed(withoutActive(record, run), { ...plain, notBeforeMs: nowMs });
 }
 
-/** What waits by the schedule is forgotten with that schedule; the clock finds what is due by the next one. */
+/** Drops a run that the old schedule queued. The clock queues what is due under the new schedule. */
 export function withoutScheduledRun(activity: Activity): Activity {
   const { queued, ...rest } = activity;
   return queued?.isScheduled ? rest : activity;
 }
 
-/** A run has ended well: counters, and the end of a job that has no repetitions left. */
+/** Records a successful run. */
 export function succeeded(record: JobRecord, run: ActiveRun, nowMs: number, historyLimit: number): JobRecord {
   const rest = withoutActive(record, run);
   const job = afterSuccess(rest, nowMs);
   return { job, activity: reported(rest.activity, reportOf(run, "Success", nowMs), historyLimit) };
 }
 
-/** What `PUT job/success/{name}` does to a definition, and the end of a run. */
+/** Updates a job's counters after a success, and disables it if no runs are left. */
 export function afterSuccess(record: JobRecord, nowMs: number): Job {
   const { job } = record;
   const updated: Job = {
@@ -94,9 +91,9 @@ export function afterSuccess(record: JobRecord, nowMs: number): Job {
 }
 
 /**
- * A run has failed: it is tried again after a while, as long as attempts are left and nothing has failed for good since
- * the last success; else the failure counts.
- * @returns isFinal when it will not be tried again
+ * Records a failed run. It is retried after a delay if attempts are left and the job has had no error since its last
+ * success; otherwise it counts as an error.
+ * @returns `isFinal` if there is no retry
  */
 export function failed(
   record: JobRecord,
@@ -115,13 +112,13 @@ export function failed(
     return { record: withDelayed({ job, activity }, retry), isFinal: false };
   }
   const errors = job.errorsSinceLastSuccess + 1;
-  const isTooMuch = rules.disableAfter > 0 && errors >= rules.disableAfter;
+  const exceedsLimit = rules.disableAfter > 0 && errors >= rules.disableAfter;
   const failedJob: Job = {
     ...job,
     errorCount: job.errorCount + 1,
     errorsSinceLastSuccess: errors,
     lastError: instant(nowMs),
-    disabled: job.disabled || isTooMuch,
+    disabled: job.disabled || exceedsLimit,
   };
   return { record: { job: failedJob, activity }, isFinal: true };
 }
@@ -137,7 +134,7 @@ export function withActive({ job, activity }: JobRecord, run: ActiveRun): JobRec
   return { job, activity: { ...activity, active } };
 }
 
-/** Replaces what the history says of the same task, or adds to it. */
+/** Updates the task's history entry, or adds one. */
 export function reported(activity: Activity, report: RunReport, limit: number): Activity {
   const known = activity.history.find(({ taskId }) => taskId === report.taskId);
   const others = activity.history.filter((each) => each !== known);
@@ -162,7 +159,7 @@ function withDelayed({ job, activity }: JobRecord, run: DelayedRun): JobRecord {
   return { job, activity: { ...activity, delayed: [...activity.delayed, run] } };
 }
 
-/** The schedule has come to its end, and no run of the job is under way or waits. */
+/** Whether the schedule has ended and no run is active or waiting. */
 function hasNoRunsLeft({ job, activity: { active, queued, delayed } }: JobRecord, nowMs: number): boolean {
   if (!isScheduled(job) || active.length > 0 || queued || delayed.length > 0) return false;
   return nextRunMs(job, nowMs) === undefined;

@@ -1,7 +1,7 @@
-/** As Dropwizard's uniform reservoir: so many values stand for all. */
+/** The size of Dropwizard's uniform reservoir. */
 const sampleSize = 1028;
 
-/** In the words of Dropwizard. */
+/** Uses Dropwizard's field names. */
 export interface Histogram {
   count: number;
   max: number;
@@ -23,7 +23,7 @@ interface Entry {
   failures: number;
 }
 
-/** How long runs took, from when they were due, and how they ended; since this instance leads. */
+/** The durations, measured from the due time, and outcomes of runs since this instance became leader. */
 export class Statistics {
   private readonly entries = new Map<string, Entry>();
 
@@ -33,8 +33,8 @@ export class Statistics {
     entry.seen++;
     if (entry.samples.length < sampleSize) entry.samples.push(tookMs);
     else {
-      const place = Math.floor(Math.random() * entry.seen);
-      if (place < sampleSize) entry.samples[place] = tookMs;
+      const position = Math.floor(Math.random() * entry.seen);
+      if (position < sampleSize) entry.samples[position] = tookMs;
     }
   }
 
@@ -80,14 +80,14 @@ function average(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length);
 }
 
-/** With interpolation between neighbours, as Dropwizard. */
+/** Interpolates between neighbours, as Dropwizard does. */
 function percentile(sorted: readonly number[], quantile: number): number {
   const [first = 0] = sorted;
   const last = sorted.at(-1) ?? 0;
-  const place = quantile * (sorted.length + 1);
-  if (place < 1) return first;
-  if (place >= sorted.length) return last;
-  const lower = sorted[Math.floor(place) - 1] ?? first;
-  const upper = sorted[Math.floor(place)] ?? last;
-  return lower + (place - Math.floor(place)) * (upper - lower);
+  const position = quantile * (sorted.length + 1);
+  if (position < 1) return first;
+  if (position >= sorted.length) return last;
+  const lower = sorted[Math.floor(position) - 1] ?? first;
+  const upper = sorted[Math.floor(position)] ?? last;
+  return lower + (position - Math.floor(position)) * (upper - lower);
 }

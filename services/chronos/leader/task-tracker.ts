@@ -3,48 +3,48 @@ import { isKilledByDrain, isTerminal, type TaskStatus } from "@drover/lib/mesos/
 import { blockVolumesOf, volumesHeldBy } from "../model/block-volumes";
 import type { ActiveRun, JobRecord } from "../model/run";
 import { parseTaskId } from "../model/task-id";
-import type { Draft, JobBook } from "./job-registry";
+import type { Draft, JobRegistry } from "./job-registry";
 import { failed, killed, type RetryRules, reported, reportOf, requeued, succeeded, withActive } from "./run-rules";
 import type { Statistics } from "./statistics";
 import { triggerChildren } from "./triggers";
 
-export interface TrackerParts {
-  book: JobBook;
+export interface TrackerOptions {
+  registry: JobRegistry;
   statistics: Statistics;
   rules: RetryRules;
   log: Logger;
-  /** Ends a task that runs for no job. */
+  /** Kills a task that belongs to no run. */
   kill: (taskId: string, agentId: string) => void;
 }
 
-/** Follows every run from its launch to its end. */
+/** Tracks every run from launch to termination. */
 export class TaskTracker {
-  constructor(private readonly parts: TrackerParts) {}
+  constructor(private readonly options: TrackerOptions) {}
 
-  /** Takes in a status update; resolves when it is stored and may be acknowledged. */
+  /** Applies a status update. Resolves once it is stored and can be acknowledged. */
   async update(status: TaskStatus): Promise<void> {
     const taskId = status.task_id.value;
     const found = this.find(taskId);
     if (found === undefined || found.run.awaitsReport) {
-      if (isTerminal(status.state)) await this.parts.book.change((draft) => draft.release(taskId));
+      if (isTerminal(status.state)) await this.options.registry.change((draft) => draft.release(taskId));
       else await this.killUnknown(status);
     } else if (isTerminal(status.state)) {
-      await this.parts.book.change((draft) => this.end(draft, found.name, found.run, status));
+      await this.options.registry.change((draft) => this.end(draft, found.name, found.run, status));
     } else {
-      await this.parts.book.change((draft) => this.progress(draft, found.name, found.run, status));
+      await this.options.registry.change((draft) => this.progress(draft, found.name, found.run, status));
     }
   }
 
   /**
-   * `PUT task/{id}` of 2.x: says how the task of an async job has ended.
-   * @returns false when no such run is under way
+   * `PUT task/{id}` of 2.x: reports the outcome of an async job's task.
+   * @returns false if there is no such active run
    */
   async report(taskId: string, isSuccess: boolean): Promise<boolean> {
     const found = this.find(taskId);
-    const record = found && this.parts.book.get(found.name);
+    const record = found && this.options.registry.get(found.name);
     if (found === undefined || !record?.job.async) return false;
     const { name, run } = found;
-    await this.parts.book.change((draft) => {
+    await this.options.registry.change((draft) => {
       // The task usually sends the report itself, so it is still running.
       draft.detach(run, volumesHeldBy(run, record.job));
       if (isKilled(run)) this.endKilled(draft, record, run);
@@ -55,7 +55,7 @@ export class TaskTracker {
 
   find(taskId: string): { name: string; run: ActiveRun } | undefined {
     const name = parseTaskId(taskId)?.jobName;
-    const run = name && this.parts.book.get(name)?.activity.active.find((each) => each.taskId === taskId);
+    const run = name && this.options.registry.get(name)?.activity.active.find((each) => each.taskId === taskId);
     return run ? { name, run } : undefined;
   }
 
@@ -70,7 +70,7 @@ export class TaskTracker {
     const next: ActiveRun = { ...noted, isConfirmed: true, ...(startedAtMs === undefined ? {} : { startedAtMs }) };
     const updated = withActive(record, next);
     const report = reportOf(next, "Running", Date.now());
-    draft.put({ ...updated, activity: reported(updated.activity, report, this.parts.rules.historyLimit) });
+    draft.put({ ...updated, activity: reported(updated.activity, report, this.options.rules.historyLimit) });
   }
 
   private end(draft: Draft, name: string, active: ActiveRun, status: TaskStatus): void {
@@ -87,7 +87,7 @@ export class TaskTracker {
     } else if (neverStarted(run, status)) {
       draft.put(requeued(record, run, Date.now()));
     } else {
-      this.parts.log.warn({ taskId: run.taskId, state: status.state, message: status.message }, "task failed");
+      this.options.log.warn({ taskId: run.taskId, state: status.state, message: status.message }, "task failed");
       this.conclude(draft, name, run, false);
     }
   }
@@ -95,11 +95,11 @@ export class TaskTracker {
   /** A run that a drain interrupts has failed, and is retried as its job allows. Other kills are not errors. */
   private endKilled(draft: Draft, record: JobRecord, run: ActiveRun): void {
     if (run.killedBy === "drain" && !run.isToBeKilled) this.conclude(draft, record.job.name, run, false);
-    else draft.put(killed(record, run, Date.now(), this.parts.rules.historyLimit));
+    else draft.put(killed(record, run, Date.now(), this.options.rules.historyLimit));
   }
 
   private conclude(draft: Draft, name: string, run: ActiveRun, isSuccess: boolean): void {
-    const { rules, statistics } = this.parts;
+    const { rules, statistics } = this.options;
     const record = draft.get(name);
     if (record === undefined) return;
     const nowMs = Date.now();
@@ -116,16 +116,16 @@ export class TaskTracker {
     if (record.job.softError && !isKilled(run)) triggerChildren(draft, name, nowMs);
   }
 
-  /** A task whose job is gone, or whose run was given up, must not run on. */
+  /** Kills a task whose job was deleted or whose run was abandoned. */
   private async killUnknown({ task_id, agent_id, state }: TaskStatus): Promise<void> {
     if (state === "TASK_UNREACHABLE" || state === "TASK_UNKNOWN" || agent_id === undefined) return;
-    const { book, log } = this.parts;
+    const { registry, log } = this.options;
     const task = { taskId: task_id.value, agentId: agent_id.value, isToBeKilled: true } as const;
-    if (state !== "TASK_KILLING") log.warn({ taskId: task.taskId, state }, "killing a task that is not known here");
-    this.parts.kill(task.taskId, task.agentId);
+    if (state !== "TASK_KILLING") log.warn({ taskId: task.taskId, state }, "killing an unknown task");
+    this.options.kill(task.taskId, task.agentId);
     // The job of the same name is the only record of the volumes that the task may have mounted.
-    const job = book.get(parseTaskId(task.taskId)?.jobName ?? "")?.job;
-    if (job) await book.change((draft) => draft.detach(task, blockVolumesOf(job)));
+    const job = registry.get(parseTaskId(task.taskId)?.jobName ?? "")?.job;
+    if (job) await registry.change((draft) => draft.detach(task, blockVolumesOf(job)));
   }
 }
 
@@ -133,14 +133,14 @@ function isKilled(run: ActiveRun): boolean {
   return run.isToBeKilled === true || run.killedBy !== undefined;
 }
 
-/** Only the agent's own update names the drain; an answer to a reconciliation may come before or after it. */
+/** Only the agent's own update names the drain; a reconciliation update may arrive before or after it. */
 function withKillNoted(run: ActiveRun, status: TaskStatus): ActiveRun {
   if (status.state !== "TASK_KILLING" && status.state !== "TASK_KILLED") return run;
   const killedBy = isKilledByDrain(status) ? "drain" : (run.killedBy ?? "other");
   return killedBy === run.killedBy ? run : { ...run, killedBy };
 }
 
-/** The launch was lost on its way, with its offer or with a leader: the master says so, and nobody else has said anything. */
+/** Whether the launch never reached an agent: the master reports it lost, and there was no earlier update. */
 function neverStarted(run: ActiveRun, { state, source }: TaskStatus): boolean {
   return !run.isConfirmed && state === "TASK_LOST" && source === "SOURCE_MASTER";
 }

@@ -4,7 +4,7 @@ import { newRun } from "../model/run";
 import type { Draft } from "./job-registry";
 import { enqueued } from "./run-rules";
 
-/** Tells a job's children of its success; those whose parents are all through go into the queue. */
+/** Records a job's success with its children, and queues those whose parents have all succeeded. */
 export function triggerChildren(draft: Draft, parent: string, nowMs: number): void {
   for (const child of childrenOf(draft.jobs().values(), parent)) {
     const record = draft.get(child.name);

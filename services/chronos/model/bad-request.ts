@@ -1,6 +1,6 @@
 import { HttpError } from "@drover/lib/http/reply";
 
-/** What upstream answers when a requirement of it is not met: 400 with the exception's text. */
+/** Upstream's response to a failed requirement: 400 with the exception's message. */
 export function requirementFailed(message: string): HttpError {
   return new HttpError(400, `java.lang.IllegalArgumentException: requirement failed: ${message}`);
 }

@@ -4,7 +4,7 @@ import { zoneOf } from "./time-zone";
 
 type CronJob = Pick<ScheduledJob, "name" | "schedule" | "scheduleTimeZone">;
 
-/** Has room for a list of every second, minute, hour and day. */
+/** Enough for a list of every second, minute, hour and day. */
 const maxLength = 1_000;
 
 /** Whether a schedule has the shape of a cron expression: five fields, six with seconds, or a macro such as `@daily`. */

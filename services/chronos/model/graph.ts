@@ -10,7 +10,7 @@ export function childrenOf(jobs: Iterable<Job>, name: string): Job[] {
 }
 
 /** Whether a job with these parents would depend on itself. */
-export function wouldBeCycle(jobs: ReadonlyMap<string, Job>, name: string, parents: readonly string[]): boolean {
+export function wouldCreateCycle(jobs: ReadonlyMap<string, Job>, name: string, parents: readonly string[]): boolean {
   const seen = new Set<string>();
   const open = [...parents];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
@@ -24,8 +24,8 @@ export function wouldBeCycle(jobs: ReadonlyMap<string, Job>, name: string, paren
 }
 
 /**
- * Counts a parent's success. The child is to run when it has this parent only, or when this one was the last of a round:
- * its count is then the smallest of all.
+ * Counts a parent's success. The child is due if this is its only parent, or if this success completes a round, which
+ * means that the parent's count is now the smallest.
  */
 export function countSuccess(
   parents: readonly string[],
@@ -55,7 +55,7 @@ export function csvGraph(jobs: readonly Job[], stateOf: (name: string) => string
   return nodes.join("") + links.join("");
 }
 
-/** Without the parents that have not come yet. */
+/** Omits parents that do not exist yet. */
 function edgesOf(jobs: readonly Job[]): [parent: string, child: string][] {
   const names = new Set(jobs.map(({ name }) => name));
   return jobs.flatMap((job) =>
@@ -69,10 +69,10 @@ function edgesOf(jobs: readonly Job[]): [parent: string, child: string][] {
  * A child after one of its parents is deleted. It keeps its other parents and inherits those of the deleted job. Only a
  * child that has no parent left inherits the schedule.
  */
-export function orphaned(child: Job, gone: Job): Job {
+export function orphaned(child: Job, deleted: Job): Job {
   if (isScheduled(child)) return child;
   const { parents, ...rest } = child;
-  const others = parents.filter((parent) => parent !== gone.name);
-  if (isScheduled(gone) && others.length === 0) return { ...rest, ...timetableOf(gone) };
-  return { ...rest, parents: [...new Set([...others, ...parentsOf(gone)])] };
+  const others = parents.filter((parent) => parent !== deleted.name);
+  if (isScheduled(deleted) && others.length === 0) return { ...rest, ...timetableOf(deleted) };
+  return { ...rest, parents: [...new Set([...others, ...parentsOf(deleted)])] };
 }

@@ -10,19 +10,19 @@ import { findZone } from "./time-zone";
 
 const namePattern = /^[\w.-]+$/;
 
-/** A job that no URL can name could never be removed. */
-const longestName = 1000;
+/** A job whose name does not fit in a URL could never be deleted. */
+const maxNameLength = 1000;
 
 /** Longer than any time zone name; bounds the search for a similar one. */
-const longestZone = 64;
+const maxZoneLength = 64;
 
-/** Upstream's schedule of a job that says neither when nor after which others it runs. */
-const once = "R1//PT24H";
+/** Upstream's default for a job without a schedule or parents. */
+const defaultSchedule = "R1//PT24H";
 
 /** Reads the body of `POST iso8601`. @throws HttpError 400 */
 export function readScheduledJob(body: Buffer, defaults: JobDefaults): ScheduledJob {
-  const { parents = [], schedule = once, ...rest } = read(body, defaults);
-  if (parents.length > 0) throw requirementFailed("a job with parents is to be posted to dependency, not to iso8601");
+  const { parents = [], schedule = defaultSchedule, ...rest } = read(body, defaults);
+  if (parents.length > 0) throw requirementFailed("a job with parents must be posted to dependency, not to iso8601");
   const job = { ...rest, schedule: withPaddedStart(schedule) };
   checkSchedule(job);
   return job;
@@ -31,9 +31,9 @@ export function readScheduledJob(body: Buffer, defaults: JobDefaults): Scheduled
 function checkSchedule(job: ScheduledJob): void {
   const { schedule, scheduleTimeZone } = job;
   if (scheduleTimeZone !== "" && findZone(scheduleTimeZone) === undefined) {
-    const meant = nearest(scheduleTimeZone.slice(0, longestZone), Intl.supportedValuesOf("timeZone"));
+    const suggestion = nearest(scheduleTimeZone.slice(0, maxZoneLength), Intl.supportedValuesOf("timeZone"));
     throw requirementFailed(
-      `scheduleTimeZone: unknown time zone '${scheduleTimeZone}'. Use an IANA name such as ${meant ?? "Europe/Berlin"}, or an offset such as GMT+2`,
+      `scheduleTimeZone: unknown time zone '${scheduleTimeZone}'. Use an IANA name such as ${suggestion ?? "Europe/Berlin"}, or an offset such as GMT+2`,
     );
   }
   if (isCron(schedule)) {
@@ -60,25 +60,27 @@ type Common = Omit<PostedJob, "gpus">;
 function read(body: Buffer, defaults: JobDefaults): Common {
   const result = jobSchema(defaults).safeParse(withoutNulls(parse(body)));
   if (!result.success) {
-    const faults = result.error.issues.map(({ path, message }) => `${path.join(".") || "the job"}: ${message}`);
-    throw requirementFailed(faults.join("; "));
+    const errors = result.error.issues.map(({ path, message }) => `${path.join(".") || "the job"}: ${message}`);
+    throw requirementFailed(errors.join("; "));
   }
   const { gpus: _, ...job } = result.data;
   if (!namePattern.test(job.name)) {
     throw requirementFailed("the job's name is invalid. Allowed names: '([\\w\\.-]+)'");
   }
-  if (/^\.\.?$/.test(job.name) || job.name.length > longestName) {
-    throw requirementFailed(`the job's name must fit a URL: neither . nor .., and at most ${longestName} characters`);
+  if (/^\.\.?$/.test(job.name) || job.name.length > maxNameLength) {
+    throw requirementFailed(
+      `the job's name must be usable in a URL: not . or .., and at most ${maxNameLength} characters`,
+    );
   }
   if (job.fetch.length > 0 && job.uris.length > 0) {
     throw new HttpError(400, `Tried to add both uri (deprecated) and fetch parameters on ${job.name}`);
   }
-  const refused = confinementViolations(job.name, wishesOf(job), defaults.confinement);
-  if (refused.length > 0) throw requirementFailed(refused.join("; "));
+  const violations = confinementViolations(job.name, accessOf(job), defaults.confinement);
+  if (violations.length > 0) throw requirementFailed(violations.join("; "));
   return job;
 }
 
-function wishesOf({ container, environmentVariables, executor, fetch, uris }: Common): HostAccess {
+function accessOf({ container, environmentVariables, executor, fetch, uris }: Common): HostAccess {
   const { volumes = [], networkInfos = [], networkName = "", parameters } = container ?? {};
   return {
     hostPaths: volumes.flatMap(({ hostPath }) => hostPath ?? []),
@@ -100,7 +102,7 @@ function parse(body: Buffer): unknown {
   }
 }
 
-/** An explicit null means the same as a field left out. */
+/** An explicit null is treated as an omitted field. */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (typeof value !== "object" || value === null) return value;

@@ -2,8 +2,8 @@ import type { Confinement } from "@drover/lib/framework/confinement";
 import { patternProblem } from "@drover/lib/framework/matches-whole";
 import * as z from "zod";
 
-/** Readers as lenient as upstream's: numbers and booleans may be written as text, text as numbers. */
-const text = z.union([z.string(), z.number().transform(String), z.boolean().transform(String)], "must be text");
+/** As lenient as upstream: numbers and booleans may be strings, and strings may be numbers. */
+const text = z.union([z.string(), z.number().transform(String), z.boolean().transform(String)], "must be a string");
 const number = z
   .union(
     [
@@ -18,7 +18,7 @@ const number = z
   .refine(Number.isFinite, "must be a number");
 const count = number
   .transform(Math.trunc)
-  .refine((value) => Number.isSafeInteger(value) && value >= 0, "must be a whole number, 0 or more");
+  .refine((value) => Number.isSafeInteger(value) && value >= 0, "must be a non-negative integer");
 const flag = z.union(
   [
     z.boolean(),
@@ -29,7 +29,7 @@ const flag = z.union(
 );
 const upper = <const Words extends readonly [string, ...string[]]>(words: Words) =>
   text.transform((word) => word.toUpperCase()).pipe(z.enum(words, `must be one of ${words.join(", ")}`));
-/** The time of a run as the server writes it, or nothing. */
+/** An ISO 8601 timestamp, or empty. */
 const instant = text.refine((value) => value === "" || !Number.isNaN(Date.parse(value)), "must be a time in ISO 8601");
 const port = number.pipe(z.int().min(0).max(65_535));
 const keyValue = z.object({ key: text, value: text });
@@ -71,7 +71,7 @@ const constraint = z
   .tuple([text, upper(["EQUALS", "LIKE", "UNLIKE"]), text], "must be [attribute, operator, value]")
   .refine(([, operator, value]) => operator === "EQUALS" || !patternProblem(value), "must be a regular expression");
 
-/** What a job is when nothing but its name is said; the server's flags say the rest. */
+/** Defaults that come from the server's flags. */
 export interface JobDefaults {
   cpus: number;
   mem: number;
@@ -80,7 +80,7 @@ export interface JobDefaults {
   confinement?: Confinement;
 }
 
-/** A posted definition; fields it does not name are dropped, as upstream does. */
+/** A posted definition. Unknown fields are dropped, as upstream does. */
 export function jobSchema(defaults: JobDefaults) {
   const amount = (initial: number) =>
     number

@@ -1,6 +1,6 @@
 import { type Container, isScheduled, type Job } from "./job";
 
-/** A job as upstream prints it: its fields in that order, what is not set left out. */
+/** A job in upstream's field order, without unset fields. */
 export function jobView(job: Job): Record<string, unknown> {
   return {
     name: job.name,
@@ -42,7 +42,7 @@ export function jobView(job: Job): Record<string, unknown> {
   };
 }
 
-/** In lists each of `uris` and `fetch` stands in for the other one, so that old and new clients find theirs. */
+/** In lists, `uris` and `fetch` are filled from each other, so that both old and new clients work. */
 export function listedJobView(job: Job): Record<string, unknown> {
   if (job.fetch.length > 0) return { ...jobView(job), uris: job.fetch.map(({ uri }) => uri) };
   const fetch = job.uris.map((uri) => ({ uri, executable: false, cache: false, extract: true }));

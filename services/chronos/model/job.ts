@@ -62,12 +62,12 @@ interface JobBase {
   owner: string;
   ownerName: string;
   description: string;
-  /** 2.x: a run has succeeded when `PUT task/{id}` says so. */
+  /** 2.x: a run succeeds only when reported through `PUT task/{id}`. */
   async: boolean;
   successCount: number;
   errorCount: number;
   errorsSinceLastSuccess: number;
-  /** ISO 8601 in UTC, empty when there was none. */
+  /** ISO 8601 in UTC; empty if there has been none. */
   lastSuccess: string;
   lastError: string;
   cpus: number;
@@ -91,12 +91,12 @@ interface JobBase {
 }
 
 export interface ScheduledJob extends JobBase {
-  /** `R[n]/<start>/<period>`, which moves on with every run, or a cron expression. */
+  /** `R[n]/<start>/<period>`, which advances with every run, or a cron expression. */
   schedule: string;
   scheduleTimeZone: string;
   /** The schedule as it was posted, to recognize it when it is posted again. */
   postedSchedule?: string;
-  /** The schedule before it first moved on. Later starts are counted from it. */
+  /** The schedule before it first advanced. Later starts are computed from it. */
   scheduleOrigin?: string;
   /** When a cron schedule is due next. */
   nextRunMs?: number;

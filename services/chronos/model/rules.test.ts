@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { countSuccess, csvGraph, dotGraph, orphaned, type Rounds, wouldBeCycle } from "./graph";
+import { countSuccess, csvGraph, dotGraph, orphaned, type Rounds, wouldCreateCycle } from "./graph";
 import { isScheduled, type Job } from "./job";
 import { readDependentJob, readScheduledJob } from "./job-request";
 import { formatTaskId, parseTaskId } from "./task-id";
@@ -11,7 +11,7 @@ const dependent = (name: string, ...parents: string[]) => readDependentJob(body(
 const jobs = [scheduled("a"), scheduled("b"), dependent("c", "a", "b"), dependent("d", "c")];
 const byName = new Map(jobs.map((job) => [job.name, job]));
 
-/** The parents whose success starts a child that names these, one after the other. */
+/** Replays parent successes in order, and returns those that trigger the child. */
 function starts(parents: string[], successes: string[]): string[] {
   let rounds: Rounds = {};
   return successes.filter((parent) => {
@@ -31,13 +31,13 @@ describe("dependencies", () => {
     expect(starts(["a", "b"], ["a", "a", "b"])).toEqual(["b"]);
   });
 
-  test("circles are found", () => {
-    expect(wouldBeCycle(byName, "a", ["d"])).toBe(true);
-    expect(wouldBeCycle(byName, "e", ["e"])).toBe(true);
-    expect(wouldBeCycle(byName, "e", ["d", "a"])).toBe(false);
+  test("cycles are detected", () => {
+    expect(wouldCreateCycle(byName, "a", ["d"])).toBe(true);
+    expect(wouldCreateCycle(byName, "e", ["e"])).toBe(true);
+    expect(wouldCreateCycle(byName, "e", ["d", "a"])).toBe(false);
   });
 
-  test("children of a job that goes get its parents, or its schedule", () => {
+  test("children of a deleted job inherit its parents or its schedule", () => {
     const [a, , c, d] = jobs as [Job, Job, Job, Job];
     expect(orphaned(d, c)).toMatchObject({ parents: ["a", "b"] });
     const child = orphaned(dependent("e", "a"), a);
@@ -45,7 +45,7 @@ describe("dependencies", () => {
     expect(child).not.toHaveProperty("parents");
   });
 
-  test("the graph as text", () => {
+  test("the graph is rendered as DOT and CSV", () => {
     expect(dotGraph(jobs)).toBe(
       [
         "digraph G {",
@@ -67,7 +67,7 @@ describe("dependencies", () => {
 });
 
 describe("task ids", () => {
-  test("say what runs, and are ids that Mesos takes", () => {
+  test("encode the run, and omit arguments that Mesos would reject", () => {
     const id = formatTaskId({ dueMs: 7, attempt: 1, jobName: "a.b-c", arguments: "-x; y" });
     expect(id).toBe("ct:7:1:a.b-c:-x y");
     expect(parseTaskId(id)).toEqual({ dueMs: 7, attempt: 1, jobName: "a.b-c", arguments: "-x y" });

@@ -8,36 +8,36 @@ export interface Run {
   dueMs: number;
   /** 0 for the first one. */
   attempt: number;
-  /** Given with `PUT job/{name}?arguments=`, in place of the job's own. */
+  /** From `PUT job/{name}?arguments=`; replaces the job's arguments. */
   arguments?: string;
 }
 
 /** A run that waits for an offer. */
 export interface QueuedRun extends Run {
   queuedAtMs: number;
-  /** Due by the job's schedule, which moves on once this run is launched: until then the schedule still has it. */
+  /** Queued by the job's schedule, which advances only when this run is launched. */
   isScheduled?: true;
 }
 
-/** A run that has failed, or was never launched, and waits for its time and its turn. */
+/** A retry or a lost launch that is waiting to be queued again. */
 export interface DelayedRun extends Run {
   notBeforeMs: number;
 }
 
-/** A run that Mesos has been, or is being asked to launch. */
+/** A run whose launch has been sent to Mesos, or is about to be. */
 export interface ActiveRun extends Run {
   agentId: string;
   launchedAtMs: number;
-  /** Mesos has said something about it, so the launch has arrived. */
+  /** Mesos has sent at least one status update. */
   isConfirmed: boolean;
   startedAtMs?: number;
-  /** Asked for by a user: not to be tried again. */
+  /** A user requested the kill, so the run is not retried. */
   isToBeKilled?: true;
   /** Mesos has reported TASK_KILLING, because the slave is drained or for another reason. */
   killedBy?: "drain" | "other";
   /** The block volumes that the task mounts; the job's definition may change while it runs. */
   volumes?: string[];
-  /** The task of an async job has ended; `PUT task/{id}` will say how. */
+  /** An async job's task has exited, and its outcome is expected through `PUT task/{id}`. */
   awaitsReport?: true;
 }
 
@@ -49,7 +49,7 @@ export interface DetachedTask {
   isToBeKilled?: true;
 }
 
-/** The end of a run, or its middle. */
+/** A history entry for a running or finished run. */
 export interface RunReport {
   taskId: string;
   agentId: string;
@@ -59,7 +59,7 @@ export interface RunReport {
   elementsProcessed?: number;
 }
 
-/** Everything about a job that is not its definition. */
+/** A job's runtime state. */
 export interface Activity {
   queued?: QueuedRun;
   delayed: DelayedRun[];
@@ -76,11 +76,11 @@ export interface JobRecord {
 
 export const noActivity: Activity = { delayed: [], active: [], rounds: {}, history: [] };
 
-/** @param given by the user who starts this run */
-export function newRun(job: Job, dueMs: number, attempt = 0, given?: string): Run {
-  const words = given ?? job.arguments.join(" ");
+/** @param runArguments replaces the job's arguments for a manual run */
+export function newRun(job: Job, dueMs: number, attempt = 0, runArguments?: string): Run {
+  const words = runArguments ?? job.arguments.join(" ");
   const taskId = formatTaskId({ dueMs, attempt, jobName: job.name, arguments: words });
-  return { taskId, dueMs, attempt, ...(given === undefined ? {} : { arguments: given }) };
+  return { taskId, dueMs, attempt, ...(runArguments === undefined ? {} : { arguments: runArguments }) };
 }
 
 /** `idle`, `queued` or `2 running` */

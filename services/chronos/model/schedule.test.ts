@@ -5,13 +5,13 @@ import { advance, formatSchedule, parseSchedule } from "./schedule";
 
 const at = (text: string) => DateTime.fromISO(text, { zone: "utc" });
 
-/** The schedule after a run at a time. */
+/** The schedule after a run at `now`. */
 function next(schedule: string, now: string, zone = ""): string | undefined {
   const parsed = parseSchedule(schedule, zone);
   return parsed && formatSchedule(advance(parsed, at(now).toMillis()));
 }
 
-describe("what is read", () => {
+describe("parsing", () => {
   test.each([
     ["R5/2024-01-02T03:00:00.000Z/PT10M", "", "2024-01-02T03:00:00.000Z", 5],
     ["R/2024-01-02T03:00:00+02:00/P1D", "", "2024-01-02T01:00:00.000Z", -1],
@@ -41,22 +41,22 @@ describe("what is read", () => {
     "R-1/2024-01-02T03:00:00Z/P1D",
     "R99999999999999999999/2024-01-02T03:00:00Z/P1D",
     "5/2024-01-02T03:00:00Z/P1D",
-  ])("'%s' is refused", (text) => {
+  ])("rejects '%s'", (text) => {
     expect(parseSchedule(text, "")).toBeUndefined();
   });
 });
 
 describe("after a run", () => {
-  test("the next start, and one repetition less", () => {
+  test("the start advances and one repetition is used", () => {
     expect(next("R5/2024-01-02T03:00:00Z/PT10M", "2024-01-02T03:00:00Z")).toBe("R4/2024-01-02T03:10:00.000Z/PT10M");
     expect(next("R/2024-01-02T03:00:00Z/P1M", "2024-01-02T03:00:05Z")).toBe("R/2024-02-02T03:00:00.000Z/P1M");
   });
 
-  test("one repetition less, too, after a time without any Chronos", () => {
+  test("only one repetition is used after downtime", () => {
     expect(next("R5/2024-01-02T03:00:00Z/PT10M", "2024-01-02T05:05:00Z")).toBe("R4/2024-01-02T05:10:00.000Z/PT10M");
   });
 
-  test("03:00 stays 03:00 when the clocks change, hours stay hours", () => {
+  test("daily periods keep the local time across daylight saving, and hourly periods stay exact", () => {
     const winter = "2024-03-30T03:00:00+01:00";
     const daily = next(`R/${winter}/P1D`, "2024-03-30T02:00:00Z", "Europe/Berlin");
     expect(daily).toBe("R/2024-03-31T03:00:00.000+02:00/P1D");
@@ -64,17 +64,17 @@ describe("after a run", () => {
     expect(hourly).toBe("R/2024-03-31T04:00:00.000+02:00/PT24H");
   });
 
-  test("what is stored is read as the same in its zone", () => {
+  test("a stored schedule parses back to the same time in its zone", () => {
     const stored = next("R/2024-03-30T03:00:00Z/P1D", "2024-03-30T02:00:00Z", "Europe/Berlin") ?? "";
     expect(next(stored, "2024-03-31T01:00:00Z", "Europe/Berlin")).toBe("R/2024-04-01T03:00:00.000+02:00/P1D");
   });
 
-  test("a period of nothing stays, one beyond the end of time is the last", () => {
+  test("a zero period keeps its start, and an overflowing period ends the schedule", () => {
     expect(next("R3/2024-01-02T03:00:00Z/PT0S", "2024-01-02T03:00:01Z")).toBe("R2/2024-01-02T03:00:00.000Z/PT0S");
     expect(next("R/2024-01-02T03:00:00Z/P999999Y", "2024-01-02T03:00:01Z")).toMatch(/^R0\//);
   });
 
-  test("it is the first start after now, whatever the period", () => {
+  test("the next start is the first one after now, for any period", () => {
     const period = fc.oneof(
       fc.integer({ min: 1, max: 100_000 }).map((seconds) => `PT${seconds}S`),
       fc.integer({ min: 1, max: 400 }).map((days) => `P${days}D`),
@@ -85,7 +85,7 @@ describe("after a run", () => {
     fc.assert(
       fc.property(period, zone, late, (text, timeZone, lateMs) => {
         const schedule = parseSchedule(`R/1999-01-31T02:30:00Z/${text}`, timeZone);
-        if (schedule === undefined) throw new Error(`${text} is not read`);
+        if (schedule === undefined) throw new Error(`cannot parse ${text}`);
         const now = schedule.start.plus(lateMs);
         const after = advance(schedule, now.toMillis());
         expect(after.start > now).toBe(true);

@@ -3,7 +3,7 @@ import { zoneOf } from "./time-zone";
 
 /** An ISO 8601 repeating interval. */
 export interface Schedule {
-  /** Runs that are left; -1: no end. */
+  /** The remaining runs; -1 for unlimited. */
   repetitions: number;
   /** The next run. */
   start: DateTime;
@@ -13,16 +13,16 @@ export interface Schedule {
 }
 
 const pattern = /^R(\d*)\/(.*)\/(P.*)$/;
-/** ISO 8601 without weeks mixed in and without signs; at least one part. */
+/** An unsigned ISO 8601 period with at least one component. */
 const periodPattern = /^P(?=\d|T\d)(\d+Y)?(\d+M)?(\d+W)?(\d+D)?(T(?=\d)(\d+H)?(\d+M)?(\d+([.,]\d{1,3})?S)?)?$/;
 
-/** Upstream refuses earlier starts. */
+/** Upstream rejects earlier starts. */
 export const earliestStart = DateTime.fromISO("1970-01-01T00:00:01.000Z", { zone: "utc" });
 
 /**
- * Reads `R[n]/<start>/<period>`; an empty start means a second ago, so that the job runs at once.
- * @param timeZone takes the place of the start's own zone while the clock's fields stay; empty: the start's own
- * @returns undefined when it is not of that form
+ * Parses `R[n]/<start>/<period>`. An empty start means a second ago, so that the job runs at once.
+ * @param timeZone if not empty, replaces the start's zone and keeps its wall-clock time
+ * @returns undefined if the text is invalid
  */
 export function parseSchedule(text: string, timeZone: string, nowMs = Date.now()): Schedule | undefined {
   const [, count, startText, periodText = ""] = pattern.exec(text) ?? [];
@@ -57,15 +57,15 @@ export function hasEmptyStart(text: string): boolean {
 /**
  * The schedule with its first start after `nowMs`.
  * @param used repetitions to subtract; a launch uses one, however many periods were missed
- * @param origin an earlier state of the schedule to count from. Counting from the last run would keep an adjustment for
- *   good: 02:30 moved to 03:30 by daylight saving time, or the 31st moved to the 28th by February.
+ * @param origin an earlier state of the schedule to count from. Counting from the last run would make adjustments
+ * permanent: 02:30 moved to 03:30 by daylight saving time, or the 31st moved to the 28th by February.
  */
 export function advance(schedule: Schedule, nowMs: number, used = 1, origin = schedule): Schedule {
   const { repetitions, period } = schedule;
   const left = repetitions === -1 ? -1 : Math.max(0, repetitions - used);
   if (period.toMillis() === 0) return { ...schedule, repetitions: left };
   const start = occurrence(origin, countUntil(origin, Math.max(nowMs, schedule.start.toMillis())));
-  // Beyond what a date can say there are no more runs.
+  // The next start is outside the range of dates, so the schedule ends.
   if (!start.isValid) return { ...schedule, repetitions: 0 };
   return { repetitions: left, start, wallClock: wallClockOf(start), period };
 }

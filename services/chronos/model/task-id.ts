@@ -1,4 +1,4 @@
-/** What a task id says: `ct:<due epoch ms>:<attempt>:<job name>:<arguments>`. */
+/** The parts of `ct:<due epoch ms>:<attempt>:<job name>:<arguments>`. */
 export interface TaskIdParts {
   dueMs: number;
   /** 0 for the first one. */
@@ -9,13 +9,10 @@ export interface TaskIdParts {
 
 const pattern = /^ct:(\d+):(\d+):([\w.-]+):?(.*)$/s;
 
-/** Mesos refuses longer ids. */
+/** Mesos rejects longer ids. */
 const maxLength = 255;
 
-/**
- * Arguments are part of the id, without `;`. Where Mesos would refuse the id for them (a slash, a control character, too
- * long) they are left out of it.
- */
+/** Includes the arguments without `;`, unless Mesos would reject them for a slash, control character or length. */
 export function formatTaskId({ dueMs, attempt, jobName, arguments: words }: TaskIdParts): string {
   const plain = `ct:${dueMs}:${attempt}:${jobName}:`;
   const id = plain + words.replaceAll(";", "");
@@ -23,7 +20,7 @@ export function formatTaskId({ dueMs, attempt, jobName, arguments: words }: Task
   return isControl || id.includes("/") || id.length > maxLength ? plain : id;
 }
 
-/** Undefined when it is no task id of Chronos. */
+/** Undefined if the id is not a Chronos task id. */
 export function parseTaskId(id: string): TaskIdParts | undefined {
   const [, dueMs, attempt, jobName, words = ""] = pattern.exec(id) ?? [];
   if (jobName === undefined) return undefined;

@@ -2,8 +2,8 @@ import { matchesWhole } from "@drover/lib/framework/matches-whole";
 import type { Attribute, Offer } from "@drover/lib/mesos/types";
 import type { Constraint } from "../model/job";
 
-/** Whether a job may go to an offer's agent; `hostname` is an attribute unless the agent has one of that name. */
-export function fulfils([name, operator, wanted]: Constraint, offer: Offer): boolean {
+/** Whether an offer satisfies a constraint. `hostname` is the agent's host name, unless it has such an attribute. */
+export function satisfiesConstraint([name, operator, wanted]: Constraint, offer: Offer): boolean {
   const own: Attribute = { name: "hostname", type: "TEXT", text: { value: offer.hostname } };
   const attributes = [...(offer.attributes ?? []), own].filter((attribute) => attribute.name === name);
   const [attribute] = attributes;

@@ -1,7 +1,7 @@
 import type { ContainerInfo, Volume as MesosVolume, NetworkInfo } from "@drover/lib/mesos/types";
 import type { Container, NetworkInfo as JobNetwork, KeyValue, Volume } from "../model/job";
 
-/** The Mesos container of a job that has an image. Agents have no other way to images than Docker. */
+/** The Mesos container of a job with an image. Agents can only run images through Docker. */
 export function containerInfo(container: Container): ContainerInfo {
   const { image, network, networkName, networkInfos, forcePullImage, parameters } = container;
   const networks = [...(networkName === undefined ? [] : [{ name: networkName }]), ...networkInfos.map(networkInfo)];

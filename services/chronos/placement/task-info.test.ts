@@ -2,7 +2,7 @@ import type { Offer } from "@drover/lib/mesos/types";
 import { describe, expect, test } from "vitest";
 import { readScheduledJob } from "../model/job-request";
 import { newRun } from "../model/run";
-import { fulfils } from "./constraints";
+import { satisfiesConstraint } from "./constraints";
 import { taskInfo } from "./task-info";
 
 const offer: Offer = {
@@ -25,7 +25,7 @@ function task(job: object, given?: string) {
 }
 
 describe("the task", () => {
-  test("is named after the job and told of the run, which a user cannot override", () => {
+  test("is named after the job, and gets run variables that the job cannot override", () => {
     const environmentVariables = ["LEVEL", "HOST"].map((name) => ({ name, value: "1" }));
     const info = task({ command: "x", owner: "ops@example.org", environmentVariables });
     expect(info).toMatchObject({ name: "ChronosTask:backup", task_id: { value: "ct:1234:2:backup:" } });
@@ -46,9 +46,14 @@ describe("the task", () => {
   });
 
   test.each([
-    ["a shell line", { command: "echo" }, undefined, { shell: true, value: "echo" }],
+    ["a shell command", { command: "echo" }, undefined, { shell: true, value: "echo" }],
     ["with arguments", { command: "echo", arguments: ["a", "b"] }, undefined, { shell: true, value: "echo a b" }],
-    ["with those of a run", { command: "echo", arguments: ["a"] }, "c; d", { shell: true, value: "echo c d" }],
+    [
+      "with the arguments of a manual run",
+      { command: "echo", arguments: ["a"] },
+      "c; d",
+      { shell: true, value: "echo c d" },
+    ],
     [
       "without a shell",
       { command: "/bin/echo", shell: false, arguments: ["echo", "a b"] },
@@ -67,7 +72,7 @@ describe("the task", () => {
       "hello",
       { shell: false, value: "echo", arguments: ["hello"] },
     ],
-    ["nothing but an image", { container: { image: "x" } }, undefined, { shell: false }],
+    ["an image's default command", { container: { image: "x" } }, undefined, { shell: false }],
     [
       "a URL",
       { command: "http://h/run.sh" },
@@ -79,7 +84,7 @@ describe("the task", () => {
     expect(rest).toEqual({ ...command, user: "root" });
   });
 
-  test("fetches, and has a time limit", () => {
+  test("has its fetch URIs and maximum completion time", () => {
     const info = task({ command: "x", fetch: [{ uri: "http://h/a.tgz", output_file: "b" }], maxCompletionTime: 60 });
     expect(info.command?.uris).toEqual([
       { value: "http://h/a.tgz", extract: true, executable: false, cache: false, output_file: "b" },
@@ -151,6 +156,6 @@ test.each([
   [["rack", "UNLIKE", "r\\d"], false],
   [["ports", "LIKE", ".*"], false],
   [["none", "UNLIKE", "x"], false],
-] as const)("constraint %j is fulfilled: %s", ([attribute, operator, value], isFulfilled) => {
-  expect(fulfils([attribute, operator, value], offer)).toBe(isFulfilled);
+] as const)("constraint %j matches: %s", ([attribute, operator, value], isFulfilled) => {
+  expect(satisfiesConstraint([attribute, operator, value], offer)).toBe(isFulfilled);
 });

@@ -13,7 +13,7 @@ export interface Placement {
   resources: Resource[];
 }
 
-/** The task that Mesos is asked to launch. @param secretsKey `--secrets_key` */
+/** @param secretsKey `--secrets_key` */
 export function taskInfo(
   { job, run, offer, resources }: Placement,
   secretsKey?: string,
@@ -29,7 +29,7 @@ export function taskInfo(
     agent_id: offer.agent_id,
     resources,
     ...(job.executor === ""
-      ? { command: { ...whatToRun(job, run), ...user, environment }, ...container }
+      ? { command: { ...commandOf(job, run), ...user, environment }, ...container }
       : {
           executor: {
             type: "CUSTOM",
@@ -43,7 +43,7 @@ export function taskInfo(
   };
 }
 
-/** What Chronos says of the run; it cannot be overridden. */
+/** Chronos' own variables take precedence over the job's. */
 function taskEnvironment(job: Job, run: Run, host: string): Record<string, string> {
   return {
     ...Object.fromEntries(job.environmentVariables.map(({ name, value }) => [name, value])),
@@ -61,10 +61,10 @@ function taskEnvironment(job: Job, run: Run, host: string): Record<string, strin
 }
 
 /**
- * A command that is a URL is fetched and run. A shell gets the arguments behind the command; without a shell the
- * command is the program and the arguments are its argv, followed by those of this run.
+ * A command that is a URL is fetched and run. With a shell, the arguments are appended to the command. Without one, the
+ * command is the program, and its argv is the job's arguments followed by the run's.
  */
-function whatToRun(job: Job, run: Run): Omit<CommandInfo, "environment" | "user"> {
+function commandOf(job: Job, run: Run): Omit<CommandInfo, "environment" | "user"> {
   const words = (run.arguments ?? "").replaceAll(";", "").split(/\s+/).filter(Boolean);
   if (!job.shell) {
     // A process takes its first argument as its own name; Docker passes all of them on.

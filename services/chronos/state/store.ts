@@ -7,14 +7,14 @@ import { assertSupportedFormat, claimFormat, type DataFormat } from "@drover/lib
 import type { Job } from "../model/job";
 import { type Activity, type DetachedTask, type JobRecord, noActivity } from "../model/run";
 
-/** What one change does to one job; without `after` the job goes. */
+/** A change to one job. Without `after`, the job is deleted. */
 export interface RecordChange {
   name: string;
   before?: JobRecord;
   after?: JobRecord;
 }
 
-/** Another instance leads by now: this one must not write any more. */
+/** Another instance has become leader, so this one must stop writing. */
 export class FencedError extends Error {
   constructor() {
     super("another Chronos has taken over the state");
@@ -25,19 +25,19 @@ export class FencedError extends Error {
 /** Raise the version when an earlier release would misread the data. Optional fields that it ignores need no new one. */
 export const format: DataFormat = { service: "Chronos", version: 1 };
 
-/** ZooKeeper's default limit of a packet is 1 MiB; one change may touch several nodes. */
+/** ZooKeeper's default packet limit is 1 MiB, and one change may touch several nodes. */
 const maxDefinitionBytes = 256 * 1024;
-/** What one request is filled up to with changes that need not happen together. */
+/** The size of a request that batches independent changes. */
 const maxRequestBytes = 512 * 1024;
-/** Beside path and data every operation has a header, a list of rights and a few lengths. */
+/** The overhead of an operation: its header, ACL and length fields. */
 const operationBytes = 100;
-const attempts = 5;
-/** So that no name is one that ZooKeeper refuses, `.` for instance. */
+const maxAttempts = 5;
+/** Avoids node names that ZooKeeper rejects, such as `.`. */
 const prefix = "J_";
 
 /**
- * The jobs in ZooKeeper: definitions in `jobs`, what happens with them in `runs`. Every write moves `revision` from the
- * version that this leader knows to the next one, so a former leader cannot write, and a repeated write happens once.
+ * Stores definitions under `jobs` and runtime state under `runs` in ZooKeeper. Every write also does a compare-and-set
+ * on `revision`, which fences previous leaders and makes retries idempotent.
  */
 export class Store {
   private version = 0;
@@ -45,7 +45,7 @@ export class Store {
   private readonly writer = randomUUID();
   private last: Promise<void> = Promise.resolve();
 
-  /** @param path what everything lies below, for instance `/chronos/state/state` */
+  /** @param path the root node, such as `/chronos/state/state` */
   constructor(
     private readonly client: ZookeeperClient,
     private readonly path: string,
@@ -56,10 +56,7 @@ export class Store {
     await assertSupportedFormat(this.client, this.path, format);
   }
 
-  /**
-   * Takes the state over from any former leader and reads it.
-   * @throws UnsupportedFormatError when a newer release wrote the data
-   */
+  /** Fences any previous leader and loads the jobs. @throws UnsupportedFormatError if a newer release wrote the data */
   async open(): Promise<JobRecord[]> {
     await claimFormat(this.client, this.path, format);
     for (const node of ["jobs", "runs", "detached", "framework", "revision"]) {
@@ -80,7 +77,7 @@ export class Store {
     return data.length > 0 ? data.toString("utf8") : undefined;
   }
 
-  /** @param id undefined: the framework is gone, the next one is new */
+  /** @param id undefined after the framework was removed, so that the next leader registers a new one */
   saveFrameworkId(id: string | undefined): Promise<void> {
     return this.write([{ type: "set", path: `${this.path}/framework`, data: Buffer.from(id ?? "") }]);
   }
@@ -99,22 +96,21 @@ export class Store {
   }
 
   /**
-   * Writes changes that do not depend on each other, however many: as many requests as it takes, in order. A new leader
-   * may find only the first of them.
-   * @throws what {@link commit} throws
+   * Writes independent changes in order, in as many requests as needed. A new leader may see only a prefix of them.
+   * @throws the same errors as {@link commit}
    */
   async commitEach(changes: readonly RecordChange[]): Promise<void> {
     const requests: MultiOperation[][] = [];
-    let roomBytes = 0;
+    let freeBytes = 0;
     for (const change of changes) {
       const operations = this.operations(change);
       const bytes = operations.reduce((sum, operation) => sum + bytesOf(operation), 0);
-      if (bytes > roomBytes) {
+      if (bytes > freeBytes) {
         requests.push([]);
-        roomBytes = maxRequestBytes;
+        freeBytes = maxRequestBytes;
       }
       requests.at(-1)?.push(...operations);
-      roomBytes -= bytes;
+      freeBytes -= bytes;
     }
     await Promise.all(requests.map((operations) => this.write(operations)));
   }
@@ -146,7 +142,7 @@ export class Store {
   }
 
   private write(operations: MultiOperation[]): Promise<void> {
-    // What follows a write that failed would tell of things that never were: it fails as well.
+    // Later writes may depend on a failed one, so they fail too.
     this.last = this.last.then(() => this.multi(operations));
     this.last.catch(() => {});
     return this.last;
@@ -162,18 +158,18 @@ export class Store {
         this.version++;
         return;
       } catch (error) {
-        const mayHaveHappened = isZookeeperError(error, "CONNECTION_LOSS", "OPERATION_TIMEOUT");
+        const isOutcomeUnknown = isZookeeperError(error, "CONNECTION_LOSS", "OPERATION_TIMEOUT");
         if (isZookeeperError(error, "BAD_VERSION")) {
-          if (attempt === 1 || !(await this.hasHappened(marker))) throw new FencedError();
+          if (attempt === 1 || !(await this.wasCommitted(marker))) throw new FencedError();
           return;
         }
-        if (!mayHaveHappened || attempt === attempts) throw error;
+        if (!isOutcomeUnknown || attempt === maxAttempts) throw error;
       }
     }
   }
 
-  /** Whether the write that got no answer was done all the same. */
-  private async hasHappened(marker: Buffer): Promise<boolean> {
+  /** Whether a write whose response was lost took effect. */
+  private async wasCommitted(marker: Buffer): Promise<boolean> {
     const { data, version } = await this.client.get(this.revision);
     if (!data.equals(marker)) return false;
     this.version = version;
@@ -206,5 +202,5 @@ export function decodeRecord(job: Buffer, activity: Buffer): JobRecord {
 export function encodeJob(job: Job): Buffer {
   const data = Buffer.from(JSON.stringify(job));
   if (data.length <= maxDefinitionBytes) return data;
-  throw new HttpError(400, `the job takes ${data.length} bytes, at most ${maxDefinitionBytes} can be stored`);
+  throw new HttpError(400, `the job is ${data.length} bytes, but at most ${maxDefinitionBytes} can be stored`);
 }

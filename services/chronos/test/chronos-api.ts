@@ -1,7 +1,7 @@
 import { type Answer, callJson, type Json } from "@drover/lib/framework/test/call-json";
 import { waitFor } from "@drover/lib/test/wait";
 
-/** Calls a Chronos, wherever it runs. */
+/** A Chronos API client for tests. */
 export class ChronosApi {
   constructor(
     readonly url: string,
@@ -12,7 +12,7 @@ export class ChronosApi {
     return this.call("GET", path);
   }
 
-  /** @param path below `/v1/scheduler/`, or whole with its slash */
+  /** @param path relative to `/v1/scheduler/`, or absolute */
   call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> {
     const full = path.startsWith("/") ? path : `/v1/scheduler/${path}`;
     const password: Record<string, string> = this.authorization ? { Authorization: this.authorization } : {};
@@ -28,20 +28,20 @@ export class ChronosApi {
     return body.jobs.find((job: Json) => job.name === name)?.state;
   }
 
-  /** Waits until it answers: it leads and has read its state, or knows who does. */
-  async answers(limitMs = 60_000): Promise<void> {
-    await waitFor("Chronos", async () => (await this.get("jobs")).status === 200, limitMs);
+  /** Waits until this instance leads and has loaded its state, or can proxy to the leader. */
+  async waitUntilReady(timeoutMs = 60_000): Promise<void> {
+    await waitFor("Chronos", async () => (await this.get("jobs")).status === 200, timeoutMs);
   }
 
-  /** Waits until a job has so many successes, and gives it. */
-  succeeded(name: string, count: number, limitMs = 60_000): Promise<Json> {
+  /** Waits until a job has `count` successes, and returns it. */
+  succeeded(name: string, count: number, timeoutMs = 60_000): Promise<Json> {
     return waitFor(
       `${count} successes of ${name}`,
       async () => {
         const job = await this.job(name);
         return job.successCount >= count ? job : undefined;
       },
-      limitMs,
+      timeoutMs,
     );
   }
 }

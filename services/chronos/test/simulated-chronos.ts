@@ -2,8 +2,8 @@ import { createLogger } from "@drover/lib/log";
 import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import type { Offer, Operation, TaskState, TaskStatus } from "@drover/lib/mesos/types";
 import { Clock } from "../leader/clock";
-import { changeJobs, type JobActions } from "../leader/job-actions";
-import { JobBook } from "../leader/job-registry";
+import { type JobActions, jobActions } from "../leader/job-actions";
+import { JobRegistry } from "../leader/job-registry";
 import { Launcher } from "../leader/launcher";
 import type { Leader } from "../leader/leader";
 import { Statistics } from "../leader/statistics";
@@ -30,25 +30,25 @@ const offer: Offer = {
   resources: ["cpus", "mem", "disk"].map((name) => ({ name, type: "SCALAR", scalar: { value: 10_000 } })),
 };
 
-/** The leader's parts with the test acting as Mesos: it sends the offers and the status updates. */
+/** The leader's components, with the test acting as Mesos: it sends the offers and the status updates. */
 export class SimulatedChronos {
   readonly actions: JobActions;
   readonly tracker: TaskTracker;
 
   private constructor(
     readonly zookeeper: MemoryZookeeper,
-    readonly book: JobBook,
+    readonly registry: JobRegistry,
   ) {
     const statistics = new Statistics();
-    this.tracker = new TaskTracker({ book, statistics, rules, log, kill: () => {} });
-    this.actions = changeJobs({ book, statistics, kill: () => {} } as unknown as Leader, rules.historyLimit);
+    this.tracker = new TaskTracker({ registry, statistics, rules, log, kill: () => {} });
+    this.actions = jobActions({ registry, statistics, kill: () => {} } as unknown as Leader, rules.historyLimit);
   }
 
   static async start(zookeeper = new MemoryZookeeper()): Promise<SimulatedChronos> {
     const store = new Store(zookeeper.client, statePath);
-    const book = new JobBook(store, () => {});
-    book.load(await store.open(), await store.detachedTasks());
-    return new SimulatedChronos(zookeeper, book);
+    const registry = new JobRegistry(store, () => {});
+    registry.load(await store.open(), await store.detachedTasks());
+    return new SimulatedChronos(zookeeper, registry);
   }
 
   /** A new leader, which knows only what was stored. */
@@ -63,19 +63,19 @@ export class SimulatedChronos {
     }
   }
 
-  /** The answer to `GET job/<name>`. */
+  /** The response to `GET job/<name>`. */
   job(name: string): Record<string, unknown> {
-    const record = this.book.get(name);
+    const record = this.registry.get(name);
     if (record === undefined) throw new Error(`there is no job ${name}`);
     return jobView(record.job);
   }
 
-  /** Queues what is due and offers room for everything. @returns the ids of the launched tasks */
+  /** Queues due runs and offers enough resources for all. @returns the ids of the launched tasks */
   async launch(): Promise<string[]> {
     const pending: Promise<unknown>[] = [];
     const watch = (work: Promise<unknown>) => void pending.push(work);
-    const clock = new Clock(this.book, 60_000, watch);
-    clock.look();
+    const clock = new Clock(this.registry, 60_000, watch);
+    clock.tick();
     clock.close();
     const taskIds: string[] = [];
     const accept = async (_: unknown, operations: Operation[]) => {
@@ -83,7 +83,7 @@ export class SimulatedChronos {
       taskIds.push(...tasks.map(({ task_id }) => task_id.value));
     };
     const driver = { accept, decline: async () => {} } as unknown as SchedulerDriver;
-    new Launcher({ book: this.book, driver, role: "*", log, watch }).onOffers([offer]);
+    new Launcher({ registry: this.registry, driver, role: "*", log, watch }).onOffers([offer]);
     await Promise.all(pending);
     for (const taskId of taskIds) await this.update(taskId, "TASK_RUNNING");
     return taskIds;
@@ -96,7 +96,7 @@ export class SimulatedChronos {
     return taskIds.map((taskId) => taskId.split(":")[3] ?? "");
   }
 
-  /** Requests a run by hand. @returns its task id, or undefined if it has to wait */
+  /** Requests a manual run. @returns its task id, or undefined if it has to wait */
   async run(name: string): Promise<string | undefined> {
     await this.actions.runNow(name, undefined);
     return (await this.launch()).find((taskId) => taskId.split(":")[3] === name);

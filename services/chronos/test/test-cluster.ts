@@ -3,10 +3,10 @@ import { bundleChronos, ChronosProcess } from "./chronos-process";
 
 const name = "chronos";
 
-/** What a job of these tests with an image has to carry, so that its container is found and removed. */
+/** Test jobs with an image need this label, so that their containers are cleaned up. */
 export const containerLabel = { key: "label", value: `drover.test=${name}` };
 
-/** A Mesos and any number of Chronos, each in a process of its own. */
+/** A Mesos cluster with any number of Chronos processes. */
 export class TestCluster {
   private constructor(
     readonly mesos: TestMesos,
@@ -18,13 +18,13 @@ export class TestCluster {
     return new TestCluster(mesos, await bundleChronos(mesos.directory));
   }
 
-  /** @param path below which this Chronos keeps its state; those with the same path are one */
+  /** @param path the ZooKeeper path; instances with the same path share state and elect a leader */
   async chronos(path: string, flags: Record<string, string> = {}): Promise<ChronosProcess> {
     const chronos = await ChronosProcess.start(this.bundle, {
       master: this.mesos.zk,
       zk_hosts: this.mesos.zookeeper.server,
       zk_path: path,
-      // Nobody loses his session because this computer is busy.
+      // Long enough that a loaded host does not expire the session.
       zk_timeout: "20000",
       mesos_framework_name: path.slice(1),
       failover_timeout: "30",

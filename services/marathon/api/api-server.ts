@@ -25,7 +25,7 @@ import { addTaskRoutes } from "./task-routes";
 
 export interface ApiOptions {
   settings: Settings;
-  /** `host:port` under which the others reach this instance. */
+  /** The `host:port` at which other instances reach this one. */
   address: string;
   leadership: Leadership<Leader>;
   log: Logger;
@@ -34,17 +34,17 @@ export interface ApiOptions {
 
 const bodyLimitBytes = 16 * 1024 * 1024;
 
-/** Marathon's HTTP side: answers as the leader, else hands on to it. */
+/** Serves the API on the leader, and proxies to the leader on a standby. */
 export function apiListener(options: ApiOptions): RequestListener {
   const { settings, address, leadership, log } = options;
   const api = leaderRouter(options);
-  const own = localRouter(options, api);
+  const local = localRouter(options, api);
   const standby = new Standby(address, settings, log);
-  const answer = async (request: IncomingMessage, response: ServerResponse, lost?: string): Promise<void> => {
-    await leadershipSettled(leadership, address, lost);
-    const again = lost === undefined ? (leader: string) => void answer(request, response, leader) : undefined;
+  const dispatch = async (request: IncomingMessage, response: ServerResponse, failedLeader?: string): Promise<void> => {
+    await leadershipSettled(leadership, address, failedLeader);
+    const retry = failedLeader === undefined ? (leader: string) => void dispatch(request, response, leader) : undefined;
     if (!leadership.leader && leadership.address !== address) {
-      standby.handle(request, response, leadership.address, again);
+      standby.handle(request, response, leadership.address, retry);
     } else {
       response.setHeader("X-Marathon-Leader", `http://${address}`);
       await api.handle(request, response);
@@ -54,36 +54,36 @@ export function apiListener(options: ApiOptions): RequestListener {
     allowOrigins(request, response, settings.access_control_allow_origin);
     request.url = withoutTrailingSlash(originForm(request.url));
     const [path = "/"] = request.url.split("?");
-    const isOwn = /^\/(ping|help|logging|config)$|^\/metrics(\/|$)/.test(path);
+    const isLocal = /^\/(ping|help|logging|config)$|^\/metrics(\/|$)/.test(path);
     if (!isAllowed(request, path, settings)) sendUnauthorized(response, settings.http_realm);
-    else if (isOwn) void own.handle(request, response);
-    else void answer(request, response);
+    else if (isLocal) void local.handle(request, response);
+    else void dispatch(request, response);
   };
 }
 
-/** Slaves read apps for their proxies' routes, and say that they leave; they start nothing. */
+/** Slave credentials can only read state, for proxy routes, and announce a drain. They cannot launch tasks. */
 function isAllowed(request: IncomingMessage, path: string, settings: Settings): boolean {
   if (path === "/ping" || isAuthenticated(request, settings.http_credentials)) return true;
   const isForSlaves = request.method === "GET" || /^\/v2\/leaving-agents\/[\w-]+$/.test(path);
   return isForSlaves && isAuthenticated(request, settings.http_slave_credentials ?? []);
 }
 
-/** What every instance answers itself. */
+/** The routes that every instance serves without the leader. */
 function localRouter({ leadership, log, settings }: ApiOptions, api: Router): Router {
-  const own = new Router(errorsWith(log));
-  return own
+  const local = new Router(errorHandlers(log));
+  return local
     .on("GET", "/ping", ({ request }) => (request.headers.accept === "application/json" ? json("pong") : text("pong")))
     .on("GET", "/metrics", () => json(metrics(leadership.leader)))
-    .on("GET", "/help", () => text(`${[...own.list(), ...api.list()].join("\n")}\n`))
+    .on("GET", "/help", () => text(`${[...local.list(), ...api.list()].join("\n")}\n`))
     .on("GET", "/logging", () => json({ level: log.level }))
     .on("GET", "/config", () => json(configView(settings)));
 }
 
 function leaderRouter({ settings, address, leadership, log, abdicate }: ApiOptions): Router {
-  const router = new Router({ bodyLimitBytes, ...errorsWith(log) });
+  const router = new Router({ bodyLimitBytes, ...errorHandlers(log) });
   const leaderOf = () => {
     if (leadership.leader) return leadership.leader;
-    throw new ApiError(503, "This Marathon has just been elected and reads its state: try again in a moment");
+    throw new ApiError(503, "This Marathon was just elected and is loading its state. Try again in a moment.");
   };
   const rules: AppRequestRules = {
     role: settings.mesos_role,
@@ -104,13 +104,13 @@ function leaderRouter({ settings, address, leadership, log, abdicate }: ApiOptio
   return router;
 }
 
-function errorsWith(log: Logger) {
+function errorHandlers(log: Logger) {
   return {
     onError: errorReply,
     translate: (error: unknown) => {
       if (!isZookeeperError(error)) return undefined;
       log.error({ error: error.message }, "request failed");
-      return new ApiError(503, `a change that was asked for may have been made or not: ${error.message}`);
+      return new ApiError(503, `the requested change may or may not have been applied: ${error.message}`);
     },
     onUnexpectedError: (error: unknown, { method, path }: { method: string; path: string }) => {
       log.error({ error: (error as Error).message, stack: (error as Error).stack, method, path }, "request failed");

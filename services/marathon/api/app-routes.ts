@@ -30,7 +30,7 @@ import { deploymentReply, queryFlag } from "./replies";
 
 type LeaderOf = () => Leader;
 
-/** `/v2/apps`: everything but their tasks. */
+/** `/v2/apps`, except the task routes. */
 export function addAppRoutes(router: Router, leaderOf: LeaderOf, rules: AppRequestRules): void {
   const api = new AppApi(leaderOf, rules);
   router
@@ -47,18 +47,17 @@ export function addAppRoutes(router: Router, leaderOf: LeaderOf, rules: AppReque
     .on("DELETE", "/v2/apps/*id", (context) => api.remove(context));
 }
 
-/** The app that the path names. */
 export function pathAppId({ params }: Context): string {
   return absoluteId(params.id ?? "");
 }
 
-/** The group of a path that ends with `/*`; undefined for all others. */
+/** The group id if the path ends with `/*`. */
 export function pathGroup({ params }: Context): string | undefined {
   const match = /^(.*?)\/?\*$/.exec(params.id ?? "");
   return match ? absoluteId(match[1] ?? "") : undefined;
 }
 
-/** The apps in a group and in those below it. @throws ApiError 404 */
+/** The apps in a group and its subgroups. @throws ApiError 404 */
 export function findApps({ state }: Leader, group: string): AppDefinition[] {
   if (!state.root.groups.has(group)) throw unknownGroup(group);
   return appsWithin(state.root, group);
@@ -114,7 +113,7 @@ class AppApi {
       { force: queryFlag(context.query, "force", false) },
     );
     const app = findApp(leader, id);
-    this.tellPosted(context, app);
+    this.publishPostEvent(context, app);
     const { versionInfo: _info, ...posted } = definitionView(app);
     const body = {
       ...posted,
@@ -131,15 +130,15 @@ class AppApi {
     const body = parseJsonBody(await context.body());
     const existed = appOf(leader.state.root, id) !== undefined;
     const isPartial = !mayCreate || queryFlag(context.query, "partialUpdate", true);
-    const wanted = versionIn(body, !(existed && isPartial));
-    const request = wanted === undefined ? readApp(body, "/", this.rules) : undefined;
-    if (!existed && (!mayCreate || wanted !== undefined)) throw unknownApp(id);
-    const former = wanted === undefined ? undefined : await this.definition(leader, id, wanted);
+    const rollbackVersion = versionIn(body, !(existed && isPartial));
+    const request = rollbackVersion === undefined ? readApp(body, "/", this.rules) : undefined;
+    if (!existed && (!mayCreate || rollbackVersion !== undefined)) throw unknownApp(id);
+    const stored = rollbackVersion === undefined ? undefined : await this.definition(leader, id, rollbackVersion);
     const result = await leader.deployments.deploy(
-      (root) => withApps(root, [former ?? updatedApp(root, id, request?.app ?? {}, isPartial, this.rules)]),
+      (root) => withApps(root, [stored ?? updatedApp(root, id, request?.app ?? {}, isPartial, this.rules)]),
       { force: queryFlag(context.query, "force", false) },
     );
-    this.tellPosted(context, findApp(leader, id));
+    this.publishPostEvent(context, findApp(leader, id));
     return deploymentReply(result, existed ? 200 : 201, existed ? undefined : `/v2/apps${id}`);
   }
 
@@ -155,7 +154,7 @@ class AppApi {
     const result = await leader.deployments.deploy((root) => withApps(root, requests.map(toApp(root))), {
       force: queryFlag(context.query, "force", false),
     });
-    for (const request of requests) this.tellPosted(context, findApp(leader, requiredId(request)));
+    for (const request of requests) this.publishPostEvent(context, findApp(leader, requiredId(request)));
     return deploymentReply(result);
   }
 
@@ -203,14 +202,14 @@ class AppApi {
     return json(definitionView(app));
   }
 
-  /** A former definition, to be deployed as a new version. */
+  /** A stored version of the app, to be deployed as a new version. */
   private async definition(leader: Leader, id: string, version: string): Promise<UnversionedApp> {
-    const former = await leader.store.definition(id, version);
-    if (former === undefined || isPod(former)) throw unknownApp(id, version);
-    return unversioned(former);
+    const stored = await leader.store.definition(id, version);
+    if (stored === undefined || isPod(stored)) throw unknownApp(id, version);
+    return unversioned(stored);
   }
 
-  private tellPosted({ request }: Context, app: AppDefinition): void {
+  private publishPostEvent({ request }: Context, app: AppDefinition): void {
     const clientIp = request.socket.remoteAddress ?? "";
     this.leaderOf().events.publish("api_post_event", {
       clientIp,
@@ -220,21 +219,22 @@ class AppApi {
   }
 }
 
-/** @throws ApiError 409 where a pod has the id */
+/** @throws ApiError 409 if a pod has the same id */
 function withApps(root: Root, apps: (UnversionedApp | AppDefinition)[]): Draft {
   const specs = new Map<string, Unversioned | RunSpec>(root.specs);
   for (const app of apps) {
-    const there = root.specs.get(app.id);
-    if (there && isPod(there)) throw new ApiError(409, `A pod with id [${app.id}] already exists.`);
+    const existing = root.specs.get(app.id);
+    if (existing && isPod(existing)) throw new ApiError(409, `A pod with id [${app.id}] already exists.`);
     specs.set(app.id, app);
   }
   return { specs, groups: root.groups };
 }
 
 /**
- * `{"version":"…"}` asks for a former definition.
- * @param isWholeApp the body replaces or creates the app, so a version beside other fields is from an export and is ignored
- * @throws ApiError 422 when a partial update mixes it with other fields
+ * The rollback version in a body of the form `{"version":"…"}`.
+ * @param isWholeApp the body replaces or creates the app, so a version among other fields is from an export and is
+ * ignored
+ * @throws ApiError 422 if a partial update combines it with other fields
  */
 function versionIn(body: unknown, isWholeApp: boolean): string | undefined {
   if (typeof body !== "object" || body === null || !("version" in body)) return undefined;

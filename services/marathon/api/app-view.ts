@@ -13,19 +13,19 @@ export interface AppEmbeds {
   taskStats: boolean;
 }
 
-/** What `embed` asks for in lists of apps, which always have counts and deployments, and for one app. */
+/** Parses `embed` for `/v2/apps`, which always includes counts and deployments. */
 export function appEmbeds(query: URLSearchParams): AppEmbeds {
   return { ...embedsAfter(/^apps?\./, query), counts: true, deployments: true };
 }
 
-/** What `embed` asks for of the apps in groups. */
+/** Parses `embed` for the apps in `/v2/groups`. */
 export function groupAppEmbeds(query: URLSearchParams): AppEmbeds {
   return embedsAfter(/^group\.apps\./, query);
 }
 
 function embedsAfter(prefix: RegExp, query: URLSearchParams): AppEmbeds {
   const given = new Set(query.getAll("embed").flatMap((each) => (prefix.test(each) ? each.replace(prefix, "") : [])));
-  // `failures` is the older name for tasks and their last failure together; deployments come with tasks.
+  // `failures` is the legacy name for `tasks` plus `lastTaskFailure`. Tasks imply deployments.
   const tasks = given.has("tasks") || given.has("failures");
   return {
     counts: given.has("counts"),
@@ -37,7 +37,6 @@ function embedsAfter(prefix: RegExp, query: URLSearchParams): AppEmbeds {
   };
 }
 
-/** An app as the API shows it. */
 export function appView(leader: Leader, app: AppDefinition, embeds: AppEmbeds): Partial<App> {
   const failure = leader.tracker.failures.get(app.id);
   return {
@@ -51,12 +50,12 @@ export function appView(leader: Leader, app: AppDefinition, embeds: AppEmbeds): 
   };
 }
 
-const leftOutWhenEmpty = ["env", "constraints", "fetch", "dependencies", "healthChecks", "readinessChecks"] as const;
+const omittedWhenEmpty = ["env", "constraints", "fetch", "dependencies", "healthChecks", "readinessChecks"] as const;
 
-/** The definition alone, without the fields that upstream leaves out when nothing is in them. */
+/** The definition without the empty fields that upstream omits. */
 export function definitionView(app: AppDefinition): Partial<AppDefinition> {
   const view: Partial<AppDefinition> = { ...app };
-  for (const field of leftOutWhenEmpty) if (Object.keys(app[field]).length === 0) delete view[field];
+  for (const field of omittedWhenEmpty) if (Object.keys(app[field]).length === 0) delete view[field];
   if (app.portDefinitions) view.portDefinitions = app.portDefinitions.map(portDefinitionView);
   return view;
 }

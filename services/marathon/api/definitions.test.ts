@@ -68,7 +68,7 @@ test.each<[string, object[], object[], object]>([
 
 test.each<[string, object, object]>([
   [
-    "enum words in any letter case",
+    "enum values in any letter case",
     {
       container: { type: "docker", docker: { ...docker, network: "bridge", portMappings: [{ protocol: "UDP" }] } },
       healthChecks: [{ protocol: "mesos_http", ipProtocol: "ipv4" }],
@@ -94,11 +94,11 @@ test.each<[string, object, object]>([
     { container: expect.not.objectContaining({ portMappings: expect.anything() }), portDefinitions: [{}] },
   ],
   [
-    "empty docker.portMappings beside container.portMappings",
+    "empty docker.portMappings together with container.portMappings",
     { networks: bridge, container: { docker: { ...docker, portMappings: [] }, portMappings: [{ containerPort: 80 }] } },
     { container: { portMappings: [{ containerPort: 80 }] } },
   ],
-  ["empty uris beside fetch", { uris: [], fetch: [{ uri: "http://a/b" }] }, { fetch: [{ uri: "http://a/b" }] }],
+  ["empty uris together with fetch", { uris: [], fetch: [{ uri: "http://a/b" }] }, { fetch: [{ uri: "http://a/b" }] }],
   [
     "archives in uris",
     { uris: ["http://a/b.tar", "http://a/b.zip?key=1", "http://a/b?as=c.zip"] },

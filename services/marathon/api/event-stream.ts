@@ -3,20 +3,20 @@ import { ApiError } from "@drover/lib/marathon/model/api-error";
 import type { MarathonEvent } from "@drover/lib/marathon/types";
 import type { EventBus } from "../events/event-bus";
 
-/** A blank line this often shows readers that the stream lives. */
+/** The interval of the blank lines that keep the stream alive. */
 const keepAliveMs = 10_000;
 
 /**
- * Writes events to one reader until it goes. A reader that leaves too many events unread is cut off.
+ * Streams events until the client disconnects. A client that falls too far behind is disconnected.
  * @param maxOutstanding `--event_stream_max_outstanding_messages`
- * @throws ApiError 406 for a reader that does not accept event streams
+ * @throws ApiError 406 if the client does not accept event streams
  */
 export function streamEvents({ request, response, query }: Context, events: EventBus, maxOutstanding: number): void {
   const accept = request.headers.accept ?? "*/*";
   if (!/text\/event-stream|text\/\*|\*\/\*/.test(accept)) {
-    throw new ApiError(406, "events are served as text/event-stream only: ask for it with the header Accept");
+    throw new ApiError(406, "events are only served as text/event-stream: add it to the Accept header");
   }
-  // It has gone while a leader was waited for, and will not close again.
+  // The client disconnected while the request waited for a leader, so no close event will follow.
   if (response.destroyed) return;
   const types = new Set(query.getAll("event_type"));
   const isLight = query.get("plan-format") === "light";
@@ -42,7 +42,7 @@ export function streamEvents({ request, response, query }: Context, events: Even
 
 const frames = { light: new WeakMap<MarathonEvent, Buffer>(), full: new WeakMap<MarathonEvent, Buffer>() };
 
-/** An event is in memory once, however many readers have not taken it yet. */
+/** Serializes each event once, so that slow clients share one buffer. */
 function sharedFrame(event: MarathonEvent, isLight: boolean): Buffer {
   const known = isLight ? frames.light : frames.full;
   const bytes = known.get(event) ?? Buffer.from(frame(isLight ? withLightPlan(event) : event));

@@ -2,7 +2,12 @@ import { empty, json, type Reply } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
 import { ApiError, unknownGroup } from "@drover/lib/marathon/model/api-error";
 import type { AppRequestRules } from "@drover/lib/marathon/model/app-request";
-import { readGroup, versionAsked, withFormerGroup, withPutGroup } from "@drover/lib/marathon/model/group-request";
+import {
+  readGroup,
+  rollbackVersionOf,
+  withPutGroup,
+  withRolledBackGroup,
+} from "@drover/lib/marathon/model/group-request";
 import { parseJsonBody } from "@drover/lib/marathon/model/json-shape";
 import { absoluteId, parentOf } from "@drover/lib/marathon/model/path-id";
 import { appsOf, appsWithin, type GroupInfo, podsOf, type Root, withoutGroup } from "@drover/lib/marathon/model/root";
@@ -47,7 +52,7 @@ function show(leader: Leader, context: Context): Reply {
   return json(groupView(leader, leader.state.root, findGroup(leader, context), context.query));
 }
 
-/** Every change of anything is a version of the groups that were there then. */
+/** Every change to the root creates a version of each group that existed at the time. */
 function versions(leader: Leader, context: Context): Reply {
   const { id, version } = findGroup(leader, context);
   const known = versionsOfGroup(leader.store.history, id, leader.state.root);
@@ -55,14 +60,14 @@ function versions(leader: Leader, context: Context): Reply {
 }
 
 async function version(leader: Leader, context: Context): Promise<Reply> {
-  const root = await formerRoot(leader, pathId(context), context.params.version ?? "");
+  const root = await groupRootAt(leader, pathId(context), context.params.version ?? "");
   const info = root?.groups.get(pathId(context));
   if (root === undefined || info === undefined) throw unknownGroup(pathId(context));
   return json(groupView(leader, root, info, context.query));
 }
 
-/** All that was wanted at a version; undefined when the group was not there. */
-async function formerRoot(leader: Leader, id: string, version: string): Promise<Root | undefined> {
+/** The desired state at a version; undefined if the group did not exist then. */
+async function groupRootAt(leader: Leader, id: string, version: string): Promise<Root | undefined> {
   const root = await leader.store.rootAt(version, leader.state.root);
   return root?.groups.has(id) ? root : undefined;
 }
@@ -74,8 +79,8 @@ function listApps(leader: Leader, context: Context): Reply {
 }
 
 /**
- * Without `embed` apps, groups and pods are included; with any only what is named, the other lists are empty.
- * `enforceRole` is left out where it is false: Marathon before 1.9 had no such field and the Python client fails on it.
+ * Without `embed`, includes apps, groups and pods; with it, the lists that it does not name are empty. A false
+ * `enforceRole` is omitted, because the Python client fails on this field of Marathon 1.9.
  */
 function groupView(leader: Leader, root: Root, info: GroupInfo, query: URLSearchParams): Group {
   const embed = query.getAll("embed");
@@ -119,20 +124,20 @@ async function create(leader: Leader, context: Context, rules: AppRequestRules):
 async function update(leader: Leader, context: Context, rules: AppRequestRules): Promise<Reply> {
   const group = readGroup(parseJsonBody(await context.body()));
   const id = pathId(context);
-  const asked = versionAsked(group);
-  const former = asked === undefined ? undefined : await formerRoot(leader, id, asked);
-  if (asked !== undefined && former === undefined) {
-    throw new ApiError(422, `Group ${id} not available in version ${asked}`);
+  const requested = rollbackVersionOf(group);
+  const previous = requested === undefined ? undefined : await groupRootAt(leader, id, requested);
+  if (requested !== undefined && previous === undefined) {
+    throw new ApiError(422, `Group ${id} not available in version ${requested}`);
   }
-  // With a version everything in the group becomes what it was then.
+  // A version rolls the whole group back.
   const change: Change = (root, version) =>
-    former ? withFormerGroup(root, id, former) : withPutGroup(root, id, group, version, rules);
+    previous ? withRolledBackGroup(root, id, previous) : withPutGroup(root, id, group, version, rules);
   if (queryFlag(context.query, "dryRun", false)) return json({ steps: leader.deployments.plan(change) });
   const result = await leader.deployments.deploy(change, { force: queryFlag(context.query, "force", false) });
   return deploymentReply(result);
 }
 
-/** Upstream patches `enforceRole` only. What is in the group keeps its role until it is changed. */
+/** Upstream only patches `enforceRole`. Members keep their role until they are updated. */
 async function patch(leader: Leader, context: Context, rules: AppRequestRules): Promise<Reply> {
   const { id } = findGroup(leader, context);
   const { enforceRole, ...others } = readGroup(parseJsonBody(await context.body()));

@@ -1,16 +1,18 @@
 import type { Info } from "@drover/lib/marathon/types";
 import type { Settings } from "../settings";
-import { marathonVersion } from "../version";
 
-export interface Presence {
+/** The Marathon release whose API Drover reports. */
+const marathonVersion = "1.10.0";
+
+export interface ClusterState {
   leader?: string;
   frameworkId?: string;
-  /** Of the leading Mesos master. */
+  /** The leading Mesos master. */
   masterUrl?: string | undefined;
 }
 
-/** `GET /v2/info`. Passwords are left out. */
-export function infoView(settings: Settings, { leader, frameworkId, masterUrl }: Presence): Info {
+/** `GET /v2/info`, without credentials. */
+export function infoView(settings: Settings, { leader, frameworkId, masterUrl }: ClusterState): Info {
   const { servers, path } = settings.zk;
   return {
     name: settings.framework_name,
@@ -65,7 +67,7 @@ export function infoView(settings: Settings, { leader, frameworkId, masterUrl }:
   };
 }
 
-/** `GET /config`: the settings in force. Passwords are left out. */
+/** `GET /config`: the effective settings, without credentials. */
 export function configView(settings: Settings): Record<string, unknown> {
   const {
     http_credentials: _password,

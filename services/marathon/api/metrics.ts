@@ -2,7 +2,7 @@ import { appsOf, podsOf } from "@drover/lib/marathon/model/root";
 import type { Leader } from "../leader/leader";
 import { taskCounts } from "./task-counts";
 
-/** `GET /metrics`: gauges in the form of the Dropwizard library; what only a leader knows is left out on a standby. */
+/** `GET /metrics` in Dropwizard's format. A standby omits the leader's gauges. */
 export function metrics(leader: Leader | undefined): Record<string, unknown> {
   const gauges = { ...processGauges(), ...(leader ? leaderGauges(leader) : {}) };
   return {

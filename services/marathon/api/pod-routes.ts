@@ -23,7 +23,7 @@ import { queryFlag } from "./replies";
 
 const idsSchema = z.array(z.string());
 
-/** `/v2/pods`. What is asked of a pod stands behind `::` in the path. */
+/** `/v2/pods`. Subresources follow `::` in the path. */
 export function addPodRoutes(router: Router, leaderOf: () => Leader, rules: AppRequestRules): void {
   router
     .on("HEAD", "/v2/pods", () => empty(200))
@@ -40,14 +40,14 @@ function allStatus(leader: Leader): Reply {
   return json(podsOf(leader.state.root).map((spec) => podStatus(leader, spec)));
 }
 
-/** `/v2/pods/<id>::<what>/<which>` */
-function target({ params }: Context): { id: string; what?: string; which?: string } {
+/** Parses `/v2/pods/<id>::<subresource>/<item>`. */
+function target({ params }: Context): { id: string; subresource?: string; item?: string } {
   const [id = "", rest] = (params.id ?? "").split("::");
-  const [what, ...which] = rest?.split("/") ?? [];
+  const [subresource, ...item] = rest?.split("/") ?? [];
   return {
     id: absoluteId(id),
-    ...(what ? { what } : {}),
-    ...(which.length > 0 ? { which: which.join("/") } : {}),
+    ...(subresource ? { subresource } : {}),
+    ...(item.length > 0 ? { item: item.join("/") } : {}),
   };
 }
 
@@ -59,62 +59,62 @@ function findPod(leader: Leader, id: string): PodSpec {
 }
 
 async function read(leader: Leader, context: Context): Promise<Reply> {
-  const { id, what, which } = target(context);
+  const { id, subresource, item } = target(context);
   const spec = findPod(leader, id);
-  if (what === undefined) return json(podView(spec));
-  if (what === "status") return json(podStatus(leader, spec));
-  if (what === "instances") return json(instancesOf(leader, spec, which));
-  if (what !== "versions") throw new ApiError(404, `nothing is at ::${what} of a pod`);
+  if (subresource === undefined) return json(podView(spec));
+  if (subresource === "status") return json(podStatus(leader, spec));
+  if (subresource === "instances") return json(instancesOf(leader, spec, item));
+  if (subresource !== "versions") throw new ApiError(404, `a pod has no ::${subresource} resource`);
   const { store } = leader;
-  if (which === undefined) return json(await store.versionsOf(id));
-  const former = await store.definition(id, which);
-  if (former === undefined || !isPod(former)) throw unknownPod(id, which);
-  return json(podView(former));
+  if (item === undefined) return json(await store.versionsOf(id));
+  const stored = await store.definition(id, item);
+  if (stored === undefined || !isPod(stored)) throw unknownPod(id, item);
+  return json(podView(stored));
 }
 
 async function create(leader: Leader, context: Context, rules: AppRequestRules): Promise<Reply> {
   const pod = readPod(parseJsonBody(await context.body()), rules, leader.state.root.groups);
   const { deploymentId } = await deploy(leader, context, (root) => {
-    if (root.specs.has(pod.id)) throw taken(root, pod.id);
+    if (root.specs.has(pod.id)) throw idConflict(root, pod.id);
     return withPod(root, pod);
   });
-  tell(leader, context, "pod_created_event");
+  publishEvent(leader, context, "pod_created_event");
   const headers = { Location: `/v2/pods${pod.id}`, "Marathon-Deployment-Id": deploymentId };
   return json(podView(findPod(leader, pod.id)), 201, headers);
 }
 
-function taken(root: Root, id: string): ApiError {
+function idConflict(root: Root, id: string): ApiError {
   return new ApiError(409, `${podOf(root, id) ? "A pod" : "An app"} with id [${id}] already exists.`);
 }
 
-/** Changes a pod; creates it where there is none. */
+/** Updates or creates a pod. */
 async function update(leader: Leader, context: Context, rules: AppRequestRules): Promise<Reply> {
   const { id } = target(context);
   const pod = readPod(parseJsonBody(await context.body()), rules, leader.state.root.groups);
   if (pod.id !== id) throw new ApiError(400, `'${id}' does not match definition's id ('${pod.id}')`);
   const { deploymentId } = await deploy(leader, context, (root) => {
-    if (root.specs.has(id) && !podOf(root, id)) throw taken(root, id);
+    if (root.specs.has(id) && !podOf(root, id)) throw idConflict(root, id);
     return withPod(root, pod);
   });
-  tell(leader, context, "pod_updated_event");
+  publishEvent(leader, context, "pod_updated_event");
   return json(podView(findPod(leader, id)), 200, { "Marathon-Deployment-Id": deploymentId });
 }
 
 async function remove(leader: Leader, context: Context): Promise<Reply> {
-  const { id, what, which } = target(context);
+  const { id, subresource, item } = target(context);
   const spec = findPod(leader, id);
-  if (what === "instances") return killInstances(leader, context, spec, which);
-  if (what !== undefined) throw new ApiError(405, `DELETE is not possible for ::${what} of a pod`);
+  if (subresource === "instances") return killInstances(leader, context, spec, item);
+  if (subresource !== undefined) throw new ApiError(405, `DELETE is not allowed on ::${subresource} of a pod`);
   const { deploymentId } = await deploy(leader, context, (root) => withoutSpec(root, id));
-  tell(leader, context, "pod_deleted_event");
+  publishEvent(leader, context, "pod_deleted_event");
   return empty(202, { "Marathon-Deployment-Id": deploymentId });
 }
 
-/** One instance that the path names, or all. @throws ApiError 404 */
-function instancesOf(leader: Leader, spec: PodSpec, which?: string): PodInstanceStatus | PodInstanceStatus[] {
-  if (which === undefined) return leader.instances.ofApp(spec.id).map((each) => instanceStatus(leader, each, spec));
-  const instance = leader.instances.get(which);
-  if (instance?.appId !== spec.id) throw unknownInstance(which);
+/** The instance named in the path, or all instances. @throws ApiError 404 */
+function instancesOf(leader: Leader, spec: PodSpec, item?: string): PodInstanceStatus | PodInstanceStatus[] {
+  if (item === undefined) return leader.instances.ofApp(spec.id).map((each) => instanceStatus(leader, each, spec));
+  const instance = leader.instances.get(item);
+  if (instance?.appId !== spec.id) throw unknownInstance(item);
   return instanceStatus(leader, instance, spec);
 }
 
@@ -122,19 +122,19 @@ function unknownInstance(id: string): ApiError {
   return unknown(`Instance '${id}' does not exist`);
 }
 
-/** One instance that the path names, or those of a list; others take their places. */
-async function killInstances(leader: Leader, context: Context, spec: PodSpec, which?: string): Promise<Reply> {
+/** Kills the instance named in the path, or those listed in the body. They are replaced. */
+async function killInstances(leader: Leader, context: Context, spec: PodSpec, item?: string): Promise<Reply> {
   const wipe = queryFlag(context.query, "wipe", false);
-  const ids = which === undefined ? checkShape(idsSchema, parseJsonBody(await context.body())) : [which];
+  const ids = item === undefined ? checkShape(idsSchema, parseJsonBody(await context.body())) : [item];
   const own = (id: string): Instance[] => {
     const instance = leader.instances.get(id);
     return instance?.appId === spec.id ? [instance] : [];
   };
-  const victims = ids.flatMap(own);
-  if (which !== undefined && victims.length === 0) throw unknownInstance(which);
-  const views = victims.map((each) => killedInstanceView(each, spec));
-  await Promise.all(victims.map((each) => leader.tracker.retire(each, wipe)));
-  return json(which === undefined ? views : views[0]);
+  const targets = ids.flatMap(own);
+  if (item !== undefined && targets.length === 0) throw unknownInstance(item);
+  const views = targets.map((each) => killedInstanceView(each, spec));
+  await Promise.all(targets.map((each) => leader.tracker.retire(each, wipe)));
+  return json(item === undefined ? views : views[0]);
 }
 
 function deploy(leader: Leader, { query }: Context, change: (root: Root) => Draft) {
@@ -146,7 +146,7 @@ function withPod(root: Root, pod: UnversionedPod): Draft {
   return { specs, groups: root.groups };
 }
 
-function tell(leader: Leader, { request }: Context, eventType: string): void {
+function publishEvent(leader: Leader, { request }: Context, eventType: string): void {
   const clientIp = request.socket.remoteAddress ?? "";
   leader.events.publish(eventType, { clientIp, uri: request.url });
 }

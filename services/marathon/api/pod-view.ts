@@ -4,7 +4,7 @@ import { isPod, type PodSpec } from "@drover/lib/marathon/model/run-spec";
 import type { ContainerStatus, Pod, PodInstanceStatus, PodStatus, Resources } from "@drover/lib/marathon/pod-types";
 import type { Leader } from "../leader/leader";
 
-/** A pod as the API shows it, without the fields that upstream leaves out when nothing is in them. */
+/** A pod's definition without the empty fields that upstream omits. */
 export function podView(spec: PodSpec): object {
   const { gpus, ...executor } = spec.pod.executorResources;
   const executorResources = gpus > 0 ? { ...executor, gpus } : executor;
@@ -12,7 +12,7 @@ export function podView(spec: PodSpec): object {
   return { ...(withoutEmpty({ ...definitionOf(spec), executorResources }) as object), networks: spec.pod.networks };
 }
 
-const leftOutWhenEmpty = [
+const omittedWhenEmpty = [
   ...["labels", "environment", "endpoints", "volumeMounts", "artifacts", "volumes"],
   ...["constraints", "acceptedResourceRoles"],
 ];
@@ -21,7 +21,7 @@ function withoutEmpty(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(withoutEmpty);
   const isEmpty = (each: unknown) => typeof each === "object" && Object.keys(each ?? {}).length === 0;
-  const filled = Object.entries(value).filter(([key, each]) => !(leftOutWhenEmpty.includes(key) && isEmpty(each)));
+  const filled = Object.entries(value).filter(([key, each]) => !(omittedWhenEmpty.includes(key) && isEmpty(each)));
   return Object.fromEntries(filled.map(([key, each]) => [key, withoutEmpty(each)]));
 }
 
@@ -70,7 +70,7 @@ export function podStatus(leader: Leader, spec: PodSpec): PodStatus {
   };
 }
 
-/** One instance of a pod. @param fallback the pod's present definition, for an instance whose own is not known */
+/** @param fallback the pod's current definition, used if the instance's own is unknown */
 export function instanceStatus(leader: Leader, instance: Instance, fallback: PodSpec): PodInstanceStatus {
   const known = leader.definitions.of(instance);
   const spec = known && isPod(known) ? known : fallback;
@@ -104,7 +104,7 @@ export function instanceStatus(leader: Leader, instance: Instance, fallback: Pod
   };
 }
 
-/** What upstream tells of an instance that is being killed: other words than those of its status. */
+/** Upstream describes a killed instance in a different format from its status. */
 export function killedInstanceView(instance: Instance, { unreachableStrategy }: PodSpec): object {
   const { containers = [], startedAt } = instance;
   const checked = containers.flatMap(({ healthy }) => healthy ?? []);

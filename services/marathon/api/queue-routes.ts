@@ -10,7 +10,7 @@ import { definitionView } from "./app-view";
 import { podView } from "./pod-view";
 import { unusedOfferView } from "./unused-offer-view";
 
-/** `/v2/queue`: what waits for offers, and why it still does. */
+/** `/v2/queue`: the pending launches, and why they are waiting. */
 export function addQueueRoutes(router: Router, leaderOf: () => Leader): void {
   router
     .on("GET", "/v2/queue", ({ query }) => {

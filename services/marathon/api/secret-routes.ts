@@ -8,7 +8,7 @@ import * as z from "zod";
 
 const secretSchema = z.object({ value: z.string().min(1) });
 
-/** `POST /v2/secrets` seals a value for definitions. Nothing is kept, and no call opens it again: only tasks see values. */
+/** `POST /v2/secrets` seals a value for use in definitions. Nothing is stored, and only tasks see the plaintext. */
 export function addSecretRoutes(router: Router, { secretsKey }: AppRequestRules): void {
   router.on("POST", "/v2/secrets", async (context) => {
     if (secretsKey === undefined) throw invalidObject([featureDisabled("/", "secrets")]);

@@ -3,7 +3,7 @@ import { LeaderProxy } from "@drover/lib/framework/leader-proxy";
 import type { Logger } from "@drover/lib/log";
 import type { Settings } from "../settings";
 
-/** How a standby answers: everything is handed on to the leader, only streams are redirected. */
+/** Proxies a standby's requests to the leader, and redirects event streams. */
 export class Standby {
   private readonly proxy: LeaderProxy;
 
@@ -14,7 +14,7 @@ export class Standby {
       viaHeader: "x-marathon-via",
       connectMs: settings.leader_proxy_connection_timeout,
       readMs: settings.leader_proxy_read_timeout,
-      // By 502 a client knows that it may ask again elsewhere.
+      // 502 tells the client that it can safely retry on another instance.
       fail: (response, problem, wasSent) => fail(response, wasSent ? 504 : 502, problem),
       log,
     });

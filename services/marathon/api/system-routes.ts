@@ -10,13 +10,13 @@ import { uiPage } from "./ui";
 export interface SystemRoutesOptions {
   leaderOf: () => Leader;
   settings: Settings;
-  /** `host:port` of this instance, which leads when it answers. */
+  /** `host:port` of this instance. Only the leader serves these routes. */
   address: string;
-  /** Gives up the leadership and ends the process. */
+  /** Gives up leadership and exits. */
   abdicate: () => void;
 }
 
-/** Everything that concerns the installation rather than apps. */
+/** The routes that describe or control Marathon itself. */
 export function addSystemRoutes(router: Router, options: SystemRoutesOptions): void {
   const { leaderOf, settings, address, abdicate } = options;
   router
@@ -41,6 +41,6 @@ export function addSystemRoutes(router: Router, options: SystemRoutesOptions): v
     })
     .on("GET", "/v2/plugins", () => json({ plugins: [] }))
     .on("*", "/v2/eventSubscriptions", () => {
-      throw new ApiError(404, "callbacks went with Marathon 1.5: read the event stream at /v2/events");
+      throw new ApiError(404, "event callbacks were removed in Marathon 1.5: use the event stream at /v2/events");
     });
 }

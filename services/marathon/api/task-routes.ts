@@ -28,7 +28,7 @@ export function addTaskRoutes(router: Router, leaderOf: () => Leader): void {
 function listAll(leader: Leader, { query, request }: Context): Reply {
   const apps = appsOf(leader.state.root);
   if (wantsText(request.headers.accept)) return text(tasksAsText(leader, apps));
-  // Other words mean nothing, as upstream has it.
+  // Upstream ignores other values.
   const wanted = [...query.getAll("status"), ...query.getAll("status[]")];
   const states = ["running", "staging"]
     .filter((each) => wanted.includes(each))
@@ -47,10 +47,10 @@ function listOfApp(leader: Leader, context: Context): Reply {
 async function killOfApp(leader: Leader, context: Context): Promise<Reply> {
   const app = findApp(leader, pathAppId(context));
   const host = context.query.get("host");
-  const victims = leader.instances.ofApp(app.id).filter((each) => host === null || host === "*" || each.host === host);
+  const targets = leader.instances.ofApp(app.id).filter((each) => host === null || host === "*" || each.host === host);
   const options = killOptions(context.query);
-  if (options.scale) return scaleDown(leader, victims, options.force);
-  return json({ tasks: await kill(leader, victims, options.wipe) });
+  if (options.scale) return scaleDown(leader, targets, options.force);
+  return json({ tasks: await kill(leader, targets, options.wipe) });
 }
 
 async function killOne(leader: Leader, context: Context): Promise<Reply> {
@@ -66,15 +66,15 @@ async function killOne(leader: Leader, context: Context): Promise<Reply> {
 
 async function killMany(leader: Leader, context: Context): Promise<Reply> {
   const { ids } = checkShape(idsSchema, parseJsonBody(await context.body()));
-  const victims = ids.flatMap((id) => leader.instances.withTask(id) ?? leader.instances.get(id) ?? []);
+  const targets = ids.flatMap((id) => leader.instances.withTask(id) ?? leader.instances.get(id) ?? []);
   const options = killOptions(context.query);
-  if (options.scale) return scaleDown(leader, victims, options.force);
-  return json({ tasks: await kill(leader, victims, options.wipe) });
+  if (options.scale) return scaleDown(leader, targets, options.force);
+  return json({ tasks: await kill(leader, targets, options.wipe) });
 }
 
 interface KillOptions {
   scale: boolean;
-  /** The data of persistent volumes goes, too. */
+  /** Also destroys the persistent volumes. */
   wipe: boolean;
   force: boolean;
 }
@@ -86,23 +86,23 @@ function killOptions(query: URLSearchParams): KillOptions {
   return { scale, wipe, force: queryFlag(query, "force", false) };
 }
 
-async function kill(leader: Leader, victims: readonly Instance[], wipe: boolean) {
-  const views = victims.filter(({ state }) => state !== "RESERVED").map((instance) => taskView(leader, instance));
-  await Promise.all(victims.map((instance) => leader.tracker.retire(instance, wipe)));
+async function kill(leader: Leader, targets: readonly Instance[], wipe: boolean) {
+  const views = targets.filter(({ state }) => state !== "RESERVED").map((instance) => taskView(leader, instance));
+  await Promise.all(targets.map((instance) => leader.tracker.retire(instance, wipe)));
   return views;
 }
 
-/** Ends the tasks for good: their apps get as many instances fewer. */
-async function scaleDown(leader: Leader, victims: readonly Instance[], force: boolean): Promise<Reply> {
+/** Kills the tasks and reduces their apps' instance counts, so that they are not replaced. */
+async function scaleDown(leader: Leader, targets: readonly Instance[], force: boolean): Promise<Reply> {
   const change = (root: Root): Draft => {
     const specs = new Map<string, Unversioned | RunSpec>(root.specs);
     for (const [id, spec] of root.specs) {
-      const count = victims.filter((instance) => instance.appId === id && instance.goal === "run").length;
+      const count = targets.filter((instance) => instance.appId === id && instance.goal === "run").length;
       if (count > 0) specs.set(id, { ...unversioned(spec), instances: Math.max(0, spec.instances - count) });
     }
     return { ...root, specs };
   };
-  return deploymentReply(await leader.deployments.deploy(change, { force, kill: victims }));
+  return deploymentReply(await leader.deployments.deploy(change, { force, kill: targets }));
 }
 
 function wantsText(accept = ""): boolean {

@@ -4,7 +4,7 @@ import type { AppDefinition } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
 import { taskCounts } from "./task-counts";
 
-/** Numbers and ages of an app's tasks (`embed=apps.taskStats`), of all and of parts; parts without tasks are left out. */
+/** Task counts and ages by category, for `embed=apps.taskStats`. Empty categories are omitted. */
 export function taskStats(leader: Leader, app: AppDefinition): Record<string, unknown> {
   const all = leader.instances.ofApp(app.id);
   const scaledAt = app.versionInfo?.lastScalingAt ?? app.version;

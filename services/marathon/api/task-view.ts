@@ -4,7 +4,6 @@ import { isPod } from "@drover/lib/marathon/model/run-spec";
 import type { HealthCheckResult, Task } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
 
-/** A task as the API shows it. */
 export function taskView(leader: Leader, instance: Instance): Task {
   const known = leader.state.root.specs.get(instance.appId) ?? leader.definitions.of(instance);
   const results = leader.health

@@ -4,8 +4,8 @@ import type { AppDefinition } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
 
 /**
- * The running tasks as HAProxy's classic bridge reads them, a line for each port of each app:
- * `<app, / as _>\t<servicePort>\t<host:port>\t…`; an app without ports has one line with a blank port and its hosts.
+ * The running tasks in the format of haproxy-marathon-bridge, one line per app port:
+ * `<app_id>\t<servicePort>\t<host:port>\t…`. An app without ports gets one line with a blank port and its hosts.
  */
 export function tasksAsText(leader: Leader, apps: readonly AppDefinition[]): string {
   return apps.flatMap((app) => linesOf(leader, app)).join("");

@@ -1,6 +1,5 @@
 import { listPage } from "@drover/lib/framework/list-page";
 
-/** The apps and their tasks. */
 export const uiPage = listPage({
   service: "Marathon",
   items: "applications",

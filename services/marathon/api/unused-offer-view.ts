@@ -1,7 +1,7 @@
 import type { Attribute, Resource } from "@drover/lib/mesos/types";
 import type { UnusedOffer } from "../leader/launch-queue";
 
-/** An offer that did not fit, as `GET /v2/queue?embed=lastUnusedOffers` shows it. */
+/** A rejected offer in `GET /v2/queue?embed=lastUnusedOffers`. */
 export function unusedOfferView({ offer, reason, timestamp }: UnusedOffer) {
   const { id, hostname, agent_id, resources, attributes = [] } = offer;
   return {

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { RateLimiter } from "../leader/rate-limiter";
 import { recordOf } from "../state/history";
-import { scaleMoves, type TaskView, upgradeLimits, upgradeMoves } from "./moves";
+import { planScale, planUpgrade, type TaskView, upgradeLimits } from "./instance-changes";
 import { changesBetween, planSteps } from "./plan";
 import { rolledBack } from "./rollback";
 
@@ -25,7 +25,7 @@ describe("a plan", () => {
     { ...scaled, versionInfo: { lastScalingAt: later, lastConfigChangeAt: "2024-01-02T03:04:05.678Z" } },
   ].reduce(withSpec, withoutSpec(before, "/old"));
 
-  test("stops what goes, starts what is new, then sizes each after those it depends on", () => {
+  test("stops removed apps, starts new ones, then scales in dependency order", () => {
     const changes = changesBetween(before, after);
     expect(changes.map(({ id }) => id).sort()).toEqual(["/changed", "/new", "/old", "/scaled"]);
     expect(planSteps(changes, after)).toEqual([
@@ -47,24 +47,26 @@ describe("a rollback", () => {
     specs: new Map(),
     groups: new Map([group("/"), ...groups].map((each) => [each.id, each])),
   });
-  const backIn = (before: Root, after: Root, now = after) => {
+  const groupsAfterRollback = (before: Root, after: Root, now = after) => {
     const { groups } = recordOf("v", [], before, after);
     return [...rolledBack(now, changesBetween(before, after), groups).groups.values()].filter(({ id }) => id !== "/");
   };
 
-  test("brings groups back with what they had", () => {
+  test("restores groups with their dependencies", () => {
     const before = root(group("/a", "/b"), group("/a/c", "/b"));
-    expect(backIn(before, root())).toEqual([group("/a", "/b"), group("/a/c", "/b")]);
-    expect(backIn(before, root(group("/a"), group("/a/c", "/b")))).toEqual([...before.groups.values()].slice(1));
+    expect(groupsAfterRollback(before, root())).toEqual([group("/a", "/b"), group("/a/c", "/b")]);
+    expect(groupsAfterRollback(before, root(group("/a"), group("/a/c", "/b")))).toEqual(
+      [...before.groups.values()].slice(1),
+    );
   });
 
-  test("removes groups that came with the deployment, unless others have come into them or changed them", () => {
+  test("removes the groups that the deployment created, unless they were changed or populated since", () => {
     const after = withSpec(root(), appOf({ id: "/a/b/app" }));
-    expect(backIn(root(), after)).toEqual([]);
+    expect(groupsAfterRollback(root(), after)).toEqual([]);
     const later = withSpec(after, appOf({ id: "/a/later" }));
-    expect(backIn(root(), after, later).map(({ id }) => id)).toEqual(["/a"]);
+    expect(groupsAfterRollback(root(), after, later).map(({ id }) => id)).toEqual(["/a"]);
     const changed = { ...after, groups: new Map(after.groups).set("/a/b", group("/a/b", "/x")) };
-    expect(backIn(root(), after, changed)).toContainEqual(group("/a/b", "/x"));
+    expect(groupsAfterRollback(root(), after, changed)).toContainEqual(group("/a/b", "/x"));
   });
 });
 
@@ -75,7 +77,7 @@ function task(isUpToDate: boolean, isServing: boolean, more: Partial<Instance> =
   return { instance, isUpToDate, isServing, isCounted: instance.goal === "run" };
 }
 
-/** Heads or tails, the same for the same seed (a linear congruential generator). */
+/** A seeded coin toss (a linear congruential generator). */
 function coin(seed: number): () => boolean {
   let state = seed;
   return () => {
@@ -92,11 +94,14 @@ describe("an upgrade", () => {
     [1, 1, 0, { minimumHealthy: 1, capacity: 2 }],
     [1, 0.5, 0, { minimumHealthy: 1, capacity: 2 }],
     [1, 0, 0, { minimumHealthy: 0, capacity: 1 }],
-  ])("of %d with %d healthy and %d over", (instances, minimumHealthCapacity, maximumOverCapacity, limits) => {
-    expect(upgradeLimits(instances, { minimumHealthCapacity, maximumOverCapacity })).toEqual(limits);
-  });
+  ])(
+    "limits %d instances with minimumHealthCapacity %d and maximumOverCapacity %d",
+    (instances, minimumHealthCapacity, maximumOverCapacity, limits) => {
+      expect(upgradeLimits(instances, { minimumHealthCapacity, maximumOverCapacity })).toEqual(limits);
+    },
+  );
 
-  test("never has too few that serve nor too many at all, and comes to an end", () => {
+  test("stays within its health and capacity limits, and finishes", () => {
     const share = fc.constantFrom(0, 0.25, 0.5, 0.75, 1);
     const setting = fc.record({
       instances: fc.integer({ min: 1, max: 8 }),
@@ -111,27 +116,27 @@ describe("an upgrade", () => {
         let tasks = Array.from({ length: old }, () => task(false, true));
         const floor = Math.min(old, limits.minimumHealthy);
         for (let round = 0; round < 500; round++) {
-          const moves = upgradeMoves(app, tasks);
-          if (moves.isDone) {
+          const changes = planUpgrade(app, tasks);
+          if (changes.isDone) {
             expect(tasks.map(({ isUpToDate, isServing }) => isUpToDate && isServing)).toEqual(
               Array(app.instances).fill(true),
             );
             return;
           }
-          const doomed = new Set(moves.kill.map(({ id }) => id));
+          const killedIds = new Set(changes.kill.map(({ id }) => id));
           const stop = (each: TaskView): TaskView =>
-            doomed.has(each.instance.id)
+            killedIds.has(each.instance.id)
               ? { ...each, isServing: false, isCounted: false, instance: { ...each.instance, goal: "stop" } }
               : each;
-          tasks = [...tasks.map(stop), ...Array.from({ length: moves.launch }, () => task(true, false))];
+          tasks = [...tasks.map(stop), ...Array.from({ length: changes.launch }, () => task(true, false))];
           expect(tasks.filter(({ isServing }) => isServing).length).toBeGreaterThanOrEqual(floor);
           expect(tasks.length).toBeLessThanOrEqual(Math.max(old, limits.capacity));
-          // Meanwhile some come to serve and some of those that were told to stop are gone.
+          // Between rounds, some tasks become healthy and some killed tasks exit.
           tasks = tasks
             .filter((each) => each.instance.goal === "run" || happens())
             .map((each) => (each.instance.goal === "run" && happens() ? { ...each, isServing: true } : each));
         }
-        expect.unreachable("the upgrade does not end");
+        expect.unreachable("the upgrade did not finish");
       }),
     );
   });
@@ -141,39 +146,39 @@ describe("scaling", () => {
   const app = { instances: 2, killSelection: "YOUNGEST_FIRST" as const };
   const [oldest, middle, youngest] = [task(true, true), task(true, true), task(true, true)];
 
-  test("gives up those that do not serve first, then by age", () => {
-    const sick = task(true, false, { stagedAt: "a" });
-    expect(scaleMoves({ ...app, instances: 1 }, [oldest, sick, youngest], "").kill).toEqual([
-      sick.instance,
+  test("kills tasks that are not serving first, then by age", () => {
+    const unhealthy = task(true, false, { stagedAt: "a" });
+    expect(planScale({ ...app, instances: 1 }, [oldest, unhealthy, youngest], "").kill).toEqual([
+      unhealthy.instance,
       youngest.instance,
     ]);
     const oldestFirst = { instances: 2, killSelection: "OLDEST_FIRST" as const };
-    expect(scaleMoves(oldestFirst, [oldest, middle, youngest], "").kill).toEqual([oldest.instance]);
+    expect(planScale(oldestFirst, [oldest, middle, youngest], "").kill).toEqual([oldest.instance]);
   });
 
-  test("leaves no two in one zone when it could keep another", () => {
+  test("keeps the remaining tasks in different zones", () => {
     const tasks = ["a", "a", "b"].map((zone) => task(true, true, { zone }));
-    expect(scaleMoves(app, tasks, "").kill).toEqual([tasks[1]?.instance]);
+    expect(planScale(app, tasks, "").kill).toEqual([tasks[1]?.instance]);
   });
 
-  test("waits for new tasks to serve, not for old ones, and for those told to stop to end", () => {
-    const sick = task(true, false, { stagedAt: "a" });
-    expect(scaleMoves(app, [oldest, sick], "b").isDone).toBe(true);
-    expect(scaleMoves(app, [oldest, sick], "a").isDone).toBe(false);
-    expect(scaleMoves(app, [oldest, middle, task(true, false, { goal: "stop" })], "a").isDone).toBe(false);
-    expect(scaleMoves(app, [oldest], "")).toEqual({ launch: 1, kill: [], isDone: false });
-    expect(scaleMoves(app, [oldest], "", 1).isDone).toBe(true);
+  test("waits for new tasks to serve and killed tasks to exit, but not for old tasks", () => {
+    const unhealthy = task(true, false, { stagedAt: "a" });
+    expect(planScale(app, [oldest, unhealthy], "b").isDone).toBe(true);
+    expect(planScale(app, [oldest, unhealthy], "a").isDone).toBe(false);
+    expect(planScale(app, [oldest, middle, task(true, false, { goal: "stop" })], "a").isDone).toBe(false);
+    expect(planScale(app, [oldest], "")).toEqual({ launch: 1, kill: [], isDone: false });
+    expect(planScale(app, [oldest], "", 1).isDone).toBe(true);
   });
 });
 
-test("launches are delayed more after each failure, up to the limit, until a task lasts or the app changes", () => {
+test("launch backoff grows to its limit, and resets after a stable run or an update", () => {
   const delays = new RateLimiter();
   const app = appOf({ backoffSeconds: 2, backoffFactor: 2, maxLaunchDelaySeconds: 5 });
-  const lefts = [0, 1, 2].map(() => {
+  const remaining = [0, 1, 2].map(() => {
     delays.failed(app, 0);
     return delays.leftMs(app, 0);
   });
-  expect(lefts).toEqual([2000, 4000, 5000]);
+  expect(remaining).toEqual([2000, 4000, 5000]);
   expect(delays.leftMs(app, 4000)).toBe(1000);
   expect(delays.leftMs({ ...app, version: "2025-01-01T00:00:00.000Z" }, 0)).toBe(0);
   delays.succeeded(app, 4);
@@ -182,7 +187,7 @@ test("launches are delayed more after each failure, up to the limit, until a tas
   expect(delays.leftMs(app, 0)).toBe(0);
 });
 
-test("what fails of an old configuration neither delays the new one nor ends its delay", () => {
+test("failures of an old configuration do not affect the backoff of the new one", () => {
   const delays = new RateLimiter();
   const [old, fresh] = [appOf({ backoffSeconds: 1 }), appOf({ backoffSeconds: 8 }, "2025-01-01T00:00:00.000Z")];
   delays.failed(fresh, 0);

@@ -4,7 +4,7 @@ import type { Root } from "@drover/lib/marathon/model/root";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { DeploymentAction, DeploymentActionName } from "@drover/lib/marathon/types";
 
-/** What a deployment does to one app or pod: without `from` it is new, without `to` it goes. */
+/** A change to one app or pod. `from` is absent when it is created, and `to` when it is removed. */
 export interface AppChange {
   id: string;
   from?: RunSpec;
@@ -17,7 +17,6 @@ export interface Action {
   isPod: boolean;
 }
 
-/** An action as the API names it. */
 export function actionView({ kind, id, isPod }: Action): DeploymentAction {
   const action: DeploymentActionName = `${kind}${isPod ? "Pod" : "Application"}`;
   return isPod ? { action, pod: id } : { action, app: id };
@@ -33,8 +32,8 @@ export function changesBetween(before: Root, after: Root): AppChange[] {
 }
 
 /**
- * The steps of a deployment, each a list of actions done together: stop what goes, start what is new at no instances,
- * then bring each app to its size, after the apps it depends on.
+ * The steps of a deployment; the actions in a step run in parallel. Stops removed apps, starts new apps with zero
+ * instances, then scales or restarts each app after its dependencies.
  */
 export function planSteps(changes: readonly AppChange[], target: Root): Action[][] {
   const stops = changes.filter(({ to }) => to === undefined);

@@ -5,8 +5,8 @@ import type { HistoryRecord } from "../state/history";
 import type { AppChange } from "./plan";
 
 /**
- * The state without what a deployment changes. Its apps become what they were; of its groups those that nobody has
- * changed since, and none goes that others have put something in.
+ * Reverts a deployment's apps, and those of its groups that were not changed since. A group that the deployment created
+ * is removed only if it is empty.
  */
 export function rolledBack(root: Root, changes: readonly AppChange[], groupChanges: HistoryRecord["groups"]): Root {
   const own = groupChanges.filter(({ id, to }) => isDeepStrictEqual(root.groups.get(id), to));
@@ -17,7 +17,7 @@ export function rolledBack(root: Root, changes: readonly AppChange[], groupChang
   return innermostFirst.reduce(withoutEmptyGroup, changes.reduce(withoutChange, { ...root, groups }));
 }
 
-/** The definition of before comes back as it was, so tasks that still run it are up to date again. */
+/** Restores the previous definition with its version, so that tasks still running it are up to date again. */
 function withoutChange(root: Root, { id, from }: AppChange): Root {
   return from ? withSpec(root, from) : withoutSpec(root, id);
 }

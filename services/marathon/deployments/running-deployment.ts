@@ -10,7 +10,7 @@ interface Plan {
   steps: { actions: DeploymentAction[] }[];
 }
 
-/** A root group with the apps that a deployment changes, and none other. */
+/** A root group that contains only the apps that a deployment changes. */
 interface PlannedState {
   id: "/";
   apps: AppDefinition[];
@@ -20,15 +20,14 @@ interface PlannedState {
   version: string;
 }
 
-/** A deployment under way. */
 export class RunningDeployment {
   readonly id: string;
   readonly version: string;
   readonly changes: readonly AppChange[];
   readonly steps: readonly Action[][];
-  /** Index of the step in hand; all are done when there is none. */
+  /** The index of the current step; past the end when all are done. */
   step = 0;
-  /** By app: instances whose tasks ran and failed since it began. */
+  /** By app: the instances whose task ran and failed during this deployment. */
   private readonly failures = new Map<string, Set<string>>();
 
   constructor({ id, version, changes }: StoredDeployment, target: Root) {
@@ -46,17 +45,17 @@ export class RunningDeployment {
     return this.changes.some((change) => change.id === appId);
   }
 
-  /** The action that is due for an app; undefined when its step has not come or is over. */
+  /** The app's action in the current step, if any. */
   actionFor(appId: string): Action | undefined {
     return this.currentActions.find((action) => action.id === appId);
   }
 
-  /** Takes note of an instance whose task ran and failed. */
+  /** Records an instance whose task ran and failed. */
   failed(appId: string, instanceId: string): void {
     this.failures.set(appId, (this.failures.get(appId) ?? new Set()).add(instanceId));
   }
 
-  /** How many of an app's instances have failed and do not serve again. */
+  /** Counts the app's instances that failed and are not serving again. */
   countFailed(appId: string, serving: ReadonlySet<string>): number {
     return [...(this.failures.get(appId) ?? [])].filter((id) => !serving.has(id)).length;
   }
@@ -66,7 +65,7 @@ export class RunningDeployment {
     return !this.steps.slice(this.step).some((step) => step.some((action) => action.id === appId));
   }
 
-  /** As events show it: in the form of Marathon before 1.8, with the apps it changes as they were and as they are to be. */
+  /** The plan in events. Uses the format of Marathon before 1.8, with the changed apps before and after. */
   plan(): Plan & { original: PlannedState; target: PlannedState } {
     const state = (specs: readonly (RunSpec | undefined)[]): PlannedState => ({
       id: "/",
@@ -91,7 +90,7 @@ export class RunningDeployment {
     };
   }
 
-  /** As `GET /v2/deployments` shows it. */
+  /** The entry in `GET /v2/deployments`. */
   describe(readinessOf: (appId: string) => ReadinessCheckResult[]): Deployment {
     const currentActions: DeploymentAction[] = this.currentActions.map((action) => ({
       ...actionView(action),
@@ -107,7 +106,7 @@ export class RunningDeployment {
     };
   }
 
-  /** The step in hand, as events show it. */
+  /** The current step in the format of events. */
   currentStep(): { actions: DeploymentAction[] } {
     return { actions: this.currentActions.map(actionView) };
   }

@@ -2,7 +2,7 @@ import type { MarathonEvent } from "@drover/lib/marathon/types";
 
 export type EventListener = (event: MarathonEvent) => void;
 
-/** Hands every event to everybody who listens, in order. */
+/** Delivers events to all listeners, in order. */
 export class EventBus {
   private readonly listeners = new Set<EventListener>();
 
@@ -11,7 +11,7 @@ export class EventBus {
     for (const listener of [...this.listeners]) listener(event);
   }
 
-  /** Returns what ends the subscription. */
+  /** @returns a function that unsubscribes */
   subscribe(listener: EventListener): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);

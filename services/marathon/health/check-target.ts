@@ -7,10 +7,7 @@ export interface Target {
   port: number;
 }
 
-/**
- * Where a port of a task is reached from outside: on its agent, or, where the app has no host port, at the container's
- * own address. Undefined while that is not known.
- */
+/** The address of a task's port: the agent's host port, or else the container's IP. Undefined until that IP is known. */
 export function portTarget(app: AppDefinition, instance: Instance, index: number): Target | undefined {
   const hostPort = instance.hostPorts[index];
   if (typeof hostPort === "number") return { host: instance.host, port: hostPort };
@@ -19,7 +16,7 @@ export function portTarget(app: AppDefinition, instance: Instance, index: number
   return address === undefined ? undefined : { host: address, port: containerPort };
 }
 
-/** Where a health check of the leader goes. */
+/** The address that the leader probes for a health check. */
 export function checkTarget(app: AppDefinition, instance: Instance, check: HealthCheck): Target | undefined {
   if (check.port === undefined) return portTarget(app, instance, check.portIndex ?? 0);
   const isOnAgent = instance.hostPorts.some((port) => port !== null) || app.networks[0]?.mode === "host";

@@ -8,7 +8,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test("a task that was given up is not asked again", async () => {
+test("a task that is killed as unhealthy is not checked again", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   const check = { protocol: "TCP", gracePeriodSeconds: 0, maxConsecutiveFailures: 1, intervalSeconds: 5 };
   const app = appOf({ healthChecks: [check] });
@@ -23,24 +23,24 @@ test("a task that was given up is not asked again", async () => {
     stagedAt: at,
   } as Instance;
   let failures = 0;
-  const givenUp = new Promise<void>((resolve) => {
+  const killed = new Promise<void>((resolve) => {
     const monitor: HealthMonitor = new HealthMonitor({
       onFailed: () => {
         failures++;
-        // Only now the next check is set.
+        // The next check is scheduled only after this callback returns.
         setImmediate(() => vi.advanceTimersByTime(5_000));
       },
       onChanged: () => {},
-      onHopeless: (sick) => {
-        monitor.update({ ...sick, goal: "stop" }, app);
+      onFailureLimit: (unhealthy) => {
+        monitor.update({ ...unhealthy, goal: "stop" }, app);
         resolve();
       },
     });
     monitor.update(instance, app);
     vi.advanceTimersByTime(0);
   });
-  await givenUp;
-  // The closing of the last connection takes a round or two, and ends its time limit.
+  await killed;
+  // Closing the last connection takes a few event loop turns, and clears its timeout.
   for (let rounds = 0; rounds < 3; rounds++) await new Promise((resolve) => setImmediate(resolve));
   expect([failures, vi.getTimerCount()]).toEqual([2, 0]);
 });

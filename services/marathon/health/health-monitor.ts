@@ -3,35 +3,34 @@ import type { Instance } from "@drover/lib/marathon/model/instance";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { HealthCheck } from "@drover/lib/marathon/types";
 import { checkTarget, urlOf } from "./check-target";
-import { type CheckResult, type Health, isHopeless, overallHealth, withResult } from "./health";
-import { askHttp, askTcp } from "./probe";
-import { timerMs } from "./timer-delay";
+import { type CheckResult, exceedsFailureLimit, type Health, overallHealth, timerMs, withResult } from "./health";
+import { probeHttp, probeTcp } from "./probe";
 
 export interface HealthListener {
   onFailed(instance: Instance, check: HealthCheck): void;
   onChanged(instance: Instance, alive: boolean): void;
-  /** Too many failures in a row. */
-  onHopeless(instance: Instance, check: HealthCheck, health: Health): void;
+  /** The task exceeded `maxConsecutiveFailures`. */
+  onFailureLimit(instance: Instance, check: HealthCheck, health: Health): void;
 }
 
 interface Watched {
   instance: Instance;
   app: RunSpec;
-  /** By index of the app's health checks. */
+  /** Indexed like the app's health checks. */
   health: (Health | undefined)[];
   timers: (NodeJS.Timeout | undefined)[];
 }
 
-/** Until the first result that counts a task is asked soon, then ever less often: a deployment waits for it. */
-const eagerMs = { step: 250, most: 2_000 };
+/** A deployment waits for a task's first result, so checks start at short intervals that grow up to `max`. */
+const initialPollMs = { step: 250, max: 2_000 };
 
-/** Does the health checks of the leader, takes in those of the agents, and knows the health of every task. */
+/** Runs the leader's health checks, records those that agents report, and tracks the health of every task. */
 export class HealthMonitor {
   private readonly watched = new Map<string, Watched>();
 
   constructor(private readonly listener: HealthListener) {}
 
-  /** Tells of a task or of its new state; checks begin when it runs. */
+  /** Registers a task or its new state. Checks start once it is running. */
   update(instance: Instance, app: RunSpec): void {
     if (app.healthChecks.length === 0) return;
     const before = this.watched.get(instance.id);
@@ -52,18 +51,18 @@ export class HealthMonitor {
     for (const timer of watched?.timers ?? []) clearTimeout(timer);
   }
 
-  /** The agent's own check has told its result. @param of index of the check; undefined: the only one that Mesos does */
-  reported(instanceId: string, healthy: boolean, of?: number): void {
+  /** Records a result from the agent. @param checkIndex defaults to the app's first Mesos check */
+  reported(instanceId: string, healthy: boolean, checkIndex?: number): void {
     const watched = this.watched.get(instanceId);
-    const index = of ?? watched?.app.healthChecks.findIndex((check) => isMesosCheck(check.protocol)) ?? -1;
+    const index = checkIndex ?? watched?.app.healthChecks.findIndex((check) => isMesosCheck(check.protocol)) ?? -1;
     const check = watched?.app.healthChecks[index];
-    // Grace period and failures in a row were the agent's business.
+    // The agent has already applied the grace period and the failure limit.
     const limits = { gracePeriodSeconds: 0, maxConsecutiveFailures: 0 };
     const result: CheckResult = healthy ? { isHealthy: true } : { isHealthy: false, cause: "reported by the agent" };
-    if (watched && check) this.take(watched, index, check, result, limits);
+    if (watched && check) this.record(watched, index, check, result, limits);
   }
 
-  /** True or false once known; undefined for an app without checks, too. */
+  /** Undefined before the first result, and for an app without checks. */
   isHealthy(instanceId: string): boolean | undefined {
     const watched = this.watched.get(instanceId);
     if (watched === undefined) return undefined;
@@ -87,20 +86,20 @@ export class HealthMonitor {
 
   private schedule(watched: Watched, index: number, check: HealthCheck, delayMs: number): void {
     watched.timers[index] = setTimeout(async () => {
-      const result = await perform(watched.app, watched.instance, check);
+      const result = await runCheck(watched.app, watched.instance, check);
       const isDue = () => this.watched.get(watched.instance.id) === watched && watched.timers[index] !== undefined;
       if (!isDue()) return;
-      this.take(watched, index, check, result, check);
-      // The result may have been the last one: then the task has been told to end.
+      this.record(watched, index, check, result, check);
+      // This result may have caused the task to be killed.
       if (!isDue()) return;
       const isNew = watched.health[index] === undefined;
       const intervalMs = timerMs(check.intervalSeconds);
-      const soonMs = Math.min(intervalMs, delayMs + eagerMs.step, eagerMs.most);
+      const soonMs = Math.min(intervalMs, delayMs + initialPollMs.step, initialPollMs.max);
       this.schedule(watched, index, check, isNew ? soonMs : intervalMs);
     }, delayMs);
   }
 
-  private take(
+  private record(
     watched: Watched,
     index: number,
     check: HealthCheck,
@@ -115,21 +114,21 @@ export class HealthMonitor {
     if (health === undefined || health === before) return;
     if (!result.isHealthy) this.listener.onFailed(instance, check);
     if (health.alive !== before?.alive) this.listener.onChanged(instance, health.alive);
-    if (isHopeless(health, limits)) this.listener.onHopeless(instance, check, health);
+    if (exceedsFailureLimit(health, limits)) this.listener.onFailureLimit(instance, check, health);
   }
 }
 
-async function perform(app: RunSpec, instance: Instance, check: HealthCheck): Promise<CheckResult> {
+async function runCheck(app: RunSpec, instance: Instance, check: HealthCheck): Promise<CheckResult> {
   const target = isPod(app) ? undefined : checkTarget(app, instance, check);
-  if (target === undefined) return { isHealthy: false, cause: "the task's address is not known" };
+  if (target === undefined) return { isHealthy: false, cause: "the task's address is unknown" };
   const timeoutMs = timerMs(check.timeoutSeconds);
   try {
     if (check.protocol === "TCP") {
-      await askTcp(target.host, target.port, timeoutMs);
+      await probeTcp(target.host, target.port, timeoutMs);
       return { isHealthy: true };
     }
     const scheme = check.protocol === "HTTPS" ? "HTTPS" : "HTTP";
-    const { status } = await askHttp(urlOf(scheme, target, check.path ?? "/"), timeoutMs);
+    const { status } = await probeHttp(urlOf(scheme, target, check.path ?? "/"), timeoutMs);
     const isHealthy = status >= 200 && status < 400;
     return isHealthy ? { isHealthy } : { isHealthy, cause: `HTTP status ${status}` };
   } catch (error) {

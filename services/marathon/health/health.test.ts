@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { type CheckResult, type Health, isHopeless, overallHealth, withResult } from "./health";
-import { timerMs } from "./timer-delay";
+import { type CheckResult, exceedsFailureLimit, type Health, overallHealth, timerMs, withResult } from "./health";
 
 const limits = { gracePeriodSeconds: 10, maxConsecutiveFailures: 2 };
 const at = (second: number) => new Date(second * 1000).toISOString();
@@ -30,7 +29,7 @@ test("failures in the grace period do not count, until the first success", () =>
   ).toMatchObject({ alive: false, consecutiveFailures: 1, firstSuccess: at(1) });
 });
 
-test("a success ends the row of failures", () => {
+test("a success resets the consecutive failures", () => {
   expect(
     play([
       [1, ok],
@@ -47,10 +46,10 @@ test("a success ends the row of failures", () => {
   });
 });
 
-test("more failures than allowed are hopeless; 0 allows any number", () => {
+test("the failure limit applies only when exceeded, and 0 disables it", () => {
   const failures = (count: number): Health => ({ alive: false, consecutiveFailures: count });
-  expect([2, 3].map((count) => isHopeless(failures(count), limits))).toEqual([false, true]);
-  expect(isHopeless(failures(99), { ...limits, maxConsecutiveFailures: 0 })).toBe(false);
+  expect([2, 3].map((count) => exceedsFailureLimit(failures(count), limits))).toEqual([false, true]);
+  expect(exceedsFailureLimit(failures(99), { ...limits, maxConsecutiveFailures: 0 })).toBe(false);
 });
 
 test.each<[(boolean | undefined)[], boolean | undefined]>([
@@ -58,11 +57,11 @@ test.each<[(boolean | undefined)[], boolean | undefined]>([
   [[true, undefined], undefined],
   [[false, undefined], false],
   [[], undefined],
-])("checks %j together: %s", (alive, overall) => {
+])("checks %j combine to %s", (alive, overall) => {
   const health = alive.map((each) => (each === undefined ? undefined : { alive: each, consecutiveFailures: 0 }));
   expect(overallHealth(health)).toBe(overall);
 });
 
-test("a check is made at most every second, one of a very long interval not all the time", () => {
+test("intervals are clamped between one second and the largest timer delay", () => {
   expect([0, 0.5, 20, 1e12].map(timerMs)).toEqual([1_000, 1_000, 20_000, 2_147_483_647]);
 });

@@ -1,6 +1,6 @@
 import type { HealthCheck } from "@drover/lib/marathon/types";
 
-/** What is known of one task by one health check. Times are ISO 8601. */
+/** The state of one health check for one task. Times are ISO 8601. */
 export interface Health {
   consecutiveFailures: number;
   firstSuccess?: string;
@@ -10,16 +10,13 @@ export interface Health {
   alive: boolean;
 }
 
-/** Result of one check; a failure has a cause. */
 export type CheckResult = { isHealthy: true } | { isHealthy: false; cause: string };
 
 type Limits = Pick<HealthCheck, "gracePeriodSeconds" | "maxConsecutiveFailures">;
 
 /**
- * Takes in one result.
- * @param startedAt when the task began to run
- * @returns the health before the first result that counts stays undefined: failures of a task that has never been
- * healthy do not count within its grace period
+ * Applies a check result. Failures are ignored during the grace period, unless the task has already been healthy.
+ * @returns undefined until the first result that counts
  */
 export function withResult(
   health: Health | undefined,
@@ -48,13 +45,18 @@ export function withResult(
   };
 }
 
-/** True when so many failures in a row mean that the task is to be replaced. */
-export function isHopeless(health: Health, { maxConsecutiveFailures }: Limits): boolean {
+/** Whether the task has failed often enough to be replaced. */
+export function exceedsFailureLimit(health: Health, { maxConsecutiveFailures }: Limits): boolean {
   return maxConsecutiveFailures > 0 && health.consecutiveFailures > maxConsecutiveFailures;
 }
 
-/** All checks together: undefined while one has no result yet and none has failed. */
+/** Combines a task's checks. Undefined while one has no result and none has failed. */
 export function overallHealth(all: readonly (Health | undefined)[]): boolean | undefined {
   if (all.some((health) => health?.alive === false)) return false;
   return all.length > 0 && all.every((health) => health?.alive) ? true : undefined;
+}
+
+/** Clamps a delay to at least a second, to avoid busy polling. Node fires timers above 2^31 - 1 ms immediately. */
+export function timerMs(seconds: number): number {
+  return Math.min(Math.max(seconds * 1000, 1_000), 2 ** 31 - 1);
 }

@@ -3,8 +3,8 @@ import { appPorts } from "@drover/lib/marathon/model/ports";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { AppDefinition, ReadinessCheck, ReadinessCheckResult } from "@drover/lib/marathon/types";
 import { portTarget, urlOf } from "./check-target";
-import { askHttp } from "./probe";
-import { timerMs } from "./timer-delay";
+import { timerMs } from "./health";
+import { probeHttp } from "./probe";
 
 interface Watched {
   instance: Instance;
@@ -14,14 +14,13 @@ interface Watched {
   timer?: NodeJS.Timeout;
 }
 
-/** Asks new tasks whether they are ready, for as long as a deployment waits for it. */
+/** Runs the readiness checks of new tasks while a deployment waits for them. */
 export class ReadinessMonitor {
   private readonly watched = new Map<string, Watched>();
 
-  /** @param onReady called when a task has become ready */
   constructor(private readonly onReady: () => void) {}
 
-  /** True when the task is ready or has no check; begins to ask when it runs and was not asked before. */
+  /** Whether the task is ready or has no check. The first call for a running task starts its check. */
   isReady(instance: Instance, app: RunSpec): boolean {
     const check = app.readinessChecks[0];
     if (check === undefined || isPod(app)) return true;
@@ -45,7 +44,7 @@ export class ReadinessMonitor {
     this.watched.delete(instanceId);
   }
 
-  /** The deployment of these apps is over. */
+  /** Stops the app's checks once its deployment has finished. */
   forgetApp(appId: string): void {
     for (const { instance } of [...this.watched.values()]) {
       if (instance.appId === appId) this.forget(instance.id);
@@ -58,7 +57,7 @@ export class ReadinessMonitor {
 
   private schedule(watched: Watched, delayMs: number): void {
     watched.timer = setTimeout(async () => {
-      const result = await ask(watched);
+      const result = await runCheck(watched);
       if (this.watched.get(watched.instance.id) !== watched) return;
       watched.result = result;
       if (result.ready) this.onReady();
@@ -67,14 +66,14 @@ export class ReadinessMonitor {
   }
 }
 
-async function ask({ app, instance, check, result }: Watched): Promise<ReadinessCheckResult> {
+async function runCheck({ app, instance, check, result }: Watched): Promise<ReadinessCheckResult> {
   const index = appPorts(app).findIndex((port) => port.name === check.portName);
   const target = portTarget(app, instance, index);
   if (target === undefined) return result;
   try {
-    const answer = await askHttp(urlOf(check.protocol, target, check.path), timerMs(check.timeoutSeconds));
-    const ready = check.httpStatusCodesForReady.includes(answer.status);
-    return { ...result, ready, ...(check.preserveLastResponse ? { lastResponse: answer } : {}) };
+    const response = await probeHttp(urlOf(check.protocol, target, check.path), timerMs(check.timeoutSeconds));
+    const ready = check.httpStatusCodesForReady.includes(response.status);
+    return { ...result, ready, ...(check.preserveLastResponse ? { lastResponse: response } : {}) };
   } catch {
     return result;
   }

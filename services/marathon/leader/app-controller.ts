@@ -3,31 +3,37 @@ import { contestedVolume } from "@drover/lib/marathon/model/block-volumes";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { VolumeHolder } from "@drover/lib/marathon/types";
-import { deployable, type Moves, scaleMoves, stopMoves, type TaskView, upgradeMoves } from "../deployments/moves";
+import {
+  deployable,
+  type InstanceChanges,
+  planScale,
+  planStop,
+  planUpgrade,
+  type TaskView,
+} from "../deployments/instance-changes";
 import type { Action } from "../deployments/plan";
 import type { RunningDeployment } from "../deployments/running-deployment";
 import type { LeaderContext } from "./context";
-import { isGivenUp } from "./time-limits";
+import { isInactive } from "./timeouts";
 
-/** Before everything that was ever staged. */
-const always = "";
+/** Sorts before every timestamp. */
+const beginningOfTime = "";
 
-/** Looks at all apps after every change and does what is due: kills, queues launches, steps deployments forward. */
+/** Reconciles all apps after each change: kills tasks, queues launches and advances deployments. */
 export class AppController {
   private pending: NodeJS.Timeout | undefined;
-  /** How long the last look took. */
-  private lookMs = 0;
+  private lastPassMs = 0;
 
   constructor(private readonly context: LeaderContext) {}
 
-  /** Many changes may come at once, and one look suffices for all. With many tasks no more than half the time goes into looking. */
+  /** Coalesces changes into one pass. Waits as long as the last pass took, so that passes use at most half the time. */
   advanceSoon(): void {
     this.pending ??= setTimeout(() => {
       this.pending = undefined;
       const startMs = performance.now();
       this.advance();
-      this.lookMs = performance.now() - startMs;
-    }, this.lookMs);
+      this.lastPassMs = performance.now() - startMs;
+    }, this.lastPassMs);
   }
 
   close(): void {
@@ -39,9 +45,9 @@ export class AppController {
     for (const deployment of [...state.deployments.values()]) this.step(deployment);
     for (const id of new Set([...state.root.specs.keys(), ...instances.appIds()])) {
       const [deployment] = state.deploymentsOf(id);
-      if (deployment === undefined || deployment.hasFinished(id)) this.keep(id);
-      // An app whose step has not come yet gets nothing new.
-      else if (deployment.actionFor(id) === undefined) this.want(id, 0);
+      if (deployment === undefined || deployment.hasFinished(id)) this.maintain(id);
+      // An app launches nothing before its deployment step.
+      else if (deployment.actionFor(id) === undefined) this.queueLaunches(id, 0);
     }
     const ready: string[] = [];
     for (const app of queue.ready(Date.now())) {
@@ -66,12 +72,12 @@ export class AppController {
     if (isStepAhead && !keepsVolume) watch(tracker.retire(instance));
   }
 
-  /** Does what the step in hand needs, and goes on to the next when all of it is done. */
+  /** Runs the current step, and advances once all its actions are done. */
   private step(deployment: RunningDeployment): void {
     const { state, events } = this.context;
     while (state.deployments.has(deployment.id)) {
       const actions = deployment.currentActions;
-      const areDone = actions.map((action) => this.carryOut(deployment, action));
+      const areDone = actions.map((action) => this.runAction(deployment, action));
       if (areDone.includes(false)) return;
       if (actions.length > 0) {
         const currentStep = deployment.currentStep();
@@ -88,57 +94,57 @@ export class AppController {
     this.context.events.publish("deployment_info", { plan: deployment.plan(), currentStep });
   }
 
-  /** Returns true when the action is done. */
-  private carryOut(deployment: RunningDeployment, { kind, id }: Action): boolean {
+  /** @returns whether the action is done */
+  private runAction(deployment: RunningDeployment, { kind, id }: Action): boolean {
     const app = this.context.state.root.specs.get(id);
     if (kind === "Start") return true;
-    if (kind === "Stop" || app === undefined) return this.apply(id, stopMoves(this.views(id, always)));
+    if (kind === "Stop" || app === undefined) return this.apply(id, planStop(this.views(id, beginningOfTime)));
     const { version } = deployment;
     const tasks = this.views(id, version);
     const serving = new Set(tasks.filter(({ isServing }) => isServing).map(({ instance }) => instance.id));
     const ran = deployment.countFailed(id, serving);
     const target = deployable(app);
-    const moves = kind === "Restart" ? upgradeMoves(target, tasks, ran) : scaleMoves(target, tasks, version, ran);
-    return this.apply(id, moves);
+    const changes = kind === "Restart" ? planUpgrade(target, tasks, ran) : planScale(target, tasks, version, ran);
+    return this.apply(id, changes);
   }
 
-  /** Outside of a deployment an app has as many tasks as it says; one that is gone has none. */
-  private keep(id: string): void {
+  /** Outside deployments, keeps an app at its instance count and stops the tasks of a removed app. */
+  private maintain(id: string): void {
     const app = this.context.state.root.specs.get(id);
-    const tasks = this.views(id, always);
-    this.apply(id, app ? this.keptMoves(app, tasks) : stopMoves(tasks));
+    const tasks = this.views(id, beginningOfTime);
+    this.apply(id, app ? this.steadyStateChanges(app, tasks) : planStop(tasks));
   }
 
-  /** Instances on an agent that is emptied make room for others as those of an old version do. */
-  private keptMoves(app: RunSpec, tasks: readonly TaskView[]): Moves {
+  /** Instances on a draining agent are replaced like outdated ones in a rolling upgrade. */
+  private steadyStateChanges(app: RunSpec, tasks: readonly TaskView[]): InstanceChanges {
     const { leaving } = this.context;
-    const views = tasks.map((task) => ({ ...task, isUpToDate: !leaving.mustLeave(task.instance) }));
+    const views = tasks.map((task) => ({ ...task, isUpToDate: !leaving.mustMove(task.instance) }));
     return views.every(({ isUpToDate }) => isUpToDate)
-      ? scaleMoves(app, tasks, always)
-      : upgradeMoves(deployable(app), views);
+      ? planScale(app, tasks, beginningOfTime)
+      : planUpgrade(deployable(app), views);
   }
 
-  private apply(id: string, moves: Moves): boolean {
+  private apply(id: string, changes: InstanceChanges): boolean {
     const { tracker, state, watch } = this.context;
-    // Of an app that goes nothing is left that could take requests over.
+    // A removed app has no other tasks to take its traffic, so there is no point in draining.
     const isKept = state.root.specs.has(id);
-    for (const instance of moves.kill) watch(isKept ? tracker.retire(instance) : tracker.stop(instance));
-    this.want(id, moves.launch);
-    return moves.isDone;
+    for (const instance of changes.kill) watch(isKept ? tracker.retire(instance) : tracker.stop(instance));
+    this.queueLaunches(id, changes.launch);
+    return changes.isDone;
   }
 
-  private want(id: string, count: number): void {
+  private queueLaunches(id: string, count: number): void {
     const app = this.context.state.root.specs.get(id);
     if (app) {
-      this.context.queue.want(app, count);
+      this.context.queue.setPending(app, count);
       return;
     }
     this.context.queue.forget(id);
     for (const instance of this.context.instances.reservedOf(id))
-      this.context.watch(this.context.tracker.giveUp(instance));
+      this.context.watch(this.context.tracker.removeReserved(instance));
   }
 
-  /** @param readySince tasks staged since then have to pass the readiness check, older ones need not */
+  /** @param readySince only tasks staged since this time must pass the readiness check */
   private views(id: string, readySince: string): TaskView[] {
     const app = this.context.state.root.specs.get(id);
     const instances = this.context.instances.ofApp(id).filter(({ state }) => state !== "RESERVED");
@@ -146,7 +152,7 @@ export class AppController {
       instance,
       isUpToDate: app !== undefined && instance.configVersion === configVersion(app),
       isServing: this.isServing(instance, readySince),
-      isCounted: instance.goal === "run" && !isGivenUp(instance, app?.unreachableStrategy, Date.now()),
+      isCounted: instance.goal === "run" && !isInactive(instance, app?.unreachableStrategy, Date.now()),
     }));
   }
 
@@ -154,7 +160,7 @@ export class AppController {
     const { definitions, health, readiness } = this.context;
     const app = definitions.of(instance);
     if (app === undefined || instance.goal !== "run") return false;
-    const mustBeReady = readySince !== always && instance.stagedAt >= readySince;
+    const mustBeReady = readySince !== beginningOfTime && instance.stagedAt >= readySince;
     const isReady = !mustBeReady || readiness.isReady(instance, app);
     const isHealthy = app.healthChecks.length === 0 || health.isHealthy(instance.id) === true;
     return instance.state === "TASK_RUNNING" && isHealthy && isReady;
@@ -164,8 +170,8 @@ export class AppController {
     const { state, events, readiness, deployments, watch } = this.context;
     state.deployments.delete(deployment.id);
     for (const { id } of deployment.changes) readiness.forgetApp(id);
-    const gone = deployment.changes.filter(({ id }) => !state.root.specs.has(id)).map(({ id }) => id);
-    for (const id of gone) this.forget(id);
+    const removed = deployment.changes.filter(({ id }) => !state.root.specs.has(id)).map(({ id }) => id);
+    for (const id of removed) this.forget(id);
     for (const { id } of deployment.changes) this.prune(id);
     events.publish("deployment_success", { id: deployment.id, plan: deployment.plan() });
     watch(deployments.end(deployment));

@@ -1,5 +1,5 @@
 import type { Confinement } from "@drover/lib/framework/confinement";
-import { refuseInvalid } from "@drover/lib/marathon/model/api-error";
+import { assertValid } from "@drover/lib/marathon/model/api-error";
 import { withVersion } from "@drover/lib/marathon/model/app-change";
 import { appProblems } from "@drover/lib/marathon/model/app-validation";
 import { confinementProblems } from "@drover/lib/marathon/model/confinement";
@@ -12,7 +12,7 @@ import { assignServicePorts, type PortRange } from "@drover/lib/marathon/model/s
 import { unworkableProblems } from "@drover/lib/marathon/model/unworkable";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
 
-/** What somebody wants: apps and pods that carry no version get one if they differ from what is there. */
+/** A requested state. Apps and pods without a version get one if they differ from the stored definition. */
 export interface Draft {
   specs: ReadonlyMap<string, Unversioned | RunSpec>;
   groups: ReadonlyMap<string, GroupInfo>;
@@ -28,8 +28,8 @@ export interface ChangeRules {
 }
 
 /**
- * Makes the next state out of what is wanted: service ports, versions, all rules kept.
- * @throws ApiError 422 with every rule that is broken
+ * Computes the next state from a draft: assigns service ports and versions, and validates it.
+ * @throws ApiError 422 listing every violation
  */
 export function prepareChange(root: Root, draft: Draft, version: string, rules: ChangeRules): Root {
   const withPorts = assignServicePorts([...draft.specs.values()], root.specs, rules.servicePorts);
@@ -48,7 +48,7 @@ export function prepareChange(root: Root, draft: Draft, version: string, rules: 
     ];
     return changed.length > 1 ? found.map((problem) => withId(problem, spec.id)) : found;
   });
-  refuseInvalid([...problems, ...rootProblems(after)]);
+  assertValid([...problems, ...rootProblems(after)]);
   return after;
 }
 
@@ -62,7 +62,7 @@ function problemsIn(spec: RunSpec, root: Root, groups: Root["groups"], rules: Ch
   ];
 }
 
-/** With several apps in one request the paths would not tell which one is meant. */
+/** Prefixes errors with the app's id, because the paths are ambiguous in a request with several apps. */
 function withId({ path, errors }: ErrorDetail, id: string): ErrorDetail {
   return { path, errors: errors.map((error) => `${id}: ${error}`) };
 }

@@ -8,6 +8,7 @@ import type { Store } from "../state/store";
 import type { AppController } from "./app-controller";
 import type { Definitions } from "./definitions";
 import type { DeploymentManager } from "./deployment-manager";
+import type { DesiredState } from "./desired-state";
 import type { Framework } from "./framework";
 import type { InstanceRegistry } from "./instance-registry";
 import type { InstanceTracker } from "./instance-tracker";
@@ -16,9 +17,8 @@ import type { LaunchQueue } from "./launch-queue";
 import type { LeavingAgents } from "./leaving-agents";
 import type { ReleaseList } from "./release-list";
 import type { VolumeLocks } from "./volume-locks";
-import type { WantedState } from "./wanted-state";
 
-/** What the parts of a leader have in common. They find each other here, and only once all of them are made. */
+/** The leader's components. They reference each other through this, but only after all are constructed. */
 export interface LeaderContext {
   readonly settings: Settings;
   readonly log: Logger;
@@ -26,7 +26,7 @@ export interface LeaderContext {
   readonly store: Store;
   readonly framework: Framework;
   readonly interest: OfferInterest;
-  readonly state: WantedState;
+  readonly state: DesiredState;
   readonly instances: InstanceRegistry;
   readonly definitions: Definitions;
   readonly queue: LaunchQueue;
@@ -39,6 +39,6 @@ export interface LeaderContext {
   readonly tracker: InstanceTracker;
   readonly controller: AppController;
   readonly deployments: DeploymentManager;
-  /** Takes note of what goes on in the background; a failure ends the leadership. */
+  /** Tracks background work. If it fails, this instance gives up leadership. */
   readonly watch: (work: Promise<unknown>) => void;
 }

@@ -2,11 +2,11 @@ import { configVersion } from "@drover/lib/marathon/model/app-change";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 
-/** The definitions that running tasks were started from: an old task keeps its old checks and ports. */
+/** The definitions that running tasks were launched from. An outdated task keeps its old checks and ports. */
 export class Definitions {
   private readonly byConfig = new Map<string, Map<string, RunSpec>>();
 
-  /** To be called with every definition that tasks are, or may be, started from. */
+  /** Call this with every definition that a task may be launched from. */
   add(app: RunSpec): void {
     const known = this.byConfig.get(app.id) ?? new Map<string, RunSpec>();
     this.byConfig.set(app.id, known.set(configVersion(app), app));
@@ -16,7 +16,7 @@ export class Definitions {
     return this.byConfig.get(instance.appId)?.get(instance.configVersion);
   }
 
-  /** Forgets the app's definitions that nothing runs any more. */
+  /** Drops the app's definitions that are neither current nor in use. */
   prune(appId: string, current: RunSpec | undefined, running: readonly Instance[]): void {
     const used = new Set(running.map((instance) => instance.configVersion));
     if (current) used.add(configVersion(current));

@@ -13,18 +13,18 @@ import { type ChangeRules, type Draft, prepareChange } from "./change-preparatio
 import type { LeaderContext } from "./context";
 
 export interface DeployOptions {
-  /** Takes the place of running deployments of the same apps instead of being refused. */
+  /** Cancels conflicting deployments instead of failing with 409. */
   force?: boolean;
-  /** Tasks that are to end with this deployment. */
+  /** Tasks to kill as part of this deployment. */
   kill?: readonly Instance[];
   /** Destroys the persistent volumes of the apps that the change removes. Only a request to delete them sets this. */
   destroyVolumes?: boolean;
 }
 
-/** Makes what is wanted. Given the present state and the new version; throws ApiError to refuse. */
+/** Computes the requested state from the current one and the new version. Throws ApiError to reject the change. */
 export type Change = (root: Root, version: string) => Draft;
 
-/** Changes what is wanted, one change after the other, and starts the deployment that makes it so. */
+/** Applies changes to the desired state one at a time, and starts their deployments. */
 export class DeploymentManager {
   private last: Promise<unknown> = Promise.resolve();
 
@@ -35,12 +35,12 @@ export class DeploymentManager {
     return { servicePorts: { first, last }, defaultRole, confinement: this.context.settings, rejectsUnworkable: true };
   }
 
-  /** @throws ApiError 422 when a rule is broken, 409 when an app is locked, 403 with too many deployments */
+  /** @throws ApiError 422 for an invalid change, 409 if an app is locked, 403 if too many deployments are running */
   deploy(change: Change, options: DeployOptions = {}): Promise<DeploymentResult> {
-    return this.inOrder(() => this.start(change, options));
+    return this.serialize(() => this.start(change, options));
   }
 
-  /** The steps such a change would take; nothing is done. */
+  /** A dry run: the steps that the change would take. */
   plan(change: Change): { actions: DeploymentAction[] }[] {
     const { state } = this.context;
     const version = state.clock.next();
@@ -48,18 +48,18 @@ export class DeploymentManager {
     return planSteps(changesBetween(state.root, after), after).map((actions) => ({ actions: actions.map(actionView) }));
   }
 
-  /** Stops a deployment and starts another that restores what was before it. */
+  /** Cancels a deployment and starts another that restores the previous state. */
   rollBack(id: string): Promise<DeploymentResult> {
-    return this.inOrder(() => {
+    return this.serialize(() => {
       const { changes, version } = this.find(id);
       const record = this.context.store.recordAt(version);
       return this.start((root) => rolledBack(root, changes, record?.groups ?? []), { force: true });
     });
   }
 
-  /** Stops a deployment where it is. */
+  /** Cancels a deployment without rolling it back. */
   cancel(id: string): Promise<void> {
-    return this.inOrder(async () => {
+    return this.serialize(async () => {
       const deployment = this.find(id);
       this.drop(deployment);
       await this.context.store.endDeployment(deployment);
@@ -67,12 +67,12 @@ export class DeploymentManager {
     });
   }
 
-  /** Takes a deployment that is over from the store; in order, since the next one may create anew what this one removed. */
+  /** Removes a finished deployment from the store. Serialized, because the next one may recreate a removed app. */
   end(deployment: RunningDeployment): Promise<void> {
-    return this.inOrder(() => this.context.store.endDeployment(deployment));
+    return this.serialize(() => this.context.store.endDeployment(deployment));
   }
 
-  /** Goes on with the deployments of a former leader. */
+  /** Resumes the previous leader's deployments. */
   resume(deployments: readonly StoredDeployment[]): void {
     const { state } = this.context;
     for (const stored of deployments) {
@@ -122,7 +122,7 @@ export class DeploymentManager {
       if (destroyVolumes) await this.destroyVolumesOf(changes.flatMap(({ id, to }) => (to ? [] : id)));
     };
     await persist().catch((error: Error) => {
-      // Whether it is stored or not only a new leader can tell.
+      // Only a new leader can find out whether the write succeeded.
       if (!(error instanceof ApiError)) watch(Promise.reject(error));
       throw error;
     });
@@ -136,7 +136,7 @@ export class DeploymentManager {
     const deployment = new RunningDeployment(stored, after);
     state.deployments.set(deployment.id, deployment);
     events.publish("group_change_success", { groupId: commonGroup(changes.map(({ id }) => id)), version });
-    this.tellHealthChecks(changes);
+    this.publishHealthChecks(changes);
     controller.announceStep(deployment);
     controller.advanceSoon();
     return { version, deploymentId: deployment.id };
@@ -172,7 +172,7 @@ export class DeploymentManager {
     events.publish("deployment_failed", { id: deployment.id, plan, reason: "cancelled" });
   }
 
-  private tellHealthChecks(changes: readonly AppChange[]): void {
+  private publishHealthChecks(changes: readonly AppChange[]): void {
     for (const { from, to } of changes) {
       if (to === undefined || (from && configVersion(from) === configVersion(to))) continue;
       for (const healthCheck of to.healthChecks) {
@@ -187,9 +187,9 @@ export class DeploymentManager {
     return deployment;
   }
 
-  private inOrder<T>(work: () => Promise<T>): Promise<T> {
-    const mine = this.last.catch(() => {}).then(work);
-    this.last = mine;
-    return mine;
+  private serialize<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.last.catch(() => {}).then(work);
+    this.last = result;
+    return result;
   }
 }

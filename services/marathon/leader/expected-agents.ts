@@ -1,26 +1,26 @@
-import type { AgentFacts } from "@drover/lib/marathon/model/instance";
+import type { AgentProperties } from "@drover/lib/marathon/model/instance";
 import { zoneOf } from "../placement/spreading";
 
-/** Stands for a second agent while a new leader has heard of only one. */
-const anyOther = "";
+/** A placeholder for a second agent, while a new leader has seen only one. */
+const placeholderHost = "";
 
-/** The agents whose offers are counted on, by host name: all that were heard of, until they are waited for in vain. */
+/** The agents that offers are expected from: every agent seen so far, until waiting for its offer times out. */
 export class ExpectedAgents {
-  private readonly expected = new Map<string, string | undefined>([[anyOther, undefined]]);
+  private readonly expected = new Map<string, string | undefined>([[placeholderHost, undefined]]);
 
-  /** The zone of each, by host name. */
+  /** Zones by host name. */
   get zones(): ReadonlyMap<string, string | undefined> {
     return this.expected;
   }
 
-  /** It has made an offer, or has instances. */
-  heardOf(agent: AgentFacts): void {
+  /** Records an agent that made an offer or runs an instance. */
+  add(agent: AgentProperties): void {
     this.expected.set(agent.host, zoneOf(agent));
-    if (this.expected.size > 2) this.expected.delete(anyOther);
+    if (this.expected.size > 2) this.expected.delete(placeholderHost);
   }
 
-  /** They are full or gone: nobody else is to wait for them. */
-  giveUp(hosts: readonly string[]): void {
+  /** Stops expecting offers from agents that are full or gone. */
+  remove(hosts: readonly string[]): void {
     for (const host of hosts) this.expected.delete(host);
   }
 }

@@ -9,35 +9,35 @@ import { mesosCredentials, type Settings } from "../settings";
 import { type AgentResources, fetchAgentResources } from "./agent-resources";
 
 export interface FrameworkListener {
-  /** After every (re-)subscription; `id` is new when the master gave one. */
+  /** Called after every subscription, with the id that the master confirmed or assigned. */
   onSubscribed(id: string): void;
   onEvent(event: Event): void;
-  /** The master refuses this framework for good. */
-  onRefused(message: string): void;
+  /** The master has permanently rejected this framework. */
+  onRejected(message: string): void;
 }
 
 export interface FrameworkOptions {
   settings: Settings;
   detector: MasterDetector;
-  /** Of a former leader. */
+  /** The id stored by a previous leader. */
   frameworkId?: string;
-  /** Beside `--mesos_role`. */
+  /** In addition to `--mesos_role`. */
   roles: readonly string[];
   events: EventBus;
   log: Logger;
   listener: FrameworkListener;
 }
 
-/** Tasks launched this recently are not asked for: the master may not have heard of them yet. */
+/** Younger tasks are not reconciled, because their launch may not have reached the master. */
 const reconcileAgeMs = 5_000;
 
 /** Marathon as a Mesos framework. */
 export class Framework implements OfferFlow {
   private readonly driver: SchedulerDriver;
   private hasSubscribed = false;
-  /** None is given up before the next leader: what was reserved for it comes back in offers to it. */
+  /** Roles are kept until the next leader, because reservations are only offered to their role. */
   private readonly roles: Set<string>;
-  /** How many of them the master knows. */
+  /** How many roles the master has accepted. */
   private knownRoles: number;
 
   constructor(private readonly options: FrameworkOptions) {
@@ -53,7 +53,7 @@ export class Framework implements OfferFlow {
       listener: {
         onEvent: (event) => this.onEvent(event),
         onDisconnected: (reason) => this.onDisconnected(reason),
-        onFatal: (message) => options.listener.onRefused(message),
+        onFatal: (message) => options.listener.onRejected(message),
       },
     });
   }
@@ -74,28 +74,31 @@ export class Framework implements OfferFlow {
     this.driver.stop();
   }
 
-  /** Asks for offers to these roles, too. */
+  /** Subscribes to additional roles. */
   addRoles(roles: Iterable<string>): void {
     for (const role of roles) this.roles.add(role);
-    if (this.roles.size > this.knownRoles) void this.tellRoles();
+    if (this.roles.size > this.knownRoles) void this.updateRoles();
   }
 
-  private async tellRoles(): Promise<void> {
+  private async updateRoles(): Promise<void> {
     const roles = [...this.roles];
     try {
       await this.driver.updateFramework(frameworkInfo(this.options.settings, roles, this.id));
       this.knownRoles = roles.length;
     } catch (error) {
-      this.options.log.warn({ roles, error: (error as Error).message }, "the master is told of roles when it is back");
+      this.options.log.warn(
+        { roles, error: (error as Error).message },
+        "cannot update roles; retrying after reconnecting",
+      );
     }
   }
 
-  /** What is left of the offer comes again at once: more tasks may wait than one offer is to take. */
+  /** The remaining resources are offered again at once, because more tasks may be waiting than one offer may launch. */
   accept(offer: Offer, operations: Operation[]): Promise<void> {
     return this.driver.accept([offer.id], operations, { refuse_seconds: 0 });
   }
 
-  /** @param refuseMs how long the same resources shall not be offered again */
+  /** @param refuseMs how long the master withholds these resources */
   decline(offer: Offer, refuseMs: number): Promise<void> {
     return this.driver.decline([offer.id], { refuse_seconds: refuseMs / 1000 });
   }
@@ -108,16 +111,16 @@ export class Framework implements OfferFlow {
 
   acknowledge: SchedulerDriver["acknowledge"] = (status) => this.driver.acknowledge(status);
 
-  /** Asks for the state of these tasks, and for all the master knows: tasks of ours that we do not know come up, too. */
+  /** Reconciles these instances explicitly, then implicitly to discover unknown tasks. */
   async reconcile(instances: readonly Instance[]): Promise<void> {
     const latest = new Date(Date.now() - reconcileAgeMs).toISOString();
     const known = instances.filter(({ stagedAt, state }) => stagedAt <= latest && state !== "RESERVED");
-    if (known.length > 0) await this.askFor(known);
+    if (known.length > 0) await this.reconcileTasks(known);
     await this.driver.reconcile([]);
   }
 
-  /** Asks for the state of the tasks of these instances, or of the last ones that they had. */
-  askFor(instances: readonly Instance[]): Promise<void> {
+  /** Requests the state of these instances' current or last tasks. */
+  reconcileTasks(instances: readonly Instance[]): Promise<void> {
     return this.driver.reconcile(
       instances.flatMap((instance) => liveTaskIdsOf(instance).map((taskId) => ({ taskId, agentId: instance.agentId }))),
     );
@@ -138,7 +141,7 @@ export class Framework implements OfferFlow {
       const name = this.hasSubscribed ? "scheduler_reregistered_event" : "scheduler_registered_event";
       this.hasSubscribed = true;
       events.publish(name, { frameworkId, master });
-      if (this.roles.size > this.knownRoles) void this.tellRoles();
+      if (this.roles.size > this.knownRoles) void this.updateRoles();
       listener.onSubscribed(frameworkId);
     } else {
       listener.onEvent(event);

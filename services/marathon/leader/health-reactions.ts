@@ -4,7 +4,7 @@ import type { Health } from "../health/health";
 import type { HealthListener } from "../health/health-monitor";
 import type { LeaderContext } from "./context";
 
-/** What follows from the results of health checks: events, deployments that go on, tasks that are replaced. */
+/** Reacts to health check results: publishes events, advances deployments and replaces unhealthy tasks. */
 export class HealthReactions implements HealthListener {
   constructor(private readonly context: LeaderContext) {}
 
@@ -22,8 +22,8 @@ export class HealthReactions implements HealthListener {
     controller.advanceSoon();
   }
 
-  /** The task is replaced, with a delay as after any failure. */
-  onHopeless(instance: Instance, check: HealthCheck, health: Health): void {
+  /** Replaces the task, with the usual launch backoff. */
+  onFailureLimit(instance: Instance, check: HealthCheck, health: Health): void {
     const { definitions, queue, events, log, tracker, watch } = this.context;
     const { id: instanceId, taskId, appId, version, host, agentId: slaveId } = instance;
     const reason = `${check.protocol} health check failed ${health.consecutiveFailures} times: ${health.lastFailureCause}`;

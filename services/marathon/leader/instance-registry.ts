@@ -1,14 +1,14 @@
 import { type Instance, taskIdsOf } from "@drover/lib/marathon/model/instance";
 
-/** All instances that have not ended, found by their ids, by their tasks and by their apps. */
+/** All live instances, indexed by instance id, task id and app id. */
 export class InstanceRegistry {
   private readonly byId = new Map<string, Instance>();
   private readonly byTask = new Map<string, Instance>();
   private readonly byApp = new Map<string, Map<string, Instance>>();
 
   put(instance: Instance): void {
-    const former = this.byId.get(instance.id);
-    if (former && former.taskId !== instance.taskId) for (const id of taskIdsOf(former)) this.byTask.delete(id);
+    const previous = this.byId.get(instance.id);
+    if (previous && previous.taskId !== instance.taskId) for (const id of taskIdsOf(previous)) this.byTask.delete(id);
     this.byId.set(instance.id, instance);
     for (const id of taskIdsOf(instance)) this.byTask.set(id, instance);
     const siblings = this.byApp.get(instance.appId) ?? new Map<string, Instance>();
@@ -35,7 +35,7 @@ export class InstanceRegistry {
     return [...(this.byApp.get(appId)?.values() ?? [])];
   }
 
-  /** Those of an app that hold volumes for a task to come. */
+  /** The app's instances that hold volumes but have no task. */
   reservedOf(appId: string): Instance[] {
     return this.ofApp(appId).filter(({ state }) => state === "RESERVED");
   }
@@ -44,7 +44,7 @@ export class InstanceRegistry {
     return [...this.byId.values()];
   }
 
-  /** Apps that have tasks, wanted or not. */
+  /** The apps that have instances, including removed apps. */
   appIds(): string[] {
     return [...this.byApp.keys()];
   }

@@ -12,12 +12,12 @@ import { HealthMonitor } from "../health/health-monitor";
 import { ReadinessMonitor } from "../health/readiness-monitor";
 import type { LeaderContext } from "./context";
 import { Definitions } from "./definitions";
+import { DesiredState } from "./desired-state";
 import { InstanceRegistry } from "./instance-registry";
 import { InstanceTracker } from "./instance-tracker";
 import { KillService } from "./kill-service";
 import { LaunchQueue } from "./launch-queue";
 import { ReleaseList } from "./release-list";
-import { WantedState } from "./wanted-state";
 
 const app = appOf({ id: "/prod/db", unreachableStrategy: "disabled" });
 const taskId = "prod_db.instance-1._app.2";
@@ -28,7 +28,7 @@ const resident: Instance = {
   volumes: [{ containerPath: "data", persistenceId: "prod_db#data#1", uuid: "1" }],
 };
 
-/** A tracker that knows of the resident task; ZooKeeper and Mesos take note of what they are told only. */
+/** A tracker with one resident task. ZooKeeper and Mesos are mocks. */
 function trackerOf() {
   const log = createLogger("marathon", "silent");
   const [instances, definitions, events] = [new InstanceRegistry(), new Definitions(), new EventBus()];
@@ -41,10 +41,10 @@ function trackerOf() {
   const releases = new ReleaseList({ instances, store } as unknown as LeaderContext);
   const context = {
     ...{ instances, definitions, releases, events, log },
-    state: new WantedState(withSpec(emptyRoot(app.version), app)),
+    state: new DesiredState(withSpec(emptyRoot(app.version), app)),
     queue: new LaunchQueue(),
     killer: new KillService(kill, { chunkSize: 10, retryMs: 1_000 }, log),
-    health: new HealthMonitor({ onFailed() {}, onChanged() {}, onHopeless() {} }),
+    health: new HealthMonitor({ onFailed() {}, onChanged() {}, onFailureLimit() {} }),
     readiness: new ReadinessMonitor(() => {}),
     store,
     volumeLocks: { noteStray() {} },
@@ -56,42 +56,42 @@ function trackerOf() {
   tracker.restore([resident], []);
   const update = (state: TaskState, task = taskId, more: Partial<TaskStatus> = {}) =>
     tracker.update({ task_id: { value: task }, agent_id: { value: "s1" }, state, ...more });
-  const present = () => instances.get(resident.id);
-  return { tracker, update, present, releases, killed, published, context };
+  const current = () => instances.get(resident.id);
+  return { tracker, update, current, releases, killed, published, context };
 }
 
-test("a task on a lost agent that is wiped leaves no volumes behind", async () => {
-  const { tracker, update, present, releases } = trackerOf();
+test("wiping an unreachable task releases its volumes", async () => {
+  const { tracker, update, current, releases } = trackerOf();
   await update("TASK_UNREACHABLE");
-  await tracker.stop(present() ?? resident, true);
-  expect([present(), releases.pending()]).toEqual([undefined, [resident.id]]);
+  await tracker.stop(current() ?? resident, true);
+  expect([current(), releases.pending()]).toEqual([undefined, [resident.id]]);
 });
 
-test("a task that was told to end is not waited for once its agent is lost; should it come back, it is killed", async () => {
-  const { tracker, update, present, killed } = trackerOf();
+test("a stopping task is expunged when its agent becomes unreachable, and killed if it returns", async () => {
+  const { tracker, update, current, killed } = trackerOf();
   await tracker.stop(resident);
   await update("TASK_UNREACHABLE");
-  expect(present()).toMatchObject({ state: "RESERVED", goal: "run" });
+  expect(current()).toMatchObject({ state: "RESERVED", goal: "run" });
   killed.length = 0;
   await update("TASK_RUNNING");
-  expect([present()?.state, killed]).toEqual(["RESERVED", [taskId]]);
+  expect([current()?.state, killed]).toEqual(["RESERVED", [taskId]]);
 });
 
-test("the proxies hear of a task's end before Mesos does, also when it is wiped", async () => {
-  const { tracker, present, killed, published, context } = trackerOf();
+test("TASK_KILLING is published to proxies before the kill is sent, also with wipe", async () => {
+  const { tracker, current, killed, published, context } = trackerOf();
   await tracker.retire({ ...resident, hostPorts: [31_000] }, true);
-  expect([published.at(-1)?.taskStatus, present()?.wipe, killed]).toEqual(["TASK_KILLING", true, []]);
+  expect([published.at(-1)?.taskStatus, current()?.wipe, killed]).toEqual(["TASK_KILLING", true, []]);
   context.killer.send(Date.now() + 1_000);
   expect(killed).toEqual([taskId]);
 });
 
-test("a task that ends because its agent is drained has given up its place before it has ended", async () => {
-  const { update, present } = trackerOf();
+test("a task on a draining agent can be replaced before it exits", async () => {
+  const { update, current } = trackerOf();
   await update("TASK_KILLING", taskId, { reason: "REASON_AGENT_DRAINING" });
-  expect(present()).toMatchObject({ state: "TASK_KILLING", goal: "stop" });
+  expect(current()).toMatchObject({ state: "TASK_KILLING", goal: "stop" });
 });
 
-test("the end of a task that is not known is told with the path of its app", async () => {
+test("the termination event of an unknown task names its app", async () => {
   const { update, published } = trackerOf();
   await update("TASK_FAILED", "prod_web.v2.instance-7._app.1");
   expect(published.at(-1)).toMatchObject({
@@ -100,7 +100,7 @@ test("the end of a task that is not known is told with the path of its app", asy
   });
 });
 
-test("a task that fails is followed by another of the same instance, and has been deployed once it ran", async () => {
+test("a task that ran and failed counts as deployed, and its instance is reused", async () => {
   const stateless = { ...resident, id: "prod_db.instance-2", taskId: "prod_db.instance-2._app.1" };
   const { volumes: _volumes, startedAt: _startedAt, ...staging } = { ...stateless, state: "TASK_STAGING" as const };
   const { tracker, update, context } = trackerOf();
@@ -113,7 +113,7 @@ test("a task that fails is followed by another of the same instance, and has bee
   await update("TASK_RUNNING", staging.taskId);
   await update("TASK_FAILED", staging.taskId);
   expect(deployment.countFailed(app.id, new Set())).toBe(1);
-  expect(context.queue.unfinishedOf(app)?.id).toBe(staging.id);
+  expect(context.queue.reusableInstanceOf(app)?.id).toBe(staging.id);
   const old = { ...staging, id: "prod_db.instance-3", taskId: "prod_db.instance-3._app.1", configVersion: "before" };
   await tracker.launch(old);
   await update("TASK_RUNNING", old.taskId);

@@ -15,18 +15,18 @@ import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
 import { hasEmptyVolumes, reservedAfter } from "./reservations";
 import { failureOf } from "./task-failure";
-import { isToBeForgotten } from "./time-limits";
+import { isDueForExpunge } from "./timeouts";
 
-/** Time for the proxies to hear that a task is about to end, and to send it nothing more. */
+/** How long proxies get to stop routing to a task before it is killed. */
 const drainMs = 1_000;
 
-/** Follows every task from its launch to its end, in memory and in the store. */
+/** Tracks every task from launch to termination, in memory and in the store. */
 export class InstanceTracker {
   readonly failures = new Map<string, TaskFailure>();
 
   constructor(private readonly context: LeaderContext) {}
 
-  /** Takes in the tasks a former leader knew. */
+  /** Loads the previous leader's instances. */
   restore(instances: readonly Instance[], failures: readonly TaskFailure[]): void {
     for (const instance of instances) this.context.instances.put(instance);
     for (const failure of failures) this.failures.set(failure.appId, failure);
@@ -36,20 +36,20 @@ export class InstanceTracker {
     }
   }
 
-  /** Adds a task that is about to be launched; resolves when a new leader would know of it. */
+  /** Registers a task before its launch. Resolves once it is stored. */
   async launch(instance: Instance): Promise<void> {
     this.context.instances.put(instance);
-    this.tellChange(instance, "Provisioned");
+    this.publishChange(instance, "Provisioned");
     await this.context.store.saveInstance(instance);
   }
 
-  /** Takes in a status update; resolves when it is stored and may be acknowledged. */
+  /** Applies a status update. Resolves once it is stored and can be acknowledged. */
   async update(status: TaskStatus): Promise<void> {
     const instance = this.context.instances.withTask(status.task_id.value);
     if (instance === undefined) return this.updateUnknown(status);
-    if (instance.state === "RESERVED") return this.updateFormer(instance, status);
+    if (instance.state === "RESERVED") return this.updateReserved(instance, status);
     if (status.healthy !== undefined)
-      this.context.health.reported(instance.id, status.healthy, this.checkOf(instance, status));
+      this.context.health.reported(instance.id, status.healthy, this.checkIndexOf(instance, status));
     const updated = withStatus(instance, status, new Date().toISOString());
     if (hasEnded(updated.state)) {
       await this.end(updated, status);
@@ -57,64 +57,67 @@ export class InstanceTracker {
       if (hasEnded(status.state)) this.context.killer.remove(status.task_id.value);
       this.context.instances.put(updated);
       this.watchHealth(updated);
-      if (updated.containers || updated.state !== instance.state) this.tellStatus(updated, status);
-      if (updated.state !== instance.state) this.tellChange(updated, conditionOf(updated.state));
+      if (updated.containers || updated.state !== instance.state) this.publishStatus(updated, status);
+      if (updated.state !== instance.state) this.publishChange(updated, conditionOf(updated.state));
       this.context.controller.advanceSoon();
-      if (this.isForgotten(updated)) await this.expunge(updated, status.message ?? "unreachable");
+      if (this.mustExpunge(updated)) await this.expunge(updated, status.message ?? "unreachable");
       else if (!isSame(updated, instance)) await this.context.store.saveInstance(updated);
     }
   }
 
-  /** Tells a task to end. @param wipe its volumes go, too. One on an agent that is not there is forgotten; should it come back, it is killed then. */
+  /**
+   * Kills a task. An unreachable task is expunged instead, and killed if it returns.
+   * @param wipe also destroys its volumes
+   */
   async stop(instance: Instance, wipe = false): Promise<void> {
-    if (instance.state === "RESERVED") return wipe ? this.giveUp({ ...instance, wipe }) : undefined;
+    if (instance.state === "RESERVED") return wipe ? this.removeReserved({ ...instance, wipe }) : undefined;
     const stopping: Instance = { ...instance, goal: "stop", ...(wipe ? { wipe } : {}) };
     if (instance.state === "TASK_UNREACHABLE") return this.expunge(stopping, "killed while unreachable");
     if (instance.goal === "stop" && (!wipe || instance.wipe)) return;
-    await this.endSoon(stopping, 0);
+    await this.scheduleKill(stopping, 0);
   }
 
-  /** As {@link stop}, for a task whose app goes on: whoever sends it requests hears of it a moment before. */
+  /** Like {@link stop}, but first gives proxies time to drain the task. For tasks whose app keeps running. */
   async retire(instance: Instance, wipe = false): Promise<void> {
     const { taskId, agentId, state, goal, hostPorts } = instance;
     if (state !== "TASK_RUNNING" || goal === "stop" || hostPorts.length === 0) return this.stop(instance, wipe);
     const stopping: Instance = { ...instance, goal: "stop", ...(wipe ? { wipe } : {}) };
-    const saved = this.endSoon(stopping, drainMs);
-    this.tellStatus(stopping, { task_id: { value: taskId }, agent_id: { value: agentId }, state: "TASK_KILLING" });
+    const saved = this.scheduleKill(stopping, drainMs);
+    this.publishStatus(stopping, { task_id: { value: taskId }, agent_id: { value: agentId }, state: "TASK_KILLING" });
     await saved;
   }
 
-  private async endSoon(stopping: Instance, noticeMs: number): Promise<void> {
+  private async scheduleKill(stopping: Instance, delayMs: number): Promise<void> {
     this.context.instances.put(stopping);
     this.watchHealth(stopping);
-    this.kill(stopping, noticeMs);
+    this.kill(stopping, delayMs);
     this.context.controller.advanceSoon();
     await this.context.store.saveInstance(stopping);
   }
 
-  /** Nothing is waited for on an agent that is not there: neither the end of a task that was told to, nor one for too long. */
-  private isForgotten(instance: Instance): boolean {
+  /** An unreachable task is expunged if it was being killed, or once `expungeAfterSeconds` have passed. */
+  private mustExpunge(instance: Instance): boolean {
     if (instance.goal === "stop" && instance.state === "TASK_UNREACHABLE") return true;
-    return isToBeForgotten(instance, this.context.definitions.of(instance)?.unreachableStrategy, Date.now());
+    return isDueForExpunge(instance, this.context.definitions.of(instance)?.unreachableStrategy, Date.now());
   }
 
-  /** Forgets a task without having heard of its end. */
+  /** Forgets a task without a terminal status update. */
   async expunge(instance: Instance, message: string): Promise<void> {
     const { taskId, agentId } = instance;
     await this.end(instance, { task_id: { value: taskId }, agent_id: { value: agentId }, state: "TASK_LOST", message });
   }
 
   /** Forgets an instance that only holds volumes. They are destroyed only if it has `wipe` or a release request. */
-  async giveUp(instance: Instance): Promise<void> {
+  async removeReserved(instance: Instance): Promise<void> {
     const { instances, store } = this.context;
     instances.remove(instance);
-    const released = this.leaveVolumes(instance);
-    this.roomIsFree();
+    const released = this.releaseOrKeepVolumes(instance);
+    this.onResourcesFreed();
     await Promise.all([released, store.removeInstance(instance.id)]);
   }
 
-  /** Decides about the volumes of an instance that is being forgotten. */
-  private async leaveVolumes(instance: Instance, areEmpty = false): Promise<void> {
+  /** Handles the volumes of an instance that is being removed. */
+  private async releaseOrKeepVolumes(instance: Instance, areEmpty = false): Promise<void> {
     const { releases, state } = this.context;
     const { id, appId, host, volumes, wipe } = instance;
     if (volumes === undefined || releases.has(id)) return;
@@ -134,45 +137,47 @@ export class InstanceTracker {
     const reserved = reservedAfter(instance, status.state, this.context.state.root.specs.has(instance.appId));
     if (reserved) instances.put(reserved);
     else instances.remove(instance);
-    const released = reserved ? undefined : this.leaveVolumes(instance, hasEmptyVolumes(instance, status.state));
+    const released = reserved
+      ? undefined
+      : this.releaseOrKeepVolumes(instance, hasEmptyVolumes(instance, status.state));
     for (const taskId of taskIdsOf(instance)) killer.remove(taskId);
     health.forget(instance.id);
     readiness.forget(instance.id);
-    if (app && instance.goal === "run") this.slowDown(app, instance, status, now);
+    if (app && instance.goal === "run") this.updateBackoff(app, instance, status, now);
     if (instance.goal === "run" && isFailure(status.state)) {
-      this.noteFailure(instance);
+      this.countAsDeployed(instance);
       if (!reserved) this.context.queue.failed(instance);
     }
-    this.tellStatus({ ...instance, state: status.state }, status);
-    this.tellChange({ ...instance, state: status.state }, conditionOf(status.state));
-    this.roomIsFree();
+    this.publishStatus({ ...instance, state: status.state }, status);
+    this.publishChange({ ...instance, state: status.state }, conditionOf(status.state));
+    this.onResourcesFreed();
     const failure = failureOf(instance, app, status, now);
     if (failure) this.failures.set(instance.appId, failure);
     const kept = reserved ? store.saveInstance(reserved) : store.removeInstance(instance.id);
     await Promise.all([released, kept, failure ? store.saveFailure(failure) : undefined]);
   }
 
-  /** An agent has room that it did not have before: what was declined may fit now. */
-  private roomIsFree(): void {
+  /** Offers that were declined earlier may fit now. */
+  private onResourcesFreed(): void {
     this.context.controller.advanceSoon();
     this.context.interest.refresh();
   }
 
-  /** A task without checks that ran and failed has been deployed all the same; what follows is about the app. */
-  private noteFailure({ id, appId, startedAt, configVersion: version }: Instance): void {
+  /** A task without checks that ran and then failed does not hold up its deployment. */
+  private countAsDeployed({ id, appId, startedAt, configVersion: version }: Instance): void {
     const spec = this.context.state.root.specs.get(appId);
     if (spec === undefined || startedAt === undefined || version !== configVersion(spec)) return;
     if (spec.healthChecks.length + spec.readinessChecks.length > 0) return;
     for (const deployment of this.context.state.deploymentsOf(appId)) deployment.failed(appId, id);
   }
 
-  private kill(instance: Instance, noticeMs = 0): void {
+  private kill(instance: Instance, delayMs = 0): void {
     const { agentId } = instance;
-    for (const taskId of liveTaskIdsOf(instance)) this.context.killer.add({ taskId, agentId }, noticeMs);
+    for (const taskId of liveTaskIdsOf(instance)) this.context.killer.add({ taskId, agentId }, delayMs);
   }
 
-  /** Which of the health checks a status is about; undefined for an app, which has one that Mesos does. */
-  private checkOf(instance: Instance, status: TaskStatus): number | undefined {
+  /** The index of the health check that a pod's status update refers to. Undefined for an app, which has only one. */
+  private checkIndexOf(instance: Instance, status: TaskStatus): number | undefined {
     const spec = this.context.definitions.of(instance);
     if (spec === undefined || !isPod(spec)) return undefined;
     const name = instance.containers?.find(({ taskId }) => taskId === status.task_id.value)?.name;
@@ -180,19 +185,19 @@ export class InstanceTracker {
   }
 
   /** A task that failed, or was killed for failing its health check, delays the next one. */
-  private slowDown(app: RunSpec, instance: Instance, status: TaskStatus, now: Date): void {
+  private updateBackoff(app: RunSpec, instance: Instance, status: TaskStatus, now: Date): void {
     const { rateLimiter } = this.context.queue;
     if (isFailure(status.state) || status.healthy === false) rateLimiter.failed(app, now.getTime());
     else if (instance.startedAt) rateLimiter.succeeded(app, (now.getTime() - Date.parse(instance.startedAt)) / 1000);
   }
 
-  /** The last task of an instance that only holds volumes by now. */
-  private async updateFormer(instance: Instance, status: TaskStatus): Promise<void> {
-    if (status.state === "TASK_GONE_BY_OPERATOR") await this.giveUp(instance);
+  /** Handles an update for the previous task of an instance that now only holds volumes. */
+  private async updateReserved(instance: Instance, status: TaskStatus): Promise<void> {
+    if (status.state === "TASK_GONE_BY_OPERATOR") await this.removeReserved(instance);
     else this.updateUnknown(status);
   }
 
-  /** A task that nobody here knows of, or that was given up: it must not run on beside its successor. */
+  /** Kills an unknown or expunged task, so that it does not overlap with its replacement. */
   private updateUnknown(status: TaskStatus): void {
     const { killer, volumeLocks, controller, events, log } = this.context;
     const taskId = status.task_id.value;
@@ -202,7 +207,7 @@ export class InstanceTracker {
       killer.remove(taskId);
       events.publish("unknown_instance_terminated_event", { ...ownerOf(taskId), condition: conditionOf(status.state) });
     } else if (status.state !== "TASK_UNREACHABLE" && status.agent_id) {
-      log.warn({ taskId, state: status.state }, "killing a task that is not known here");
+      log.warn({ taskId, state: status.state }, "killing an unknown task");
       killer.add({ taskId, agentId: status.agent_id.value });
     }
   }
@@ -212,7 +217,7 @@ export class InstanceTracker {
     if (app) this.context.health.update(instance, app);
   }
 
-  private tellStatus(instance: Instance, status: TaskStatus): void {
+  private publishStatus(instance: Instance, status: TaskStatus): void {
     this.context.events.publish("status_update_event", {
       slaveId: instance.agentId,
       taskId: status.task_id.value,
@@ -226,7 +231,7 @@ export class InstanceTracker {
     });
   }
 
-  private tellChange(instance: Instance, condition: string): void {
+  private publishChange(instance: Instance, condition: string): void {
     this.context.events.publish("instance_changed_event", {
       instanceId: instance.id,
       condition,

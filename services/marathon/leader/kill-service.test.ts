@@ -2,7 +2,7 @@ import { createLogger } from "@drover/lib/log";
 import { expect, test } from "vitest";
 import { KillService } from "./kill-service";
 
-test("kills are sent again: soon after a new master, which drops those for agents that are not back yet, else later", () => {
+test("kills are retried after the timeout, and sooner after a master failover", () => {
   const sent: string[] = [];
   const kill = async (taskId: string) => void sent.push(taskId);
   const killer = new KillService(kill, { chunkSize: 1, retryMs: 30_000 }, createLogger("marathon", "silent"));
@@ -20,7 +20,7 @@ test("kills are sent again: soon after a new master, which drops those for agent
   expect(sent.at(-1)).toBe("b");
 });
 
-test("a task that has notice is killed after it, and takes no place among the kills until then", () => {
+test("a delayed kill does not count towards the chunk size until it is sent", () => {
   const sent: string[] = [];
   const kill = async (taskId: string) => void sent.push(taskId);
   const killer = new KillService(kill, { chunkSize: 1, retryMs: 30_000 }, createLogger("marathon", "silent"));

@@ -1,29 +1,28 @@
 import type { Logger } from "@drover/lib/log";
 
-/** A task and where it runs. */
-export interface Victim {
+export interface KillTarget {
   taskId: string;
   agentId: string;
 }
 
 export interface KillLimits {
-  /** So many kills are under way at once, `--kill_chunk_size`. */
+  /** `--kill_chunk_size`: the maximum number of kills in flight. */
   chunkSize: number;
-  /** A kill that has not had its effect is sent again, `--kill_retry_timeout`. */
+  /** `--kill_retry_timeout` */
   retryMs: number;
 }
 
 type Kill = (taskId: string, agentId: string) => Promise<void>;
 
-/** Time for agents to come back to a new master; kills that it gets before for tasks on them are dropped. */
+/** How long agents take to reregister with a new master, which drops kills for their tasks until then. */
 const agentReturnMs = 3_000;
 
-/** Sees to it that tasks end: Mesos may lose a kill, and is not to be asked for too many at once. */
+/** Sends kills in limited batches, and retries them because Mesos may drop a kill. */
 export class KillService {
-  private readonly waiting = new Map<string, Victim & { notBeforeMs: number }>();
-  /** When a kill that was sent is to be sent again, by task. */
-  private readonly againAtMs = new Map<string, number>();
-  private noticeEnds: NodeJS.Timeout | undefined;
+  private readonly waiting = new Map<string, KillTarget & { notBeforeMs: number }>();
+  /** By task id, for the kills in flight. */
+  private readonly retryAtMs = new Map<string, number>();
+  private delayTimer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly kill: Kill,
@@ -31,44 +30,43 @@ export class KillService {
     private readonly log: Logger,
   ) {}
 
-  /** @param noticeMs how long to wait before the kill is sent */
-  add(victim: Victim, noticeMs = 0): void {
+  add(target: KillTarget, delayMs = 0): void {
     const nowMs = Date.now();
-    this.waiting.set(victim.taskId, { ...victim, notBeforeMs: nowMs + noticeMs });
-    if (noticeMs === 0) this.send(nowMs);
-    // One timer for all that are told together; the next tick of the watchdog does for those who come later.
-    else this.noticeEnds ??= setTimeout(() => this.endNotice(), noticeMs).unref();
+    this.waiting.set(target.taskId, { ...target, notBeforeMs: nowMs + delayMs });
+    if (delayMs === 0) this.send(nowMs);
+    // One timer covers a batch of delayed kills. The watchdog's next tick sends any that were added later.
+    else this.delayTimer ??= setTimeout(() => this.sendDelayed(), delayMs).unref();
   }
 
-  private endNotice(): void {
-    this.noticeEnds = undefined;
+  private sendDelayed(): void {
+    this.delayTimer = undefined;
     this.send(Date.now());
   }
 
-  /** The task has ended. */
+  /** Call this once the task is terminal. */
   remove(taskId: string): void {
     this.waiting.delete(taskId);
-    this.againAtMs.delete(taskId);
+    this.retryAtMs.delete(taskId);
     this.send(Date.now());
   }
 
-  /** Sends what is due; to be called every now and then. */
+  /** Sends the kills that are due. Call this periodically. */
   send(nowMs: number, retryMs = this.limits.retryMs): void {
     for (const [taskId, { agentId, notBeforeMs }] of this.waiting) {
-      const againAt = this.againAtMs.get(taskId);
+      const retryAt = this.retryAtMs.get(taskId);
       const isDue =
-        againAt === undefined ? nowMs >= notBeforeMs && this.againAtMs.size < this.limits.chunkSize : nowMs >= againAt;
+        retryAt === undefined ? nowMs >= notBeforeMs && this.retryAtMs.size < this.limits.chunkSize : nowMs >= retryAt;
       if (!isDue) continue;
-      this.againAtMs.set(taskId, nowMs + retryMs);
+      this.retryAtMs.set(taskId, nowMs + retryMs);
       this.kill(taskId, agentId).catch((error: Error) => {
-        this.log.warn({ taskId, error: error.message }, "kill could not be sent, will be sent again");
+        this.log.warn({ taskId, error: error.message }, "cannot send kill; retrying");
       });
     }
   }
 
-  /** After a new subscription: kills of before may never have arrived, and those of now may come too early. */
+  /** Call this after resubscribing. Earlier kills may be lost, and new ones may arrive before the agents reregister. */
   resend(nowMs = Date.now()): void {
-    this.againAtMs.clear();
+    this.retryAtMs.clear();
     this.send(nowMs, Math.min(agentReturnMs, this.limits.retryMs));
   }
 }

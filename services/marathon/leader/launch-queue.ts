@@ -11,7 +11,6 @@ export interface RejectSummary {
   processed: number;
 }
 
-/** An offer that did not fit. */
 export interface UnusedOffer {
   offer: Offer;
   reason: RejectReason;
@@ -26,24 +25,24 @@ interface Entry {
   unused: number;
   lastUnusedOfferAt?: string;
   lastUsedOfferAt?: string;
-  /** When an offer that fitted was first passed over for a better one. */
-  heldSinceMs?: number;
-  /** Reasons since the entry is there, and those of the last round of offers. */
+  /** When a matching offer was first declined in favour of a better one. */
+  deferredSinceMs?: number;
+  /** `rejects` counts reasons since the entry was created; `lastRejects` covers the last round of offers. */
   rejects: Map<RejectReason, number>;
   lastRejects: RejectReason[];
-  /** By agent: the last offer of each that did not fit. */
+  /** The last rejected offer of each agent. */
   unusedOffers: Map<string, UnusedOffer>;
 }
 
-/** The tasks that are wanted and have no offer yet, by app, with what became of the offers so far. */
+/** The pending launches of each app, with statistics on the offers so far. */
 export class LaunchQueue {
   readonly rateLimiter = new RateLimiter();
   private readonly entries = new Map<string, Entry>();
-  /** By app: instances whose tasks have failed and that go on with the next ones. */
+  /** By app: the instances whose task failed. Replacement tasks reuse their ids. */
   private readonly unfinished = new Map<string, Instance[]>();
 
-  /** Sets how many tasks of an app are missing; 0 takes it from the queue. What hindered a former configuration is over. */
-  want(app: RunSpec, count: number): void {
+  /** Sets an app's number of pending launches; 0 dequeues it. A configuration change resets its statistics. */
+  setPending(app: RunSpec, count: number): void {
     if (count === 0) {
       this.entries.delete(app.id);
       return;
@@ -69,17 +68,17 @@ export class LaunchQueue {
     this.rateLimiter.reset(appId);
   }
 
-  /** The task of an instance has failed: the next one that is launched for its app continues it. */
+  /** Records a failed instance, which the app's next task reuses. */
   failed(instance: Instance): void {
     this.unfinished.set(instance.appId, [...(this.unfinished.get(instance.appId) ?? []), instance]);
   }
 
-  /** An instance of the same configuration that the next task belongs to; undefined: a new one. */
-  unfinishedOf(app: RunSpec): Instance | undefined {
+  /** A failed instance of the same configuration for the next task to reuse, if any. */
+  reusableInstanceOf(app: RunSpec): Instance | undefined {
     return this.unfinished.get(app.id)?.find((each) => each.configVersion === configVersion(app));
   }
 
-  /** One of the missing tasks has got its offer. */
+  /** Records that a pending launch was matched to an offer. */
   launched({ appId, id }: Instance): void {
     const others = this.unfinished.get(appId)?.filter((each) => each.id !== id);
     if (others) this.unfinished.set(appId, others);
@@ -90,7 +89,7 @@ export class LaunchQueue {
     if (entry.count === 1) this.entries.delete(appId);
   }
 
-  /** A round of offers begins: its reasons replace those of the last one. */
+  /** Clears the rejection reasons of the previous round of offers. */
   beginRound(): void {
     for (const entry of this.entries.values()) entry.lastRejects = [];
   }
@@ -112,15 +111,15 @@ export class LaunchQueue {
     return [...(this.entries.get(appId)?.unusedOffers.values() ?? [])].map(({ offer }) => offer.hostname);
   }
 
-  /** An app passes an offer over for a better one. @returns milliseconds since it first did */
-  holdBack(appId: string, nowMs: number): number {
+  /** Records that the app is waiting for a better offer. @returns how long it has waited, in milliseconds */
+  defer(appId: string, nowMs: number): number {
     const entry = this.entries.get(appId);
     if (entry === undefined) return 0;
-    entry.heldSinceMs ??= nowMs;
-    return nowMs - entry.heldSinceMs;
+    entry.deferredSinceMs ??= nowMs;
+    return nowMs - entry.deferredSinceMs;
   }
 
-  /** Apps whose tasks may start now, those that wait longest first. */
+  /** The apps that are not in backoff, oldest entry first. */
   ready(nowMs: number): RunSpec[] {
     return [...this.entries.values()]
       .map((entry) => entry.app)
@@ -131,12 +130,11 @@ export class LaunchQueue {
     return this.entries.size === 0;
   }
 
-  /** Missing tasks of an app. */
+  /** The app's number of pending launches. */
   countOf(appId: string): number {
     return this.entries.get(appId)?.count ?? 0;
   }
 
-  /** The queue, app by app. */
   describe(nowMs: number): QueueItem[] {
     return [...this.entries.values()].map((entry) => {
       const leftMs = this.rateLimiter.leftMs(entry.app, nowMs);
@@ -181,7 +179,7 @@ function countOf(reasons: RejectReason[]): Map<RejectReason, number> {
   return counts;
 }
 
-/** Every reason in the order of the checks: how many offers came so far and how many ended there. */
+/** For each reason, in the order of the checks: how many offers reached the check, and how many failed it. */
 function summarise(declined: ReadonlyMap<RejectReason, number>): RejectSummary[] {
   let processed = [...declined.values()].reduce((sum, each) => sum + each, 0);
   return rejectReasons.map((reason) => {

@@ -25,7 +25,7 @@ const offer: Offer = {
 
 const container = { name: "a", resources: { cpus: 1, mem: 32 }, exec: { command: { shell: "x" } } };
 
-/** What Marathon would keep of a request; undefined when it is refused. */
+/** The definition that Marathon would store; undefined if it is rejected. */
 function accepted(read: () => Unversioned): RunSpec | undefined {
   try {
     const spec = read();
@@ -42,7 +42,7 @@ function accepted(read: () => Unversioned): RunSpec | undefined {
   }
 }
 
-/** An exception here would end all launching. */
+/** An exception during matching would stop all launches. */
 test.each<[string, fc.Arbitrary<unknown>, (body: object) => Unversioned]>([
   [
     "app",
@@ -55,7 +55,7 @@ test.each<[string, fc.Arbitrary<unknown>, (body: object) => Unversioned]>([
     (body) => readPod({ containers: [container], ...body, id: "/a" }, rules, root.groups),
   ],
 ])(
-  "whatever %s is taken can be tried on an offer",
+  "every accepted %s can be matched against an offer",
   (_, bodies, read) => {
     const launchRules = {
       match: { acceptedRolesDefault: "any" as const, random: Math.random },

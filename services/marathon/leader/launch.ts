@@ -5,16 +5,16 @@ import { isPod, type PodSpec, type RunSpec } from "@drover/lib/marathon/model/ru
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { Offer, Operation, Resource } from "@drover/lib/mesos/types";
 import { type Owner, reserve, reservedFor } from "../placement/reservation";
-import { factsOf, type Match, type MatchRules, matchOffer } from "../placement/resource-matcher";
+import { agentOf, type Match, type MatchRules, matchOffer } from "../placement/resource-matcher";
 import { taskGroup } from "../placement/task-group";
 import { launchOf, newInstanceId, taskIdOf } from "../placement/task-id";
 import { type TaskInfoSettings, taskInfo } from "../placement/task-info";
 
-/** One instance that an offer is used for. */
+/** An instance that was matched to an offer. */
 export interface Launch {
   instance: Instance;
   operations: Operation[];
-  /** What the offer has left. */
+  /** The offer's remaining resources. */
   left: readonly Resource[];
 }
 
@@ -24,19 +24,19 @@ export interface LaunchRules {
   owner: Owner;
 }
 
-/** What is there already of an app or pod that an offer is tried for. */
+/** The existing instances of the app or pod that is being placed. */
 export interface Siblings {
   /** Instances of the same configuration. */
   alike: readonly Instance[];
-  /** Instances that hold volumes for a task to come. */
+  /** Instances that hold volumes but have no task. */
   reserved: readonly Instance[];
-  /** More volumes may be made. */
+  /** Whether new reservations may be created. */
   mayReserve: boolean;
-  /** The instance that the next task continues. */
-  former?: Instance;
+  /** A failed instance for the next task to reuse. */
+  previousInstance?: Instance;
 }
 
-/** Uses what is left of an offer for one instance, or says why it cannot. */
+/** Launches one instance on an offer's remaining resources, or returns why it does not fit. */
 export function launchOn(
   spec: RunSpec,
   offer: Offer,
@@ -53,7 +53,7 @@ export function launchOn(
   }
   const match = matchOffer(spec, offer, left, siblings.alike, rules.match);
   if (typeof match === "string") return match;
-  const instance = newInstance(spec, offer, match, siblings.former);
+  const instance = newInstance(spec, offer, match, siblings.previousInstance);
   if (isPod(spec)) {
     const placement = { ...placementOf(instance, offer, match.resources), spec, instanceId: instance.id };
     const containers = instance.containers ?? [];
@@ -76,7 +76,7 @@ export function launchOn(
   };
 }
 
-/** The next task of an instance that holds volumes, with all that is set aside for it. */
+/** Launches a resident instance's next task on its reserved resources. */
 function relaunch(
   spec: Exclude<RunSpec, PodSpec>,
   reserved: Instance,
@@ -88,7 +88,7 @@ function relaunch(
   const { startedAt: _startedAt, unreachableSince: _since, ...kept } = reserved;
   const instance: Instance = {
     ...kept,
-    ...fresh(spec, offer),
+    ...stagingFields(spec, offer),
     // The reservation is offered only to the role that it was made for.
     role: reserved.role,
     taskId: taskIdOf(reserved.id, "_app", launchOf(reserved.taskId) + 1),
@@ -101,9 +101,9 @@ function relaunch(
   };
 }
 
-function newInstance(spec: RunSpec, offer: Offer, { hostPorts }: Match, former?: Instance): Instance {
-  const id = former?.id ?? newInstanceId(spec.id);
-  const launch = former ? launchOf(former.taskId) + 1 : 1;
+function newInstance(spec: RunSpec, offer: Offer, { hostPorts }: Match, previousInstance?: Instance): Instance {
+  const id = previousInstance?.id ?? newInstanceId(spec.id);
+  const launch = previousInstance ? launchOf(previousInstance.taskId) + 1 : 1;
   const stagedAt = new Date().toISOString();
   const containers = isPod(spec)
     ? spec.pod.containers.map(({ name }) => ({
@@ -119,14 +119,14 @@ function newInstance(spec: RunSpec, offer: Offer, { hostPorts }: Match, former?:
     taskId: containers?.[0]?.taskId ?? taskIdOf(id, "_app", launch),
     appId: spec.id,
     hostPorts,
-    ...fresh(spec, offer),
+    ...stagingFields(spec, offer),
     ...(containers ? { containers } : {}),
   };
 }
 
-function fresh(spec: RunSpec, offer: Offer) {
+function stagingFields(spec: RunSpec, offer: Offer) {
   return {
-    ...factsOf(offer),
+    ...agentOf(offer),
     version: spec.version,
     configVersion: configVersion(spec),
     role: spec.role,

@@ -12,6 +12,7 @@ import { AppController } from "./app-controller";
 import type { LeaderContext } from "./context";
 import { Definitions } from "./definitions";
 import { DeploymentManager } from "./deployment-manager";
+import { DesiredState } from "./desired-state";
 import { Framework } from "./framework";
 import { HealthReactions } from "./health-reactions";
 import { InstanceRegistry } from "./instance-registry";
@@ -22,7 +23,6 @@ import { LeavingAgents } from "./leaving-agents";
 import { OfferMatcher } from "./offer-matcher";
 import { ReleaseList } from "./release-list";
 import { VolumeLocks } from "./volume-locks";
-import { WantedState } from "./wanted-state";
 import { Watchdog } from "./watchdog";
 
 export interface LeaderOptions {
@@ -31,11 +31,11 @@ export interface LeaderOptions {
   detector: MasterDetector;
   events: EventBus;
   log: Logger;
-  /** The leadership cannot go on: the process has to end, so that another leads. */
+  /** Called when this instance can no longer lead. The process must exit, so that another is elected. */
   onFatal: (reason: string) => void;
 }
 
-/** Everything only the leading instance does, wired together. */
+/** Wires together the components that run only on the leader. */
 export class Leader implements LeaderContext {
   readonly settings: Settings;
   readonly log: Logger;
@@ -43,7 +43,7 @@ export class Leader implements LeaderContext {
   readonly store: Store;
   readonly framework: Framework;
   readonly interest: OfferInterest;
-  readonly state: WantedState;
+  readonly state: DesiredState;
   readonly instances = new InstanceRegistry();
   readonly definitions = new Definitions();
   readonly queue = new LaunchQueue();
@@ -60,11 +60,11 @@ export class Leader implements LeaderContext {
   private readonly watchdog: Watchdog;
   private reconciliation: NodeJS.Timeout | undefined;
 
-  /** Reads what a former leader left and goes on from there. */
-  static async take(options: LeaderOptions): Promise<Leader> {
+  /** Loads the stored state and starts leading. */
+  static async start(options: LeaderOptions): Promise<Leader> {
     const stored = await options.store.load(newGroup("/", new Date().toISOString()));
     const leader = new Leader(options, stored);
-    await leader.learnDefinitions(stored);
+    await leader.loadDefinitions(stored);
     leader.begin(stored);
     return leader;
   }
@@ -78,7 +78,7 @@ export class Leader implements LeaderContext {
     this.store = store;
     this.events = events;
     this.log = log;
-    this.state = new WantedState(stored.root);
+    this.state = new DesiredState(stored.root);
     this.framework = new Framework({
       ...options,
       ...(stored.frameworkId ? { frameworkId: stored.frameworkId } : {}),
@@ -86,7 +86,7 @@ export class Leader implements LeaderContext {
       listener: {
         onSubscribed: (id) => this.onSubscribed(id),
         onEvent: (event) => this.onEvent(event),
-        onRefused: (message) => this.onRefused(message),
+        onRejected: (message) => this.onRejected(message),
       },
     });
     const killLimits = { chunkSize: settings.kill_chunk_size, retryMs: settings.kill_retry_timeout };
@@ -95,7 +95,7 @@ export class Leader implements LeaderContext {
     this.watchdog = new Watchdog(this);
   }
 
-  /** Stops all work; tasks run on. */
+  /** Stops scheduling. Tasks keep running. */
   close(): void {
     clearTimeout(this.reconciliation);
     this.watchdog.close();
@@ -106,8 +106,8 @@ export class Leader implements LeaderContext {
     this.framework.stop();
   }
 
-  /** The definitions in use: the current ones, those deployments lead from, and those of tasks that are older still. */
-  private async learnDefinitions(stored: StoredState): Promise<void> {
+  /** Loads the definitions in use: current ones, those in running deployments, and those of older tasks. */
+  private async loadDefinitions(stored: StoredState): Promise<void> {
     for (const { changes } of stored.deployments) {
       for (const app of changes.flatMap(({ from, to }) => [from, to])) if (app) this.definitions.add(app);
     }
@@ -127,7 +127,7 @@ export class Leader implements LeaderContext {
     this.watch(this.deployments.keepVolumesOf([...stored.root.specs.keys()]));
     const { instances, deployments, lostDeployments } = stored;
     for (const id of lostDeployments) {
-      log.warn({ deployment: id }, "a deployment is given up: what it changes is not in ZooKeeper any more");
+      log.warn({ deployment: id }, "dropping a deployment: its changes are missing from ZooKeeper");
       this.watch(this.store.endDeployment({ id, changes: [] }));
     }
     log.info({ apps: stored.root.specs.size, tasks: instances.length, deployments: deployments.length }, "leading");
@@ -143,13 +143,13 @@ export class Leader implements LeaderContext {
     this.reconcile(0, this.settings.reconciliation_initial_delay);
   }
 
-  /** Now, again when the agents have come back to a new master, then at regular intervals. */
+  /** Reconciles at once, again after agents have had time to reregister, and then periodically. */
   private reconcile(delayMs: number, nextMs: number): void {
     const { settings, log } = this;
     clearTimeout(this.reconciliation);
     this.reconciliation = setTimeout(() => {
       this.framework.reconcile(this.instances.all()).catch((error: Error) => {
-        log.warn({ error: error.message }, "reconciliation could not be asked for");
+        log.warn({ error: error.message }, "cannot request reconciliation");
       });
       this.reconcile(nextMs, settings.reconciliation_interval);
     }, delayMs);
@@ -172,17 +172,17 @@ export class Leader implements LeaderContext {
       }
       case "FAILURE":
         log.warn(event.failure, "an agent or executor failed");
-        if (event.failure.agent_id && !event.failure.executor_id) this.askForVolumes(event.failure.agent_id.value);
+        if (event.failure.agent_id && !event.failure.executor_id) this.reconcileReserved(event.failure.agent_id.value);
         break;
     }
   }
 
-  /** Volumes on an agent that was removed are waited for, unless the master says that it is gone for good. */
-  private askForVolumes(agentId: string): void {
-    const there = this.instances.all().filter((each) => each.state === "RESERVED" && each.agentId === agentId);
-    if (there.length === 0) return;
-    this.framework.askFor(there).catch((error: Error) => {
-      this.log.warn({ agentId, error: error.message }, "what has become of volumes could not be asked");
+  /** Reserved instances on a removed agent are kept, unless the master reports that it is permanently gone. */
+  private reconcileReserved(agentId: string): void {
+    const reserved = this.instances.all().filter((each) => each.state === "RESERVED" && each.agentId === agentId);
+    if (reserved.length === 0) return;
+    this.framework.reconcileTasks(reserved).catch((error: Error) => {
+      this.log.warn({ agentId, error: error.message }, "cannot reconcile reserved instances");
     });
   }
 
@@ -191,17 +191,17 @@ export class Leader implements LeaderContext {
     log.info({ taskId: status.task_id.value, state: status.state, message: status.message }, "status update");
     await this.tracker.update(status);
     await this.framework.acknowledge(status).catch((error: Error) => {
-      // The agent sends it again.
-      log.warn({ taskId: status.task_id.value, error: error.message }, "update could not be acknowledged");
+      // The agent resends unacknowledged updates.
+      log.warn({ taskId: status.task_id.value, error: error.message }, "cannot acknowledge status update");
     });
   }
 
-  private onRefused(message: string): void {
+  private onRejected(message: string): void {
     const { store, onFatal } = this.options;
-    // A framework that was removed never comes back: the next leader registers as a new one.
+    // A removed framework cannot resubscribe, so the next leader must register a new one.
     const isRemoved = /framework has been removed/i.test(message);
     const done = isRemoved ? store.saveFrameworkId("") : Promise.resolve();
-    void done.finally(() => onFatal(`the Mesos master refuses this framework: ${message}`));
+    void done.finally(() => onFatal(`the Mesos master rejected this framework: ${message}`));
   }
 
   readonly watch = (work: Promise<unknown>): void => {

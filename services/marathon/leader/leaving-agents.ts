@@ -1,11 +1,11 @@
 import type { Instance } from "@drover/lib/marathon/model/instance";
 
-/** How long an agent counts as leaving after somebody has last said so. */
+/** How long a drain request stays valid. */
 const validMs = 15_000;
 
 /**
- * Agents that somebody empties: instances there are replaced by others elsewhere, as in an upgrade of their apps. It has
- * to be said again and again, and so ends by itself when whoever empties the agent gives up, and survives a new leader.
+ * The agents being drained. Their instances are replaced elsewhere, as in a rolling upgrade. The client must repeat its
+ * request, so a drain expires if the client stops, and resumes after a leader failover.
  */
 export class LeavingAgents {
   private readonly untilMs = new Map<string, number>();
@@ -15,13 +15,13 @@ export class LeavingAgents {
     this.untilMs.set(agentId, nowMs + validMs);
   }
 
-  /** An agent whose resources are offered is in service again: an operator who empties it has deactivated it before. */
+  /** Agents are deactivated before a drain, so an offer means that the agent is back in service. */
   offered(agentId: string): void {
     this.untilMs.delete(agentId);
   }
 
-  /** True when another instance is to take the place of this one. Volumes that lie on an agent can't leave it. */
-  mustLeave({ agentId, volumes }: Pick<Instance, "agentId" | "volumes">, nowMs = Date.now()): boolean {
+  /** Whether the instance must be replaced elsewhere. Instances with persistent volumes cannot move. */
+  mustMove({ agentId, volumes }: Pick<Instance, "agentId" | "volumes">, nowMs = Date.now()): boolean {
     return volumes === undefined && (this.untilMs.get(agentId) ?? 0) >= nowMs;
   }
 }

@@ -5,59 +5,59 @@ import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { Offer, Operation } from "@drover/lib/mesos/types";
 import { release, reservationsIn } from "../placement/reservation";
-import { factsOf } from "../placement/resource-matcher";
-import { bestFirst, emptierThan, type Place, zoneOf } from "../placement/spreading";
+import { agentOf } from "../placement/resource-matcher";
+import { type Candidate, lessLoadedThan, rankCandidates, zoneOf } from "../placement/spreading";
 import type { LeaderContext } from "./context";
 import { ExpectedAgents } from "./expected-agents";
 import { type Launch, type LaunchRules, launchOn, type Siblings } from "./launch";
 
-/** While deployments run, declined offers come again after this time. */
+/** How long offers are declined for while deployments are running. */
 const busyRefuseMs = 1_000;
 
-/** How long an app waits for the offers of emptier agents: those just declined are back by then. */
-const patienceMs = busyRefuseMs + 500;
+/** How long an app waits for offers from less loaded agents. Recently declined offers return within this time. */
+const spreadWaitMs = busyRefuseMs + 500;
 
-/** An offer that would do if no better one comes is back after this time. */
+/** How long a fallback offer is declined for while a better one is awaited. */
 const fallbackRefuseMs = 250;
 
-/** An offer while the round lasts. */
-interface OpenOffer extends Place {
+/** An offer during a matching round. */
+interface OpenOffer extends Candidate {
   offer: Offer;
   launches: Launch[];
-  /** An instance may fit, but waits for another agent. */
+  /** An instance fits, but is waiting for another agent's offer. */
   isFallback?: true;
 }
 
-/** Uses offers for the tasks that wait and declines the others. */
+/** Matches offers to pending launches, and declines the rest. */
 export class OfferMatcher {
   private readonly agents = new ExpectedAgents();
   private isFirstRound = true;
 
   constructor(private readonly context: LeaderContext) {}
 
-  /** Offers that come together are looked at together, so that instances are spread over them. */
+  /** Matches a batch of offers together, so that instances are spread over them. */
   onOffers(offers: readonly Offer[]): void {
     const { queue, instances, leaving, watch } = this.context;
     queue.beginRound();
-    if (this.isFirstRound) for (const instance of instances.all()) this.agents.heardOf(instance);
+    if (this.isFirstRound) for (const instance of instances.all()) this.agents.add(instance);
     this.isFirstRound = false;
     for (const offer of offers) {
       leaving.offered(offer.agent_id.value);
-      this.agents.heardOf(factsOf(offer));
+      this.agents.add(agentOf(offer));
     }
     const rules = this.rules();
-    const open = offers.map((offer) => ({ offer, agent: factsOf(offer), left: offer.resources, launches: [] }));
+    const open = offers.map((offer) => ({ offer, agent: agentOf(offer), left: offer.resources, launches: [] }));
     if (rules) for (const spec of queue.ready(Date.now())) this.place(spec, open, rules);
-    for (const each of open) watch(this.answer(each, rules));
+    for (const each of open) watch(this.respond(each, rules));
   }
 
-  /** Gives each missing instance of an app or pod to the offer that suits it best. */
+  /** Assigns each pending instance of an app or pod to its best offer. */
   private place(spec: RunSpec, offers: OpenOffer[], rules: LaunchRules): void {
     const { queue, instances, leaving, volumeLocks } = this.context;
     const launching = offers.flatMap(({ launches }) => launches.map(({ instance }) => instance));
     const unfit = new Map<OpenOffer, RejectReason>();
-    const alike = instances.ofApp(spec.id).filter((each) => isAlike(each, spec) && !leaving.mustLeave(each));
-    this.agents.giveUp(instances.ofApp(spec.id).flatMap((each) => (leaving.mustLeave(each) ? each.host : [])));
+    const alike = instances.ofApp(spec.id).filter((each) => isAlike(each, spec) && !leaving.mustMove(each));
+    this.agents.remove(instances.ofApp(spec.id).flatMap((each) => (leaving.mustMove(each) ? each.host : [])));
     for (let wanted = queue.countOf(spec.id); wanted > 0; wanted--) {
       if (volumeLocks.holderFor(spec, launching)) break;
       const instance = this.placeOne(spec, offers, this.siblingsOf(spec, alike, wanted), rules, unfit);
@@ -68,7 +68,7 @@ export class OfferMatcher {
     for (const [{ offer }, reason] of unfit) queue.rejected(spec.id, reason, offer);
   }
 
-  /** @param unfit offers that were tried in vain; with the next instance only constraints may have another outcome */
+  /** @param unfit rejected offers; only those rejected by a constraint can match the next instance */
   private placeOne(
     spec: RunSpec,
     offers: readonly OpenOffer[],
@@ -77,21 +77,23 @@ export class OfferMatcher {
     unfit: Map<OpenOffer, RejectReason>,
   ): Instance | undefined {
     const { queue, settings } = this.context;
-    const places = offers.filter((each) => (unfit.get(each) ?? "UnfulfilledConstraint") === "UnfulfilledConstraint");
-    for (const open of bestFirst(places, spec, siblings.alike)) {
+    const candidates = offers.filter(
+      (each) => (unfit.get(each) ?? "UnfulfilledConstraint") === "UnfulfilledConstraint",
+    );
+    for (const open of rankCandidates(candidates, spec, siblings.alike)) {
       const launch = launchOn(spec, open.offer, open.left, siblings, rules);
       if (typeof launch === "string") {
         unfit.set(open, launch);
         continue;
       }
-      if (this.hasItsShare(open, spec, siblings.alike)) {
+      if (this.hasFairShare(open, spec, siblings.alike)) {
         const hasVolumesHere = siblings.reserved.some(({ id }) => id === launch.instance.id);
         if (!hasVolumesHere && this.waitsForOthers(open, offers, spec, siblings.alike)) {
-          // All of them: the best one may be on a slave that is about to be drained.
-          for (const each of places) if (each === open || !unfit.has(each)) each.isFallback = true;
+          // Mark every candidate, because the best one may be on a slave that is about to be drained.
+          for (const each of candidates) if (each === open || !unfit.has(each)) each.isFallback = true;
           return undefined;
         }
-        // The best place has enough to do for now; it is offered again at once, and waited for.
+        // The best offer has reached its launch limit. Wait for it: its remaining resources are offered again at once.
         if (open.launches.length >= settings.max_instances_per_offer) return undefined;
       }
       open.left = launch.left;
@@ -102,56 +104,61 @@ export class OfferMatcher {
     return undefined;
   }
 
-  /** Offers may come one by one: none takes at once what others could take as well. */
-  private hasItsShare({ agent }: OpenOffer, { id }: RunSpec, alike: readonly Instance[]): boolean {
+  /** Offers may arrive one at a time, so the first must not take more than its share of the instances. */
+  private hasFairShare({ agent }: OpenOffer, { id }: RunSpec, alike: readonly Instance[]): boolean {
     const share = (alike.length + this.context.queue.countOf(id)) / this.agents.zones.size;
-    // Where not every agent gets one, it matters which do.
+    // With fewer instances than agents, spread by zone.
     if (share < 1) return alike.some((each) => zoneOf(each) === zoneOf(agent));
     return alike.filter(({ host }) => host === agent.host).length >= Math.floor(share);
   }
 
-  /** Whether an agent or a zone with fewer of the kind has yet to make its offer, and there is time left for that. */
-  private waitsForOthers(best: Place, offers: readonly Place[], { id }: RunSpec, alike: readonly Instance[]): boolean {
+  /** Whether to keep waiting for an offer from an agent or zone with fewer instances. */
+  private waitsForOthers(
+    best: Candidate,
+    offers: readonly Candidate[],
+    { id }: RunSpec,
+    alike: readonly Instance[],
+  ): boolean {
     const { queue } = this.context;
     const seen = new Set([...offers.map(({ agent }) => agent.host), ...queue.unfitHostsOf(id)]);
-    const awaited = emptierThan(best, this.agents.zones, alike).filter((host) => !seen.has(host));
+    const awaited = lessLoadedThan(best, this.agents.zones, alike).filter((host) => !seen.has(host));
     if (awaited.length === 0) return false;
-    if (queue.holdBack(id, Date.now()) < patienceMs) return true;
-    this.agents.giveUp(awaited);
+    if (queue.defer(id, Date.now()) < spreadWaitMs) return true;
+    this.agents.remove(awaited);
     return false;
   }
 
-  /** Tasks count as launched from here on; they are stored before Mesos hears of them, so that none is ever unknown. */
-  private async answer({ offer, launches, isFallback }: OpenOffer, rules: LaunchRules | undefined): Promise<void> {
+  /** Stores the instances before launching them, so that a new leader knows every task. */
+  private async respond({ offer, launches, isFallback }: OpenOffer, rules: LaunchRules | undefined): Promise<void> {
     const { tracker, instances, framework, log } = this.context;
     await Promise.all(launches.map(({ instance }) => tracker.launch(instance)));
-    // Mesos reports a task that was killed before its launch as gone, so it would run beside its successor.
+    // Mesos reports a task that was killed before its launch as gone, so it would overlap with its replacement.
     const wanted = launches.filter(({ instance }) => {
       const current = instances.withTask(instance.taskId);
       return current?.goal === "run" && current.state !== "RESERVED";
     });
     const operations = [
       ...(rules ? this.releasesIn(offer, rules.owner.frameworkId) : []),
-      ...joined(wanted.flatMap((launch) => launch.operations)),
+      ...mergeLaunches(wanted.flatMap((launch) => launch.operations)),
     ];
     const refuseMs = isFallback ? fallbackRefuseMs : this.refuseMs();
     try {
       await (operations.length > 0 ? framework.accept(offer, operations) : framework.decline(offer, refuseMs));
     } catch (error) {
-      // The subscription is gone and the offer with it; whether the launch arrived only the master knows.
-      log.warn({ offer: offer.id.value, error: (error as Error).message }, "offer could not be answered");
+      // The subscription was lost, and the offer with it. Reconciliation shows whether the launch arrived.
+      log.warn({ offer: offer.id.value, error: (error as Error).message }, "cannot respond to offer");
     }
   }
 
-  /** @param alike those of the same configuration, with the ones of this round */
+  /** @param alike the instances of the same configuration, including those launched in this round */
   private siblingsOf(spec: RunSpec, alike: readonly Instance[], wanted: number): Siblings {
     const siblings = isResident(spec) ? this.context.instances.ofApp(spec.id) : [];
     const taken = new Set(alike.map(({ id }) => id));
     const reserved = siblings.filter(({ id, state }) => state === "RESERVED" && !taken.has(id));
-    // Tasks that are being ended leave their volumes to their successors.
+    // Tasks that are being killed pass their volumes to their replacements.
     const leaving = siblings.filter(({ goal, wipe }) => goal === "stop" && !wipe);
-    const former = this.context.queue.unfinishedOf(spec);
-    return { alike, reserved, mayReserve: wanted > reserved.length + leaving.length, ...(former ? { former } : {}) };
+    const previousInstance = this.context.queue.reusableInstanceOf(spec);
+    return { alike, reserved, mayReserve: wanted > reserved.length + leaving.length, previousInstance };
   }
 
   /** Undefined before the master has given this framework an id. */
@@ -201,8 +208,8 @@ function isAlike({ state, goal, configVersion: version }: Instance, spec: RunSpe
   return state !== "RESERVED" && goal === "run" && version === configVersion(spec);
 }
 
-/** One LAUNCH for all tasks that need nothing else before it. */
-function joined(operations: readonly Operation[]): Operation[] {
+/** Combines all tasks into one LAUNCH, after the other operations. */
+function mergeLaunches(operations: readonly Operation[]): Operation[] {
   const tasks = operations.flatMap((each) => (each.type === "LAUNCH" ? each.launch.task_infos : []));
   const others = operations.filter((each) => each.type !== "LAUNCH");
   return tasks.length > 0 ? [...others, { type: "LAUNCH", launch: { task_infos: tasks } }] : others;

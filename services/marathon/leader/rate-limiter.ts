@@ -7,14 +7,13 @@ interface Delay {
 }
 
 /**
- * When the next task of an app may start: after every failure later, up to a limit. A delay belongs to one configuration:
- * a change or a restart begins afresh, and old tasks that fail meanwhile do not count.
+ * Exponential launch backoff, tracked per configuration. An update or restart resets it, and failures of outdated tasks
+ * do not count.
  */
 export class RateLimiter {
   /** By app and configuration. */
   private readonly delays = new Map<string, Map<string, Delay>>();
 
-  /** A task of this app ended in a failure. */
   failed(app: RunSpec, nowMs: number): void {
     const last = this.of(app);
     const next = last ? last.seconds * app.backoffFactor : app.backoffSeconds;
@@ -23,7 +22,7 @@ export class RateLimiter {
     this.delays.set(app.id, ofApp.set(configVersion(app), { seconds, untilMs: nowMs + seconds * 1000 }));
   }
 
-  /** A task ran without failure for as long as the longest delay: the trouble is over. */
+  /** Resets the backoff if the task ran for at least the maximum delay. */
   succeeded(app: RunSpec, ranSeconds: number): void {
     if (ranSeconds >= app.maxLaunchDelaySeconds) this.delays.get(app.id)?.delete(configVersion(app));
   }
@@ -32,14 +31,14 @@ export class RateLimiter {
     this.delays.delete(appId);
   }
 
-  /** Forgets the delays of the app's former configurations. */
+  /** Drops the backoff of the app's earlier configurations. */
   keepOnly(app: RunSpec): void {
     const delay = this.of(app);
     if (delay) this.delays.set(app.id, new Map([[configVersion(app), delay]]));
     else this.delays.delete(app.id);
   }
 
-  /** Milliseconds until the app's next task may start; 0: now. */
+  /** Milliseconds until the app's next task may launch. */
   leftMs(app: RunSpec, nowMs: number): number {
     return Math.max(0, (this.of(app)?.untilMs ?? 0) - nowMs);
   }

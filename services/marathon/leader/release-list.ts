@@ -2,8 +2,8 @@ import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { ReleaseRequest } from "../state/store";
 import type { LeaderContext } from "./context";
 
-/** How long Marathon asks for offers for a release. A lost agent may never offer its volumes again. */
-const patienceMs = 60_000;
+/** How long Marathon requests offers for a release. An unreachable agent may never offer its volumes again. */
+const offerWaitMs = 60_000;
 
 /** How long a request stays valid while its agent does not offer the volumes. */
 const validMs = 30 * 24 * 3_600_000;
@@ -50,7 +50,7 @@ export class ReleaseList {
     const pending: string[] = [];
     for (const [id, request] of this.requests) {
       if (request.expiresAtMs < nowMs) this.context.watch(this.cancel(id));
-      else if (this.context.instances.get(id)) request.needsOffersUntilMs = nowMs + patienceMs;
+      else if (this.context.instances.get(id)) request.needsOffersUntilMs = nowMs + offerWaitMs;
       else if (request.needsOffersUntilMs >= nowMs) pending.push(id);
     }
     return pending;
@@ -68,6 +68,6 @@ export class ReleaseList {
 
   private remember({ instanceId, requestedAt }: ReleaseRequest): void {
     const expiresAtMs = Date.parse(requestedAt) + validMs;
-    this.requests.set(instanceId, { expiresAtMs, needsOffersUntilMs: Date.now() + patienceMs });
+    this.requests.set(instanceId, { expiresAtMs, needsOffersUntilMs: Date.now() + offerWaitMs });
   }
 }

@@ -2,18 +2,17 @@ import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { TaskState } from "@drover/lib/mesos/types";
 import { launchOf } from "../placement/task-id";
 
-/** Ends of a launch that never came about: refused by Mesos, or lost on its way so that the agent knows no such task. */
+/** The terminal states of a launch that Mesos rejected, or that never reached the agent. */
 const notLaunched: readonly TaskState[] = ["TASK_ERROR", "TASK_DROPPED", "TASK_GONE"];
 
 /**
- * What stays of an instance when its task has ended in a state: with volumes it waits for its next task. Only a user's
- * `wipe`, an operator who says that the agent is gone, and the end of its app give volumes up.
- * @returns undefined when nothing stays
+ * The instance that stays reserved for its next task after a terminal state, if any. Volumes are given up only on
+ * `wipe`, when an operator marks the agent as gone, or when the app is removed.
  */
-export function reservedAfter(instance: Instance, state: TaskState, isAppWanted: boolean): Instance | undefined {
-  if (instance.volumes === undefined || instance.wipe || !isAppWanted) return undefined;
+export function reservedAfter(instance: Instance, state: TaskState, appExists: boolean): Instance | undefined {
+  if (instance.volumes === undefined || instance.wipe || !appExists) return undefined;
   if (state === "TASK_GONE_BY_OPERATOR") return undefined;
-  // The volumes are made together with the first launch; once a task has run they hold data.
+  // Volumes are created with the first launch, and hold data only once a task has run.
   if (hasNeverRun(instance) && (!instance.isConfirmed || notLaunched.includes(state))) return undefined;
   return { ...instance, state: "RESERVED", goal: "run" };
 }

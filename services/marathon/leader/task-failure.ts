@@ -3,8 +3,8 @@ import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { TaskFailure } from "@drover/lib/marathon/types";
 import type { TaskStatus } from "@drover/lib/mesos/types";
 
-/** Ends that say something about the app, kept as its last failure. */
-const notableEnds = ["TASK_FAILED", "TASK_ERROR", "TASK_LOST", "TASK_DROPPED", "TASK_GONE", "TASK_GONE_BY_OPERATOR"];
+/** The terminal states that are recorded as `lastTaskFailure`. */
+const failureStates = ["TASK_FAILED", "TASK_ERROR", "TASK_LOST", "TASK_DROPPED", "TASK_GONE", "TASK_GONE_BY_OPERATOR"];
 
 /**
  * The app's `lastTaskFailure` after this status; undefined if the task did not fail.
@@ -16,7 +16,7 @@ export function failureOf(
   status: TaskStatus,
   now: Date,
 ): TaskFailure | undefined {
-  if (!notableEnds.includes(status.state)) return undefined;
+  if (!failureStates.includes(status.state)) return undefined;
   return {
     appId: instance.appId,
     host: instance.host,

@@ -1,12 +1,12 @@
 import { whyWaiting } from "@drover/lib/marathon/why-waiting";
 import fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { askTcp } from "../health/probe";
+import { probeTcp } from "../health/probe";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 import type { SimulatedTask } from "../test/simulated-mesos";
 
 vi.mock("@drover/lib/mesos/scheduler", () => import("../test/simulated-mesos"));
-vi.mock("../health/probe", () => ({ askTcp: vi.fn(async () => {}) }));
+vi.mock("../health/probe", () => ({ probeTcp: vi.fn(async () => {}) }));
 
 const external = (name: string, driver = "rexray", shared = false): object => ({
   docker: { image: "db" },
@@ -40,7 +40,7 @@ async function start(...apps: object[]): Promise<SimulatedTask> {
   overlaps = [];
   marathon.mesos.onLaunch = (task) => {
     const holder = marathon.mesos.live.find((other) => volumeOf(task) && volumeOf(other) === volumeOf(task));
-    if (holder) overlaps.push(`${task.id} started beside ${holder.id}`);
+    if (holder) overlaps.push(`${task.id} overlapped with ${holder.id}`);
   };
   await marathon.ok("PUT", "/v2/apps", apps);
   await marathon.settle();
@@ -123,9 +123,9 @@ test("the successor of a task that failed Marathon's health check waits for it t
   const check = { protocol: "TCP", gracePeriodSeconds: 0, intervalSeconds: 2, timeoutSeconds: 1 };
   const app = { id: "/db", container: external("vol-a"), portDefinitions: [{ port: 0 }], healthChecks: [check] };
   const first = await start(app);
-  vi.mocked(askTcp).mockRejectedValue(new Error("refused"));
+  vi.mocked(probeTcp).mockRejectedValue(new Error("refused"));
   await marathon.advance(8);
-  vi.mocked(askTcp).mockReset();
+  vi.mocked(probeTcp).mockReset();
   await expectHandover(first);
 });
 

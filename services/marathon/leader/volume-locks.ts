@@ -4,7 +4,7 @@ import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { VolumeHolder } from "@drover/lib/marathon/types";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
-import { isGivenUp } from "./time-limits";
+import { isInactive } from "./timeouts";
 
 /**
  * Keeps a task from launching while another task may still write to its block volume. The locks are derived from the
@@ -44,9 +44,9 @@ export class VolumeLocks {
     return undefined;
   }
 
-  /** A task on a lost slave never reports its exit. Once it is given up, the volume driver's lease fences it. */
+  /** An unreachable task never reports its exit. Once it is inactive, the volume driver's lease fences it. */
   private mayWrite(instance: Instance): boolean {
     const strategy = this.context.state.root.specs.get(instance.appId)?.unreachableStrategy;
-    return instance.state !== "RESERVED" && !isGivenUp(instance, strategy, Date.now());
+    return instance.state !== "RESERVED" && !isInactive(instance, strategy, Date.now());
   }
 }

@@ -1,9 +1,9 @@
 import type { LeaderContext } from "./context";
-import { isToBeForgotten, overdue } from "./time-limits";
+import { isDueForExpunge, overdue } from "./timeouts";
 
 const tickMs = 1_000;
 
-/** Everything that becomes due by the clock alone. */
+/** Enforces timeouts and runs periodic work. */
 export class Watchdog {
   private readonly timers: NodeJS.Timeout[];
 
@@ -28,7 +28,7 @@ export class Watchdog {
       this.checkLaunch(instance.id, nowMs);
       this.checkUnreachable(instance.id, nowMs);
     }
-    // A place may have become free, or a launch delay may have ended.
+    // An unreachable task may be due for replacement, or a backoff may have expired.
     if (hasUnreachable || !queue.isEmpty()) controller.advanceSoon();
   }
 
@@ -38,7 +38,7 @@ export class Watchdog {
     const instance = instances.get(id);
     const verdict = instance && overdue(instance, limits, nowMs);
     if (instance === undefined || verdict === undefined) return;
-    log.warn({ taskId: instance.taskId, verdict }, "a task was not launched in time");
+    log.warn({ taskId: instance.taskId, verdict }, "task launch timed out");
     watch(verdict === "lost" ? tracker.expunge(instance, "not confirmed in time") : tracker.stop(instance));
   }
 
@@ -47,6 +47,6 @@ export class Watchdog {
     const instance = instances.get(id);
     if (instance === undefined) return;
     const strategy = state.root.specs.get(instance.appId)?.unreachableStrategy;
-    if (isToBeForgotten(instance, strategy, nowMs)) watch(tracker.expunge(instance, "unreachable for too long"));
+    if (isDueForExpunge(instance, strategy, nowMs)) watch(tracker.expunge(instance, "unreachable for too long"));
   }
 }

@@ -1,8 +1,8 @@
-import type { AgentFacts } from "@drover/lib/marathon/model/instance";
+import type { AgentProperties } from "@drover/lib/marathon/model/instance";
 import type { Attribute } from "@drover/lib/mesos/types";
 
 /** The value a constraint compares; undefined when the agent does not have the field. */
-export function fieldText(agent: AgentFacts, field: string): string | undefined {
+export function fieldText(agent: AgentProperties, field: string): string | undefined {
   switch (field) {
     case "hostname":
     case "@hostname":

@@ -1,27 +1,31 @@
 import { matchesWhole } from "@drover/lib/framework/matches-whole";
-import type { AgentFacts } from "@drover/lib/marathon/model/instance";
+import type { AgentProperties } from "@drover/lib/marathon/model/instance";
 import type { Constraint } from "@drover/lib/marathon/types";
 import { fieldText } from "./attribute-text";
 
 /**
- * Whether one more task may go to an agent.
- * @param placed where the app's other tasks of the same configuration are
+ * Whether another task may be placed on an agent.
+ * @param placed the agents of the app's other tasks with the same configuration
  */
-export function fulfils(constraint: Constraint, agent: AgentFacts, placed: readonly AgentFacts[]): boolean {
+export function satisfiesConstraint(
+  constraint: Constraint,
+  agent: AgentProperties,
+  placed: readonly AgentProperties[],
+): boolean {
   const [field, operator, wanted] = constraint;
   const value = fieldText(agent, field);
   if (value === undefined) return operator === "UNLIKE";
   const values = placed.map((each) => fieldText(each, field));
-  const here = values.filter((each) => each === value).length;
+  const sameValueCount = values.filter((each) => each === value).length;
   switch (operator) {
     case "UNIQUE":
-      return here === 0;
+      return sameValueCount === 0;
     case "CLUSTER":
-      return wanted === undefined ? here === values.length : value === wanted;
+      return wanted === undefined ? sameValueCount === values.length : value === wanted;
     case "MAX_PER":
-      return here < Number(wanted);
+      return sameValueCount < Number(wanted);
     case "GROUP_BY":
-      return keepsEven(values, here, Number(wanted ?? 1));
+      return keepsEven(values, sameValueCount, Number(wanted ?? 1));
     case "LIKE":
       return matchesWhole(value, wanted);
     case "UNLIKE":
@@ -31,12 +35,12 @@ export function fulfils(constraint: Constraint, agent: AgentFacts, placed: reado
   }
 }
 
-/** A value with the fewest tasks may take one more; any value may when all have the same number. */
-function keepsEven(values: (string | undefined)[], here: number, expectedGroups: number): boolean {
+/** Allows a value with the fewest tasks, or any value when all counts are equal. */
+function keepsEven(values: (string | undefined)[], sameValueCount: number, expectedGroups: number): boolean {
   const counts = new Map<string | undefined, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
   const seen = [...counts.values()];
   const most = Math.max(0, ...seen);
   const least = counts.size < expectedGroups ? 0 : Math.min(...seen);
-  return here <= least || least === most;
+  return sameValueCount <= least || least === most;
 }

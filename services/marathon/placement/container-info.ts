@@ -2,7 +2,7 @@ import { appPorts } from "@drover/lib/marathon/model/ports";
 import type { AppDefinition, Container, ExternalVolume, HostVolume, Network, Volume } from "@drover/lib/marathon/types";
 import type { ContainerInfo, Volume as MesosVolume, NetworkInfo, PortMapping } from "@drover/lib/mesos/types";
 
-export interface ContainerFacts {
+export interface ContainerContext {
   app: AppDefinition;
   taskId: string;
   hostPorts: readonly (number | null)[];
@@ -11,18 +11,18 @@ export interface ContainerFacts {
 }
 
 /** The Mesos container of a task; undefined for a plain command in the agent's network. */
-export function containerInfo(facts: ContainerFacts): ContainerInfo | undefined {
-  const { container } = facts.app;
+export function containerInfo(context: ContainerContext): ContainerInfo | undefined {
+  const { container } = context.app;
   if (container === undefined) return undefined;
-  // Agents have no other way to images than Docker.
-  return container.docker ? dockerContainer(facts, container) : mesosContainer(facts, container);
+  // Agents can only run images through Docker.
+  return container.docker ? dockerContainer(context, container) : mesosContainer(context, container);
 }
 
-function dockerContainer(facts: ContainerFacts, { type, docker, volumes }: Container): ContainerInfo {
-  const { app, taskId } = facts;
+function dockerContainer(context: ContainerContext, { type, docker, volumes }: Container): ContainerInfo {
+  const { app, taskId } = context;
   const network = dockerNetwork(app.networks);
   const overlays = app.networks.filter(({ mode }) => mode === "container").map(networkInfo);
-  const portMappings = mappedPorts(facts);
+  const portMappings = mappedPorts(context);
   // Upstream's Docker containerizer ignores `tty`; its Mesos containerizer allocates a terminal.
   const terminal = app.tty && type === "MESOS" ? [{ key: "tty", value: "true" }] : [];
   return {
@@ -40,19 +40,19 @@ function dockerContainer(facts: ContainerFacts, { type, docker, volumes }: Conta
   };
 }
 
-function mesosContainer(facts: ContainerFacts, { volumes }: Container): ContainerInfo {
-  const portMappings = mappedPorts(facts);
-  const networks = facts.app.networks
+function mesosContainer(context: ContainerContext, { volumes }: Container): ContainerInfo {
+  const portMappings = mappedPorts(context);
+  const networks = context.app.networks
     .filter(({ mode }) => mode !== "host")
     .map((network) => ({
-      ...networkInfo(network.mode === "container" ? network : { ...network, name: facts.mesosBridgeName }),
+      ...networkInfo(network.mode === "container" ? network : { ...network, name: context.mesosBridgeName }),
       ...(portMappings.length > 0 ? { port_mappings: portMappings } : {}),
     }));
   return {
     type: "MESOS",
     volumes: mesosVolumes(volumes),
     ...(networks.length > 0 ? { network_infos: networks } : {}),
-    ...(facts.app.tty ? { tty_info: {} } : {}),
+    ...(context.app.tty ? { tty_info: {} } : {}),
     mesos: {},
   };
 }
@@ -75,8 +75,8 @@ function networkInfo({ name, labels }: Network): NetworkInfo {
   return { ...(name === undefined ? {} : { name }), ...(list.length > 0 ? { labels: { labels: list } } : {}) };
 }
 
-/** Ports that lead from the agent into the container, one entry a protocol. */
-function mappedPorts({ app, hostPorts }: ContainerFacts): PortMapping[] {
+/** The mappings from host ports to container ports, one per protocol. */
+function mappedPorts({ app, hostPorts }: ContainerContext): PortMapping[] {
   return appPorts(app).flatMap(({ containerPort, protocol }, index) => {
     const hostPort = hostPorts[index];
     if (containerPort === undefined || hostPort === null || hostPort === undefined) return [];
@@ -86,7 +86,7 @@ function mappedPorts({ app, hostPorts }: ContainerFacts): PortMapping[] {
   });
 }
 
-/** Volumes of the task; persistent ones come with its resources. */
+/** Omits persistent volumes, which are passed as resources. */
 function mesosVolumes(volumes: readonly Volume[]): MesosVolume[] {
   return volumes.flatMap((volume) => ("persistent" in volume ? [] : mesosVolume(volume)));
 }

@@ -3,13 +3,13 @@ import { appPorts } from "@drover/lib/marathon/model/ports";
 import { isPod, type PodSpec, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { Resources } from "@drover/lib/marathon/pod-types";
 
-/** What one instance takes of an agent. Sizes are in MB. */
+/** The resources that one instance needs. Sizes are in MB. */
 export interface Demand {
   cpus: number;
   mem: number;
   disk: number;
   gpus: number;
-  /** By index of its ports: the port wanted on the agent, 0 for any, undefined for none. */
+  /** Host ports by port index: 0 for a dynamic port, undefined for none. */
   ports: (number | undefined)[];
 }
 
@@ -28,7 +28,7 @@ export function demandOf(spec: RunSpec): Demand {
   };
 }
 
-/** What the executor of a pod takes. Mesos accepts none without disk space. */
+/** The resources of a pod's executor. Mesos rejects an executor without disk space. */
 export function executorDemand({ pod }: PodSpec): Resources {
   const { executorResources } = pod;
   return { ...executorResources, disk: Math.max(1, executorResources.disk) };

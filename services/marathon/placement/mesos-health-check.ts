@@ -3,7 +3,7 @@ import { listeningPort } from "@drover/lib/marathon/model/ports";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import type { HealthCheck as MesosHealthCheck } from "@drover/lib/mesos/types";
 
-/** The health check that the executor does, if the app has one. */
+/** The health check that the executor runs, if the app has one. */
 export function mesosHealthCheck(
   app: AppDefinition,
   hostPorts: readonly (number | null)[],

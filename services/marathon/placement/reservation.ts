@@ -9,7 +9,7 @@ import { takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Operation, ReservationInfo, Resource } from "@drover/lib/mesos/types";
 import type { Match } from "./resource-matcher";
 
-/** Whose a reservation is: upstream's names of the labels. */
+/** Upstream's labels for the owner of a reservation. */
 const frameworkLabel = "marathon_framework_id";
 const instanceLabel = "marathon_task_id";
 
@@ -18,19 +18,16 @@ export interface Owner {
   principal?: string;
 }
 
-/** What is set aside for one instance of an app with persistent volumes. */
+/** The reservation for a resident instance. */
 export interface Reserved {
   operations: Operation[];
-  /** For the task: everything reserved, with the volumes. */
+  /** The task's resources: everything reserved, including the volumes. */
   resources: Resource[];
   volumes: ReservedVolume[];
   left: Resource[];
 }
 
-/**
- * Sets aside what a match has taken, and disk space for each volume.
- * @returns the reason when there is no disk for a volume
- */
+/** Reserves the matched resources, and disk space for each volume. */
 export function reserve(app: AppDefinition, instanceId: string, match: Match, owner: Owner): Reserved | RejectReason {
   const reservation: ReservationInfo = {
     type: "DYNAMIC",
@@ -76,14 +73,13 @@ export function reserve(app: AppDefinition, instanceId: string, match: Match, ow
   };
 }
 
-/** What of an offer is set aside for an instance; undefined when its volumes are not all there. */
+/** The offered resources that are reserved for an instance; undefined if any of its volumes is missing. */
 export function reservedFor(instance: Instance, resources: readonly Resource[]): Resource[] | undefined {
   const own = resources.filter((each) => labelOf(each, instanceLabel) === instance.id);
   const ids = new Set(own.map(persistenceIdOf));
   return instance.volumes?.every(({ persistenceId }) => ids.has(persistenceId)) ? own : undefined;
 }
 
-/** What is reserved for one instance. */
 export interface Reservation {
   instanceId: string;
   role: string;
@@ -103,7 +99,7 @@ export function reservationsIn(resources: readonly Resource[], frameworkId: stri
   return [...found.values()];
 }
 
-/** Gives back what is set aside for an instance, with what its volumes hold. */
+/** Unreserves an instance's resources, and destroys its volumes. */
 export function release(offer: Offer, instanceId: string): Operation[] {
   const own = offer.resources.filter((each) => labelOf(each, instanceLabel) === instanceId);
   const volumes = own.filter((each) => persistenceIdOf(each) !== undefined);
@@ -129,7 +125,7 @@ function takeDisk(
   );
   if (disk === undefined) return undefined;
   const others = resources.filter((each) => each !== disk);
-  // A mounted disk goes to one volume as a whole.
+  // A mount disk cannot be split.
   const amount = type === "mount" ? (disk.scalar?.value ?? 0) : size;
   const rest = (disk.scalar?.value ?? 0) - amount;
   return {
@@ -141,11 +137,11 @@ function takeDisk(
 function fits(resource: Resource, wanted: PersistentVolume["persistent"], size: number, maxSize: number): boolean {
   const source = resource.disk?.source;
   const root = source?.path?.root ?? source?.mount?.root ?? "";
-  const there = resource.scalar?.value ?? 0;
+  const available = resource.scalar?.value ?? 0;
   const isAllowed = wanted.constraints.every(
     ([, operator, pattern]) => matchesWhole(root, pattern) === (operator === "LIKE"),
   );
-  const isWithin = wanted.type === "mount" ? there >= size && there <= maxSize : there >= size;
+  const isWithin = wanted.type === "mount" ? available >= size && available <= maxSize : available >= size;
   return source?.type === wanted.type.toUpperCase() && isWithin && isAllowed;
 }
 

@@ -1,46 +1,46 @@
-import type { AgentFacts } from "@drover/lib/marathon/model/instance";
+import type { AgentProperties } from "@drover/lib/marathon/model/instance";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import { plainResources, takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
-import { fulfils } from "./constraints";
+import { satisfiesConstraint } from "./constraints";
 import { type Demand, demandOf } from "./demand";
 
 export interface Match {
   resources: Resource[];
-  /** By index of the app's ports; null where the app wants no host port. */
+  /** Indexed like the app's ports; null for ports without a host port. */
   hostPorts: (number | null)[];
-  /** What the offer has left. */
+  /** The offer's remaining resources. */
   left: Resource[];
 }
 
-/** Which resources an app takes that does not say so: `--accepted_resource_roles_default_behavior`. */
+/** `--accepted_resource_roles_default_behavior`: applies to apps without `acceptedResourceRoles`. */
 export type AcceptedRolesDefault = "any" | "unreserved" | "reserved";
 
 export interface MatchRules {
   acceptedRolesDefault: AcceptedRolesDefault;
   random: () => number;
-  /** `--draining_seconds`: agents whose maintenance begins so soon get nothing; undefined without `maintenance_mode`. */
+  /** `--draining_seconds`: agents this close to maintenance get no tasks. Undefined without `maintenance_mode`. */
   drainingSeconds?: number;
 }
 
 /**
- * Tries to fit one instance into what is left of an offer.
- * @param resources what is left of the offer's resources
- * @param placed where the other instances of the same configuration are
+ * Matches one instance against an offer's remaining `resources`.
+ * @param placed the agents of the other instances with the same configuration
  */
 export function matchOffer(
   spec: RunSpec,
   offer: Offer,
   resources: readonly Resource[],
-  placed: readonly AgentFacts[],
+  placed: readonly AgentProperties[],
   rules: MatchRules,
 ): Match | RejectReason {
   const usable = plainResources(resources, acceptedRoles(spec, rules.acceptedRolesDefault));
   const isForRole = (offer.allocation_info?.role ?? spec.role) === spec.role;
   if (!isForRole || usable.length === 0) return "UnfulfilledRole";
-  const agent = factsOf(offer);
-  if (!spec.constraints.every((constraint) => fulfils(constraint, agent, placed))) return "UnfulfilledConstraint";
+  const agent = agentOf(offer);
+  if (!spec.constraints.every((constraint) => satisfiesConstraint(constraint, agent, placed)))
+    return "UnfulfilledConstraint";
   if (isNearMaintenance(offer, rules.drainingSeconds, Date.now())) return "AgentMaintenance";
   const demand = demandOf(spec);
   if (demand.gpus === 0 && hasGpus(usable)) return "DeclinedScarceResources";
@@ -50,8 +50,8 @@ export function matchOffer(
   return { ...match, left: [...others, ...match.left] };
 }
 
-/** Takes what is demanded; the name of what is missing when it is not there. */
-export function take(demand: Demand, resources: readonly Resource[], random: () => number): Match | RejectReason {
+/** Takes the demanded resources, or returns which one is insufficient. */
+function take(demand: Demand, resources: readonly Resource[], random: () => number): Match | RejectReason {
   const scalars: [string, number, RejectReason][] = [
     ["cpus", demand.cpus, "InsufficientCpus"],
     ["mem", demand.mem, "InsufficientMemory"],
@@ -75,7 +75,7 @@ export function take(demand: Demand, resources: readonly Resource[], random: () 
   return { resources: [...taken, ...ports.taken], hostPorts, left: ports.left };
 }
 
-export function factsOf(offer: Offer): AgentFacts {
+export function agentOf(offer: Offer): AgentProperties {
   const domain = offer.domain?.fault_domain;
   return {
     host: offer.hostname,
@@ -90,7 +90,7 @@ function acceptedRoles(spec: RunSpec, byDefault: AcceptedRolesDefault): Set<stri
   return new Set(byDefault === "reserved" ? [spec.role] : ["*", spec.role]);
 }
 
-/** Agents with GPUs are kept for those who ask for them, as upstream's default `--gpu_scheduling_behavior` does. */
+/** Agents with GPUs are kept for tasks that request GPUs, as with upstream's default `--gpu_scheduling_behavior`. */
 function hasGpus(resources: readonly Resource[]): boolean {
   return resources.some(({ name, scalar }) => name === "gpus" && (scalar?.value ?? 0) > 0);
 }

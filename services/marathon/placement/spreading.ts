@@ -1,45 +1,49 @@
-import type { AgentFacts } from "@drover/lib/marathon/model/instance";
+import type { AgentProperties } from "@drover/lib/marathon/model/instance";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { Resource } from "@drover/lib/mesos/types";
 import { fieldText } from "./attribute-text";
 import { demandOf } from "./demand";
 
-/** An agent that may take an instance, and what it has left. */
-export interface Place {
-  agent: AgentFacts;
+/** An agent that may take an instance, with its remaining resources. */
+export interface Candidate {
+  agent: AgentProperties;
   left: readonly Resource[];
 }
 
 /**
- * The places for one more instance, the best first: where the fewest of its kind are, so that a lost machine takes as
- * few as possible; then in the zone with the fewest; then where there is most room.
- * @param placed where the others of its kind are
+ * Ranks candidates by fewest instances on the host, to limit the impact of a failure; then by fewest in the zone; then
+ * by most free capacity.
+ * @param placed the agents of the app's other instances
  */
-export function bestFirst<P extends Place>(places: readonly P[], spec: RunSpec, placed: readonly AgentFacts[]): P[] {
+export function rankCandidates<P extends Candidate>(
+  candidates: readonly P[],
+  spec: RunSpec,
+  placed: readonly AgentProperties[],
+): P[] {
   const onHost = countBy(placed, ({ host }) => host);
   const inZone = countBy(placed, zoneOf);
   const { cpus, mem } = demandOf(spec);
-  return places
-    .map((place) => ({
-      place,
+  return candidates
+    .map((candidate) => ({
+      candidate,
       order: [
-        onHost.get(place.agent.host) ?? 0,
-        inZone.get(zoneOf(place.agent)) ?? 0,
-        -Math.min(amount(place, "cpus") / cpus, amount(place, "mem") / mem),
+        onHost.get(candidate.agent.host) ?? 0,
+        inZone.get(zoneOf(candidate.agent)) ?? 0,
+        -Math.min(amount(candidate, "cpus") / cpus, amount(candidate, "mem") / mem),
       ],
     }))
     .sort((a, b) => compare(a.order, b.order))
-    .map(({ place }) => place);
+    .map(({ candidate }) => candidate);
 }
 
 /**
- * The hosts that have fewer of a kind than a place has, or as many in a zone that has fewer.
- * @param zones by host; undefined where it is not known
+ * The hosts that have fewer instances than the candidate, or equally many in a zone with fewer.
+ * @param zones by host; undefined if unknown
  */
-export function emptierThan(
-  { agent }: Place,
+export function lessLoadedThan(
+  { agent }: Candidate,
   zones: ReadonlyMap<string, string | undefined>,
-  placed: readonly AgentFacts[],
+  placed: readonly AgentProperties[],
 ): string[] {
   const onHost = countBy(placed, ({ host }) => host);
   const inZone = countBy(placed, zoneOf);
@@ -48,18 +52,18 @@ export function emptierThan(
   return [...zones].filter(([host, zone]) => compare(load(host, zone), here) < 0).map(([host]) => host);
 }
 
-/** The fault domain, or the attribute that tells it. */
-export function zoneOf(agent: AgentFacts): string {
+/** The agent's fault domain, or else its `zone` or `rack` attribute. */
+export function zoneOf(agent: AgentProperties): string {
   return `${agent.region}/${fieldText(agent, "@zone") ?? fieldText(agent, "rack")}`;
 }
 
-function countBy(agents: readonly AgentFacts[], key: (agent: AgentFacts) => string): Map<string, number> {
+function countBy(agents: readonly AgentProperties[], key: (agent: AgentProperties) => string): Map<string, number> {
   const counts = new Map<string, number>();
   for (const agent of agents) counts.set(key(agent), (counts.get(key(agent)) ?? 0) + 1);
   return counts;
 }
 
-function amount({ left }: Place, name: string): number {
+function amount({ left }: Candidate, name: string): number {
   return left.reduce((sum, each) => sum + (each.name === name ? (each.scalar?.value ?? 0) : 0), 0);
 }
 

@@ -1,8 +1,8 @@
 import { appPorts, listeningPort } from "@drover/lib/marathon/model/ports";
-import { textsOf } from "@drover/lib/marathon/model/secrets";
+import { resolveSecretRefs } from "@drover/lib/marathon/model/secrets";
 import type { AppDefinition, ResourceLimits } from "@drover/lib/marathon/types";
 
-export interface TaskFacts {
+export interface TaskContext {
   app: AppDefinition;
   taskId: string;
   host: string;
@@ -13,13 +13,13 @@ export interface TaskFacts {
 const maxLabelLength = 512;
 
 /**
- * The environment of a task: what Marathon tells it, overridden by what the app's author says. Secrets are still sealed.
- * @param prefix put before HOST and the PORT variables (`--env_vars_prefix`)
+ * A task's environment: Marathon's variables, overridden by the app's. Secrets are still sealed.
+ * @param prefix `--env_vars_prefix`, for HOST and the PORT variables
  */
-export function taskEnvironment(facts: TaskFacts, prefix = ""): Record<string, string> {
-  const { app, taskId, host } = facts;
+export function taskEnvironment(context: TaskContext, prefix = ""): Record<string, string> {
+  const { app, taskId, host } = context;
   const image = app.container?.docker?.image;
-  const own = { HOST: host, ...portVariables(facts) };
+  const own = { HOST: host, ...portVariables(context) };
   return {
     ...Object.fromEntries(Object.entries(own).map(([name, value]) => [prefix + name, value])),
     MESOS_TASK_ID: taskId,
@@ -27,7 +27,7 @@ export function taskEnvironment(facts: TaskFacts, prefix = ""): Record<string, s
     MARATHON_APP_VERSION: app.version,
     ...(image === undefined ? {} : { MARATHON_APP_DOCKER_IMAGE: image }),
     ...resourceVariables("MARATHON_APP", app, app.labels),
-    ...textsOf(app.env, app.secrets),
+    ...resolveSecretRefs(app.env, app.secrets),
   };
 }
 
@@ -50,7 +50,7 @@ export function resourceVariables(
   };
 }
 
-/** `limits` of a Mesos task; `unlimited` is the number that protobuf's JSON writes as Infinity. */
+/** The `limits` of a Mesos task. `unlimited` becomes Infinity, in protobuf's JSON notation. */
 export function launchLimits(
   given: ResourceLimits | undefined,
 ): Record<string, { value: number | string }> | undefined {
@@ -62,7 +62,7 @@ export function launchLimits(
 }
 
 /** Each variable is the host port where there is one, as upstream has it, and otherwise the port in the container. */
-function portVariables({ app, hostPorts }: TaskFacts): Record<string, string> {
+function portVariables({ app, hostPorts }: TaskContext): Record<string, string> {
   const variables: Record<string, string> = {};
   const numbers = appPorts(app).map(({ name, containerPort, servicePort }, index) => {
     const number = hostPorts[index] ?? listeningPort(app, hostPorts, index);

@@ -2,7 +2,7 @@ import type { InstanceContainer } from "@drover/lib/marathon/model/instance";
 import { mesosName } from "@drover/lib/marathon/model/path-id";
 import { endpointsOf } from "@drover/lib/marathon/model/pod-request";
 import type { PodSpec } from "@drover/lib/marathon/model/run-spec";
-import { textsOf } from "@drover/lib/marathon/model/secrets";
+import { resolveSecretRefs } from "@drover/lib/marathon/model/secrets";
 import type { Endpoint, PodCommand, PodContainer, Resources } from "@drover/lib/marathon/pod-types";
 import { takeScalar } from "@drover/lib/mesos/take-resources";
 import { taskVariables } from "@drover/lib/mesos/task-variables";
@@ -34,19 +34,19 @@ export interface PodPlacement {
   resources: readonly Resource[];
 }
 
-/** An endpoint with the ports it has got. */
-interface Bound extends Endpoint {
+/** An endpoint with its assigned ports. */
+interface BoundEndpoint extends Endpoint {
   onHost: number | undefined;
   inside: number | undefined;
 }
 
-/** The tasks of a pod and the executor that holds them: LAUNCH_GROUP. */
+/** The executor and tasks of a pod's LAUNCH_GROUP operation. */
 export function taskGroup(
   placement: PodPlacement,
   settings: TaskInfoSettings,
 ): { executor: ExecutorInfo; task_group: { tasks: TaskInfo[] } } {
   const { spec, containers, hostPorts, agentId } = placement;
-  const endpoints = endpointsOf(spec.pod).map((endpoint, index): Bound => {
+  const endpoints = endpointsOf(spec.pod).map((endpoint, index): BoundEndpoint => {
     const onHost = hostPorts[index] ?? undefined;
     return { ...endpoint, onHost, inside: endpoint.containerPort || onHost };
   });
@@ -85,17 +85,14 @@ export function taskGroup(
 }
 
 /** `prod_web.instance-<uuid>` → `instance-prod_web.<uuid>` */
-export function executorIdOf(instanceId: string): string {
+function executorIdOf(instanceId: string): string {
   return `instance-${instanceId.replace(".instance-", ".")}`;
 }
 
-/**
- * Ports are the executor's: they belong to the network that its containers share. The folders that they share it makes
- * itself, in its sandbox.
- */
+/** The executor owns the ports, because the containers share its network. It creates shared volumes in its sandbox. */
 function executorInfo(
   { spec, instanceId, frameworkId, resources }: PodPlacement,
-  endpoints: readonly Bound[],
+  endpoints: readonly BoundEndpoint[],
   own: Resource[],
   { mesosBridgeName }: TaskInfoSettings,
 ): ExecutorInfo {
@@ -114,7 +111,7 @@ function executorInfo(
                 protocol: each,
               })),
         );
-      // With a name of its own the agent would look for a network of CNI.
+      // The network is passed as a label, because the agent would resolve a `name` as a CNI network.
       const named = { ...labels, "docker.network": mode === "container" ? (name ?? "") : mesosBridgeName };
       return {
         labels: { labels: Object.entries(named).map(([key, value]) => ({ key, value })) },
@@ -159,7 +156,7 @@ function containerInfo({ image, volumeMounts, tty }: PodContainer, { pod }: PodS
 function commandInfo(
   container: PodContainer,
   placement: PodPlacement,
-  endpoints: readonly Bound[],
+  endpoints: readonly BoundEndpoint[],
   taskId: string,
   { envPrefix = "", secretsKey }: TaskInfoSettings,
 ): CommandInfo {
@@ -186,8 +183,8 @@ function commandInfo(
     MARATHON_CONTAINER_ID: container.name,
     ...resourceVariables("MARATHON_CONTAINER", container.resources, { ...spec.pod.labels, ...container.labels }),
     ...(container.image ? { MARATHON_APP_DOCKER_IMAGE: container.image.id } : {}),
-    ...textsOf(spec.pod.environment, spec.pod.secrets),
-    ...textsOf(container.environment, spec.pod.secrets),
+    ...resolveSecretRefs(spec.pod.environment, spec.pod.secrets),
+    ...resolveSecretRefs(container.environment, spec.pod.secrets),
   };
   const user = container.user ?? spec.pod.user;
   const uris = container.artifacts.map(({ uri, extract, executable, cache, destPath }) => ({
@@ -209,7 +206,7 @@ function command(given: PodCommand | undefined): Pick<CommandInfo, "shell" | "va
     : { shell: false, value: given.argv[0] ?? "", arguments: given.argv };
 }
 
-function healthCheck({ healthCheck: check }: PodContainer, endpoints: readonly Bound[]): HealthCheck {
+function healthCheck({ healthCheck: check }: PodContainer, endpoints: readonly BoundEndpoint[]): HealthCheck {
   const times = {
     delay_seconds: check?.delaySeconds,
     interval_seconds: check?.intervalSeconds,
@@ -226,7 +223,7 @@ function healthCheck({ healthCheck: check }: PodContainer, endpoints: readonly B
   return { type: "COMMAND", ...times, command: command(check?.exec?.command) };
 }
 
-function discoveryPorts({ name, onHost, inside, protocol, labels }: Bound): DiscoveryPort[] {
+function discoveryPorts({ name, onHost, inside, protocol, labels }: BoundEndpoint): DiscoveryPort[] {
   const scope = onHost === undefined ? "container" : "host";
   const list = Object.entries({ ...labels, "network-scope": scope }).map(([key, value]) => ({ key, value }));
   return protocol.map((each) => ({ number: onHost ?? inside ?? 0, name, protocol: each, labels: { labels: list } }));

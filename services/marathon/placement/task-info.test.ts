@@ -27,7 +27,7 @@ const demoNginx = {
   healthChecks: [{ path: "/", gracePeriodSeconds: 5, intervalSeconds: 20, maxConsecutiveFailures: 3 }],
 };
 
-test("an image behind a port of the agent", () => {
+test("a Docker app in bridge mode maps a host port", () => {
   const info = infoOf(demoNginx, [31005]);
   expect(info).toMatchObject({
     name: "demo-nginx",
@@ -54,7 +54,7 @@ test("an image behind a port of the agent", () => {
       },
     },
   });
-  // The leader does this check, not the agent.
+  // The leader runs this check, not the agent.
   expect(info.health_check).toBeUndefined();
   expect(environment(info.command)).toEqual({
     HOST: "n1",
@@ -75,7 +75,7 @@ test("an image behind a port of the agent", () => {
   });
 });
 
-test("a command on the agent's network with two ports, its own variables first", () => {
+test("a command in host mode gets its ports, and the app's variables take precedence", () => {
   const info = infoOf(
     {
       id: "/prod/web",
@@ -115,7 +115,7 @@ test("a command on the agent's network with two ports, its own variables first",
   });
 });
 
-test("a container network of one's own: no host port, address of the container", () => {
+test("an app in a container network is discovered by its container port", () => {
   const info = infoOf(
     {
       args: ["--serve"],
@@ -135,7 +135,7 @@ test("a container network of one's own: no host port, address of the container",
   });
 });
 
-test("volumes from the host and from a volume plugin", () => {
+test("host volumes and external volumes are passed to Mesos", () => {
   const info = infoOf(
     {
       container: {

@@ -34,7 +34,6 @@ export interface TaskInfoSettings {
   confinement?: Confinement;
 }
 
-/** The task that Mesos is asked to launch. */
 export function taskInfo(placement: Placement, settings: TaskInfoSettings): TaskInfo {
   const { app, taskId, agentId, hostPorts, resources } = placement;
   const container = containerInfo({ app, taskId, hostPorts, mesosBridgeName: settings.mesosBridgeName });
@@ -61,7 +60,7 @@ export function taskInfo(placement: Placement, settings: TaskInfoSettings): Task
   };
 }
 
-/** A shell line, an argument list, or nothing but what the image says. */
+/** Runs a shell command, an argument list, or the image's default command. */
 function commandInfo(app: AppDefinition, variables: EnvironmentVariable[]): CommandInfo {
   const uris = app.fetch.map(({ uri, extract, executable, cache, destPath }) => ({
     value: uri,
@@ -71,21 +70,21 @@ function commandInfo(app: AppDefinition, variables: EnvironmentVariable[]): Comm
     ...(destPath === undefined ? {} : { output_file: destPath }),
   }));
   return {
-    ...whatToRun(app),
+    ...commandOf(app),
     ...(app.user === undefined ? {} : { user: app.user }),
     environment: { variables },
     ...(uris.length > 0 ? { uris } : {}),
   };
 }
 
-function whatToRun({ cmd, args, container }: AppDefinition): Pick<CommandInfo, "shell" | "value" | "arguments"> {
+function commandOf({ cmd, args, container }: AppDefinition): Pick<CommandInfo, "shell" | "value" | "arguments"> {
   if (cmd !== undefined) return { shell: true, value: cmd };
   if (args === undefined) return { shell: false };
   // With an image the arguments go to its entry point; without one the first of them is the program.
   return container?.docker ? { shell: false, arguments: args } : { shell: false, value: args[0], arguments: args };
 }
 
-/** What mesos-dns and others read: the same name as the task's, and every port with where it is to be reached. */
+/** Service discovery data for mesos-dns and others: the task's name, and each port with its network scope. */
 function discoveryInfo(app: AppDefinition, hostPorts: readonly (number | null)[]): DiscoveryInfo {
   const ports = appPorts(app).flatMap((port, index): DiscoveryPort[] => {
     const hostPort = hostPorts[index] ?? undefined;

@@ -1,7 +1,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { ApiError } from "@drover/lib/marathon/model/api-error";
 
-const gzipMark = 0x1f;
+const gzipMagic = 0x1f;
 
 export interface NodeLimits {
   /** `--zk_max_node_size` */
@@ -10,16 +10,15 @@ export interface NodeLimits {
   compressAboveBytes: number;
 }
 
-/** Packs a value for a node. @throws ApiError 422 when it is larger than a node may be */
+/** Serializes a value for a ZooKeeper node. @throws ApiError 422 if it exceeds the size limit */
 export function encode(value: unknown, { maxNodeBytes, compressAboveBytes }: NodeLimits): Buffer {
   const plain = Buffer.from(JSON.stringify(value));
   const packed = plain.length > compressAboveBytes ? gzipSync(plain) : plain;
   if (packed.length <= maxNodeBytes) return packed;
-  throw new ApiError(422, `the definition takes ${packed.length} bytes, at most ${maxNodeBytes} can be stored`);
+  throw new ApiError(422, `the definition is ${packed.length} bytes, but at most ${maxNodeBytes} can be stored`);
 }
 
-/** Unpacks what {@link encode} has packed, compressed or not. */
 export function decode<T>(data: Buffer): T {
-  const plain = data[0] === gzipMark ? gunzipSync(data) : data;
+  const plain = data[0] === gzipMagic ? gunzipSync(data) : data;
   return JSON.parse(plain.toString("utf8")) as T;
 }

@@ -1,7 +1,7 @@
 import type { GroupInfo, Root } from "@drover/lib/marathon/model/root";
 import type { AppChange } from "../deployments/plan";
 
-/** One change of what is wanted, with enough to take it back. Definitions are named by their versions. */
+/** A change to the desired state, with enough data to revert it. Definitions are referenced by version. */
 export interface HistoryRecord {
   version: string;
   specs: { id: string; from?: string; to?: string }[];
@@ -26,19 +26,19 @@ export function recordOf(version: string, changes: readonly AppChange[], before:
   };
 }
 
-/** What was wanted at a time, as far as it differs from now: versions of definitions, and the groups. */
-export interface FormerState {
-  /** Undefined: was not there. */
+/** A past state: the versions of the definitions that have changed since, and all groups. */
+export interface PastState {
+  /** Undefined for a definition that did not exist yet. */
   specs: Map<string, string | undefined>;
   groups: ReadonlyMap<string, GroupInfo>;
 }
 
 /**
- * Takes changes back until the one of a version.
+ * Reverts all changes after a version.
  * @param records oldest first
- * @returns undefined when no change of that version is known
+ * @returns undefined if the version is unknown
  */
-export function stateAt(records: readonly HistoryRecord[], version: string, now: Root): FormerState | undefined {
+export function stateAt(records: readonly HistoryRecord[], version: string, now: Root): PastState | undefined {
   if (!records.some((record) => record.version === version)) return undefined;
   const specs = new Map<string, string | undefined>();
   const groups = new Map(now.groups);
@@ -50,14 +50,14 @@ export function stateAt(records: readonly HistoryRecord[], version: string, now:
   return { specs, groups };
 }
 
-/** Versions at which a group was there, newest first. @param records oldest first */
+/** The versions at which a group existed, newest first. @param records oldest first */
 export function versionsOfGroup(records: readonly HistoryRecord[], id: string, now: Root): string[] {
   const versions: string[] = [];
-  let isThere = now.groups.has(id);
+  let exists = now.groups.has(id);
   for (const record of [...records].reverse()) {
-    if (isThere) versions.push(record.version);
+    if (exists) versions.push(record.version);
     const change = record.groups.find((group) => group.id === id);
-    if (change) isThere = change.from !== undefined;
+    if (change) exists = change.from !== undefined;
   }
   return versions;
 }

@@ -1,22 +1,22 @@
 import { createHash } from "node:crypto";
 
-/** So many folders share the apps, and so many the instances: no listing grows too large for one answer. */
+/** Apps and instances are sharded, so that no listing exceeds ZooKeeper's response size. */
 const buckets = 16;
 
 export const bucketNames = Array.from({ length: buckets }, (_, index) => index.toString(16));
 
-/** Where everything lies below `<zk path>/state`. The layout is Marathon's own business. */
+/** The node layout under `<zk path>/state`. It is specific to Drover's Marathon. */
 export class StatePaths {
   constructor(readonly root: string) {}
 
-  /** What has to be there before anything is stored: first these, one after the other, then the buckets. */
+  /** The nodes to create, in this order, before the buckets. */
   parents = () => [
     this.framework(),
     this.groups(),
     this.deployments(),
     this.history(),
     this.releases(),
-    ...["apps", "instances", "failures"].map((folder) => `${this.root}/${folder}`),
+    ...["apps", "instances", "failures"].map((parent) => `${this.root}/${parent}`),
   ];
 
   buckets = () =>
@@ -31,7 +31,6 @@ export class StatePaths {
   historyRecord = (version: string) => `${this.history()}/${version}`;
   releases = () => `${this.root}/releases`;
   release = (instanceId: string) => `${this.releases()}/${instanceId}`;
-  runtime = () => `${this.root}/runtime`;
   appsIn = (bucket: string) => `${this.root}/apps/${bucket}`;
   app = (id: string) => `${this.appsIn(bucketOf(id))}/${encodeURIComponent(id)}`;
   appVersion = (id: string, version: string) => `${this.app(id)}/${version}`;

@@ -24,7 +24,7 @@ const rootGroup = newGroup("/", "2024-01-01T00:00:00.000Z");
 const limits = { maxNodeBytes: 1_024_000, compressAboveBytes: 65_536, maxVersions: 2 };
 const open = (path: string) => new Store(client, path, limits);
 
-/** Begins to add an app of this name. */
+/** Starts a deployment that adds an app. */
 async function begin(store: Store, root: Root, name: string, number: number): Promise<[StoredDeployment, Root]> {
   const version = `2024-01-01T00:00:0${number}.000Z`;
   const after = withSpec(root, appOf({ id: `/${name}` }, version));
@@ -33,7 +33,7 @@ async function begin(store: Store, root: Root, name: string, number: number): Pr
   return [deployment, after];
 }
 
-test("a deployment that runs is known to the next leader, however many came and went meanwhile", async () => {
+test("a running deployment survives history pruning and a leader failover", async () => {
   const store = open("/long");
   const { root: empty } = await store.load(rootGroup);
   let [long, root] = await begin(store, empty, "long", 1);
@@ -48,7 +48,7 @@ test("a deployment that runs is known to the next leader, however many came and 
   expect(next.history.map(({ version }) => version)).toEqual(["2024-01-01T00:00:03.000Z", "2024-01-01T00:00:04.000Z"]);
 });
 
-test("a deployment whose changes are gone is not taken for one without any", async () => {
+test("a deployment without its history record is reported as lost", async () => {
   const store = open("/lost");
   const { root } = await store.load(rootGroup);
   const [{ version }] = await begin(store, root, "lost", 1);
@@ -56,7 +56,7 @@ test("a deployment whose changes are gone is not taken for one without any", asy
   expect(await open("/lost").load(rootGroup)).toMatchObject({ deployments: [], lostDeployments: ["lost"] });
 });
 
-test("of a change with one definition that is too large nothing is written", async () => {
+test("nothing is written if one definition in a change is too large", async () => {
   const store = open("/large");
   const { root } = await store.load(rootGroup);
   const label = randomBytes(1_500_000).toString("base64");

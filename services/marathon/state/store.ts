@@ -25,7 +25,7 @@ export interface ReleaseRequest {
   requestedAt: string;
 }
 
-/** A running deployment; what it changes is in the history, under its version. */
+/** A running deployment. Its changes are in the history record with the same version. */
 interface SavedDeployment {
   id: string;
   version: string;
@@ -48,7 +48,7 @@ export interface StoredState {
   frameworkId?: string;
   root: Root;
   deployments: StoredDeployment[];
-  /** Ids of deployments whose changes are not known any more, so that nobody can go on with them. */
+  /** Ids of deployments that cannot resume, because their history record is missing. */
   lostDeployments: string[];
   instances: Instance[];
   failures: TaskFailure[];
@@ -56,17 +56,17 @@ export interface StoredState {
 }
 
 export interface StoreLimits extends NodeLimits {
-  /** `--zk_max_versions`: so many are kept of each app, and of all groups together. */
+  /** `--zk_max_versions`: how many versions are kept per app, and of the root group. */
   maxVersions: number;
 }
 
-/** What a new leader needs to know, in ZooKeeper. */
+/** Persists the leader's state in ZooKeeper. */
 export class Store {
   private readonly writer: NodeWriter;
   private readonly paths: StatePaths;
-  /** The latest changes of what is wanted, oldest first. */
+  /** The latest changes to the desired state, oldest first. */
   private records: HistoryRecord[] = [];
-  /** Versions of the deployments that run, by their ids. */
+  /** The versions of running deployments, by id. */
   private readonly running = new Map<string, string>();
   /** The versions that instances run, by instance id. A new leader needs those definitions. */
   private readonly inUse = new Map<string, Pick<Instance, "appId" | "version">>();
@@ -82,18 +82,18 @@ export class Store {
   }
 
   /**
-   * @param rootGroup is stored where there is nothing yet
+   * @param rootGroup stored if there is no root group yet
    * @throws UnsupportedFormatError before any write, if a newer release wrote the data
    */
   async load(rootGroup: GroupInfo): Promise<StoredState> {
     await claimFormat(this.client, this.paths.root, dataFormat);
     for (const parent of this.paths.parents()) await this.client.mkdirp(parent);
-    await Promise.all(this.paths.buckets().map((folder) => this.client.mkdirp(folder)));
+    await Promise.all(this.paths.buckets().map((parent) => this.client.mkdirp(parent)));
     const rootPath = this.paths.group(rootGroup.id);
     if (!(await this.client.exists(rootPath))) await this.writer.put(rootPath, this.encode(rootGroup));
     this.records = (await this.readAll<HistoryRecord>(this.paths.history())).sort(byVersion);
     const newest = this.records.at(-1);
-    // A leader that died in the middle of it has left the rest to be done.
+    // The previous leader may have crashed while applying it.
     if (newest) await this.apply(newest);
     const [framework, groups, saved, specs, instances, failures, releases] = await Promise.all([
       this.client.get(this.paths.framework()),
@@ -130,17 +130,16 @@ export class Store {
   }
 
   /**
-   * Makes a deployment and the state it leads to the current one. One small write decides: until then nothing has
-   * changed, from then on a new leader goes on with it. So the number of apps in a change is not limited by the size of
-   * a request to ZooKeeper.
-   * @param cancelled deployments it takes the place of
+   * Commits a deployment and its target state. One small write is the commit point, after which a new leader resumes the
+   * deployment. ZooKeeper's request size therefore does not limit the number of apps in a change.
+   * @param cancelled the deployments that it replaces
    */
   async beginDeployment(deployment: StoredDeployment, before: Root, after: Root, cancelled: string[]): Promise<void> {
     const { id, version, changes } = deployment;
     const record = recordOf(version, changes, before, after);
     const recordPath = this.paths.historyRecord(version);
     const data = this.encode(record);
-    // Of a change with a definition that is too large nothing is written.
+    // Encode everything first, so that nothing is written if a definition is too large.
     const definitions = changes.flatMap(({ id, from, to }) =>
       to ? { id, isNew: from === undefined, version: to.version, data: this.encode(to) } : [],
     );
@@ -160,7 +159,7 @@ export class Store {
     await this.prune([]);
   }
 
-  /** Forgets a deployment, and what is too old by now. */
+  /** Removes a deployment and prunes the history. */
   async endDeployment({ id, changes }: { id: string; changes: readonly AppChange[] }): Promise<void> {
     this.running.delete(id);
     await this.prune(changes.map((change) => change.id));
@@ -177,17 +176,17 @@ export class Store {
     return this.records.find((record) => record.version === version);
   }
 
-  /** What was wanted after the change of a version; undefined when that is not known (any more). */
+  /** The desired state at a version; undefined if it is unknown or was pruned. */
   async rootAt(version: string, now: Root): Promise<Root | undefined> {
-    const former = stateAt(this.history, version, now);
-    if (former === undefined) return undefined;
+    const past = stateAt(this.history, version, now);
+    if (past === undefined) return undefined;
     const specs = new Map(now.specs);
-    await inChunks([...former.specs], async ([id, wanted]) => {
+    await inChunks([...past.specs], async ([id, wanted]) => {
       const spec = wanted === undefined ? undefined : await this.definitionOrEarlier(id, wanted);
       if (spec) specs.set(id, spec);
       else specs.delete(id);
     });
-    return { specs, groups: former.groups };
+    return { specs, groups: past.groups };
   }
 
   /** Newest first. */
@@ -234,7 +233,7 @@ export class Store {
     await this.writer.create(this.paths.appVersion(id, version), data);
   }
 
-  /** Makes the current versions and groups those of a change; may be repeated. */
+  /** Applies a record to the current versions and groups. Idempotent. */
   private async apply({ specs, groups }: HistoryRecord): Promise<void> {
     await inChunks(specs, ({ id, to }) => this.writer.put(this.paths.app(id), Buffer.from(to ?? "")));
     await inChunks(groups, ({ id, to }) =>
@@ -258,7 +257,7 @@ export class Store {
     await inChunks(outdated, ({ version }) => this.writer.remove(this.paths.historyRecord(version)));
   }
 
-  /** Keeps what the history names, what instances run, and the latest versions of what is still wanted. */
+  /** Keeps the versions that the history or an instance references, and the latest versions of an existing app. */
   private async dropOldVersions(id: string): Promise<void> {
     const current = await this.currentVersion(id);
     const named = this.records.flatMap(({ specs }) => specs.filter((spec) => spec.id === id));
@@ -293,7 +292,7 @@ export class Store {
     return (await this.definition(id, version)) ?? this.fallBack(id, version, (await this.versionsOf(id))[0]);
   }
 
-  /** For going back: the newest stored version may be the one that the user wants to leave. */
+  /** For rollbacks, where the newest stored version may be the one being reverted. */
   private async definitionOrEarlier(id: string, version: string): Promise<RunSpec | undefined> {
     const spec = await this.definition(id, version);
     if (spec) return spec;
@@ -330,13 +329,13 @@ export class Store {
     return { id, version, changes };
   }
 
-  private async readBuckets<T>(folder: (bucket: string) => string): Promise<T[]> {
-    return (await Promise.all(bucketNames.map((bucket) => this.readAll<T>(folder(bucket))))).flat();
+  private async readBuckets<T>(parent: (bucket: string) => string): Promise<T[]> {
+    return (await Promise.all(bucketNames.map((bucket) => this.readAll<T>(parent(bucket))))).flat();
   }
 
-  private async readAll<T>(folder: string): Promise<T[]> {
-    const names = await this.childrenOf(folder);
-    const values = await inChunks(names, (name) => this.tryRead<T>(`${folder}/${name}`));
+  private async readAll<T>(parent: string): Promise<T[]> {
+    const names = await this.childrenOf(parent);
+    const values = await inChunks(names, (name) => this.tryRead<T>(`${parent}/${name}`));
     return values.filter((value) => value !== undefined);
   }
 
@@ -354,8 +353,8 @@ export class Store {
   }
 }
 
-function ifAbsent<T>(error: unknown, otherwise: T): T {
-  if (isZookeeperError(error, "NO_NODE")) return otherwise;
+function ifAbsent<T>(error: unknown, fallback: T): T {
+  if (isZookeeperError(error, "NO_NODE")) return fallback;
   throw error;
 }
 

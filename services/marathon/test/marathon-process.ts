@@ -5,15 +5,15 @@ import { ServerProcess } from "@drover/lib/test/server-process";
 import { waitFor } from "@drover/lib/test/wait";
 import { bundle } from "../../../cli/images/bundle";
 
-/** Marathon as images get it: one file for plain node. */
+/** Bundles Marathon into one file, as for its image. */
 export async function bundleMarathon(directory: string): Promise<string> {
   await bundle({ marathon: join(__dirname, "../main.ts") }, directory);
   return join(directory, "marathon.cjs");
 }
 
-/** A Marathon in a process of its own. */
+/** A Marathon child process. */
 export class MarathonProcess extends ServerProcess {
-  /** Starts an instance on a free port and waits until it answers. */
+  /** Starts an instance on a free port and waits until it responds. */
   static async start(bundle: string, environment: Record<string, string>): Promise<MarathonProcess> {
     const port = await freePort();
     const marathon = new MarathonProcess("Marathon", port, [bundle], {
@@ -27,8 +27,8 @@ export class MarathonProcess extends ServerProcess {
     return marathon;
   }
 
-  /** Waits until it leads and has read its state. */
-  async leads(): Promise<void> {
+  /** Waits until this instance leads and has loaded its state. */
+  async waitUntilLeader(): Promise<void> {
     await waitFor("this Marathon to lead", async () => (await this.get("/v2/deployments")).status === 200, 60_000);
   }
 
@@ -40,21 +40,20 @@ export class MarathonProcess extends ServerProcess {
     return callJson(method, this.url + path, body, headers);
   }
 
-  /** The tasks of an app that run. */
+  /** The app's running tasks. */
   async running(app: string): Promise<Json[]> {
     const { body } = await this.get(`/v2/apps${app}/tasks`);
     return (body.tasks ?? []).filter((task: Json) => task.state === "TASK_RUNNING");
   }
 
-  /** Waits until no deployment is under way. */
-  async settled(limitMs = 60_000): Promise<void> {
+  async waitForDeployments(timeoutMs = 60_000): Promise<void> {
     await waitFor(
-      "all deployments to end",
+      "all deployments to finish",
       async () => {
         const { status, body } = await this.get("/v2/deployments");
         return status === 200 && body.length === 0;
       },
-      limitMs,
+      timeoutMs,
     );
   }
 }

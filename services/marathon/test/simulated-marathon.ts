@@ -1,7 +1,7 @@
-import { Agent, request } from "node:http";
-import { text } from "node:stream/consumers";
+import { Agent } from "node:http";
 import type { Leadership } from "@drover/lib/framework/leadership";
 import type { Json } from "@drover/lib/framework/test/call-json";
+import { sendRequest } from "@drover/lib/http/client";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import type { MasterDetector } from "@drover/lib/mesos/master-detector";
@@ -55,7 +55,7 @@ export class SimulatedMarathon {
     const { settings, log } = this;
     this.leadership.leader?.close();
     const limits = { maxNodeBytes: 1_024_000, compressAboveBytes: 65_536, maxVersions: settings.zk_max_versions };
-    this.leadership.leader = await Leader.take({
+    this.leadership.leader = await Leader.start({
       settings,
       log,
       store: new Store(this.zookeeper.client, "/state", limits, log),
@@ -66,22 +66,18 @@ export class SimulatedMarathon {
     this.leader.framework.agents = async () => agentsOf(this.mesos);
   }
 
-  call(method: string, path: string, body?: unknown): Promise<{ status: number; body: Json }> {
-    const headers = { "Content-Type": "application/json" };
-    return new Promise((resolve, reject) => {
-      request({ host: "127.0.0.1", port: this.http?.port, agent: this.agent, method, path, headers }, async (reply) => {
-        resolve({ status: reply.statusCode ?? 0, body: JSON.parse((await text(reply)) || "null") });
-      })
-        .on("error", reject)
-        .end(body === undefined ? undefined : JSON.stringify(body));
-    });
+  async call(method: string, path: string, json?: unknown): Promise<{ status: number; body: Json }> {
+    const options = { method, json, agent: this.agent, timeoutMs: 60_000 };
+    const { status, body } = await sendRequest(`http://127.0.0.1:${this.http?.port}${path}`, options);
+    return { status, body: JSON.parse(body || "null") };
   }
 
   /** @returns the response body @throws Error unless the request succeeds */
   async ok(method: string, path: string, body?: unknown): Promise<Json> {
-    const answer = await this.call(method, path, body);
-    if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.status} ${JSON.stringify(answer.body)}`);
-    return answer.body;
+    const response = await this.call(method, path, body);
+    if (response.status >= 300)
+      throw new Error(`${method} ${path}: ${response.status} ${JSON.stringify(response.body)}`);
+    return response.body;
   }
 
   /** Advances the clock, with offers every second. Launched tasks start; killed tasks do not exit. */

@@ -20,7 +20,7 @@ export interface SimulatedTask {
   state: TaskState;
 }
 
-/** A mock master with two agents. A killed task keeps running until the test ends it, as one that stops slowly does. */
+/** A mock master with two agents. A killed task keeps running until the test terminates it, like a slow shutdown. */
 export class SimulatedMesos {
   readonly tasks: SimulatedTask[] = [];
   /** Agents that make offers. */

@@ -11,15 +11,15 @@ import { readSettings } from "../settings";
 
 export interface Agent {
   zone: string;
-  /** Instances of one CPU that it has room for. */
-  room: number;
+  /** How many one-CPU instances fit. */
+  capacity: number;
 }
 
-/** The real matcher and queue, with offers of the made-up agents `node0`, `node1` and so on. */
+/** The real matcher and queue, with offers from simulated agents named `node0`, `node1` and so on. */
 export class SimulatedOffers {
   readonly queue = new LaunchQueue();
-  /** For how long an offer was last declined. */
-  refusedMs = 0;
+  /** The duration of the last decline. */
+  declinedMs = 0;
   private readonly instances = new InstanceRegistry();
   private readonly answers: Promise<unknown>[] = [];
   private readonly matcher = new OfferMatcher({
@@ -29,24 +29,24 @@ export class SimulatedOffers {
     volumeLocks: { holderFor: () => undefined },
     state: { deployments: new Map() },
     tracker: { launch: async (instance: Instance) => this.instances.put(instance) },
-    framework: { id: "f", accept: async () => {}, decline: async (_: Offer, ms: number) => (this.refusedMs = ms) },
+    framework: { id: "f", accept: async () => {}, decline: async (_: Offer, ms: number) => (this.declinedMs = ms) },
     watch: (work: Promise<unknown>) => this.answers.push(work),
   } as unknown as LeaderContext);
 
   constructor(private readonly agents: readonly Agent[]) {}
 
-  want(app: AppDefinition): void {
-    this.queue.want(app, app.instances);
+  enqueue(app: AppDefinition): void {
+    this.queue.setPending(app, app.instances);
   }
 
-  /** These agents make offers together. @returns instances by agent */
+  /** Sends one batch of offers from these agents. @returns the instance count of each agent */
   async round(indexes: readonly number[]): Promise<number[]> {
     this.matcher.onOffers(this.agents.flatMap((agent, at) => (indexes.includes(at) ? this.offerOf(agent, at) : [])));
     await Promise.all(this.answers.splice(0));
     return this.agents.map((_, index) => this.countOn(index));
   }
 
-  /** All agents make offers until nothing more finds a place. @returns instances by agent */
+  /** Sends offers from all agents until nothing more is placed. @returns the instance count of each agent */
   async settle(): Promise<number[]> {
     for (;;) {
       const before = this.instances.all().length;
@@ -59,7 +59,7 @@ export class SimulatedOffers {
     return this.instances.all().filter(({ host }) => host === `node${index}`).length;
   }
 
-  private offerOf({ zone, room }: Agent, index: number): Offer {
+  private offerOf({ zone, capacity }: Agent, index: number): Offer {
     const scalar = (name: string, value: number) => ({ name, type: "SCALAR" as const, scalar: { value } });
     return {
       id: { value: `o${index}` },
@@ -67,7 +67,7 @@ export class SimulatedOffers {
       framework_id: { value: "f" },
       hostname: `node${index}`,
       attributes: [{ name: "zone", type: "TEXT", text: { value: zone } }],
-      resources: [scalar("cpus", room - this.countOn(index)), scalar("mem", 200_000)],
+      resources: [scalar("cpus", capacity - this.countOn(index)), scalar("mem", 200_000)],
     };
   }
 }

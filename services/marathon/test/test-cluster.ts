@@ -1,27 +1,27 @@
 import { TestMesos } from "@drover/lib/test/mesos";
 import { bundleMarathon, MarathonProcess } from "./marathon-process";
 
-/** A Mesos and any number of Marathons, each in a process of its own. */
+/** A Mesos cluster with any number of Marathon processes. */
 export class TestCluster {
   private constructor(
     readonly mesos: TestMesos,
     private readonly bundle: string,
   ) {}
 
-  /** @param name of the tests: see {@link TestMesos.start} */
+  /** @param name see {@link TestMesos.start} */
   static async start(name = "marathon"): Promise<TestCluster> {
     const mesos = await TestMesos.start(name);
     return new TestCluster(mesos, await bundleMarathon(mesos.directory));
   }
 
-  /** @param path below which this Marathon keeps its state; those with the same path are one */
+  /** @param path the ZooKeeper path; instances with the same path share state and elect a leader */
   async marathon(path: string, environment: Record<string, string> = {}): Promise<MarathonProcess> {
     const marathon = await MarathonProcess.start(this.bundle, {
       MARATHON_MASTER: this.mesos.zk,
       MARATHON_ZK: `zk://${this.mesos.zookeeper.server}${path}`,
       MARATHON_FRAMEWORK_NAME: path.slice(1),
       MARATHON_FAILOVER_TIMEOUT: "10",
-      // Nobody loses his session because this computer is busy.
+      // Long enough that a loaded host does not expire the session.
       MARATHON_ZK_SESSION_TIMEOUT: "20000",
       ...environment,
     });
@@ -30,7 +30,7 @@ export class TestCluster {
   }
 }
 
-/** A shell line that serves HTTP on the task's first port: 200, or whatever status the file `status` in its sandbox says. */
+/** A shell command that serves HTTP on `$PORT0`, with the status code from the sandbox file `status` (default: 200). */
 export const webServer = `exec ${process.execPath} -e "${[
   "const fs = require('fs');",
   "require('http').createServer((q, r) => {",

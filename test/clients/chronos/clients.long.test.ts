@@ -4,8 +4,8 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { TestCluster } from "../../../services/chronos/test/test-cluster";
 import { buildClientImage, runClient } from "../client-image";
 
-/** Packages are fetched the first time. */
-const buildLimitMs = 300_000;
+/** The first run downloads packages. */
+const buildTimeoutMs = 300_000;
 
 let cluster: TestCluster;
 let server: string;
@@ -20,12 +20,12 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(cluster.mesos.logs());
 });
 
-/** Jobs are created, run, replaced, searched, killed and deleted; with the paths of 3.x and of 2.x. */
+/** Creates, runs, updates, searches, kills and deletes jobs, through the paths of 3.x and of 2.x. */
 test.each(["v1", "none"])(
-  "the life of jobs through the python client, API version %s",
+  "the Python client manages a job's lifecycle with API version %s",
   async (version) => {
     const image = await buildClientImage(join(__dirname, "python"));
     expect(await runClient(image, server, "secret", version)).toBe("done");
   },
-  buildLimitMs,
+  buildTimeoutMs,
 );

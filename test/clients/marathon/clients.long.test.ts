@@ -6,15 +6,15 @@ import { TestCluster } from "../../../services/marathon/test/test-cluster";
 import { buildClientImage, runClient } from "../client-image";
 import { installNpmClient } from "../npm-client";
 
-/** Packages are fetched and compiled the first time. */
-const buildLimitMs = 300_000;
+/** The first run downloads and compiles packages. */
+const buildTimeoutMs = 300_000;
 
 let cluster: TestCluster;
 let url: string;
 beforeAll(async () => {
   cluster = await TestCluster.start();
   const marathon = await cluster.marathon("/clients");
-  await marathon.leads();
+  await marathon.waitUntilLeader();
   url = marathon.url;
 }, 60_000);
 afterAll(() => cluster?.mesos.remove(), 30_000);
@@ -23,24 +23,24 @@ afterEach(({ task }) => {
 });
 
 /**
- * Each creates an app, scales, updates, restarts, kills, rolls back and deletes it, and a group. Of the libraries all but
- * Java's have the event stream, and only Go's has pods.
+ * Each client creates, scales, updates, restarts, kills, rolls back and deletes an app, and manages a group. Java's has
+ * no event stream, and only Go's supports pods.
  */
 test.each(["python", "go", "java"])(
-  "the life of an app through the %s client",
+  "the %s client manages an app's lifecycle",
   async (language) => {
     const image = await buildClientImage(join(__dirname, language));
     expect(await runClient(image, url)).toBe("done");
   },
-  buildLimitMs,
+  buildTimeoutMs,
 );
 
 test(
-  "the life of an app through the npm client",
+  "the npm client manages an app's lifecycle",
   async () => {
     const cwd = await installNpmClient(join(__dirname, "node"), "marathon-node");
-    const { stdout } = await promisify(execFile)(process.execPath, ["life.js", url], { cwd, timeout: 120_000 });
+    const { stdout } = await promisify(execFile)(process.execPath, ["lifecycle.js", url], { cwd, timeout: 120_000 });
     expect(stdout).toBe("done");
   },
-  buildLimitMs,
+  buildTimeoutMs,
 );

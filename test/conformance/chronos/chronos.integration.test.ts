@@ -4,7 +4,7 @@ import { jobCalls } from "./jobs";
 import { runs } from "./runs";
 import { clear, startTarget, type Target } from "./target";
 
-/** One Chronos for all: `CHRONOS_URL=http://host:4400 npx vitest run test/conformance/chronos`. */
+/** All suites share one Chronos. Set `CHRONOS_URL` to test an existing one. */
 describe("Chronos' API", () => {
   let target: Target;
   beforeAll(async () => {
@@ -17,7 +17,7 @@ describe("Chronos' API", () => {
   });
 
   const api = () => target.api;
-  test("/ping, /metrics, leader and the page", async () => {
+  test("serves /ping, /metrics, the leader and the web page", async () => {
     expect((await api().get("/ping")).body.trim()).toBe("pong");
     expect((await api().get("/metrics")).body).toMatchObject({ gauges: {}, counters: {}, histograms: {} });
     expect((await api().get("leader")).body).toEqual({ leader: expect.stringMatching(/^[^:]+:\d+$/) });

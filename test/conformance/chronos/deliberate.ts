@@ -1,7 +1,7 @@
 import type { Deliberate } from "../recorded";
 
 /** Definitions that upstream drops or misreads, and Drover rejects. */
-const refused = [
+const rejected = [
   ...["bools-words", "constraint-unknown", "constraint-unknown-3", "docker-no-image", "fetch-no-uri", "gpus"],
   ...["last-success-nonsense", "max-completion-negative", "name-null", "owner-list", "resources-negative"],
   ...[
@@ -36,7 +36,7 @@ export const deliberate: readonly Deliberate[] = [
   { where: /^ending\/(self-parent|cycle-of-two) status: 204/, why: "The cycle is rejected" },
   { where: /^ending\/(empty|negative)-period.* status: 204/, why: "Rejected with the field's name" },
   {
-    where: new RegExp(`^definitions/(${refused})(\\.read)? status: 20`),
+    where: new RegExp(`^definitions/(${rejected})(\\.read)? status: 20`),
     why: "Rejected with the field's name",
   },
   { where: /^definitions\/(docker-lower|schedule-compact) status: [45]00/, why: "Accepted as intended" },

@@ -7,10 +7,10 @@ import { prefix } from "./target";
 const later = "R/2035-01-02T03:00:00.000Z/PT24H";
 
 export function errors(api: () => ChronosApi): void {
-  const refused = async (method: string, path: string, body: unknown, message: RegExp) => {
-    const answer = await api().call(method, path, body);
-    expect(answer.status, JSON.stringify(answer.body)).toBe(400);
-    expect(answer.body).toMatchObject({ status: "Bad Request", message: expect.stringMatching(message) });
+  const expectRejected = async (method: string, path: string, body: unknown, message: RegExp) => {
+    const response = await api().call(method, path, body);
+    expect(response.status, JSON.stringify(response.body)).toBe(400);
+    expect(response.body).toMatchObject({ status: "Bad Request", message: expect.stringMatching(message) });
   };
 
   test.each([
@@ -19,27 +19,27 @@ export function errors(api: () => ChronosApi): void {
     ["DELETE", "job/none"],
     ["GET", "job/stat/none"],
   ])("%s %s of an unknown job is a bad request", (method, path) =>
-    refused(method, path.replace("none", `${prefix}none`), undefined, /not found/),
+    expectRejected(method, path.replace("none", `${prefix}none`), undefined, /not found/),
   );
 
   test.each([
-    ["no schedule at all", { schedule: "every day" }, /Cannot parse schedule 'every day'/],
+    ["an unparsable schedule", { schedule: "every day" }, /Cannot parse schedule 'every day'/],
     ["no period", { schedule: "R/2035-01-02T03:00:00Z" }, /Cannot parse schedule/],
     ["a start before 1970", { schedule: "R/1969-01-02T03:00:00Z/P1D" }, /before 1970/],
-    ["a name of other letters", { name: "a:b" }, /name is invalid/],
+    ["invalid characters in the name", { name: "a:b" }, /name is invalid/],
     ["uris and fetch", { uris: ["a"], fetch: [{ uri: "b" }] }, /Tried to add both uri/],
-  ])("POST iso8601 with %s", (_, change, message) =>
-    refused("POST", "iso8601", { name: `${prefix}wrong`, schedule: later, ...change }, message),
+  ])("POST iso8601 rejects %s", (_, change, message) =>
+    expectRejected("POST", "iso8601", { name: `${prefix}wrong`, schedule: later, ...change }, message),
   );
 
-  test("POST dependency without parents, or after itself", async () => {
+  test("POST dependency rejects a job without parents, and a cycle", async () => {
     await post(api(), "iso8601", { name: `${prefix}top`, schedule: later });
     await post(api(), "dependency", { name: `${prefix}below`, parents: [`${prefix}top`] });
-    await refused("POST", "dependency", { name: `${prefix}below`, parents: [] }, /parent does not exist/);
-    await refused("POST", "dependency", { name: `${prefix}top`, parents: [`${prefix}below`] }, /cycle/);
+    await expectRejected("POST", "dependency", { name: `${prefix}below`, parents: [] }, /parent does not exist/);
+    await expectRejected("POST", "dependency", { name: `${prefix}top`, parents: [`${prefix}below`] }, /cycle/);
   });
 
-  test("what cannot be read is refused, and nothing of it remains", async () => {
+  test("malformed and oversized bodies are rejected, and nothing is stored", async () => {
     for (const body of ["", "{", "[]", "null", '"x"', "7", '{"name":{}}']) {
       const { status } = await api().call("POST", "iso8601", body);
       expect(status, body).toBe(400);
@@ -51,13 +51,13 @@ export function errors(api: () => ChronosApi): void {
     expect((await api().call("POST", "iso8601", huge)).status).toBeGreaterThanOrEqual(400);
   });
 
-  test("another content type is not JSON", async () => {
+  test("a content type other than JSON is 415", async () => {
     const plain = await api().call("POST", "iso8601", "{}", { "Content-Type": "text/plain" });
     expect(plain.status).toBe(415);
   });
 
-  test("whatever is sent, the answer is no fault of the server's", async () => {
-    const odd = fc.oneof(
+  test("generated requests never cause a server error", async () => {
+    const unusual = fc.oneof(
       fc.jsonValue({ maxDepth: 4 }),
       fc.constantFrom(0, -1, Number.POSITIVE_INFINITY, "", "R/x/P", "9".repeat(400), [[]]),
     );
@@ -66,7 +66,7 @@ export function errors(api: () => ChronosApi): void {
       ...["environmentVariables", "constraints", "container", "schedule", "scheduleTimeZone", "parents", "lastError"],
       ...["successCount", "maxCompletionTime", "runAsUser", "executor", "gpus", "owner", "lastSuccess", "name"],
     ];
-    const change = fc.dictionary(fc.constantFrom(...keys), odd, { minKeys: 1, maxKeys: 4 });
+    const change = fc.dictionary(fc.constantFrom(...keys), unusual, { minKeys: 1, maxKeys: 4 });
     const kind = fc.constantFrom("iso8601", "dependency", "job/x/task/y/progress", "task/ct:1:0:x:");
     const method = fc.constantFrom("POST", "PUT");
     await fc.assert(

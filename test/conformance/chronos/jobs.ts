@@ -5,14 +5,14 @@ import { prefix } from "./target";
 
 const later = "R/2035-01-02T03:00:00.000Z/PT24H";
 
-/** Posts, and waits until the job is listed: a Chronos may take it in a moment later. */
+/** Posts a job and waits until it is listed, since a Chronos may store it asynchronously. */
 export async function post(
   api: ChronosApi,
   kind: "iso8601" | "dependency",
   job: { name: string; [field: string]: unknown },
 ) {
-  const answer = await api.call("POST", kind, job);
-  expect(answer, JSON.stringify(answer.body)).toMatchObject({ status: 204, body: "" });
+  const response = await api.call("POST", kind, job);
+  expect(response, JSON.stringify(response.body)).toMatchObject({ status: 204, body: "" });
   await waitFor(job.name, async () => (await api.get(`job/${job.name}`)).status === 200);
 }
 
@@ -20,7 +20,7 @@ export function jobCalls(api: () => ChronosApi): void {
   const listed = async () => (await api().get("jobs")).body as Record<string, unknown>[];
   const find = async (name: string) => (await listed()).find((job) => job.name === name);
 
-  test("POST iso8601: a job with nothing but its name and schedule has these fields", async () => {
+  test("POST iso8601 fills in the defaults", async () => {
     const name = `${prefix}plain`;
     await post(api(), "iso8601", { name, schedule: later });
     const job = (await api().get(`job/${name}`)).body;
@@ -60,7 +60,7 @@ export function jobCalls(api: () => ChronosApi): void {
     });
   });
 
-  test("POST iso8601: everything that is said comes back, unknown fields and epsilon do not", async () => {
+  test("POST iso8601 keeps all known fields, and drops epsilon and unknown ones", async () => {
     const given = {
       name: `${prefix}full`,
       command: "/bin/backup.sh",
@@ -113,7 +113,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(await api().job(name)).toMatchObject({ command: "b", owner: "", successCount: 7 });
   });
 
-  test("POST dependency: a job after others; the other call turns it into a scheduled one, and back", async () => {
+  test("a job can be converted between dependent and scheduled", async () => {
     const [parent, child] = [`${prefix}parent`, `${prefix}child`];
     await post(api(), "iso8601", { name: parent, schedule: later });
     await post(api(), "dependency", { name: child, parents: [parent], command: "true" });
@@ -126,7 +126,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(await api().job(child)).not.toHaveProperty("schedule");
   });
 
-  test("GET jobs: uris and fetch stand in for each other", async () => {
+  test("GET jobs fills uris and fetch from each other", async () => {
     const [old, recent] = [`${prefix}uris`, `${prefix}fetch`];
     await post(api(), "iso8601", { name: old, schedule: later, uris: ["http://h/a"] });
     await post(api(), "iso8601", { name: recent, schedule: later, fetch: [{ uri: "http://h/b" }] });
@@ -145,7 +145,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(of("child")).toEqual({ name: `${prefix}child`, ...states, schedule: "", parents: [`${prefix}parent`] });
   });
 
-  test("GET jobs/search: parts of names and commands, whatever their case; limit and offset", async () => {
+  test("GET jobs/search matches substrings case-insensitively, with limit and offset", async () => {
     const search = async (query: string) => {
       const { status, body } = await api().get(`jobs/search?${query}`);
       expect(status).toBe(200);

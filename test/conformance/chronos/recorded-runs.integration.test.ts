@@ -7,10 +7,10 @@ import { differences, expectOnly } from "../recorded";
 import { deliberate } from "./deliberate";
 import recorded from "./recorded-runs.json";
 
-/** A job that a Chronos 3.0 was given, and what had become of it in the end. Times are a tenth of the recorded ones. */
+/** A job that was posted to Chronos 3.0, and its final state. Times are a tenth of the recorded ones. */
 interface RecordedRun {
   path: string;
-  /** The start of its schedule in seconds from now. */
+  /** The schedule's start is in seconds from now. */
   job: Json;
   ends: Json;
 }
@@ -20,7 +20,7 @@ let chronos: ChronosProcess;
 beforeAll(async () => {
   cluster = await TestCluster.start();
   chronos = await cluster.chronos("/runs");
-  await chronos.answers();
+  await chronos.waitUntilReady();
 }, 180_000);
 afterAll(() => cluster?.mesos.remove(), 30_000);
 afterEach(({ task }) => {
@@ -31,8 +31,8 @@ function fromNow(schedule: string): string {
   return schedule.replace(/[+-][\d.]+/, (seconds) => new Date(Date.now() + Number(seconds) * 1000).toISOString());
 }
 
-/** What has become of a job: counters, states, and the attempts of its runs. */
-async function present(name: string): Promise<Json> {
+/** A job's counters, states and run attempts. */
+async function outcomeOf(name: string): Promise<Json> {
   const [{ body: summary }, { body: stat }, job] = await Promise.all([
     chronos.get("jobs/summary"),
     chronos.get(`job/stat/${name}`),
@@ -44,14 +44,17 @@ async function present(name: string): Promise<Json> {
   return { successCount, errorCount, errorsSinceLastSuccess, disabled, status, state, attempts };
 }
 
-test("jobs run, fail, are tried again and end as with the original", async () => {
+test("jobs reach the same final state as upstream after runs, failures and retries", async () => {
   const runs: readonly RecordedRun[] = recorded;
   for (const { path, job } of runs) {
     await chronos.call("POST", path, job.schedule ? { ...job, schedule: fromNow(job.schedule) } : job);
   }
   const found = async () => {
     const each = runs.map(async ({ path, job: { name }, ends }) =>
-      differences({ name, method: "POST", path, status: 200, json: ends }, { status: 200, body: await present(name) }),
+      differences(
+        { name, method: "POST", path, status: 200, json: ends },
+        { status: 200, body: await outcomeOf(name) },
+      ),
     );
     return (await Promise.all(each)).flat();
   };

@@ -15,9 +15,9 @@ import { deliberate } from "./deliberate";
 import recorded from "./recorded.json";
 
 interface Step extends Recorded {
-  /** In place of `json`: only what differs from the plainest job. */
+  /** Replaces `json`, and lists only the fields that differ from the defaults. */
   jobs?: Json;
-  /** The one job of a list that is compared. */
+  /** Compares only this job of a list. */
   only?: string;
 }
 
@@ -31,15 +31,15 @@ beforeAll(async () => {
     hostname: "127.0.0.1",
     http_port: port,
     zk_hosts: zookeeper.server,
-    // Nobody is to take over here, however busy this computer is.
+    // Long enough that a loaded host does not expire the session.
     zk_timeout: 30_000,
-    // Where there is no master nothing runs: no answer depends on the moment.
+    // Without a master no job runs, so the responses do not depend on timing.
     master: `zk://${zookeeper.server}/none`,
   };
-  const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  chronos = await startChronos(readSettings(words, {}), createLogger("chronos", "silent"));
+  const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+  chronos = await startChronos(readSettings(args, {}), createLogger("chronos", "silent"));
   api = new ChronosApi(`http://127.0.0.1:${port}`);
-  await api.answers();
+  await api.waitUntilReady();
 }, 60_000);
 afterAll(async () => {
   await chronos?.close();
@@ -47,14 +47,14 @@ afterAll(async () => {
 }, 30_000);
 afterEach(async () => {
   for (const { name } of (await api.get("jobs")).body) {
-    // `fetch` would take the job "." for a step in the path.
+    // `fetch` would normalize the job name "." out of the path.
     const sent = request(api.url, { method: "DELETE", path: `/v1/scheduler/job/${name}` }).end();
     (await once(sent, "response"))[0].resume();
   }
 }, 60_000);
 
-/** What the original makes of a name, a command and a date. */
-const plain = {
+/** Upstream's fields for a job with only a name, a command and a schedule. */
+const jobDefaults = {
   command: "true",
   shell: true,
   executor: "",
@@ -87,12 +87,12 @@ const plain = {
 };
 const schedule = { schedule: "R/2040-01-01T00:00:00.000Z/P1Y", scheduleTimeZone: "" };
 
-function whole(jobs: Json): Json {
-  if (Array.isArray(jobs)) return jobs.map(whole);
-  return { ...plain, ...("parents" in jobs ? {} : schedule), ...jobs };
+function withDefaults(jobs: Json): Json {
+  if (Array.isArray(jobs)) return jobs.map(withDefaults);
+  return { ...jobDefaults, ...("parents" in jobs ? {} : schedule), ...jobs };
 }
 
-/** The original lists jobs, parents and lines of a graph in no order. */
+/** Upstream lists jobs, parents and graph lines in no particular order. */
 function sorted(value: Json): Json {
   if (typeof value === "string") return value.split("\n").sort().join("\n");
   if (Array.isArray(value)) return [...value].map(inJob).sort((a, b) => String(a.name).localeCompare(String(b.name)));
@@ -104,14 +104,14 @@ function inJob(job: Json): Json {
 }
 
 test.each(Object.entries(recorded as Record<string, Step[]>))(
-  "answers as the original does, but for what differs on purpose: %s",
+  "responses match upstream, except for documented differences: %s",
   async (folder, steps) => {
     const found: string[] = [];
     for (const { jobs, only, ...step } of steps) {
       const { method, path, headers = {}, body, json, text } = step;
       const { status, body: all } = await api.call(method, path, body, headers);
       const got = only ? all.filter(({ name }: Json) => name === only) : all;
-      const expected = jobs ? whole(jobs) : (json ?? text);
+      const expected = jobs ? withDefaults(jobs) : (json ?? text);
       found.push(...differences({ ...step, json: sorted(expected) }, { status, body: sorted(got) }));
     }
     expectOnly(deliberate, folder, found);
@@ -119,7 +119,7 @@ test.each(Object.entries(recorded as Record<string, Step[]>))(
   120_000,
 );
 
-test("the documentation tells every difference", () => {
+test("the documentation lists every difference", () => {
   const text = readFileSync(join(__dirname, "../../../docs/chronos.md"), "utf8");
   expect(deliberate.filter(({ why }) => !text.includes(why))).toEqual([]);
 });

@@ -19,7 +19,7 @@ export function runs(api: () => ChronosApi): void {
       60_000,
     );
 
-  test("a job that is due runs, tells of it, and is disabled when no repetition is left", async () => {
+  test("a due job runs, reports statistics, and is disabled after its last repetition", async () => {
     const name = `${prefix}once`;
     const command = 'test -n "$CHRONOS_JOB_RUN_TIME" && test "$CHRONOS_JOB_NAME:$LEVEL" = conformance-once:7';
     const environmentVariables = [{ name: "LEVEL", value: "7" }];
@@ -40,7 +40,7 @@ export function runs(api: () => ChronosApi): void {
     expect((await api().get("graph/csv")).body).toContain(`node,${name},success,idle`);
   });
 
-  test("a manual run, with arguments behind the command, starts the children", async () => {
+  test("a manual run appends its arguments to the command, and triggers the children", async () => {
     const [parent, child] = [`${prefix}manual`, `${prefix}follows`];
     await post(api(), "iso8601", { name: parent, command: "test a-b =", schedule: never, retries: 0, ...small });
     await post(api(), "dependency", { name: child, command: "true", parents: [parent], ...small });
@@ -49,7 +49,7 @@ export function runs(api: () => ChronosApi): void {
     expect(await api().succeeded(child, 1, 60_000)).toMatchObject({ successCount: 1 });
   });
 
-  test("a failure counts, and starts the children only when it is soft", async () => {
+  test("a failure is counted, and triggers the children only with softError", async () => {
     const [hard, soft] = [`${prefix}hard`, `${prefix}soft`];
     for (const [name, softError] of [
       [hard, false],
@@ -67,7 +67,7 @@ export function runs(api: () => ChronosApi): void {
     expect((await api().get("graph/csv")).body).toContain(`node,${hard},failure,idle`);
   });
 
-  test("PUT job/success forgets the errors and starts the children", async () => {
+  test("PUT job/success resets the error streak and triggers the children", async () => {
     const name = `${prefix}hard`;
     const { status, body } = await api().call("PUT", `job/success/${name}`);
     expect([status, body]).toEqual([200, `marked job ${name} as successful: true`]);
@@ -77,18 +77,18 @@ export function runs(api: () => ChronosApi): void {
     expect(unknown.body).toBe(`marked job ${prefix}none as successful: false`);
   });
 
-  test("one run at a time; DELETE task/kill ends it without an error", async () => {
+  test("a job has one run at a time, and DELETE task/kill stops it without an error", async () => {
     const name = `${prefix}endless`;
     await post(api(), "iso8601", { name, command: "sleep 1000", schedule: never, ...small });
     await api().call("PUT", `job/${name}`);
-    await waitFor("its start", async () => (await api().state(name)) === "1 running", 60_000);
+    await waitFor("the task to start", async () => (await api().state(name)) === "1 running", 60_000);
     await api().call("PUT", `job/${name}`);
     expect(await api().call("DELETE", `task/kill/${name}`)).toMatchObject({ status: 204, body: "" });
-    await waitFor("its end", async () => (await api().state(name)) === "idle", 60_000);
+    await waitFor("the task to exit", async () => (await api().state(name)) === "idle", 60_000);
     expect(await api().job(name)).toMatchObject({ successCount: 0, errorCount: 0, lastError: "" });
   });
 
-  test("a disabled job does not run, by hand neither", async () => {
+  test("a disabled job does not run, even manually", async () => {
     const name = `${prefix}off`;
     await post(api(), "iso8601", { name, command: "true", schedule: once, disabled: true, ...small });
     expect((await api().call("PUT", `job/${name}`)).status).toBe(204);

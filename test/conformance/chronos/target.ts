@@ -3,18 +3,15 @@ import { TestCluster } from "../../../services/chronos/test/test-cluster";
 
 export interface Target {
   api: ChronosApi;
-  /** What the parts said, where this suite has started them. */
+  /** The logs of the processes that this suite started. */
   logs(): string;
   remove(): Promise<void>;
 }
 
-/** Every job of this suite begins with it. */
+/** The name prefix of this suite's jobs. */
 export const prefix = "conformance-";
 
-/**
- * The Chronos under test: the one at `CHRONOS_URL` (with an agent that has 0.5 CPU and 256 MB free; `CHRONOS_PASSWORD` is
- * `user:password` where it asks for one), else one that is started here with everything it needs.
- */
+/** Uses the Chronos at `CHRONOS_URL`, or starts one with Mesos and ZooKeeper. README.md lists the requirements. */
 export async function startTarget(): Promise<Target> {
   const url = process.env.CHRONOS_URL;
   if (url) {
@@ -25,11 +22,11 @@ export async function startTarget(): Promise<Target> {
   }
   const cluster = await TestCluster.start();
   const chronos = await cluster.chronos("/conformance");
-  await chronos.answers();
+  await chronos.waitUntilReady();
   return { api: chronos, logs: () => cluster.mesos.logs(), remove: () => cluster.mesos.remove() };
 }
 
-/** Removes what an earlier run has left, children first. */
+/** Deletes the suite's jobs, children first. */
 export async function clear(api: ChronosApi): Promise<void> {
   const { body } = await api.get("jobs");
   const names = (body as { name: string }[]).map(({ name }) => name).filter((name) => name.startsWith(prefix));

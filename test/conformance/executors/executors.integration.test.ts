@@ -6,8 +6,8 @@ import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { recorded } from "./recorded";
 
-const WAIT_LIMIT_MS = 30_000;
-const LIMIT_MS = 60_000;
+const WAIT_TIMEOUT_MS = 30_000;
+const TIMEOUT_MS = 60_000;
 
 let mesos: TestMesos | undefined;
 let detector: MasterDetector;
@@ -22,7 +22,7 @@ beforeAll(async () => {
   framework = new TestFramework(detector, { name: "conformance", capabilities });
   const offer = await freshOffer();
   await framework.launch(offer, ...Object.entries(recorded).map(([name, { task }]) => taskInfo(name, offer, task)));
-}, LIMIT_MS);
+}, TIMEOUT_MS);
 
 afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(mesos?.logs() ?? "");
@@ -32,19 +32,23 @@ afterAll(async () => {
   await framework?.driver.teardown();
   await detector?.close();
   await mesos?.remove();
-}, LIMIT_MS);
+}, TIMEOUT_MS);
 
-test.for(Object.entries(recorded))("%s is told of as by the original", { timeout: LIMIT_MS }, async ([name, facts]) => {
-  if (facts.isKilled) {
-    await framework.status(idOf(name), "TASK_RUNNING", 0, WAIT_LIMIT_MS);
-    await framework.driver.kill(idOf(name));
-  }
-  await waitFor(name, () => updatesOf(idOf(name)).length >= facts.updates.length, WAIT_LIMIT_MS);
-  expect(updatesOf(idOf(name)).map(said)).toEqual(facts.updates.map(said));
-});
+test.for(Object.entries(recorded))(
+  "updates match upstream for %s",
+  { timeout: TIMEOUT_MS },
+  async ([name, recording]) => {
+    if (recording.isKilled) {
+      await framework.status(idOf(name), "TASK_RUNNING", 0, WAIT_TIMEOUT_MS);
+      await framework.driver.kill(idOf(name));
+    }
+    await waitFor(name, () => updatesOf(idOf(name)).length >= recording.updates.length, WAIT_TIMEOUT_MS);
+    expect(updatesOf(idOf(name)).map(comparable)).toEqual(recording.updates.map(comparable));
+  },
+);
 
-test("a pod's task is killed: the other goes with it, then their executor has ended well", {
-  timeout: LIMIT_MS,
+test("killing one task of a pod kills the other, and the executor exits 0", {
+  timeout: TIMEOUT_MS,
 }, async () => {
   const offer = await freshOffer();
   const command = { value: "sleep 1000" };
@@ -58,11 +62,11 @@ test("a pod's task is killed: the other goes with it, then their executor has en
   };
   const launch_group = { executor, task_group: { tasks } };
   await framework.driver.accept([offer.id], [{ type: "LAUNCH_GROUP", launch_group }], { refuse_seconds: 0 });
-  for (const { task_id } of tasks) await framework.status(task_id.value, "TASK_RUNNING", 0, WAIT_LIMIT_MS);
+  for (const { task_id } of tasks) await framework.status(task_id.value, "TASK_RUNNING", 0, WAIT_TIMEOUT_MS);
   await framework.driver.kill("one");
   const isExecutor = ({ failure }: { failure: { executor_id?: { value: string } } }) =>
     failure.executor_id?.value === executor_id.value;
-  const { failure } = await framework.event("FAILURE", isExecutor, 0, WAIT_LIMIT_MS);
+  const { failure } = await framework.event("FAILURE", isExecutor, 0, WAIT_TIMEOUT_MS);
   expect(failure.status).toBe(0);
   const states = ["TASK_STARTING", "TASK_RUNNING", "TASK_KILLING", "TASK_KILLED"];
   for (const { task_id } of tasks) expect(updatesOf(task_id.value).map(({ state }) => state)).toEqual(states);
@@ -72,7 +76,7 @@ function idOf(name: string): string {
   return name.replaceAll(" ", "-");
 }
 
-/** An offer that nothing was launched on yet, with room for everything. */
+/** An unused offer with enough resources for all tasks. */
 async function freshOffer(): Promise<Offer> {
   const cpus = ({ resources }: Offer) => resources.find(({ name }) => name === "cpus")?.scalar?.value ?? 0;
   const offer = await framework.offer((each) => !taken.has(each.id.value) && cpus(each) >= 2);
@@ -91,13 +95,13 @@ function taskInfo(name: string, offer: Offer, rest: Partial<TaskInfo>): TaskInfo
   return { name: id, task_id: { value: id }, agent_id: offer.agent_id, resources: resources(1), ...rest };
 }
 
-/** The updates of a task from its executor, without repeats. */
+/** A task's updates from its executor, without duplicates. */
 function updatesOf(taskId: string): TaskStatus[] {
   const all = framework.events.flatMap((event) => (event.type === "UPDATE" ? [event.update.status] : []));
   const own = all.filter(({ task_id, source }) => task_id.value === taskId && source === "SOURCE_EXECUTOR");
   return own.filter(({ uuid }, index) => own.findIndex((other) => other.uuid === uuid) === index);
 }
 
-function said({ state, reason, message, healthy, check_status }: Partial<TaskStatus>) {
+function comparable({ state, reason, message, healthy, check_status }: Partial<TaskStatus>) {
   return { state, reason, message, healthy, check_status };
 }

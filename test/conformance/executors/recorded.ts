@@ -1,29 +1,29 @@
 import type { TaskInfo, TaskStatus } from "@drover/lib/mesos/types";
 
-/** What an executor of the original says of a task in one update, less what is of the moment. */
-type Said = Pick<TaskStatus, "state" | "message" | "reason" | "healthy" | "check_status">;
+/** A status update from an upstream executor, without the fields that vary between runs. */
+type Update = Pick<TaskStatus, "state" | "message" | "reason" | "healthy" | "check_status">;
 
 interface Recorded {
   task: Partial<TaskInfo>;
-  /** True for a task that is killed as soon as it has said that it runs. */
+  /** Kill the task as soon as it reports TASK_RUNNING. */
   isKilled?: boolean;
-  updates: Said[];
+  updates: Update[];
 }
 
-const starting: Said = { state: "TASK_STARTING" };
-const running: Said = { state: "TASK_RUNNING" };
-const killing: Said = { state: "TASK_KILLING" };
+const starting: Update = { state: "TASK_STARTING" };
+const running: Update = { state: "TASK_RUNNING" };
+const killing: Update = { state: "TASK_KILLING" };
 const terminated = (signal: string) => `Command terminated with signal ${signal}`;
 const second = { nanoseconds: 1_000_000_000 };
 const everySecond = { delay_seconds: 0, interval_seconds: 1 };
-const health = (healthy: boolean): Said => ({
+const health = (healthy: boolean): Update => ({
   ...{ state: "TASK_RUNNING", reason: "REASON_TASK_HEALTH_CHECK_STATUS_UPDATED", healthy },
 });
 const checked = (command: { exit_code?: number }) => ({ check_status: { type: "COMMAND" as const, command } });
 
-/** Tasks that were run on a real Mesos with its own executors, and what was heard of them until they ended or for good. */
+/** Tasks that ran on Mesos with upstream's executors, and all the updates that they sent. */
 export const recorded: Readonly<Record<string, Recorded>> = {
-  "a command that ends well": {
+  "a command that succeeds": {
     task: { command: { value: "true" } },
     updates: [starting, running, { state: "TASK_FINISHED", message: "Command exited with status 0" }],
   },
@@ -36,7 +36,7 @@ export const recorded: Readonly<Record<string, Recorded>> = {
     isKilled: true,
     updates: [starting, running, killing, { state: "TASK_KILLED", message: terminated("Terminated") }],
   },
-  "a killed command that will not end": {
+  "a killed command that ignores SIGTERM": {
     task: {
       command: { value: "trap '' TERM; while true; do sleep 0.1; done" },
       kill_policy: { grace_period: { nanoseconds: 300_000_000 } },

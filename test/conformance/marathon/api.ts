@@ -2,16 +2,16 @@ import { type Answer, callJson, type Json } from "@drover/lib/framework/test/cal
 import { waitFor } from "@drover/lib/test/wait";
 import { expect } from "vitest";
 
-/** Every app, group and pod of the suite is below this group, so that it can run on a cluster that is in use. */
+/** All apps, groups and pods of the suite are in this group, so that it can run on a cluster that is in use. */
 export const base = "/conformance";
 
-/** What a task needs at least; leaves room for many on one agent. */
+/** Minimal resources, so that many tasks fit on one agent. */
 export const small = { cpus: 0.05, mem: 32 };
 export const sleeper = { cmd: "sleep 1000", ...small };
 
-/** A Marathon under test, asked as any client would. */
+/** An API client for the Marathon under test. */
 export class MarathonApi {
-  /** @param password `user:password` where it asks for one */
+  /** @param password `user:password`, if authentication is on */
   constructor(
     readonly url: string,
     private readonly password?: string,
@@ -26,7 +26,6 @@ export class MarathonApi {
     return callJson(method, this.url + path, body, all);
   }
 
-  /** The header that shows the password. */
   get authorization(): Record<string, string> {
     return this.password ? { Authorization: `Basic ${Buffer.from(this.password).toString("base64")}` } : {};
   }
@@ -36,7 +35,7 @@ export class MarathonApi {
     return this.password ? { user, password: password.join(":") } : undefined;
   }
 
-  /** Creates or replaces an app and waits until it runs as wanted. @returns its tasks */
+  /** Creates or replaces an app and waits for its deployment. @returns its running tasks */
   async run(app: { id: string; [field: string]: unknown }): Promise<Json[]> {
     const { status, body } = await this.call("PUT", `/v2/apps${app.id}?partialUpdate=false`, app);
     expect([200, 201], JSON.stringify(body)).toContain(status);
@@ -53,22 +52,21 @@ export class MarathonApi {
     return (body.tasks ?? []).filter((task: Json) => task.state === "TASK_RUNNING");
   }
 
-  /** Waits for the end of one deployment, as clients do: until it is listed no more. */
-  async finished(deploymentId: string, limitMs = 25_000): Promise<void> {
+  /** Waits until a deployment is no longer listed, as clients do. */
+  async finished(deploymentId: string, timeoutMs = 25_000): Promise<void> {
     await waitFor(
-      `the end of deployment ${deploymentId}`,
+      `deployment ${deploymentId} to finish`,
       async () => {
         const { status, body } = await this.get("/v2/deployments");
         return status === 200 && !body.some(({ id }: Json) => id === deploymentId);
       },
-      limitMs,
+      timeoutMs,
     );
   }
 
-  /** Waits until no deployment is under way. */
-  async settled(): Promise<void> {
+  async waitForDeployments(): Promise<void> {
     const running = async () => (await this.get("/v2/deployments")).body.length;
-    await waitFor("all deployments to end", async () => (await running()) === 0, 30_000);
+    await waitFor("all deployments to finish", async () => (await running()) === 0, 30_000);
   }
 
   async remove(id: string): Promise<void> {
@@ -77,17 +75,16 @@ export class MarathonApi {
     await this.finished(body.deploymentId);
   }
 
-  /** Removes all that the suite has left. */
+  /** Deletes everything that the suite created. */
   async clear(): Promise<void> {
     const { status, body } = await this.call("DELETE", `/v2/groups${base}?force=true`);
     if (status === 200) await this.finished(body.deploymentId);
   }
 }
 
-/** The ids of tasks, sorted. */
 export const idsOf = (tasks: Json[]): string[] => tasks.map(({ id }) => id).sort();
 
-/** What every answer that starts a deployment looks like. */
+/** Matches the response to any request that starts a deployment. */
 export const deployment = {
   version: expect.stringMatching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/),
   deploymentId: expect.stringMatching(/^[0-9a-f-]{36}$/),

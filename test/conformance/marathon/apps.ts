@@ -2,9 +2,8 @@ import type { Json } from "@drover/lib/framework/test/call-json";
 import { expect, test } from "vitest";
 import { base, deployment, idsOf, type MarathonApi, sleeper } from "./api";
 
-/** The life of an app, call by call. */
 export function appCalls(api: () => MarathonApi): void {
-  test("POST creates, 201 with the app, its place and the deployment; a second POST is 409", async () => {
+  test("POST returns 201 with the app, its location and the deployment; a second POST is 409", async () => {
     const app = { id: `${base}/post`, ...sleeper };
     const { status, headers, body } = await api().call("POST", "/v2/apps", app);
     expect(status).toBe(201);
@@ -47,7 +46,7 @@ export function appCalls(api: () => MarathonApi): void {
     expect((await api().get("/v2/apps?label=a%20b%20c")).status).toBe(422);
   });
 
-  test("PUT creates with 201, updates with 200; what a partial update leaves out stays", async () => {
+  test("PUT creates with 201 and updates with 200; a partial update keeps omitted fields", async () => {
     const id = `${base}/put`;
     const created = await api().call("PUT", `/v2/apps${id}`, { ...sleeper, env: { A: "1" }, labels: { l: "1" } });
     expect([created.status, created.body]).toEqual([201, deployment]);
@@ -80,7 +79,7 @@ export function appCalls(api: () => MarathonApi): void {
     expect((await api().app(`${base}/many`)).instances).toBe(0);
   });
 
-  test("versions are listed newest first; PUT of a version alone goes back to it", async () => {
+  test("versions are listed newest first; PUT of only a version rolls back", async () => {
     const id = `${base}/versioned`;
     await api().run({ id, ...sleeper, instances: 0, env: { N: "1" } });
     await api().run({ id, ...sleeper, instances: 0, env: { N: "2" } });
@@ -102,7 +101,7 @@ export function appCalls(api: () => MarathonApi): void {
     });
   });
 
-  test("scaling keeps what runs; a restart replaces every task", async () => {
+  test("scaling keeps running tasks; a restart replaces all of them", async () => {
     const id = `${base}/scale`;
     const [oldest] = await api().run({ id, ...sleeper });
     const three = await api().run({ id, ...sleeper, instances: 3 });
@@ -118,14 +117,14 @@ export function appCalls(api: () => MarathonApi): void {
     expect((await api().call("POST", `/v2/apps${base}/none/restart`)).status).toBe(404);
   });
 
-  test("OLDEST_FIRST gives up the oldest when it shrinks", async () => {
+  test("OLDEST_FIRST kills the oldest task when scaling down", async () => {
     const app = { id: `${base}/oldest`, ...sleeper, killSelection: "OLDEST_FIRST" };
     const [oldest] = await api().run(app);
     await api().run({ ...app, instances: 2 });
     expect(idsOf(await api().run({ ...app, instances: 1 }))).not.toContain(oldest.id);
   });
 
-  test("DELETE answers with the deployment that stops the app, and forces by default", async () => {
+  test("DELETE returns the deployment that stops the app, and forces by default", async () => {
     const id = `${base}/delete`;
     const stuck = await api().call("POST", "/v2/apps", { id, ...sleeper, cpus: 10_000 });
     expect((await api().call("DELETE", `/v2/apps${id}?force=false`)).status).toBe(409);

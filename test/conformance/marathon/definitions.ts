@@ -2,7 +2,7 @@ import type { Json } from "@drover/lib/framework/test/call-json";
 import { expect, test } from "vitest";
 import { base, type MarathonApi, sleeper } from "./api";
 
-/** What becomes of a posted definition: defaults, both networking forms, service ports. */
+/** How posted definitions are normalized: defaults, both networking formats, and service ports. */
 export function definitions(api: () => MarathonApi): void {
   async function post(fields: object): Promise<Json> {
     const id = `${base}/defined`;
@@ -30,7 +30,7 @@ export function definitions(api: () => MarathonApi): void {
     expect(absent.filter((field) => field in app)).toEqual([]);
   });
 
-  test("health and readiness checks get theirs", async () => {
+  test("health and readiness checks get their defaults", async () => {
     const app = await post({
       portDefinitions: [{ port: 0, name: "http-api" }],
       healthChecks: [
@@ -54,7 +54,7 @@ export function definitions(api: () => MarathonApi): void {
     ]);
   });
 
-  test("the old network form is answered in the new one", async () => {
+  test("legacy networking is returned in the current format", async () => {
     const portMappings = [{ containerPort: 80, hostPort: 0, servicePort: 0 }];
     const bridge = await post({
       container: { ...docker, docker: { ...docker.docker, network: "BRIDGE", portMappings } },
@@ -84,7 +84,7 @@ export function definitions(api: () => MarathonApi): void {
     ]);
   });
 
-  test("the new form: bridge, overlays, port names and protocols", async () => {
+  test("bridge and overlay networks keep their port names and protocols", async () => {
     const bridge = await post({ container: docker, networks: [{ mode: "container/bridge" }] });
     expect(bridge.container.portMappings).toMatchObject([{ containerPort: 0, hostPort: 0, name: "default" }]);
     const portMappings = [
@@ -100,7 +100,7 @@ export function definitions(api: () => MarathonApi): void {
     expect(overlay.container.portMappings[1]).not.toHaveProperty("hostPort");
   });
 
-  test("service ports are given once and kept; asked-for ones are taken as they are", async () => {
+  test("service ports are assigned once, and explicit ones are kept", async () => {
     const portMappings = [{ containerPort: 80 }, { containerPort: 81, servicePort: 9123 }];
     const fields = { container: { ...docker, portMappings }, networks: [{ mode: "container/bridge" }] };
     const first = (await post(fields)).container.portMappings.map(({ servicePort }: Json) => servicePort);
@@ -116,7 +116,7 @@ export function definitions(api: () => MarathonApi): void {
     expect(new Set(all).size).toBe(all.length);
   });
 
-  test("volumes: from the host and from a volume plugin", async () => {
+  test("host volumes and external volumes are accepted", async () => {
     const external = { name: "data", provider: "dvdi", options: { "dvdi/driver": "rexray" } };
     const volumes = [
       { containerPath: "/etc/x", hostPath: "/etc", mode: "RO" },

@@ -3,17 +3,17 @@ import { waitFor } from "@drover/lib/test/wait";
 import { expect, test } from "vitest";
 import { base, deployment, type MarathonApi, sleeper } from "./api";
 
-/** Deployments: what they show, how they lock, how they are undone. */
+/** Deployment status, locking and rollback. */
 export function deploymentCalls(api: () => MarathonApi): void {
   const id = `${base}/deployed`;
   const tooLarge = { cpus: 10_000 };
-  const of = async (deploymentId: string): Promise<Json> =>
+  const findDeployment = async (deploymentId: string): Promise<Json> =>
     (await api().get("/v2/deployments")).body.find((each: Json) => each.id === deploymentId);
 
-  test("a deployment under way tells its steps and where it is", async () => {
+  test("a running deployment shows its steps and progress", async () => {
     await api().run({ id, ...sleeper });
     const update = await api().call("PUT", `/v2/apps${id}`, tooLarge);
-    const shown = await waitFor("the deployment", () => of(update.body.deploymentId));
+    const shown = await waitFor("the deployment", () => findDeployment(update.body.deploymentId));
     expect(shown).toMatchObject({
       id: update.body.deploymentId,
       version: update.body.version,
@@ -27,7 +27,7 @@ export function deploymentCalls(api: () => MarathonApi): void {
     expect((await api().app(id)).deployments).toEqual([{ id: update.body.deploymentId }]);
   });
 
-  test("its app is locked: 409 with the deployment, unless forced", async () => {
+  test("an app in a deployment is locked: 409 with the deployment, unless forced", async () => {
     const [locking] = (await api().app(id)).deployments;
     const locked = await api().call("PUT", `/v2/apps${id}`, { instances: 2 });
     expect([locked.status, locked.body]).toEqual([
@@ -36,14 +36,14 @@ export function deploymentCalls(api: () => MarathonApi): void {
     ]);
     const forced = await api().call("PUT", `/v2/apps${id}?force=true`, { instances: 2, cpus: 10_001 });
     expect([forced.status, forced.body]).toEqual([200, deployment]);
-    expect(await of(locking.id)).toBeUndefined();
+    expect(await findDeployment(locking.id)).toBeUndefined();
   });
 
-  test("DELETE rolls back to what was before; with force it only stops", async () => {
+  test("DELETE rolls back; with force it only cancels", async () => {
     const [{ id: current }] = (await api().app(id)).deployments;
     const stopped = await api().call("DELETE", `/v2/deployments/${current}?force=true`);
     expect(stopped.status).toBe(202);
-    expect(await of(current)).toBeUndefined();
+    expect(await findDeployment(current)).toBeUndefined();
     expect((await api().app(id)).cpus).toBe(10_001);
     await api().run({ id, ...sleeper, env: { STATE: "good" } });
     const [task] = await api().running(id);
@@ -65,12 +65,12 @@ export function deploymentCalls(api: () => MarathonApi): void {
     expect((await api().get(`/v2/apps${fresh}`)).status).toBe(404);
   });
 
-  test("a rolling upgrade keeps enough tasks and never has too many", async () => {
+  test("a rolling upgrade stays within its health and capacity limits", async () => {
     const app = { id: `${base}/rolling`, ...sleeper, instances: 4 };
     await api().run({ ...app, upgradeStrategy: { minimumHealthCapacity: 0.5, maximumOverCapacity: 0.25 } });
     const update = await api().call("PUT", `/v2/apps${app.id}`, { env: { NEW: "1" } });
     let [fewest, most] = [4, 0];
-    await waitFor("the end of the upgrade", async () => {
+    await waitFor("the upgrade to finish", async () => {
       const { body } = await api().get(`/v2/apps${app.id}`);
       const live = body.app.tasks.filter(({ state }: Json) => state !== "TASK_KILLING").length;
       fewest = Math.min(fewest, body.app.tasksRunning);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { base, type MarathonApi, sleeper } from "./api";
 
-/** Requests that are refused: statuses, messages and the paths of what is wrong. */
+/** Rejected requests: status codes, messages and error paths. */
 export function errors(api: () => MarathonApi): void {
   const app = { id: `${base}/wrong`, ...sleeper };
   const bridge = { networks: [{ mode: "container/bridge" }] };
@@ -9,22 +9,27 @@ export function errors(api: () => MarathonApi): void {
   const persistent = { containerPath: "data", mode: "RW", persistent: { size: 10 } };
   const post = (fields: object) => api().call("POST", "/v2/apps", { ...app, ...fields });
 
-  test("what is not JSON is 400, with the parser's words", async () => {
+  test("invalid JSON is 400, with the parser's message", async () => {
     for (const body of ["{", "nonsense"]) {
-      const answer = await api().call("POST", "/v2/apps", body);
-      expect([answer.status, answer.body.message]).toEqual([400, "Invalid JSON"]);
-      expect(typeof answer.body.details).toBe("string");
+      const response = await api().call("POST", "/v2/apps", body);
+      expect([response.status, response.body.message]).toEqual([400, "Invalid JSON"]);
+      expect(typeof response.body.details).toBe("string");
     }
   });
 
   test.each<[string, object, string, RegExp]>([
-    ["a text for a number", { cpus: "1" }, "/cpus", /^error\.expected\.jsnumber$/],
-    ["a number for a text", { cmd: 1 }, "/cmd", /^error\.expected\.jsstring$/],
-    ["an object for a list", { constraints: {} }, "/constraints", /^error\.expected\.jsarray$/],
-    ["a number for a flag", { requirePorts: 1 }, "/requirePorts", /^error\.expected\.jsboolean$/],
-    ["deep inside", { container: { docker: { image: 1 } } }, "/container/docker/image", /^error\.expected\.jsstring$/],
+    ["a string for a number", { cpus: "1" }, "/cpus", /^error\.expected\.jsnumber$/],
+    ["a number for a string", { cmd: 1 }, "/cmd", /^error\.expected\.jsstring$/],
+    ["an object for an array", { constraints: {} }, "/constraints", /^error\.expected\.jsarray$/],
+    ["a number for a boolean", { requirePorts: 1 }, "/requirePorts", /^error\.expected\.jsboolean$/],
+    [
+      "a nested field",
+      { container: { docker: { image: 1 } } },
+      "/container/docker/image",
+      /^error\.expected\.jsstring$/,
+    ],
     ["an id in capitals", { id: "/UPPER" }, "/id", /^error\.pattern$/],
-    ["fewer than no instances", { instances: -1 }, "/instances", /^error\.min$/],
+    ["a negative instance count", { instances: -1 }, "/instances", /^error\.min$/],
   ])("JSON of the wrong shape: %s", async (_name, fields, path, message) => {
     const { status, body } = await post(fields);
     expect([400, 422]).toContain(status);
@@ -46,13 +51,13 @@ export function errors(api: () => MarathonApi): void {
     ],
     ["cmd and args", { args: ["x"] }, "/", /'cmd'/],
     [
-      "an operator nobody knows",
+      "an unknown operator",
       { constraints: [["hostname", "NEAR"]] },
       "/constraints",
       /^operator must be one of the following UNIQUE, CLUSTER, GROUP_BY, LIKE, MAX_PER, UNLIKE or IS$/,
     ],
     [
-      "a constraint of one word",
+      "a constraint with one field",
       { constraints: [["hostname"]] },
       "/constraints",
       /^Each constraint must have either 2 or 3 fields$/,
@@ -70,13 +75,13 @@ export function errors(api: () => MarathonApi): void {
       /^LIKE and UNLIKE require a non-empty, regular expression value$/,
     ],
     [
-      "a broken pattern",
+      "an invalid pattern",
       { constraints: [["hostname", "LIKE", "("]] },
       "/constraints",
       /^is not a valid regular expression$/,
     ],
     [
-      "a port index that is not there",
+      "an out-of-range port index",
       { healthChecks: [{ protocol: "HTTP", portIndex: 7 }] },
       "/healthChecks(0)",
       /^Health check port indices must address an element of the ports array or container port mappings\.$/,
@@ -88,13 +93,13 @@ export function errors(api: () => MarathonApi): void {
       /^AppDefinition can contain at most one Mesos health check$/,
     ],
     [
-      "a readiness check of no port",
+      "a readiness check for an undefined port",
       { readinessChecks: [{ portName: "none" }] },
       "/readinessChecks(0)/portName",
       /^No port definition reference for portName none$/,
     ],
     [
-      "equal port names",
+      "duplicate port names",
       {
         portDefinitions: [
           { port: 0, name: "a" },
@@ -104,16 +109,21 @@ export function errors(api: () => MarathonApi): void {
       "/portDefinitions",
       /^Port names must be unique\.$/,
     ],
-    ["equal ports", { portDefinitions: [{ port: 81 }, { port: 81 }] }, "/portDefinitions", /^Ports must be unique\.$/],
+    [
+      "duplicate ports",
+      { portDefinitions: [{ port: 81 }, { port: 81 }] },
+      "/portDefinitions",
+      /^Ports must be unique\.$/,
+    ],
     [
       "host and bridge together",
       { networks: [{ mode: "host" }, ...bridge.networks], container: docker },
       "/networks",
       /single host network, single bridge network/,
     ],
-    ["a foreign role of resources", { acceptedResourceRoles: ["someone-else"] }, "/acceptedResourceRoles", /./],
+    ["resources of another role", { acceptedResourceRoles: ["someone-else"] }, "/acceptedResourceRoles", /./],
     [
-      "forgotten before it is given up",
+      "expungeAfterSeconds below inactiveAfterSeconds",
       { unreachableStrategy: { inactiveAfterSeconds: 2, expungeAfterSeconds: 1 } },
       "/unreachableStrategy/inactiveAfterSeconds",
       /inactiveAfterSeconds/,
@@ -124,7 +134,7 @@ export function errors(api: () => MarathonApi): void {
       "/secrets",
       /^Feature secrets is not enabled\. Enable with --enable_features secrets\)$/,
     ],
-    ["an environment of secrets", { env: { A: { secret: "a" } } }, "/env", /secret/],
+    ["a secret reference without the feature", { env: { A: { secret: "a" } } }, "/env", /secret/],
     [
       "GPUs without the feature",
       { gpus: 1 },
@@ -132,7 +142,7 @@ export function errors(api: () => MarathonApi): void {
       /^Feature gpu_resources is not enabled\. Enable with --enable_features gpu_resources\)$/,
     ],
     [
-      "a persistent volume of no size",
+      "a persistent volume of size 0",
       { container: { type: "MESOS", volumes: [{ ...persistent, persistent: { size: 0 } }] } },
       "/container/volumes(0)/persistent/size",
       /0/,
@@ -143,8 +153,8 @@ export function errors(api: () => MarathonApi): void {
       "/container/volumes(0)/containerPath",
       /^value must not contain "\/"$/,
     ],
-    ["an image that is not there", { container: { type: "DOCKER" } }, "/container/docker", /not defined/],
-  ])("a broken rule: %s", async (_name, fields, path, message) => {
+    ["a Docker container without an image", { container: { type: "DOCKER" } }, "/container/docker", /not defined/],
+  ])("a validation error: %s", async (_name, fields, path, message) => {
     const { status, body } = await post(fields);
     expect(status, JSON.stringify(body)).toBe(422);
     expect(body.message).toBe("Object is not valid");
@@ -156,11 +166,11 @@ export function errors(api: () => MarathonApi): void {
     ["ipAddress", { ...bridge, ipAddress: { networkName: "x" } }],
     ["ports and portDefinitions", { ports: [80], portDefinitions: [{ port: 81 }] }],
     ["uris and fetch", { uris: ["http://a/b"], fetch: [{ uri: "http://a/c" }] }],
-  ])("both forms of one thing: %s", async (_name, fields) => {
+  ])("a legacy field together with its replacement: %s", async (_name, fields) => {
     expect((await post(fields)).status).toBe(422);
   });
 
-  test("nothing of all that was created", async () => {
+  test("no rejected app was created", async () => {
     expect((await api().get(`/v2/apps${app.id}`)).status).toBe(404);
     expect(await api().get(`/v2/apps${base}/none`)).toMatchObject({
       status: 404,

@@ -4,7 +4,6 @@ import { waitFor } from "@drover/lib/test/wait";
 import { expect, test } from "vitest";
 import { base, type MarathonApi, sleeper } from "./api";
 
-/** The event stream. */
 export function eventStream(api: () => MarathonApi): void {
   async function listen(types: string[]): Promise<{ events: MarathonEvent[]; close(): void }> {
     const events: MarathonEvent[] = [];
@@ -23,7 +22,7 @@ export function eventStream(api: () => MarathonApi): void {
     return { events, close: () => stream.close() };
   }
 
-  test("the life of an app is told in order; only the types asked for arrive", async () => {
+  test("an app's lifecycle events arrive in order, filtered by type", async () => {
     const types = ["status_update_event", "deployment_success", "api_post_event", "app_terminated_event"];
     const { events, close } = await listen(types);
     const id = `${base}/told`;
@@ -57,7 +56,7 @@ export function eventStream(api: () => MarathonApi): void {
     });
   });
 
-  test("deployments tell their plan and their steps; instances their conditions", async () => {
+  test("deployment events carry their plan and step, and instance events their condition", async () => {
     const { events, close } = await listen(["deployment_info", "deployment_step_success", "instance_changed_event"]);
     const id = `${base}/planned`;
     await api().run({ id, ...sleeper });
@@ -76,7 +75,7 @@ export function eventStream(api: () => MarathonApi): void {
     expect(conditions.at(-1)).toBe("Running");
   });
 
-  test("a change that is refused is told, and a deployment that is stopped with the step it was at", async () => {
+  test("a rejected change and a cancelled deployment publish failure events", async () => {
     const { events, close } = await listen(["group_change_failed", "deployment_step_failure", "deployment_failed"]);
     const id = `${base}/stopped`;
     const { headers } = await api().call("POST", "/v2/apps", { id, ...sleeper, cpus: 10_000 });
@@ -94,15 +93,15 @@ export function eventStream(api: () => MarathonApi): void {
 
   test("the stream is text/event-stream with a space after each colon", async () => {
     const attempt = new AbortController();
-    const answer = await fetch(`${api().url}/v2/events?event_type=event_stream_attached`, {
+    const response = await fetch(`${api().url}/v2/events?event_type=event_stream_attached`, {
       headers: { Accept: "text/event-stream", ...api().authorization },
       signal: attempt.signal,
     });
-    expect([answer.status, answer.headers.get("content-type")]).toEqual([
+    expect([response.status, response.headers.get("content-type")]).toEqual([
       200,
       expect.stringMatching(/^text\/event-stream/),
     ]);
-    const reader = answer.body?.getReader();
+    const reader = response.body?.getReader();
     let text = "";
     while (!/\r?\n\r?\n/.test(text.trimStart())) {
       const { value, done } = (await reader?.read()) ?? { value: undefined, done: true };
@@ -113,7 +112,7 @@ export function eventStream(api: () => MarathonApi): void {
     attempt.abort();
   });
 
-  test("a health check that is added is told", async () => {
+  test("adding a health check publishes an event", async () => {
     const { events, close } = await listen(["add_health_check_event"]);
     const healthChecks = [{ protocol: "TCP", portIndex: 0 }];
     const { body } = await api().call("PUT", `/v2/apps${base}/checked`, { ...sleeper, instances: 0, healthChecks });

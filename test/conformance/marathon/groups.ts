@@ -2,7 +2,6 @@ import type { Json } from "@drover/lib/framework/test/call-json";
 import { expect, test } from "vitest";
 import { base, deployment, type MarathonApi, sleeper } from "./api";
 
-/** Groups: nested, with dependencies, deployed and removed whole. */
 export function groupCalls(api: () => MarathonApi): void {
   const id = `${base}/shop`;
   const idle = { ...sleeper, instances: 0 };
@@ -26,7 +25,7 @@ export function groupCalls(api: () => MarathonApi): void {
     expect((await api().get(`/v2/groups${id}`)).status).toBe(404);
   });
 
-  test("POST creates 201 in the order of dependencies; again is 409", async () => {
+  test("POST returns 201 and deploys in dependency order; a second POST is 409", async () => {
     const { status, headers, body } = await api().call("POST", "/v2/groups", group);
     expect([status, body]).toEqual([201, deployment]);
     expect(headers.get("location")).toMatch(new RegExp(`${id}$`));
@@ -37,7 +36,7 @@ export function groupCalls(api: () => MarathonApi): void {
     expect([again.status, again.body.message]).toEqual([409, expect.stringContaining(id)]);
   });
 
-  test("GET shows what it holds; embed narrows that", async () => {
+  test("GET shows the group's members, filtered by embed", async () => {
     const { body } = await api().get(`/v2/groups${id}`);
     expect(body).toMatchObject({ id, groups: [{ id: `${id}/sub` }], pods: [], dependencies: [] });
     expect(body.apps.map((app: Json) => app.id).sort()).toEqual([`${id}/db`, `${id}/web`]);
@@ -54,7 +53,7 @@ export function groupCalls(api: () => MarathonApi): void {
     expect([none.status, none.body]).toEqual([404, { details: [], message: `Group '${base}/none' does not exist` }]);
   });
 
-  test("PUT replaces the lists it gives, scaleBy multiplies, a version goes back", async () => {
+  test("PUT replaces the submitted lists, scales with scaleBy, and rolls back with a version", async () => {
     const before = (await api().get(`/v2/groups${id}/versions`)).body;
     const put = await api().call("PUT", `/v2/groups${id}`, { apps: [{ id: "db", ...sleeper }] });
     expect([put.status, put.body]).toEqual([200, deployment]);
@@ -78,19 +77,19 @@ export function groupCalls(api: () => MarathonApi): void {
     expect((await api().call("PUT", `/v2/groups${id}`, { version: "2015-01-01T00:00:00.000Z" })).status).toBe(422);
   });
 
-  test("dependencies in a circle, foreign children and reserved names are refused", async () => {
-    const circle = await api().call("PUT", `/v2/groups${base}/circle`, {
+  test("dependency cycles and members outside the group are rejected", async () => {
+    const cycle = await api().call("PUT", `/v2/groups${base}/cycle`, {
       apps: [
         { id: "a", ...idle, dependencies: ["b"] },
         { id: "b", ...idle, dependencies: ["a"] },
       ],
     });
-    expect([circle.status, JSON.stringify(circle.body)]).toEqual([422, expect.stringMatching(/cyclic/i)]);
-    const foreign = await api().call("PUT", `/v2/groups${base}/mine`, { apps: [{ id: `${base}/other/x`, ...idle }] });
-    expect([foreign.status, JSON.stringify(foreign.body)]).toEqual([422, expect.stringMatching(/is not child of/)]);
+    expect([cycle.status, JSON.stringify(cycle.body)]).toEqual([422, expect.stringMatching(/cyclic/i)]);
+    const outside = await api().call("PUT", `/v2/groups${base}/mine`, { apps: [{ id: `${base}/other/x`, ...idle }] });
+    expect([outside.status, JSON.stringify(outside.body)]).toEqual([422, expect.stringMatching(/is not child of/)]);
   });
 
-  test("DELETE removes it with all that is in it", async () => {
+  test("DELETE removes the group and its contents", async () => {
     const { status, body } = await api().call("DELETE", `/v2/groups${id}`);
     expect([status, body]).toEqual([200, deployment]);
     await api().finished(body.deploymentId);

@@ -13,7 +13,7 @@ import { startTarget, type Target } from "./target";
 import { taskCalls } from "./tasks";
 import { persistentVolumes } from "./volumes";
 
-/** One Marathon for all: `MARATHON_URL=http://host:8080 npx vitest run test/conformance/marathon`. */
+/** All suites share one Marathon. Set `MARATHON_URL` to test an existing one. */
 describe("Marathon's API", () => {
   let target: Target;
   beforeAll(async () => {
@@ -30,9 +30,9 @@ describe("Marathon's API", () => {
   });
 
   const api = (): MarathonApi => target.api;
-  describe("/v2/info, /v2/leader, /ping and the rest", () => systemCalls(api));
+  describe("system routes", () => systemCalls(api));
   describe("/v2/apps", () => appCalls(api));
-  describe("/v2/apps: what a definition becomes", () => definitions(api));
+  describe("/v2/apps: normalization", () => definitions(api));
   describe("/v2/tasks", () => taskCalls(api));
   describe("/v2/pods", () => podCalls(api));
   describe("persistent volumes", () => persistentVolumes(api));

@@ -3,7 +3,6 @@ import { waitFor } from "@drover/lib/test/wait";
 import { expect, test } from "vitest";
 import { base, deployment, type MarathonApi } from "./api";
 
-/** Pods: several containers that start and end together. */
 export function podCalls(api: () => MarathonApi): void {
   const id = `${base}/pod`;
   const container = (name: string) => ({
@@ -20,7 +19,7 @@ export function podCalls(api: () => MarathonApi): void {
   const status = async (): Promise<Json> => (await api().get(`/v2/pods${id}::status`)).body;
   const done = async (headers: Headers) => api().finished(headers.get("marathon-deployment-id") ?? "");
 
-  test("HEAD tells that there are pods; POST creates one, 201 with its defaults", async () => {
+  test("HEAD reports pod support; POST returns 201 with the defaults", async () => {
     expect((await api().call("HEAD", "/v2/pods")).status).toBe(200);
     const { status: code, headers, body } = await api().call("POST", "/v2/pods", pod);
     expect(code, JSON.stringify(body)).toBe(201);
@@ -41,7 +40,7 @@ export function podCalls(api: () => MarathonApi): void {
     expect((await api().call("POST", "/v2/pods", pod)).status).toBe(409);
   });
 
-  test("its status tells of instances, containers and ports", async () => {
+  test("the status lists instances, containers and ports", async () => {
     const stable = await waitFor("a stable pod", async () => {
       const body = await status();
       return body.status === "STABLE" ? body : undefined;
@@ -69,7 +68,7 @@ export function podCalls(api: () => MarathonApi): void {
     expect((await api().get(`/v2/groups${base}`)).body.pods.map((each: Json) => each.id)).toContain(id);
   });
 
-  test("PUT scales without a restart, changes with one; versions are kept", async () => {
+  test("PUT scales without a restart, restarts on a change, and keeps the versions", async () => {
     const [first] = (await status()).instances;
     const scaled = await api().call("PUT", `/v2/pods${id}`, { ...pod, scaling: { kind: "fixed", instances: 2 } });
     expect([scaled.status, scaled.body.scaling.instances]).toEqual([200, 2]);
@@ -84,8 +83,8 @@ export function podCalls(api: () => MarathonApi): void {
     expect(two).not.toContain(after[0]);
     const versions = (await api().get(`/v2/pods${id}::versions`)).body;
     expect(versions).toHaveLength(3);
-    const former = await api().get(`/v2/pods${id}::versions/${scaled.body.version}`);
-    expect([former.status, former.body.environment]).toEqual([200, undefined]);
+    const stored = await api().get(`/v2/pods${id}::versions/${scaled.body.version}`);
+    expect([stored.status, stored.body.environment]).toEqual([200, undefined]);
   });
 
   test("an instance that is killed is replaced", async () => {
@@ -100,26 +99,26 @@ export function podCalls(api: () => MarathonApi): void {
 
   test.each<[string, object, RegExp]>([
     ["no container", { containers: [] }, /containers/],
-    ["equal names", { containers: [container("a"), container("a")] }, /unique/],
+    ["duplicate container names", { containers: [container("a"), container("a")] }, /unique/],
     [
       "an endpoint's port in host networking",
       { containers: [{ ...container("a"), endpoints: [{ name: "e", containerPort: 80 }] }] },
       /is not allowed when using host-mode networking/,
     ],
     [
-      "a mount of no volume",
+      "a mount of an undefined volume",
       { containers: [{ ...container("a"), volumeMounts: [{ name: "v", mountPath: "m" }] }] },
       /Referenced Volume in VolumeMount should exist/,
     ],
     ["a secret", { secrets: { a: { source: "b" } } }, /secrets/],
-    ["a wrong id", { id: "/UPPER" }, /must fully match regular expression/],
-  ])("refused: %s", async (_name, fields, message) => {
+    ["an invalid id", { id: "/UPPER" }, /must fully match regular expression/],
+  ])("rejects %s", async (_name, fields, message) => {
     const { status: code, body } = await api().call("POST", "/v2/pods", { ...pod, id: `${base}/wrong`, ...fields });
     expect(code).toBe(422);
     expect(JSON.stringify(body)).toMatch(message);
   });
 
-  test("DELETE answers 202 with the deployment", async () => {
+  test("DELETE returns 202 with the deployment", async () => {
     const { status: code, headers } = await api().call("DELETE", `/v2/pods${id}`);
     expect(code).toBe(202);
     await done(headers);

@@ -3,7 +3,6 @@ import { waitFor } from "@drover/lib/test/wait";
 import { expect, test } from "vitest";
 import { base, type MarathonApi, sleeper } from "./api";
 
-/** What waits for offers, and why. */
 export function queueCalls(api: () => MarathonApi): void {
   const item = async (id: string): Promise<Json> =>
     (await api().get("/v2/queue")).body.queue.find(({ app }: Json) => app?.id === id);
@@ -21,8 +20,8 @@ export function queueCalls(api: () => MarathonApi): void {
     const id = `${base}/queued`;
     await api().call("PUT", `/v2/apps${id}?force=true&partialUpdate=false`, { ...sleeper, ...fields });
     const found = await waitFor(reason, async () => {
-      const there = await item(id);
-      return declined(there, reason) > 0 ? there : undefined;
+      const queued = await item(id);
+      return declined(queued, reason) > 0 ? queued : undefined;
     });
     expect(found).toMatchObject({
       count: 1,
@@ -60,12 +59,12 @@ export function queueCalls(api: () => MarathonApi): void {
     await api().remove(id);
   });
 
-  test("a task that fails delays the next one; DELETE of the delay lifts it", async () => {
+  test("a failed task causes a launch delay, which DELETE resets", async () => {
     const id = `${base}/fails`;
     await api().call("POST", "/v2/apps", { id, ...sleeper, cmd: "exit 3", backoffSeconds: 60 });
     const delayed = await waitFor("the delay", async () => {
-      const there = await item(id);
-      return there?.delay.timeLeftSeconds > 30 ? there : undefined;
+      const queued = await item(id);
+      return queued?.delay.timeLeftSeconds > 30 ? queued : undefined;
     });
     expect(delayed.delay.overdue).toBe(false);
     expect((await api().app(id)).lastTaskFailure).toMatchObject({ appId: id, state: "TASK_FAILED" });

@@ -1,12 +1,12 @@
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { expect, test } from "vitest";
-import { upgradeLimits } from "../../../services/marathon/deployments/moves";
+import { upgradeLimits } from "../../../services/marathon/deployments/instance-changes";
 import { SimulatedOffers } from "../../../services/marathon/test/simulated-offers";
 
-/** The recorded agents, one in each of two racks; those are the attribute `zone` here. */
+/** Simulates the two recorded agents, with their racks as the attribute `zone`. */
 async function placed(app: object) {
-  const offers = new SimulatedOffers(["r1", "r2"].map((zone) => ({ zone, room: 12 })));
-  offers.want(appOf({ portDefinitions: [], ...app }));
+  const offers = new SimulatedOffers(["r1", "r2"].map((zone) => ({ zone, capacity: 12 })));
+  offers.enqueue(appOf({ portDefinitions: [], ...app }));
   const counts = await offers.settle();
   const unused = offers.queue.describe(Date.now()).flatMap(({ lastUnusedOffers }) => lastUnusedOffers);
   return { counts, reasons: unused.map(({ reason }) => reason) };
@@ -24,7 +24,7 @@ test.each([
   ["none", [], 4, [2, 2]],
   ["unique", [["hostname", "UNIQUE"]], 3, [1, 1]],
   ["unlike", [["zone", "UNLIKE", "r1"]], 3, [0, 3]],
-])("instances go where the original put them: placement/%s", async (_, constraints, instances, counts) => {
+])("instances are placed as upstream did: placement/%s", async (_, constraints, instances, counts) => {
   expect((await placed({ constraints, instances })).counts).toEqual(counts);
 });
 
@@ -34,18 +34,18 @@ test.each([
   ["disk", { disk: 9_000_000 }, "InsufficientDisk"],
   ["port", { portDefinitions: [{ port: 80 }], requirePorts: true }, "InsufficientPorts"],
   ["role", { acceptedResourceRoles: ["*"], constraints: [["hostname", "LIKE", "nothing"]] }, "UnfulfilledConstraint"],
-])("offers are declined for the original's reasons: placement/rejected-%s", async (_, app, reason) => {
+])("offers are declined for upstream's reasons: placement/rejected-%s", async (_, app, reason) => {
   expect((await placed(app)).reasons).toEqual([reason, reason]);
 });
 
-/** Of four instances: the fewest that served and the most that were there, at any moment of the recording. */
+/** For four instances: the minimum serving and the maximum total tasks at any time in the recording. */
 test.each([
   ["upgrades/1-1", 1, 1, 4, 8],
   ["upgrades-mesos-checks/0-0", 0, 0, 0, 4],
   ["upgrades-mesos-checks/1-0", 1, 0, 4, 5],
   ["upgrades-mesos-checks/1-quarter", 1, 0.25, 4, 5],
   ["upgrades-mesos-checks/half-0", 0.5, 0, 2, 4],
-])("an upgrade has the original's bounds: %s", (_, minimumHealthCapacity, maximumOverCapacity, fewest, most) => {
+])("an upgrade has upstream's bounds: %s", (_, minimumHealthCapacity, maximumOverCapacity, fewest, most) => {
   const limits = upgradeLimits(4, { minimumHealthCapacity, maximumOverCapacity });
   expect(limits).toEqual({ minimumHealthy: fewest, capacity: most });
 });

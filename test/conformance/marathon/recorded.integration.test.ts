@@ -13,21 +13,22 @@ import recorded from "./recorded.json";
 import recordedEvents from "./recorded-events.json";
 import { startTarget, type Target } from "./target";
 
-const isOther = process.env.MARATHON_URL !== undefined;
+const isExternal = process.env.MARATHON_URL !== undefined;
 let target: Target;
 let marathon: MarathonApi;
 beforeAll(async () => {
   target = await startTarget({ MARATHON_MESOS_AUTHENTICATION_PRINCIPAL: "marathon" });
   marathon = target.api;
   const { apps } = (await marathon.get("/v2/apps")).body;
-  // The recorded requests take the whole Marathon for theirs.
-  if (apps.length > 0) throw new Error(`${marathon.url} has apps, which this suite would remove: give it an empty one`);
+  // The recorded requests modify the root group.
+  if (apps.length > 0)
+    throw new Error(`${marathon.url} has apps, which this suite would delete: use an empty Marathon`);
 }, 180_000);
 afterAll(() => target?.remove(), 60_000);
 afterEach(async ({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(target.logs());
   await marathon.call("PUT", "/v2/groups?force=true", { id: "/", apps: [], groups: [] });
-  await marathon.settled();
+  await marathon.waitForDeployments();
 }, 60_000);
 
 /** The recordings name a tiny web server that is not installed here. */
@@ -35,36 +36,36 @@ const withServer = (text: string) => text.replaceAll("exec www $PORT0", JSON.str
 const withoutServer = (text: string) => text.replaceAll(JSON.stringify(webServer).slice(1, -1), "exec www $PORT0");
 
 interface Step extends Recorded {
-  /** Sent while a deployment is under way, not after it. */
+  /** Send the request without waiting for deployments to finish. */
   isUnderWay?: true;
-  /** Sent when all tasks of this app run: no deployment tells of the successor of a killed one. */
+  /** First wait until all tasks of this app are running, since no deployment covers a replacement task. */
   afterStartOf?: string;
   /** The step with the same `json`. */
   sameAs?: string;
 }
 
-/** What the original gave out, and what it is here. */
+/** Maps upstream's generated ids and versions to those of the Marathon under test. */
 class Translation {
   private readonly known = new Map<string, string>();
 
-  /** Requests name versions and the ids of deployments and instances. */
-  learn(original: Json, here: Json): void {
-    if (typeof original?.version === "string" && typeof here?.version === "string") {
-      this.known.set(original.version, here.version);
+  /** Later requests refer to these versions and ids. */
+  learn(upstream: Json, actual: Json): void {
+    if (typeof upstream?.version === "string" && typeof actual?.version === "string") {
+      this.known.set(upstream.version, actual.version);
     }
-    this.learnIds(original, here);
+    this.learnIds(upstream, actual);
   }
 
-  private learnIds(original: Json, here: Json): void {
-    if (isJson(original) && isJson(here)) {
-      for (const [key, value] of Object.entries(original)) this.learnIds(value, here[key]);
-    } else if (typeof original === "string" && typeof here === "string") {
-      const [[id], [ownId]] = [original.match(idPattern) ?? [], here.match(idPattern) ?? []];
+  private learnIds(upstream: Json, actual: Json): void {
+    if (isJson(upstream) && isJson(actual)) {
+      for (const [key, value] of Object.entries(upstream)) this.learnIds(value, actual[key]);
+    } else if (typeof upstream === "string" && typeof actual === "string") {
+      const [[id], [ownId]] = [upstream.match(idPattern) ?? [], actual.match(idPattern) ?? []];
       if (id !== undefined && ownId !== undefined && !this.known.has(id)) this.known.set(id, ownId);
     }
   }
 
-  here(text: string): string {
+  translate(text: string): string {
     const translated = (each: string) => this.known.get(each) ?? each;
     return text.replace(versionPattern, translated).replace(idPattern, translated);
   }
@@ -73,30 +74,30 @@ class Translation {
 const versionPattern = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 const idPattern = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
-/** Sends the requests of a recording in their order. @returns every field in which the answers differ */
+/** Replays a recording in order. @returns every field in which the responses differ */
 async function replay(steps: readonly Step[]): Promise<string[]> {
   const found: string[] = [];
   const translation = new Translation();
   for (const step of steps) {
     const { method, path, headers = {}, body, afterStartOf } = step;
     const json = step.sameAs ? steps.find(({ name }) => name === step.sameAs)?.json : step.json;
-    if (!step.isUnderWay) await marathon.settled();
+    if (!step.isUnderWay) await marathon.waitForDeployments();
     if (afterStartOf) await waitFor("the next task", () => allRun(afterStartOf));
     if (path === "/v2/deployments")
-      await waitFor("the recorded step", () => hasComeTo((json as Json)?.[0]?.currentStep));
-    const sent = typeof body === "string" ? body : body && translation.here(withServer(JSON.stringify(body)));
-    const url = marathon.url + translation.here(path);
+      await waitFor("the recorded step", () => hasReachedStep((json as Json)?.[0]?.currentStep));
+    const sent = typeof body === "string" ? body : body && translation.translate(withServer(JSON.stringify(body)));
+    const url = marathon.url + translation.translate(path);
     const all = { Accept: "application/json", ...marathon.authorization, ...headers };
-    const answer = await callJson(method, url, sent, all);
-    const got = isJson(answer.body) ? JSON.parse(withoutServer(JSON.stringify(answer.body))) : answer.body;
+    const response = await callJson(method, url, sent, all);
+    const got = isJson(response.body) ? JSON.parse(withoutServer(JSON.stringify(response.body))) : response.body;
     translation.learn(json, got);
-    found.push(...differences({ ...step, json }, { status: answer.status, body: got }));
+    found.push(...differences({ ...step, json }, { status: response.status, body: got }));
   }
   return found;
 }
 
-/** A step with nothing to wait for is over a moment after the answer to its deployment, not before. */
-async function hasComeTo(step = 0): Promise<boolean> {
+/** A step with nothing to wait for finishes shortly after the response that starts its deployment. */
+async function hasReachedStep(step = 0): Promise<boolean> {
   return (await marathon.get("/v2/deployments")).body.every(({ currentStep }: Json) => currentStep >= step);
 }
 
@@ -112,12 +113,12 @@ function isJson(body: unknown): boolean {
 const folders = Object.entries(recorded as Record<string, Step[]>);
 
 test.each(folders)(
-  "answers as the original does, but for what differs on purpose: %s",
-  async (folder, steps) => expectOnly(deliberate, folder, await replay(steps), isOther),
+  "responses match upstream, except for documented differences: %s",
+  async (folder, steps) => expectOnly(deliberate, folder, await replay(steps), isExternal),
   240_000,
 );
 
-test("events have the fields of the original's, through the whole life of an app", async () => {
+test("events have upstream's fields throughout an app's lifecycle", async () => {
   const events: MarathonEvent[] = [];
   let isOpen = false;
   const stream = new EventStream(
@@ -131,29 +132,29 @@ test("events have the fields of the original's, through the whole life of an app
     },
   );
   await waitFor("the stream", () => isOpen);
-  const told = (type: string) => events.some(({ eventType }) => eventType === type);
+  const received = (type: string) => events.some(({ eventType }) => eventType === type);
   const healthChecks = [{ protocol: "HTTP", portIndex: 0, gracePeriodSeconds: 5, intervalSeconds: 1 }];
   const app = { id: "/ev/a", cmd: webServer, cpus: 0.05, mem: 16, instances: 2, healthChecks };
   await marathon.call("POST", "/v2/apps", app);
-  await waitFor("a healthy app", () => told("deployment_success"));
+  await waitFor("a healthy app", () => received("deployment_success"));
   await marathon.call("DELETE", "/v2/apps/ev/a");
-  await waitFor("its end", () => told("app_terminated_event"));
+  await waitFor("the app to terminate", () => received("app_terminated_event"));
   stream.close();
-  const found = (recordedEvents as Json[]).flatMap((original) => {
-    const { eventType, condition, taskStatus } = original;
+  const found = (recordedEvents as Json[]).flatMap((upstream) => {
+    const { eventType, condition, taskStatus } = upstream;
     const own = events.find(
       (each) => each.eventType === eventType && each.condition === condition && each.taskStatus === taskStatus,
     );
     const body = JSON.parse(withoutServer(JSON.stringify(own ?? null)));
     return differences(
-      { name: eventType, method: "GET", path: "", status: 200, json: original },
+      { name: eventType, method: "GET", path: "", status: 200, json: upstream },
       { status: 200, body },
     );
   });
-  expectOnly(deliberate, "events", found, isOther);
+  expectOnly(deliberate, "events", found, isExternal);
 }, 60_000);
 
-test("the documentation tells every difference", () => {
+test("the documentation lists every difference", () => {
   const text = readFileSync(join(__dirname, "../../../docs/marathon.md"), "utf8");
   expect(deliberate.filter(({ why }) => !text.includes(why))).toEqual([]);
 });

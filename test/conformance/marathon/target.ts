@@ -3,15 +3,14 @@ import { MarathonApi } from "./api";
 
 export interface Target {
   api: MarathonApi;
-  /** What the parts said, where this suite has started them. */
+  /** The logs of the processes that this suite started. */
   logs(): string;
   remove(): Promise<void>;
 }
 
 /**
- * The Marathon under test: the one at `MARATHON_URL`, `MARATHON_PASSWORD` being `user:password` where it asks for one; else
- * one that is started here.
- * @param settings of one that is started here; another has to have the same
+ * Uses the Marathon at `MARATHON_URL`, or starts one. `MARATHON_PASSWORD` is `user:password`.
+ * @param settings for a Marathon started here; an external one must have the same
  */
 export async function startTarget(settings: Record<string, string>): Promise<Target> {
   const url = process.env.MARATHON_URL;
@@ -21,6 +20,6 @@ export async function startTarget(settings: Record<string, string>): Promise<Tar
   }
   const cluster = await TestCluster.start();
   const marathon = await cluster.marathon("/marathon", settings);
-  await marathon.leads();
+  await marathon.waitUntilLeader();
   return { api: new MarathonApi(marathon.url), logs: () => cluster.mesos.logs(), remove: () => cluster.mesos.remove() };
 }

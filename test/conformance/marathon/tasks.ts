@@ -3,12 +3,11 @@ import { waitFor } from "@drover/lib/test/wait";
 import { expect, test } from "vitest";
 import { base, deployment, idsOf, type MarathonApi, sleeper } from "./api";
 
-/** Tasks: what they look like, and how they are ended. */
 export function taskCalls(api: () => MarathonApi): void {
   const id = `${base}/tasks/of-one`;
   const path = `/v2/apps${id}/tasks`;
 
-  test("a task carries what load balancers and dashboards read", async () => {
+  test("a task has the fields that load balancers and dashboards read", async () => {
     const portDefinitions = [{ port: 0, name: "a" }, { port: 0 }];
     const [task] = await api().run({ id, ...sleeper, portDefinitions });
     const app = await api().app(id);
@@ -47,7 +46,7 @@ export function taskCalls(api: () => MarathonApi): void {
     }
   });
 
-  test("DELETE of one task gives it back; another takes its place", async () => {
+  test("DELETE of one task returns it, and it is replaced", async () => {
     const [task] = await api().running(id);
     const { status, body } = await api().call("DELETE", `${path}/${task.id}`);
     expect([status, body.task?.id]).toEqual([200, task.id]);
@@ -58,7 +57,7 @@ export function taskCalls(api: () => MarathonApi): void {
     expect(unknown.body.message).toContain(task.id);
   });
 
-  test("DELETE of an app's tasks, of one host only or all", async () => {
+  test("DELETE of an app's tasks kills all, or those on one host", async () => {
     const before = idsOf(await api().run({ id, ...sleeper, instances: 2 }));
     expect((await api().call("DELETE", `${path}?host=no-such-host`)).body).toEqual({ tasks: [] });
     const { status, body } = await api().call("DELETE", path);
@@ -66,7 +65,7 @@ export function taskCalls(api: () => MarathonApi): void {
     await replacement(before, 2);
   });
 
-  test("with scale=true the app has that many instances less afterwards", async () => {
+  test("scale=true reduces the instance count", async () => {
     const [first, second] = await api().running(id);
     const one = await api().call("DELETE", `${path}/${first.id}?scale=true`);
     expect([one.status, one.body]).toEqual([200, deployment]);
@@ -77,7 +76,7 @@ export function taskCalls(api: () => MarathonApi): void {
     expect((await api().app(id)).instances).toBe(0);
   });
 
-  test("POST /v2/tasks/delete takes tasks of several apps; unknown ids are passed over", async () => {
+  test("POST /v2/tasks/delete kills tasks of several apps, and ignores unknown ids", async () => {
     const other = `${base}/tasks/of-two`;
     const [[one], [two]] = await Promise.all([api().run({ id, ...sleeper }), api().run({ id: other, ...sleeper })]);
     const ids = [one.id, two.id, "conformance_none.instance-00000000-0000-1000-8000-000000000000._app.1"];
@@ -90,7 +89,7 @@ export function taskCalls(api: () => MarathonApi): void {
     await api().finished(scaled.body.deploymentId);
   });
 
-  test("scale and wipe together contradict each other", async () => {
+  test("scale and wipe cannot be combined", async () => {
     const { status, body } = await api().call("DELETE", `${path}?scale=true&wipe=true`);
     expect([status, body]).toEqual([400, { message: expect.stringMatching(/scale and wipe/) }]);
     expect((await api().call("POST", "/v2/tasks/delete", { ids: "x" })).status).toBeGreaterThanOrEqual(400);
@@ -98,7 +97,7 @@ export function taskCalls(api: () => MarathonApi): void {
 
   function replacement(old: string[], count: number, app = id): Promise<Json[]> {
     return waitFor("new tasks", async () => {
-      // The old ones are listed while they are drained, which may outlast the start of the new.
+      // Old tasks are listed while they drain, which may continue after the new ones start.
       const tasks: Json[] = (await api().get(`/v2/apps${app}/tasks`)).body.tasks;
       const areNew = tasks.every((task) => task.state === "TASK_RUNNING" && !old.includes(task.id));
       return tasks.length === count && areNew ? tasks : undefined;

@@ -3,7 +3,7 @@ import { waitFor } from "@drover/lib/test/wait";
 import { expect, test } from "vitest";
 import { base, type MarathonApi, small } from "./api";
 
-/** Apps with persistent volumes; the Marathon under test has to have a role of its own. */
+/** The Marathon under test must have a Mesos role other than `*`. */
 export function persistentVolumes(api: () => MarathonApi): void {
   const app = {
     id: `${base}/resident`,
@@ -13,7 +13,7 @@ export function persistentVolumes(api: () => MarathonApi): void {
   };
   const volumeOf = (task: Json): string => task.localVolumes[0].persistenceId;
 
-  test("a task gets a volume, and residency is what the app has", async () => {
+  test("a task gets its volume, and the app gets residency defaults", async () => {
     const [task] = await api().run(app);
     expect(task.localVolumes).toMatchObject([
       { containerPath: "data", persistenceId: expect.stringMatching(/^conformance_resident#data#/) },
@@ -25,7 +25,7 @@ export function persistentVolumes(api: () => MarathonApi): void {
     });
   });
 
-  test("the next task, killed or of a new version, finds the volume of the last", async () => {
+  test("a replacement task reuses the volume after a kill or an update", async () => {
     const [first] = await api().running(app.id);
     await api().call("DELETE", `/v2/apps${app.id}/tasks/${first.id}`);
     const [second] = await another(first.id);
@@ -35,14 +35,14 @@ export function persistentVolumes(api: () => MarathonApi): void {
     expect(volumeOf(third)).toBe(volumeOf(first));
   });
 
-  test("with wipe=true the volume goes with the task", async () => {
+  test("wipe=true destroys the volume", async () => {
     const [task] = await api().running(app.id);
     await api().call("DELETE", `/v2/apps${app.id}/tasks/${task.id}?wipe=true`);
     const [next] = await another(task.id);
     expect(volumeOf(next)).not.toBe(volumeOf(task));
   });
 
-  test("what is reserved cannot change with the app", async () => {
+  test("an update cannot change reserved resources", async () => {
     const change = await api().call("PUT", `/v2/apps${app.id}`, { mem: 64 });
     expect([change.status, JSON.stringify(change.body)]).toEqual([
       422,

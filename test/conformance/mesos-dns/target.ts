@@ -5,51 +5,51 @@ import { freePort } from "@drover/lib/test/port";
 import { waitFor } from "@drover/lib/test/wait";
 import { bundle } from "../../../cli/images/bundle";
 import { TestCluster } from "../../../services/chronos/test/test-cluster";
-import { Asker } from "./asker";
+import { DnsClient } from "./dns-client";
 
 export interface Target {
-  asker: Asker;
-  /** Zone of the cluster, `mesos`. */
+  client: DnsClient;
+  /** The cluster's zone, such as `mesos`. */
   domain: string;
-  /** Its HTTP side, without a slash at the end. */
+  /** The base URL of the HTTP API, without a trailing slash. */
   http: string;
-  /** What was answered before there was a master; undefined for a server that was running already. */
+  /** The response code before a master was available; undefined for an external server. */
   before?: string;
   logs(): string;
   remove(): Promise<void>;
 }
 
 /**
- * The mesos-dns under test: the one at `MESOS_DNS` (`ip:port`) and `MESOS_DNS_HTTP` (`http://ip:8123`), in a cluster where
- * some task with a port or without runs; else one that is started here, before ZooKeeper and the master are there.
+ * Uses the mesos-dns at `MESOS_DNS` (`ip:port`) and `MESOS_DNS_HTTP`, whose cluster must have a running task. Otherwise
+ * starts one before ZooKeeper and the master are available.
  */
 export async function startTarget(): Promise<Target> {
   const { MESOS_DNS: dns, MESOS_DNS_HTTP: http, MESOS_DNS_DOMAIN: domain = "mesos" } = process.env;
   if (dns && http) {
     const [address = "", port = "53"] = dns.split(":");
-    return { asker: new Asker(address, Number(port)), domain, http, logs: () => "", remove: async () => {} };
+    return { client: new DnsClient(address, Number(port)), domain, http, logs: () => "", remove: async () => {} };
   }
   const cluster = await TestCluster.start();
   const [port, httpPort] = [await freePort(), await freePort()];
   await cluster.mesos.zookeeper.stop();
-  const process_ = await start(cluster, port, httpPort);
-  const asker = new Asker("127.0.0.1", port);
-  const before = await waitFor("its first answer", async () => (await asker.ask("leader.mesos", "A")).rcode);
+  const child = await start(cluster, port, httpPort);
+  const client = new DnsClient("127.0.0.1", port);
+  const before = await waitFor("the first response", async () => (await client.query("leader.mesos", "A")).rcode);
   await cluster.mesos.zookeeper.start();
   await cluster.mesos.replaceMaster();
   const chronos = await cluster.chronos("/chronos");
-  await chronos.answers();
+  await chronos.waitUntilReady();
   const job = { name: "Names_1", command: "sleep 1000", schedule: "R1//PT1H", cpus: 0.1, mem: 32, disk: 1 };
   await chronos.call("POST", "iso8601", job);
-  await waitFor("its task", async () => (await chronos.state(job.name)) === "1 running", 20_000);
+  await waitFor("the task to start", async () => (await chronos.state(job.name)) === "1 running", 20_000);
   return {
-    asker,
+    client,
     domain,
     http: `http://127.0.0.1:${httpPort}`,
     before,
     logs: () => cluster.mesos.logs(),
     remove: async () => {
-      process_.kill("SIGKILL");
+      child.kill("SIGKILL");
       await cluster.mesos.remove();
     },
   };

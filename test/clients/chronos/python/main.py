@@ -1,4 +1,4 @@
-"""The life of jobs through chronos-python: main.py <host:port> <password> <v1 or none>."""
+"""Tests a job's lifecycle with chronos-python. Usage: main.py <host:port> <password> <v1 or none>"""
 
 import sys
 import time
@@ -14,13 +14,13 @@ client = chronos.connect(
 )
 
 
-def until(what, ask):
+def until(what, probe):
     for _ in range(300):
-        found = ask()
+        found = probe()
         if found:
             return found
         time.sleep(0.1)
-    raise SystemExit("waited in vain for " + what)
+    raise SystemExit("timed out waiting for " + what)
 
 
 def job(name):
@@ -72,7 +72,7 @@ except chronos.ChronosAPIError:
     pass
 try:
     chronos.connect(server, username="user", password="wrong").list()
-    raise SystemExit("a wrong password was taken")
+    raise SystemExit("a wrong password was accepted")
 except chronos.ChronosAPIError:
     pass
 print("done")

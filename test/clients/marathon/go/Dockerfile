@@ -1,4 +1,4 @@
-# The Marathon client of the Go world, unchanged, and a program that drives it.
+# The unmodified go-marathon client, and a test program for it.
 FROM debian:bookworm-slim AS build
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends golang-go >/dev/null \
@@ -8,8 +8,8 @@ WORKDIR /build
 COPY go.mod go.sum ./
 RUN go mod download
 COPY main.go ./
-RUN CGO_ENABLED=0 go build -o /life .
+RUN CGO_ENABLED=0 go build -o /lifecycle .
 
 FROM debian:bookworm-slim
-COPY --from=build /life /life
-ENTRYPOINT ["/life"]
+COPY --from=build /lifecycle /lifecycle
+ENTRYPOINT ["/lifecycle"]

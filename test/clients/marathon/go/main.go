@@ -1,4 +1,4 @@
-// The life of an app through go-marathon. The argument is Marathon's URL; exits with 0 when all went well.
+// Tests an app's lifecycle with go-marathon. Takes Marathon's URL, and exits 0 on success.
 package main
 
 import (
@@ -21,8 +21,8 @@ func must(err error) {
 	}
 }
 
-func check(holds bool, what string) {
-	if !holds {
+func check(condition bool, what string) {
+	if !condition {
 		log.Fatal(what)
 	}
 }
@@ -58,7 +58,7 @@ func main() {
 	must(err)
 	must(client.WaitOnApplication(app, limit))
 	_, err = client.CreateApplication(definition)
-	check(err != nil, "a second application of the same id was taken")
+	check(err != nil, "a duplicate application id was accepted")
 
 	deployment, err := client.ScaleApplicationInstances(app, 3, false)
 	must(err)
@@ -83,7 +83,7 @@ func main() {
 	check(running(client)[0].ID != before[0].ID, "not restarted")
 
 	victim := running(client)[0].ID
-	// KillTask knows the task ids of Marathon before 1.9 only.
+	// KillTask only understands task ids from before Marathon 1.9.
 	must(client.KillTasks([]string{victim}, nil))
 	until("a new task", func() bool {
 		tasks := running(client)
@@ -112,7 +112,7 @@ func main() {
 	must(err)
 	must(client.WaitOnDeployment(deployment.DeploymentID, limit))
 
-	podLife(client)
+	podLifecycle(client)
 
 	_, err = client.Queue()
 	must(err)
@@ -120,7 +120,7 @@ func main() {
 	must(err)
 	must(client.WaitOnDeployment(deployment.DeploymentID, limit))
 	_, err = client.Application(app)
-	check(err != nil, "the application is still there")
+	check(err != nil, "the application was not deleted")
 
 	timeout := time.After(limit)
 	for {
@@ -131,12 +131,12 @@ func main() {
 				return
 			}
 		case <-timeout:
-			log.Fatal("no event told of a running task")
+			log.Fatal("no TASK_RUNNING event was received")
 		}
 	}
 }
 
-func podLife(client marathon.Marathon) {
+func podLifecycle(client marathon.Marathon) {
 	const id = "/go/pod"
 	supported, err := client.SupportsPods()
 	must(err)
@@ -162,7 +162,7 @@ func podLife(client marathon.Marathon) {
 	must(err)
 	must(client.WaitOnDeployment(deployment.DeploymentID, limit))
 	_, err = client.Pod(id)
-	check(err != nil, "the pod is still there")
+	check(err != nil, "the pod was not deleted")
 }
 
 func running(client marathon.Marathon) []marathon.Task {
@@ -177,8 +177,8 @@ func running(client marathon.Marathon) []marathon.Task {
 	return result
 }
 
-func until(what string, holds func() bool) {
-	for deadline := time.Now().Add(limit); !holds(); time.Sleep(100 * time.Millisecond) {
-		check(time.Now().Before(deadline), "waited in vain for "+what)
+func until(what string, condition func() bool) {
+	for deadline := time.Now().Add(limit); !condition(); time.Sleep(100 * time.Millisecond) {
+		check(time.Now().Before(deadline), "timed out waiting for "+what)
 	}
 }

@@ -1,4 +1,4 @@
-"""The life of an app through the client of PyPI. The argument is Marathon's URL; exits with 0 when all went well."""
+"""Tests an app's lifecycle with the client from PyPI. Takes Marathon's URL, and exits 0 on success."""
 
 import collections
 import collections.abc
@@ -15,7 +15,7 @@ from marathon.models.constraint import MarathonConstraint
 from marathon.exceptions import NotFoundError, MarathonHttpError
 
 APP = "/python/app"
-LIMIT_SECONDS = 40
+TIMEOUT_SECONDS = 40
 
 client = MarathonClient(sys.argv[1])
 seen = []
@@ -26,11 +26,11 @@ def listen():
         seen.append(event)
 
 
-def wait_for(what, ask):
-    deadline = time.time() + LIMIT_SECONDS
-    while not ask():
+def wait_for(what, condition):
+    deadline = time.time() + TIMEOUT_SECONDS
+    while not condition():
         if time.time() > deadline:
-            raise SystemExit("waited in vain for " + what)
+            raise SystemExit("timed out waiting for " + what)
         time.sleep(0.1)
 
 
@@ -87,14 +87,14 @@ deployed(client.delete_group("/python/group")["deploymentId"])
 
 try:
     client.create_app("/python/wrong", MarathonApp(cmd="x", instances=-1))
-    raise SystemExit("a wrong number was taken")
+    raise SystemExit("a negative instance count was accepted")
 except MarathonHttpError as error:
     assert error.status_code == 422
 
 deployed(client.delete_app(APP)["deploymentId"])
 try:
     client.get_app(APP)
-    raise SystemExit("the app is still there")
+    raise SystemExit("the app was not deleted")
 except NotFoundError:
     pass
 

@@ -1,4 +1,4 @@
-# The scheduler of the Go world's library and its executor, both unchanged. The agent fetches the executor from the scheduler.
+# The unmodified example scheduler and executor of mesos-go. The agent fetches the executor from the scheduler.
 FROM debian:bookworm-slim AS build
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends golang-go >/dev/null \

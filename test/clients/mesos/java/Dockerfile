@@ -1,10 +1,10 @@
-# The scheduler library of Maven Central, unchanged, and a program that drives it.
+# The unmodified scheduler library from Maven Central, and a test program for it.
 FROM debian:bookworm-slim
 RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless ivy >/dev/null \
  && rm -rf /var/lib/apt/lists/*
 COPY ca.crt /tmp/ca.crt
-# Java reads authorities from a store of its own, which Debian fills one file a certificate.
+# Java has its own trust store, which Debian builds from one file per certificate.
 RUN csplit -sz -f /usr/local/share/ca-certificates/trusted- -b %03d.crt /tmp/ca.crt '/BEGIN CERTIFICATE/' '{*}' \
  && update-ca-certificates >/dev/null
 RUN java -jar /usr/share/java/ivy.jar -error -dependency com.mesosphere.mesos.rx.java mesos-rxjava-protobuf-client 0.2.0 \

@@ -11,7 +11,7 @@ import org.apache.mesos.v1.scheduler.Protos.Call;
 import org.apache.mesos.v1.scheduler.Protos.Event;
 import rx.Observable;
 
-/** Runs a command through the library and prints what it hears: Tasks &lt;tasks&gt; &lt;command&gt; &lt;master URL&gt;... */
+/** Launches tasks and prints their events. Usage: Tasks &lt;tasks&gt; &lt;command&gt; &lt;master URL&gt;... */
 public class Tasks {
     private final int wanted;
     private final String command;
@@ -26,12 +26,12 @@ public class Tasks {
 
     public static void main(String[] args) throws Exception {
         Tasks tasks = new Tasks(Integer.parseInt(args[0]), args[1]);
-        // The library leaves it to its user to find another master when the stream ends.
+        // The library does not fail over to another master when the stream ends.
         for (int master = 0; ; master = (master + 1) % (args.length - 2)) {
             try {
                 tasks.follow(URI.create(args[2 + master] + "/api/v1/scheduler"));
             } catch (Throwable error) {
-                say("ERROR", error.toString());
+                log("ERROR", error.toString());
             }
             Thread.sleep(500);
         }
@@ -45,28 +45,28 @@ public class Tasks {
             .mesosUri(master)
             .applicationUserAgentEntry(UserAgentEntries.literal("maven-client", "1"))
             .subscribe(subscribe.build())
-            .processStream(events -> events.flatMap(event -> Observable.from(answer(event)))
+            .processStream(events -> events.flatMap(event -> Observable.from(respond(event)))
                 .map(call -> Optional.of(SinkOperations.create(call))))
             .build().openStream().await();
     }
 
-    private List<Call> answer(Event event) {
+    private List<Call> respond(Event event) {
         List<Call> calls = new ArrayList<>();
         if (event.getType() == Event.Type.SUBSCRIBED) {
             framework = framework.toBuilder().setId(event.getSubscribed().getFrameworkId()).build();
-            say("SUBSCRIBED", framework.getId().getValue());
+            log("SUBSCRIBED", framework.getId().getValue());
         } else if (event.getType() == Event.Type.OFFERS) {
             for (Offer offer : event.getOffers().getOffersList()) calls.add(accept(offer));
         } else if (event.getType() == Event.Type.UPDATE) {
             TaskStatus status = event.getUpdate().getStatus();
-            say(status.getTaskId().getValue(), status.getState().toString());
+            log(status.getTaskId().getValue(), status.getState().toString());
             if (status.hasUuid())
                 calls.add(SchedulerCalls.ackUpdate(framework.getId(), status.getUuid(), status.getAgentId(), status.getTaskId()));
         }
         return calls;
     }
 
-    /** Launches what is still wanted; an offer that is accepted for nothing is declined. */
+    /** Launches the remaining tasks. Accepting an offer without tasks declines it. */
     private Call accept(Offer offer) {
         Offer.Operation.Launch.Builder launch = Offer.Operation.Launch.newBuilder();
         for (; launched < wanted; launched++) {
@@ -86,7 +86,7 @@ public class Tasks {
             .setScalar(Value.Scalar.newBuilder().setValue(value)).build();
     }
 
-    private static void say(String... words) {
+    private static void log(String... words) {
         System.out.println(String.join(" ", words));
     }
 }

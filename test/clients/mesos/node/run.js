@@ -1,11 +1,11 @@
 const { Scheduler, Mesos } = require("mesos-framework");
 
-// Runs a command through the library and prints what it hears: `node run.js <tasks> <command> <host> <port> <zookeeper>`.
-// The library keeps the framework's id and tasks in ZooKeeper and leaves it to a supervisor to start it again when its
-// master is lost, so this ends when the stream does.
+// Launches tasks and prints their events. Usage: `node run.js <tasks> <command> <host> <port> <zookeeper>`. The library
+// stores the framework id and tasks in ZooKeeper, and expects a supervisor to restart it after losing its master, so
+// this exits when the stream ends.
 const [tasks, command, masterUrl, port, zkUrl] = process.argv.slice(2);
 const { CommandInfo, Environment } = Mesos.getMesos();
-const say = (...words) => process.stdout.write(`${words.join(" ")}\n`);
+const log = (...words) => process.stdout.write(`${words.join(" ")}\n`);
 
 const scheduler = new Scheduler({
   masterUrl,
@@ -25,12 +25,12 @@ const scheduler = new Scheduler({
     },
   },
 });
-const lost = (why) => {
-  say("ERROR", why);
+const fail = (reason) => {
+  log("ERROR", reason);
   process.exit(1);
 };
 scheduler.on("ready", () => scheduler.subscribe());
-scheduler.on("sent_subscribe", () => scheduler.httpRequest.once("close", () => lost("the stream has ended")));
-scheduler.on("subscribed", ({ frameworkId }) => say("SUBSCRIBED", frameworkId));
-scheduler.on("update", ({ status }) => say(status.task_id.value, status.state));
-scheduler.on("error", (error) => lost(error.message));
+scheduler.on("sent_subscribe", () => scheduler.httpRequest.once("close", () => fail("the stream has ended")));
+scheduler.on("subscribed", ({ frameworkId }) => log("SUBSCRIBED", frameworkId));
+scheduler.on("update", ({ status }) => log(status.task_id.value, status.state));
+scheduler.on("error", (error) => fail(error.message));

@@ -1,4 +1,4 @@
-"""Runs a command through the library and prints what it hears: main.py <tasks> <command> <master URL>..."""
+"""Launches tasks and prints their events. Usage: main.py <tasks> <command> <master URL>..."""
 
 import sys
 
@@ -9,7 +9,7 @@ command = sys.argv[2]
 launched = []
 
 
-def say(*words):
+def log(*words):
     print(*words, flush=True)
 
 
@@ -40,7 +40,7 @@ def task_of(name, agent):
 client = MesosClient(mesos_urls=sys.argv[3:], frameworkName="pypi-client", max_reconnect=20)
 client.set_failover_timeout(120)
 client.add_capability("PARTITION_AWARE")
-client.on(MesosClient.SUBSCRIBED, lambda driver: say("SUBSCRIBED", client.frameworkId))
+client.on(MesosClient.SUBSCRIBED, lambda driver: log("SUBSCRIBED", client.frameworkId))
 client.on(MesosClient.OFFERS, on_offers)
-client.on(MesosClient.UPDATE, lambda update: say(update["status"]["task_id"]["value"], update["status"]["state"]))
+client.on(MesosClient.UPDATE, lambda update: log(update["status"]["task_id"]["value"], update["status"]["state"]))
 client.register()

@@ -1,4 +1,4 @@
-// The life of an app through marathon-node. The argument is Marathon's URL; exits with 0 when all went well.
+// Tests an app's lifecycle with marathon-node. Takes Marathon's URL, and exits 0 on success.
 const assert = require("node:assert/strict");
 const { once } = require("node:events");
 const marathon = require("marathon-node")(process.argv[2]);
@@ -24,7 +24,7 @@ async function replacesAll(change) {
   assert.equal((await running()).filter((task) => !before.includes(task)).length, before.length);
 }
 
-async function life() {
+async function lifecycle() {
   await once(stream, "open");
   assert.equal(await marathon.misc.ping(), "pong");
   assert.equal((await marathon.info.get()).leader, (await marathon.leader.get()).leader);
@@ -38,9 +38,9 @@ async function life() {
   await replacesAll(() => marathon.apps.restart(id));
 
   const [victim, ...others] = await running();
-  const told = once(stream, "status_update_event");
+  const nextUpdate = once(stream, "status_update_event");
   await deployed(await marathon.apps.killTask(id, victim, true));
-  const { taskId, taskStatus } = JSON.parse((await told)[0].data);
+  const { taskId, taskStatus } = JSON.parse((await nextUpdate)[0].data);
   assert.deepEqual([taskId, taskStatus, await running()], [victim, "TASK_KILLING", others]);
 
   const stuck = await marathon.apps.update(id, { cpus: 10_000 });
@@ -56,4 +56,4 @@ async function life() {
   process.stdout.write("done");
 }
 
-void life();
+void lifecycle();

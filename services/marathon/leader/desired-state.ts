@@ -2,8 +2,8 @@ import type { Root } from "@drover/lib/marathon/model/root";
 import { VersionClock } from "@drover/lib/marathon/model/timestamp";
 import type { RunningDeployment } from "../deployments/running-deployment";
 
-/** What is to run, and the deployments on the way there. */
-export class WantedState {
+/** The desired apps, pods and groups, and the running deployments. */
+export class DesiredState {
   readonly deployments = new Map<string, RunningDeployment>();
   readonly clock = new VersionClock();
 

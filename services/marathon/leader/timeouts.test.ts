@@ -1,6 +1,6 @@
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { expect, test } from "vitest";
-import { isGivenUp, isToBeForgotten, overdue } from "./time-limits";
+import { isDueForExpunge, isInactive, overdue } from "./timeouts";
 
 const zero = new Date(0).toISOString();
 const instance = (more: Partial<Instance>) =>
@@ -13,22 +13,22 @@ test.each<[Partial<Instance>, number, string | undefined]>([
   [{ isConfirmed: true, state: "TASK_STARTING" }, 200, "late"],
   [{ isConfirmed: true, state: "TASK_RUNNING" }, 900, undefined],
   [{ isConfirmed: true, goal: "stop" }, 900, undefined],
-])("a task %j after %d ms is %s", (more, nowMs, verdict) => {
+])("a task with %j after %d ms has the launch timeout status %s", (more, nowMs, verdict) => {
   expect(overdue(instance(more), { launchMs: 200, confirmMs: 100 }, nowMs)).toBe(verdict);
 });
 
-test("a task on a lost agent is replaced, then forgotten, when its app says so", () => {
-  const away = instance({ unreachableSince: zero });
+test("an unreachable task is replaced and then expunged, following its unreachableStrategy", () => {
+  const unreachable = instance({ unreachableSince: zero });
   const strategy = { inactiveAfterSeconds: 5, expungeAfterSeconds: 9 };
   const at = (seconds: number) => [
-    isGivenUp(away, strategy, seconds * 1000),
-    isToBeForgotten(away, strategy, seconds * 1000),
+    isInactive(unreachable, strategy, seconds * 1000),
+    isDueForExpunge(unreachable, strategy, seconds * 1000),
   ];
   expect([at(4), at(5), at(9)]).toEqual([
     [false, false],
     [true, false],
     [true, true],
   ]);
-  expect(isGivenUp(away, "disabled", 1e12)).toBe(false);
-  expect(isGivenUp(instance({}), { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 }, 1e12)).toBe(false);
+  expect(isInactive(unreachable, "disabled", 1e12)).toBe(false);
+  expect(isInactive(instance({}), { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 }, 1e12)).toBe(false);
 });

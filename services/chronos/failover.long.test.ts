@@ -14,24 +14,24 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(cluster.mesos.logs());
 });
 
-/** For those who are to lose it. */
+/** For instances whose session is meant to expire. */
 const shortSession = { zk_timeout: "2000" };
 
-/** A job whose runs leave their ids in a file, as a witness that is not Chronos. */
-function witnessed(name: string, schedule: string) {
+/** A job that appends its task ids to a file, as a record independent of Chronos. */
+function loggingJob(name: string, schedule: string) {
   const command = `echo "$MESOS_TASK_ID" >> ${join(cluster.mesos.directory, name)}`;
   return { name, command, schedule, retries: 0, cpus: 0.1, mem: 32, disk: 1 };
 }
 
-/** The ids that the runs have left. */
+/** The task ids that a job has logged. */
 function runsOf(name: string): string[] {
   return readFileSync(join(cluster.mesos.directory, name), "utf8").trim().split("\n");
 }
 
-/** Waits until a job has come to its end: every repetition has left its id, and once. */
-async function ranOnce(name: string, repetitions: number, instances: ChronosProcess[]): Promise<void> {
+/** Waits for a job's last run, and checks that each repetition ran exactly once. */
+async function expectEachRanOnce(name: string, repetitions: number, instances: ChronosProcess[]): Promise<void> {
   const job = await waitFor(
-    `the end of ${name}`,
+    `the last run of ${name}`,
     async () => {
       const found = await (await leaderOf(instances)).job(name);
       return found.disabled && found;
@@ -60,27 +60,27 @@ async function leaderOf(instances: ChronosProcess[]): Promise<ChronosProcess> {
   );
 }
 
-test("leaders die while a job runs every second: no run is missed, none is doubled", async () => {
+test("no run is missed or duplicated when leaders crash", async () => {
   const path = "/dying";
   const instances = [await cluster.chronos(path), await cluster.chronos(path), await cluster.chronos(path)];
   const first = await leaderOf(instances);
   const standby = instances.find((each) => each !== first) as ChronosProcess;
-  await standby.answers();
-  expect((await standby.call("POST", "iso8601", witnessed("dying", "R8//PT1S"))).status).toBe(204);
+  await standby.waitUntilReady();
+  expect((await standby.call("POST", "iso8601", loggingJob("dying", "R8//PT1S"))).status).toBe(204);
   await standby.succeeded("dying", 2);
   await first.process.end("SIGKILL");
   const second = await leaderOf(instances);
   await second.succeeded("dying", 4, 60_000);
   await second.process.end("SIGKILL");
-  await ranOnce("dying", 8, instances);
+  await expectEachRanOnce("dying", 8, instances);
 }, 180_000);
 
-test("a leader that is told to leave hands over without one failed read", async () => {
+test("a graceful leader shutdown causes no failed reads", async () => {
   const path = "/leaving";
   const instances = [await cluster.chronos(path), await cluster.chronos(path)];
   const first = await leaderOf(instances);
   const second = instances.find((each) => each !== first) as ChronosProcess;
-  await second.answers();
+  await second.waitUntilReady();
   const statuses = new Set<number>();
   let hasLeft = false;
   const reads = (async () => {
@@ -93,35 +93,35 @@ test("a leader that is told to leave hands over without one failed read", async 
   expect((await second.get("leader")).body).toEqual({ leader: `127.0.0.1:${second.process.port}` });
 }, 180_000);
 
-test("a leader that hangs is replaced, and follows when it wakes up", async () => {
+test("a frozen leader is replaced, and becomes a standby when it resumes", async () => {
   const path = "/hanging";
   const instances = [await cluster.chronos(path, shortSession), await cluster.chronos(path, shortSession)];
   const first = await leaderOf(instances);
   const second = instances.find((each) => each !== first) as ChronosProcess;
-  await first.call("POST", "iso8601", witnessed("hanging", "R5//PT1S"));
+  await first.call("POST", "iso8601", loggingJob("hanging", "R5//PT1S"));
   await first.succeeded("hanging", 2);
   first.process.freeze();
   await waitFor("the other to lead", async () => (await second.get("jobs")).status === 200, 60_000);
   await second.succeeded("hanging", 3, 60_000);
   first.process.thaw();
-  await waitFor("the first to follow", async () => {
+  await waitFor("the first to become a standby", async () => {
     const { body } = await first.get("leader");
     return body.leader === `127.0.0.1:${second.process.port}`;
   });
-  await ranOnce("hanging", 5, instances);
+  await expectEachRanOnce("hanging", 5, instances);
 }, 180_000);
 
-test("without ZooKeeper for longer than its session, the same process comes back by itself and runs what is due", async () => {
+test("an instance recovers from ZooKeeper session expiry without a restart, and runs due jobs", async () => {
   const chronos = await cluster.chronos("/cut-off", shortSession);
-  await chronos.answers();
-  await chronos.call("POST", "iso8601", witnessed("cut-off", "R/2024-01-01T00:00:00Z/PT1S"));
+  await chronos.waitUntilReady();
+  await chronos.call("POST", "iso8601", loggingJob("cut-off", "R/2024-01-01T00:00:00Z/PT1S"));
   await chronos.succeeded("cut-off", 2);
   await cluster.mesos.zookeeper.pause();
-  await waitFor("the end of its leadership", async () => (await chronos.get("/ping")).status === 500, 60_000);
+  await waitFor("leadership to be lost", async () => (await chronos.get("/ping")).status === 500, 60_000);
   await cluster.mesos.zookeeper.resume();
   await cluster.mesos.replaceMaster();
   const healedMs = Date.now();
-  await chronos.answers(30_000);
+  await chronos.waitUntilReady(30_000);
   const dueSince = () => runsOf("cut-off").filter((id) => Number(id.split(":")[1]) > healedMs);
   await waitFor("three runs that fell due since", () => dueSince().length >= 3, 60_000);
   expect(chronos.process.hasEnded).toBe(false);
@@ -129,13 +129,13 @@ test("without ZooKeeper for longer than its session, the same process comes back
   expect(new Set(runs).size).toBe(runs.length);
 }, 180_000);
 
-test("it may start before ZooKeeper does", async () => {
+test("Chronos can start before ZooKeeper", async () => {
   await cluster.mesos.zookeeper.stop();
   const chronos = await cluster.chronos("/early");
-  await waitFor("its first answer", async () => (await chronos.get("/ping")).status === 500);
+  await waitFor("the first response", async () => (await chronos.get("/ping")).status === 500);
   await cluster.mesos.zookeeper.start();
   await cluster.mesos.replaceMaster();
-  await chronos.answers(30_000);
-  await chronos.call("POST", "iso8601", witnessed("early", "R1//PT1H"));
+  await chronos.waitUntilReady(30_000);
+  await chronos.call("POST", "iso8601", loggingJob("early", "R1//PT1H"));
   await chronos.succeeded("early", 1, 60_000);
 }, 180_000);

@@ -27,7 +27,7 @@ describe("three Marathons", () => {
   const credentials = { MARATHON_HTTP_CREDENTIALS: "user:secret" };
   const login = { Authorization: `Basic ${Buffer.from("user:secret").toString("base64")}` };
 
-  test("standbys hand on to the leader, the next leader knows all tasks and finishes deployments", async () => {
+  test("standbys proxy to the leader, and the next leader keeps all tasks and finishes deployments", async () => {
     const [first, second] = [await cluster.marathon(path, credentials), await cluster.marathon(path, credentials)];
     expect((await second.get("/v2/apps")).status).toBe(401);
     await waitFor("the leader", async () => (await second.get("/v2/deployments", login)).status === 200);
@@ -78,11 +78,11 @@ describe("three Marathons", () => {
   }, 180_000);
 });
 
-test("a task on an agent that is lost is replaced elsewhere; when the agent is back the old task is killed", async () => {
+test("an unreachable task is replaced, and killed when its agent returns", async () => {
   const marathon = await cluster.marathon("/lost");
-  await marathon.leads();
+  await marathon.waitUntilLeader();
   await marathon.call("POST", "/v2/apps", { id: "/lone", cmd: webServer, ...small });
-  await marathon.settled();
+  await marathon.waitForDeployments();
   const [task] = await marathon.running("/lone");
   const agent = cluster.mesos.agents[task.host === "127.0.0.1" ? 0 : 1];
   await agent?.end("SIGKILL");
@@ -96,19 +96,19 @@ test("a task on an agent that is lost is replaced elsewhere; when the agent is b
   );
   agent?.start();
   await cluster.mesos.agentsAreActive();
-  await waitFor("the end of the old task", () => isClosed(task.host, task.ports[0]), 30_000);
+  await waitFor("the old task to exit", () => isClosed(task.host, task.ports[0]), 30_000);
   expect(await marathon.running("/lone")).toHaveLength(1);
 }, 180_000);
 
-test("a new master finds the tasks of before and launches more; without ZooKeeper the leader ends, the tasks do not", async () => {
+test("tasks survive a master failover, and the leader's exit after losing ZooKeeper", async () => {
   const marathon = await cluster.marathon("/masters", { MARATHON_ZK_SESSION_TIMEOUT: "3000" });
-  await marathon.leads();
+  await marathon.waitUntilLeader();
   await marathon.call("POST", "/v2/apps", { id: "/kept", cmd: webServer, ...small });
-  await marathon.settled();
+  await marathon.waitForDeployments();
   const [kept] = await marathon.running("/kept");
   await cluster.mesos.replaceMaster();
   await marathon.call("PUT", "/v2/apps/kept", { instances: 2 });
-  await marathon.settled();
+  await marathon.waitForDeployments();
   const after = await marathon.running("/kept");
   expect(after).toHaveLength(2);
   expect(idsOf(after)).toContain(kept.id);
@@ -118,20 +118,20 @@ test("a new master finds the tasks of before and launches more; without ZooKeepe
   expect(marathon.exitCode).toBe(1);
   await cluster.mesos.zookeeper.resume();
   expect(await isClosed(kept.host, kept.ports[0])).toBe(false);
-  // The master has ended as well.
+  // The master also exited when it lost ZooKeeper.
   await cluster.mesos.replaceMaster();
 }, 180_000);
 
-test("a leader killed while an app of 10 tasks is upgraded: the next one ends it, no task is lost or doubled", async () => {
+test("a rolling upgrade survives a leader failover without losing or duplicating tasks", async () => {
   const [first, second] = [await cluster.marathon("/upgrade"), await cluster.marathon("/upgrade")];
-  const ask = (path: string) => second.get(path);
-  await waitFor("a leader", async () => (await ask("/v2/deployments")).status === 200, 30_000);
-  const leader = (await ask("/v2/leader")).body.leader;
+  const query = (path: string) => second.get(path);
+  await waitFor("a leader", async () => (await query("/v2/deployments")).status === 200, 30_000);
+  const leader = (await query("/v2/leader")).body.leader;
   const [leading, next] = leader === `127.0.0.1:${first.port}` ? [first, second] : [second, first];
   const app = { id: "/ten", cmd: "sleep 1000", cpus: 0.05, mem: 32, instances: 10 };
   const upgradeStrategy = { minimumHealthCapacity: 0.8, maximumOverCapacity: 0.2 };
   await next.call("PUT", "/v2/apps/ten", { ...app, upgradeStrategy });
-  await next.settled();
+  await next.waitForDeployments();
   const before = idsOf(await next.running("/ten"));
   const { body: update } = await next.call("PUT", "/v2/apps/ten", { env: { NEW: "1" } });
   const isFresh = ({ version }: { version: string }) => version === update.version;
@@ -157,15 +157,15 @@ test("a leader killed while an app of 10 tasks is upgraded: the next one ends it
   expect(idsOf(inMesos)).toEqual(idsOf(after));
 }, 180_000);
 
-test("the next leader knows all of some thousand apps", async () => {
+test("a new leader loads 1,500 apps", async () => {
   const first = await cluster.marathon("/crowd");
-  await first.leads();
+  await first.waitUntilLeader();
   const apps = Array.from({ length: 1_500 }, (_, number) => ({ id: `app-${number}`, cmd: "sleep 1000", instances: 0 }));
   expect((await first.call("PUT", "/v2/groups/crowd", { apps })).status).toBe(200);
-  await first.settled();
+  await first.waitForDeployments();
   await first.end("SIGKILL");
   const second = await cluster.marathon("/crowd");
-  await second.leads();
+  await second.waitUntilLeader();
   expect((await second.get("/v2/apps")).body.apps).toHaveLength(apps.length);
 }, 180_000);
 

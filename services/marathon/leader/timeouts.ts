@@ -1,17 +1,17 @@
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { UnreachableStrategy } from "@drover/lib/marathon/types";
 
-/** True when a task on a lost agent is no longer waited for: another takes its place. */
-export function isGivenUp(instance: Instance, strategy: UnreachableStrategy | undefined, nowMs: number): boolean {
-  return awaySeconds(instance, nowMs) >= limit(strategy, "inactiveAfterSeconds");
+/** Whether an unreachable task is due to be replaced. */
+export function isInactive(instance: Instance, strategy: UnreachableStrategy | undefined, nowMs: number): boolean {
+  return unreachableSeconds(instance, nowMs) >= limit(strategy, "inactiveAfterSeconds");
 }
 
-/** True when a task on a lost agent is to be forgotten; should it come back, it is killed. */
-export function isToBeForgotten(instance: Instance, strategy: UnreachableStrategy | undefined, nowMs: number): boolean {
-  return awaySeconds(instance, nowMs) >= limit(strategy, "expungeAfterSeconds");
+/** Whether an unreachable task is due to be expunged. It is killed if it returns after that. */
+export function isDueForExpunge(instance: Instance, strategy: UnreachableStrategy | undefined, nowMs: number): boolean {
+  return unreachableSeconds(instance, nowMs) >= limit(strategy, "expungeAfterSeconds");
 }
 
-function awaySeconds({ unreachableSince }: Instance, nowMs: number): number {
+function unreachableSeconds({ unreachableSince }: Instance, nowMs: number): number {
   return unreachableSince === undefined ? -1 : (nowMs - Date.parse(unreachableSince)) / 1000;
 }
 
@@ -24,13 +24,13 @@ function limit(
 }
 
 export interface LaunchLimits {
-  /** Time for a task to run, `--task_launch_timeout`. */
+  /** `--task_launch_timeout`: the time allowed to reach TASK_RUNNING. */
   launchMs: number;
-  /** Time for Mesos to tell of a task at all, `--task_launch_confirm_timeout`. */
+  /** `--task_launch_confirm_timeout`: the time allowed for the first status update. */
   confirmMs: number;
 }
 
-/** `lost`: Mesos never heard of the task; `late`: it did, but the task does not come to run. */
+/** `lost`: Mesos never confirmed the task. `late`: it was confirmed, but is not running yet. */
 export function overdue(instance: Instance, limits: LaunchLimits, nowMs: number): "lost" | "late" | undefined {
   const isStaging = instance.state === "TASK_STAGING" || instance.state === "TASK_STARTING";
   if (!isStaging || instance.goal === "stop") return undefined;

@@ -4,19 +4,19 @@ import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { AppDefinition, UpgradeStrategy } from "@drover/lib/marathon/types";
 import { zoneOf } from "../placement/spreading";
 
-/** One task of an app as the deployment sees it. Ended tasks are not seen. */
+/** A non-terminal task, as a deployment sees it. */
 export interface TaskView {
   instance: Instance;
-  /** Runs the app's present configuration. */
+  /** Runs the app's current configuration. */
   isUpToDate: boolean;
-  /** Running, and healthy and ready as far as the app has checks for that. */
+  /** Running, and passing any health and readiness checks. */
   isServing: boolean;
-  /** Fills one of the app's places: not told to stop, not given up as unreachable. */
+  /** Counts towards `instances`: not being killed, and not unreachable for too long. */
   isCounted: boolean;
 }
 
-/** What to do next for an app. */
-export interface Moves {
+/** The next launches and kills for an app. */
+export interface InstanceChanges {
   launch: number;
   kill: Instance[];
   /** Nothing is left to do or to wait for. */
@@ -26,37 +26,36 @@ export interface Moves {
 type KillSelection = AppDefinition["killSelection"];
 
 /**
- * Brings an app to its number of tasks, of whatever configuration.
- * @param since tasks staged since this time have to serve before it is done; older ones are as they are
- * @param ran places whose task has run and failed: that is enough, what follows is no deployment's business
+ * Scales an app to its instance count, regardless of the tasks' configuration.
+ * @param since only tasks staged since this time must be serving before the step is done
+ * @param failedCount instances whose task ran and then failed; they count as deployed
  */
-export function scaleMoves(
+export function planScale(
   app: Pick<AppDefinition, "instances" | "killSelection">,
   tasks: readonly TaskView[],
   since: string,
-  ran = 0,
-): Moves {
+  failedCount = 0,
+): InstanceChanges {
   const counted = tasks.filter((task) => task.isCounted);
-  const surplus = firstToGo(counted, app.killSelection, counted.length - app.instances);
+  const surplus = selectForKill(counted, app.killSelection, counted.length - app.instances);
   const isStopping = tasks.some((task) => task.instance.goal === "stop");
   const serving = counted.filter((task) => task.isServing || task.instance.stagedAt < since).length;
   return {
     launch: Math.max(0, app.instances - counted.length),
     kill: surplus.map((task) => task.instance),
-    isDone: surplus.length === 0 && serving + ran >= app.instances && !isStopping,
+    isDone: surplus.length === 0 && serving + failedCount >= app.instances && !isStopping,
   };
 }
 
 /**
- * One step of a rolling upgrade. Old tasks go as far as enough tasks serve without them; new ones come as far as there
- * is room. Depends on nothing but what is there now, so it goes on after a change of leader.
- * @param ran as for {@link scaleMoves}
+ * One step of a rolling upgrade: kills old tasks down to the minimum health, and launches new ones up to the capacity.
+ * It depends only on the current tasks, so it resumes after a leader failover.
  */
-export function upgradeMoves(
+export function planUpgrade(
   app: Pick<AppDefinition, "instances" | "killSelection" | "upgradeStrategy" | "residency">,
   tasks: readonly TaskView[],
-  ran = 0,
-): Moves {
+  failedCount = 0,
+): InstanceChanges {
   const { instances, killSelection } = app;
   const { minimumHealthy, capacity } = upgradeLimits(instances, app.upgradeStrategy, app.residency !== undefined);
   const fresh = tasks.filter((task) => task.isUpToDate && task.isCounted);
@@ -64,20 +63,20 @@ export function upgradeMoves(
   const serving = fresh.filter((task) => task.isServing).length;
   const keep = Math.max(0, minimumHealthy - serving);
   const kill = [
-    ...firstToGo(old, killSelection, old.length - keep),
-    ...firstToGo(fresh, killSelection, fresh.length - instances),
+    ...selectForKill(old, killSelection, old.length - keep),
+    ...selectForKill(fresh, killSelection, fresh.length - instances),
   ];
   const hasOld = tasks.some((task) => !task.isUpToDate);
   return {
     launch: Math.max(0, Math.min(instances - fresh.length, capacity - tasks.length)),
     kill: kill.map((task) => task.instance),
-    isDone: !hasOld && fresh.length <= instances && serving + ran >= instances,
+    isDone: !hasOld && fresh.length <= instances && serving + failedCount >= instances,
   };
 }
 
 /**
- * The app as deployments treat it. A task with a block volume cannot start beside its predecessor, so no old task is kept
- * for minimum health. The successor is queued at once, and waits there for the volume.
+ * Adjusts an app's upgrade strategy for block volumes. The new task cannot overlap with the old one, so no old task is
+ * kept for minimum health. The new task is queued at once, and waits there for the volume.
  */
 export function deployable(app: RunSpec): RunSpec {
   if (contestedVolume(app, app) === undefined) return app;
@@ -85,15 +84,15 @@ export function deployable(app: RunSpec): RunSpec {
   return { ...app, instances: Math.min(app.instances, 1), upgradeStrategy };
 }
 
-/** Ends all tasks of an app. */
-export function stopMoves(tasks: readonly TaskView[]): Moves {
+/** Kills all tasks of an app. */
+export function planStop(tasks: readonly TaskView[]): InstanceChanges {
   const running = tasks.filter((task) => task.instance.goal === "run");
   return { launch: 0, kill: running.map((task) => task.instance), isDone: tasks.length === 0 };
 }
 
 /**
- * How many tasks have to serve and how many may be there during an upgrade. When the strategy leaves no room to move,
- * one task more is allowed; or, where a task has to leave its volume to the next, one task less is enough.
+ * The minimum serving and maximum total tasks during an upgrade. If they are equal, the upgrade could not progress, so
+ * one extra task is allowed. A resident app must reuse its volume, and may have one task fewer instead.
  */
 export function upgradeLimits(
   instances: number,
@@ -106,8 +105,8 @@ export function upgradeLimits(
   return isResident ? { minimumHealthy: minimumHealthy - 1, capacity } : { minimumHealthy, capacity: capacity + 1 };
 }
 
-/** So many tasks that are given up before the others: those that do not serve, then by age, a zone's last one last. */
-function firstToGo(tasks: readonly TaskView[], selection: KillSelection, count: number): TaskView[] {
+/** Picks `count` tasks to kill: those not serving first, then by age. A zone's last serving task is picked last. */
+function selectForKill(tasks: readonly TaskView[], selection: KillSelection, count: number): TaskView[] {
   if (count <= 0) return [];
   const age = (task: TaskView) => task.instance.startedAt ?? task.instance.stagedAt;
   const direction = selection === "YOUNGEST_FIRST" ? -1 : 1;

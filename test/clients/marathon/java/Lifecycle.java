@@ -12,22 +12,22 @@ import mesosphere.marathon.client.model.v2.App;
 import mesosphere.marathon.client.model.v2.Group;
 import mesosphere.marathon.client.model.v2.Task;
 
-/** The life of an app through the client of Maven Central. The argument is Marathon's URL; exits with 0 when all went well. */
-public final class Life {
+/** Tests an app's lifecycle with the client from Maven Central. Takes Marathon's URL, and exits 0 on success. */
+public final class Lifecycle {
   private static final String ID = "/java/app";
-  private static final long LIMIT_MS = 40_000;
+  private static final long TIMEOUT_MS = 40_000;
   private static Marathon marathon;
 
-  private interface Question {
+  private interface Condition {
     boolean holds() throws MarathonException;
   }
 
   private interface Call {
-    void make() throws MarathonException;
+    void run() throws MarathonException;
   }
 
-  public static void main(String[] words) throws Exception {
-    marathon = MarathonClient.getInstance(words[0]);
+  public static void main(String[] args) throws Exception {
+    marathon = MarathonClient.getInstance(args[0]);
     check("the framework", !marathon.getServerInfo().getFrameworkId().isEmpty());
     check("the leader", marathon.getServerInfo().getLeader().contains(":"));
 
@@ -64,12 +64,12 @@ public final class Life {
     check("the killed task", marathon.deleteAppTask(ID, victim, "false").getTask().getId().equals(victim));
     waitFor("a new task", () -> running().size() == 3 && !running().contains(victim));
 
-    App hungry = new App();
-    hungry.setCpus(10_000.0);
-    String deployment = marathon.updateApp(ID, hungry, true).getDeploymentId();
+    App oversized = new App();
+    oversized.setCpus(10_000.0);
+    String deployment = marathon.updateApp(ID, oversized, true).getDeploymentId();
     waitFor("the queue", () -> marathon.getQueue().getQueue().stream().anyMatch(e -> ID.equals(e.getApp().getId())));
     deployed(marathon.cancelDeploymentAndRollback(deployment).getDeploymentId());
-    check("three tasks after all", running().size() == 3);
+    check("three tasks after the rollback", running().size() == 3);
 
     Group group = new Group();
     group.setId("/java/group");
@@ -83,9 +83,9 @@ public final class Life {
     App wrong = small("x");
     wrong.setId("/java/wrong");
     wrong.setInstances(-1);
-    refused(422, () -> marathon.createApp(wrong));
+    expectRejected(422, () -> marathon.createApp(wrong));
     deployed(marathon.deleteApp(ID).getDeploymentId());
-    refused(404, () -> marathon.getApp(ID));
+    expectRejected(404, () -> marathon.getApp(ID));
     System.out.println("done");
   }
 
@@ -112,26 +112,26 @@ public final class Life {
     waitFor("all deployments", () -> marathon.getDeployments().isEmpty());
   }
 
-  private static void waitFor(String what, Question question) throws Exception {
-    long endMs = System.currentTimeMillis() + LIMIT_MS;
-    while (!question.holds()) {
-      if (System.currentTimeMillis() > endMs) throw new IllegalStateException("waited in vain for " + what);
+  private static void waitFor(String what, Condition condition) throws Exception {
+    long endMs = System.currentTimeMillis() + TIMEOUT_MS;
+    while (!condition.holds()) {
+      if (System.currentTimeMillis() > endMs) throw new IllegalStateException("timed out waiting for " + what);
       Thread.sleep(100);
     }
   }
 
-  private static void refused(int status, Call call) {
+  private static void expectRejected(int status, Call call) {
     try {
-      call.make();
+      call.run();
     } catch (MarathonException error) {
       check("status " + status + ", not " + error.getStatus(), error.getStatus() == status);
       return;
     }
-    throw new IllegalStateException("taken, where " + status + " was to be answered");
+    throw new IllegalStateException("the request succeeded, expected status " + status);
   }
 
   private static <T> T only(Collection<T> all) {
-    check("one only", all.size() == 1);
+    check("exactly one result", all.size() == 1);
     return all.iterator().next();
   }
 
@@ -142,6 +142,6 @@ public final class Life {
   }
 
   private static void check(String what, boolean holds) {
-    if (!holds) throw new IllegalStateException("not as expected: " + what);
+    if (!holds) throw new IllegalStateException("check failed: " + what);
   }
 }
