@@ -40,7 +40,7 @@ export async function marathonScale(): Promise<number> {
       MARATHON_ZK: `zk://${zookeeper.server}/marathon`,
       MARATHON_MIN_REVIVE_OFFERS_INTERVAL: "5000",
     });
-    await marathon.leads();
+    await marathon.waitUntilLeader();
     const rows: Measured[] = [];
     for (const [instances, limit] of sizes) rows.push(...(await measure(marathon, instances, limit)));
     process.stdout.write(`\n${computer()}, ${agentCount} simulated agents\n\n${renderTable(rows)}`);
@@ -70,9 +70,9 @@ async function measure(marathon: MarathonProcess, instances: number, limit: numb
   );
   const running = (performance.now() - startMs) / 1000;
   const removeMs = performance.now();
-  await marathon.settled(120_000);
+  await marathon.waitForDeployments(120_000);
   await marathon.call("DELETE", `/v2/apps${id}`);
-  await marathon.settled(120_000);
+  await marathon.waitForDeployments(120_000);
   const removed = (performance.now() - removeMs) / 1000;
   return [
     { what: `app of ${instances}: all run`, unit: "s", drover: running, limit },

@@ -27,13 +27,13 @@ export async function marathon(): Promise<number> {
   const cluster = await TestCluster.start("bench");
   try {
     const [first, second] = [await cluster.marathon("/bench", settings), await cluster.marathon("/bench", settings)];
-    await first.leads();
+    await first.waitUntilLeader();
     const rows: Measured[] = [];
     for (const [instances, limit] of sizes) {
       const seconds = await untilRunning(first, `app-${instances}`, instances);
       rows.push({ what: `app of ${instances}: all run`, unit: "s", drover: seconds, limit });
       await first.call("DELETE", `/v2/apps/app-${instances}`);
-      await first.settled(120_000);
+      await first.waitForDeployments(120_000);
     }
     rows.push(...(await takeover(first, second)));
     rows.push({ what: `${crowd} apps: memory`, unit: "MB", drover: await crowded(second), limit: 300 });
@@ -72,6 +72,6 @@ async function crowded(leader: MarathonProcess): Promise<number> {
   const apps = Array.from({ length: crowd }, (_, number) => ({ id: `app-${number}`, ...small, instances: 0 }));
   const { status, body } = await leader.call("PUT", "/v2/groups/crowd", { apps });
   if (status !== 200) throw new Error(`the group was refused: ${JSON.stringify(body)}`);
-  await leader.settled(60_000);
+  await leader.waitForDeployments(60_000);
   return residentMb(leader.pid);
 }

@@ -27,7 +27,7 @@ beforeAll(async () => {
     MARATHON_ENABLE_FEATURES: "task_killing",
     MARATHON_ZK_SESSION_TIMEOUT: "10000",
   });
-  await marathon.leads();
+  await marathon.waitUntilLeader();
 }, 60_000);
 afterAll(() => cluster?.mesos.remove(), 30_000);
 afterEach(({ task }) => {
@@ -87,7 +87,7 @@ test("in an upgrade a slave stays, and takes tasks again, when its app fails on 
   const cmd = `[ "$HOST" = ${one.address} ] && sleep 1000`;
   const healthChecks = [{ protocol: "COMMAND", command: { value: "true" }, delaySeconds: 1, intervalSeconds: 1 }];
   await marathon.call("POST", "/v2/apps", { id: "/picky", cmd, ...small, healthChecks });
-  await marathon.settled();
+  await marathon.waitForDeployments();
   const before = await marathon.running("/picky");
   await expect(assertNotLastActiveSlave(mesos, one, [two])).rejects.toThrow("`drover undrain slave-002` first");
   await mesos.reactivate(await idOf(two));
@@ -98,7 +98,7 @@ test("in an upgrade a slave stays, and takes tasks again, when its app fails on 
   expect((await marathon.running("/picky")).map(({ id }) => id)).toContain(before[0]?.id);
   expect((await mesos.activeAgents()).size).toBe(2);
   await marathon.call("DELETE", "/v2/apps/picky?force=true");
-  await marathon.settled();
+  await marathon.waitForDeployments();
 }, 60_000);
 
 test("an app is healthy elsewhere before it ends here; what does not end by itself is ended when the time is over", async () => {
@@ -110,7 +110,7 @@ test("an app is healthy elsewhere before it ends here; what does not end by itse
     instances: 2,
     healthChecks: [check],
   });
-  await marathon.settled();
+  await marathon.waitForDeployments();
   expect(await hostsOf("/web", 2)).toEqual([one.address, two.address]);
 
   const detector = createMasterDetector(cluster.mesos.zk);

@@ -6,7 +6,7 @@ import type { App, Task } from "@drover/lib/marathon/types";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
 import { demandOf } from "../../services/marathon/placement/demand";
-import { factsOf, matchOffer } from "../../services/marathon/placement/resource-matcher";
+import { agentOf, matchOffer } from "../../services/marathon/placement/resource-matcher";
 
 /** An agent as Mesos' GET_AGENTS lists it. */
 export interface AgentEntry {
@@ -72,7 +72,7 @@ function offerOf({ agent_info, total_resources = [], allocated_resources = [] }:
 /** Places one instance, and takes its resources out of the offer. @returns the offer, or why each declined */
 function place(spec: RunSpec, offers: Offer[], siblings: readonly Offer[]): Offer | RejectReason[] {
   const reasons = new Set<RejectReason>();
-  const placed = siblings.map(factsOf);
+  const placed = siblings.map(agentOf);
   const count = (offer: Offer) => siblings.filter((sibling) => sibling === offer).length;
   // Marathon spreads an app's instances, too.
   for (const offer of [...offers].sort((a, b) => count(a) - count(b))) {

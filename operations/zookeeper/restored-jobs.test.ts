@@ -66,7 +66,7 @@ test("a job that was created or deleted during the backup does not break the res
   chronos.zookeeper.nodes.delete(`${statePath}/runs/J_deleted`);
   await restore();
   await chronos.post(...jobs);
-  expect(chronos.book.all()).toHaveLength(2);
+  expect(chronos.registry.all()).toHaveLength(2);
 });
 
 test("nodes of other services stay as they are", () => {

@@ -44,8 +44,8 @@ beforeAll(async () => {
   });
   mesos.add(console);
   door = await startFrontProxy(mesos.directory, console.port, Number(new URL(mesos.masterUrl).port));
-  await marathon.leads();
-  await chronos.answers();
+  await marathon.waitUntilLeader();
+  await chronos.waitUntilReady();
 }, 120_000);
 
 afterAll(async () => {
