@@ -10,7 +10,7 @@ import { readDependentJob, readScheduledJob } from "../services/chronos/model/jo
 
 const pod = "apps/rabbitworker/pod.json";
 
-/** All but the pod, and Chronos', which the program completes. */
+/** All definitions except the pod, and Chronos's, which the Pulumi program completes. */
 const files = execFileSync("git", ["ls-files", "apps/*/*.json", ":!apps/chronos", `:!${pod}`], { encoding: "utf8" })
   .trim()
   .split("\n");
@@ -20,15 +20,15 @@ function declare(definition: string): void {
   checkDefinitions({ ...stackEnvironment("workloads"), apps: { one } });
 }
 
-test.each(files)("%s can be declared as it is", (file) => declare(file));
+test.each(files)("%s can be declared unchanged", (file) => declare(file));
 
-/** As with `drover:internalAuth` and nothing listed. */
+/** The settings with `drover:internalAuth` and no exceptions. */
 const confinement = { confine_tasks: true, unconfined: [], volume_users: [] };
 
 test.each<[string, Record<string, unknown>]>([
   ...files.map((file): [string, Record<string, unknown>] => [file, JSON.parse(readFileSync(file, "utf8"))]),
   ["the app of `drover verify`", { id: testName, ...testApp("a", true) }],
-])("%s asks only for its own volumes, and for nothing of its slave", (_, definition) => {
+])("%s uses only its own volumes and needs no host access", (_, definition) => {
   if (definition.name) {
     const read = definition.parents ? readDependentJob : readScheduledJob;
     const defaults = { cpus: 1, mem: 1, disk: 1, user: "root", confinement };
@@ -39,11 +39,11 @@ test.each<[string, Record<string, unknown>]>([
   }
 });
 
-test("what is no definition is refused with key, file and path", () => {
+test("rejects a file that is not a definition, naming the key, file and path", () => {
   expect(() => declare("package.json")).toThrow('drover:apps.one.definition: "package.json" is not allowed; /');
 });
 
-test("the pod is right for Marathon, and whoever declares it is told where to send it", () => {
+test("the pod is valid for Marathon, and declaring it points to /v2/pods", () => {
   expect(putGroup(empty, { pods: [JSON.parse(readFileSync(pod, "utf8"))] }).specs.size).toBe(1);
   expect(() => declare(pod)).toThrow("/v2/pods");
 });

@@ -1,5 +1,5 @@
-# nginx as the demo app's definition names it, with the official image's port, paths and stop signal.
-# Its page tells the container's host name, so that two tasks can be told apart.
+# The demo app's nginx, with the official image's port, paths and stop signal.
+# Its page shows the container's host name, to distinguish the tasks.
 FROM debian:bookworm-slim
 
 RUN apt-get update -qq \

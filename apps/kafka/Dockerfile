@@ -1,8 +1,7 @@
-# Kafka 4.1 without ZooKeeper, from Maven Central's jars and with Debian's Java. Its data is what the volume at
-# /var/lib/kafka holds.
+# Kafka 4.1 without ZooKeeper, from Maven Central's jars and Debian's Java. Mount its data volume at /var/lib/kafka.
 #
-#   KAFKA_ID      1, 2 or 3: which of the brokers this is
-#   HOST, PORT0   where clients reach it; Marathon tells both
+#   KAFKA_ID      the broker id: 1, 2 or 3
+#   HOST, PORT0   the advertised address; Marathon sets both
 FROM debian:bookworm-slim AS java
 # The package links its manual pages into a folder that slim images lack.
 RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
@@ -11,7 +10,7 @@ RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
 
 FROM java AS jars
 RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends ivy
-# Drover gives a build `ca.crt`, the authorities that this computer trusts; without it Debian's are trusted.
+# Drover passes the host's trusted CA certificates as `ca.crt`. Without it, only Debian's are trusted.
 COPY ivy.xml jars.parts ca.crt* /build/
 RUN cd /build && if [ -e ca.crt ]; then \
       csplit -sz -f /usr/local/share/ca-certificates/trusted- -b %03d.crt ca.crt '/BEGIN CERTIFICATE/' '{*}' \

@@ -1,4 +1,4 @@
-# The miner's framework, its pool and its miners: one program, which is told which of them to be. `drover push` bundles it.
+# The miner framework, pool and miners: one program, whose arguments select the role. `drover push` bundles it.
 FROM debian:bookworm-slim
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends nodejs \

@@ -6,30 +6,30 @@ import { type Event, isTerminal, type Offer, type TaskInfo, type TaskStatus } fr
 import { readState, type State, writeState } from "./state";
 import { minerTask, poolTask } from "./tasks";
 
-/** What it is told by `MINER_*` variables. */
+/** The `MINER_*` environment variables. */
 export const flags = {
   /** `zk://…/mesos`, or `host:port` of any master. */
   master: requiredFlag(String),
-  /** File that keeps the framework's id and its pool over restarts. */
+  /** The file that stores the framework id and the pool across restarts. */
   state: textFlag("/var/lib/miner/state.json"),
-  /** What the tasks run in; without it they run this program as it is on the agent. */
+  /** The tasks' Docker image. Without it, they run this program directly on the agent. */
   image: textFlag(),
-  /** Zero bits that a share's hash begins with: one more halves the shares. */
+  /** The leading zero bits of a share's hash. Each extra bit halves the share rate. */
   difficulty: integerFlag(16, 1, 32),
-  /** CPUs of each slave that stay free for others. */
+  /** The CPUs to leave free on each slave. */
   spare_cpus: integerFlag(0),
 };
 
-/** How long the tasks go on without the framework. */
+/** How long tasks keep running while the framework is disconnected. */
 const failoverSeconds = 600;
-/** A declined offer comes again after this time. */
+/** Mesos offers declined resources again after this time. */
 const filters = { refuse_seconds: 1 };
-/** Mesos advises to compare notes now and then. */
+/** Mesos recommends periodic reconciliation. */
 const reconcileMs = 60_000;
 
 const log = createLogger("miner");
 
-/** Keeps one pool running, and a miner wherever there is room. */
+/** Keeps one pool running, and a miner on every agent with free resources. */
 export class Framework {
   private readonly driver: SchedulerDriver;
   private state: State;
@@ -44,7 +44,7 @@ export class Framework {
       framework: { user: "root", name: "miner", principal, failover_timeout: failoverSeconds, checkpoint: true, ...id },
       ...(principal && { credentials: { principal, secret } }),
       listener: {
-        onEvent: (event) => this.try(this.onEvent(event)),
+        onEvent: (event) => this.logFailure(this.onEvent(event)),
         onDisconnected: (reason) => log.warn({ reason }, "disconnected"),
         onFatal: (message) => this.onFatal(message),
       },
@@ -53,14 +53,14 @@ export class Framework {
 
   start(): void {
     this.driver.start();
-    setInterval(() => this.driver.isSubscribed && this.try(this.reconcile()), reconcileMs);
+    setInterval(() => this.driver.isSubscribed && this.logFailure(this.reconcile()), reconcileMs);
   }
 
   private async onEvent(event: Event): Promise<void> {
     if (event.type === "SUBSCRIBED") {
       const { framework_id, master_info } = event.subscribed;
       log.info({ framework: framework_id.value, master: master_info?.id }, "subscribed");
-      this.remember({ frameworkId: framework_id.value });
+      this.saveState({ frameworkId: framework_id.value });
       await this.reconcile();
     } else if (event.type === "OFFERS") {
       await Promise.all(event.offers.offers.map((offer) => this.onOffer(offer)));
@@ -80,7 +80,7 @@ export class Framework {
     const { difficulty, image, spare_cpus } = this.settings;
     if (this.state.pool) return this.isPoolRunning ? minerTask(this.state.pool, offer, spare_cpus, image) : undefined;
     const launch = poolTask(offer, difficulty, image);
-    if (launch) this.remember({ pool: launch.pool });
+    if (launch) this.saveState({ pool: launch.pool });
     return launch?.task;
   }
 
@@ -90,10 +90,10 @@ export class Framework {
     log.info({ task: task_id.value, state, message }, "status");
     if (task_id.value === pool?.taskId) {
       this.isPoolRunning = state === "TASK_RUNNING";
-      if (this.isPoolRunning) log.info({ url: `http://${pool.host}:${pool.ports[1]}` }, "the pool counts shares");
+      if (this.isPoolRunning) log.info({ url: `http://${pool.host}:${pool.ports[1]}` }, "the pool is counting shares");
       if (isTerminal(state)) {
-        this.remember({ pool: undefined });
-        // Every miner is named in the answers, and none of them has a pool any more.
+        this.saveState({ pool: undefined });
+        // Reconciliation sends an update for every miner. None has a pool now, so the branch below kills them.
         await this.driver.reconcile([]);
       }
     } else if (!isTerminal(state) && !(pool && task_id.value.startsWith(pool.taskId))) {
@@ -102,25 +102,25 @@ export class Framework {
     await this.driver.acknowledge(status);
   }
 
-  /** Asks for the states of all tasks, and of the pool by name: one that Mesos has never got is not among all. */
+  /** Reconciles all tasks, then the pool explicitly: implicit reconciliation omits a task that Mesos never received. */
   private async reconcile(): Promise<void> {
     await this.driver.reconcile([]);
     if (this.state.pool) await this.driver.reconcile([this.state.pool]);
   }
 
-  private remember(changes: State): void {
+  private saveState(changes: State): void {
     this.state = { ...this.state, ...changes };
     writeState(this.settings.state, this.state);
   }
 
-  /** What is lost with its connection is made up for by the reconciliation after the next. */
-  private try(calls: Promise<void>): void {
-    calls.catch((error: Error) => log.warn({ error: error.message }, "not sent"));
+  /** Failed calls are only logged. Reconciliation after the next subscription repairs their effects. */
+  private logFailure(calls: Promise<void>): void {
+    calls.catch((error: Error) => log.warn({ error: error.message }, "call to Mesos failed"));
   }
 
   private onFatal(message: string): void {
-    log.fatal({ message }, "Mesos refuses this framework");
-    // Without its id the next start is a new framework.
+    log.fatal({ message }, "Mesos rejected this framework");
+    // Without its id, the next start registers a new framework.
     if (message.includes("removed")) writeState(this.settings.state, {});
     process.exit(1);
   }

@@ -4,12 +4,12 @@ import { Framework, flags } from "./framework";
 import { hash, hashInThreads } from "./miner";
 import { servePool } from "./pool";
 
-/** The framework, or what its tasks are told to be: `pool <difficulty> <port> <port>`, `mine <host> <port> <threads>`. */
-function main([part, ...words]: string[]): void {
-  const [first = "", second = "", third = ""] = words;
-  if (part === "pool") servePool(Number(first), Number(second), Number(third));
-  else if (part === "mine" && isMainThread) hashInThreads(Number(third));
-  else if (part === "mine") hash(first, Number(second));
+/** Runs the framework, or a task: `pool <difficulty> <port> <port>` or `mine <host> <port> <threads>`. */
+function main([role, ...args]: string[]): void {
+  const [first = "", second = "", third = ""] = args;
+  if (role === "pool") servePool(Number(first), Number(second), Number(third));
+  else if (role === "mine" && isMainThread) hashInThreads(Number(third));
+  else if (role === "mine") hash(first, Number(second));
   else new Framework(parseFlags(flags, process.env, { prefix: "MINER_" }).values).start();
 }
 

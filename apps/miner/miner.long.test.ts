@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { bundle } from "../../cli/images/bundle";
 import type { State } from "./state";
 
-const limitMs = 45_000;
+const timeoutMs = 45_000;
 let mesos: TestMesos;
 let framework: ServerProcess;
 
@@ -28,28 +28,28 @@ function startFramework(): void {
   mesos.add(framework);
 }
 
-/** The ids of the tasks that run, the pool's first. */
+/** The ids of the running tasks, the pool first. */
 async function running(): Promise<string[]> {
   const tasks = (await mesos.tasks()).filter(({ state }) => state === "TASK_RUNNING").map(({ id }) => id);
   return tasks.sort((a, b) => a.length - b.length || a.localeCompare(b));
 }
 
-/** What the pool tells once it has more than so many shares, of miners on both agents. */
+/** Waits until both agents run a miner and the pool reports more than `count` shares. */
 function moreSharesThan(count: number): Promise<{ shares: number }> {
   return waitFor(
     `more than ${count} shares`,
     async () => {
       const { pool } = JSON.parse(readFileSync(stateFile(), "utf8")) as State;
-      const answer = await fetch(`http://${pool?.host}:${pool?.ports[1]}`);
-      const statistics = (await answer.json()) as { shares: number };
+      const response = await fetch(`http://${pool?.host}:${pool?.ports[1]}`);
+      const statistics = (await response.json()) as { shares: number };
       return (await running()).length === 3 && statistics.shares > count && statistics;
     },
-    limitMs,
+    timeoutMs,
   );
 }
 
-test("a pool and a miner on each agent outlive the master and the framework, and begin anew when the pool ends", async () => {
-  // As a framework leaves it that ends before its first launch arrives.
+test("the pool and miners survive master and framework restarts, and are relaunched when the pool dies", async () => {
+  // The state of a framework that exited before Mesos received its first launch.
   const pool = { taskId: "pool-never-launched", agentId: "none", host: "127.0.0.1", ports: [1, 2] };
   writeFileSync(stateFile(), JSON.stringify({ pool } satisfies State));
   startFramework();
@@ -59,12 +59,16 @@ test("a pool and a miner on each agent outlive the master and the framework, and
   await framework.end("SIGKILL");
   await mesos.replaceMaster();
   startFramework();
-  await waitFor("the pool to be known again", () => framework.output.includes("the pool counts shares"), limitMs);
+  await waitFor(
+    "the pool to be known again",
+    () => framework.output.includes("the pool is counting shares"),
+    timeoutMs,
+  );
   await moreSharesThan(shares);
   expect(await running()).toEqual(tasks);
 
   await mesos.replaceMaster();
-  await waitFor("a second subscription", () => framework.output.split("subscribed").length > 2, limitMs);
+  await waitFor("a second subscription", () => framework.output.split("subscribed").length > 2, timeoutMs);
   expect(await running()).toEqual(tasks);
 
   await killPool(tasks[0] ?? "");
@@ -74,13 +78,13 @@ test("a pool and a miner on each agent outlive the master and the framework, and
       const now = await running();
       return now.length === 3 && now.every((id) => !tasks.includes(id)) && now;
     },
-    limitMs,
+    timeoutMs,
   );
   expect(next.every((id) => id.startsWith(next[0] ?? ""))).toBe(true);
   await moreSharesThan(0);
 }, 180_000);
 
-/** Ends the pool's container, as a fault of its machine would. */
+/** Kills the pool's container to simulate a machine failure. */
 async function killPool(taskId: string): Promise<void> {
   for (const agent of mesos.agents) {
     const containers = await agent.json<{ executor_id: string; container_id: string }[]>("/containers");

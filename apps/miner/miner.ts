@@ -5,10 +5,10 @@ import { setImmediate } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { zeroBits } from "./share";
 
-/** Hashes between two looks at the connection. */
+/** The number of hashes between yields to the event loop. */
 const batch = 10_000;
 
-/** Runs this program in so many threads, each with a connection of its own; ends when one of them does. */
+/** Runs this program in worker threads, each with its own connection. Exits when any of them does. */
 export function hashInThreads(threads: number): void {
   const [, program = "", ...argv] = process.argv;
   for (let thread = 0; thread < threads; thread++) {
@@ -16,9 +16,9 @@ export function hashInThreads(threads: number): void {
   }
 }
 
-/** Hashes the pool's job, and sends each nonce that is a share, until the pool hangs up. */
+/** Hashes the pool's job and submits each nonce that yields a share, until the pool disconnects. */
 export function hash(host: string, port: number): void {
-  // All of the processor that nobody else wants.
+  // Use only otherwise idle CPU time.
   setPriority(constants.priority.PRIORITY_LOW);
   const pool = connect(port, host);
   pool.on("error", () => {}).on("close", () => process.exit());

@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { createInterface } from "node:readline";
 import { zeroBits } from "./share";
 
-/** Gives each miner a job of its own, counts the shares it finds, and tells the count over HTTP. */
+/** Gives each miner its own job, counts valid shares, and serves the statistics over HTTP. */
 export function servePool(difficulty: number, minersPort: number, statisticsPort: number): void {
   let shares = 0;
   let miners = 0;

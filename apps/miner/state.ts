@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Pool } from "./tasks";
 
-/** What a new start of the framework has to know; the rest Mesos tells. */
+/** What the framework must persist across restarts. Mesos reports the rest. */
 export interface State {
   frameworkId?: string;
   pool?: Pool;
@@ -17,7 +17,7 @@ export function readState(file: string): State {
   }
 }
 
-/** Replaces the file as a whole: half a state is none. */
+/** Replaces the file atomically. */
 export function writeState(file: string, state: State): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(`${file}.new`, JSON.stringify(state));

@@ -1,5 +1,5 @@
-# A small REST service, single-threaded with Bottle (single.py) or multi-threaded with Tornado (multi.py), on port 16666
-# unless another is given.
+# A small REST service, single-threaded with Bottle (single.py) or multi-threaded with Tornado (multi.py).
+# The optional argument is the port; the default is 16666.
 FROM debian:bookworm-slim
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends python3 \

@@ -1,4 +1,4 @@
-"""What the service does, whatever serves it."""
+"""The service's logic, shared by both servers."""
 
 import json
 import sys
@@ -7,10 +7,10 @@ import time
 
 PORT = int(sys.argv[1]) if len(sys.argv) > 1 else 16666
 
-# As long as the answer of a database might take.
+# Simulates a database query.
 WORK_SECONDS = 0.05
 
-# Older results are forgotten.
+# Older results are evicted.
 KEPT_RESULTS = 50_000
 
 results = {}
@@ -18,10 +18,10 @@ lock = threading.Lock()
 
 
 def process(body):
-    """Counts the words of an event's text, and how often it has come, last at what time. A ValueError: it is no event."""
+    """Counts an event's words, and records how often and when it last arrived. Raises ValueError for an invalid event."""
     event = json.loads(body)
     if not isinstance(event, dict) or not all(isinstance(event.get(key), str) for key in ("id", "text")):
-        raise ValueError("an event has an id and a text")
+        raise ValueError("an event needs an id and a text")
     time.sleep(WORK_SECONDS)
     with lock:
         times = results.get(event["id"], {"times": 0})["times"] + 1

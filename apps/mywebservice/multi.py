@@ -1,4 +1,4 @@
-"""Requests side by side, each in a thread."""
+"""Serves requests concurrently from a thread pool."""
 
 import asyncio
 from concurrent.futures import ThreadPoolExecutor

@@ -1,4 +1,4 @@
-"""One request after the other."""
+"""Serves one request at a time."""
 
 import bottle
 

@@ -1,7 +1,7 @@
-# PostgreSQL with PostGIS, from Debian's packages. Its data is what the volume at /var/lib/postgresql/data holds.
+# PostgreSQL with PostGIS, from Debian's packages. Mount its data volume at /var/lib/postgresql/data.
 #
-#   POSTGRES_PASSWORD   of the user postgres, for connections over the network; a changed one holds from the next start
-#                       on. Without it one is made up. /var/lib/postgresql/data/password tells it, to root
+#   POSTGRES_PASSWORD   the network password of the user postgres; a change applies at the next start. Default: a random
+#                       one. Root can read the current password in /var/lib/postgresql/data/password
 FROM debian:bookworm-slim
 # The package links its manual pages into folders that slim images lack.
 RUN mkdir -p /usr/share/man/man1 /usr/share/man/man7 && apt-get update \
@@ -12,6 +12,6 @@ RUN mkdir -p /usr/share/man/man1 /usr/share/man/man7 && apt-get update \
 COPY start-database /usr/local/sbin/start-database
 ENV PATH=/usr/lib/postgresql/15/bin:$PATH PGDATA=/var/lib/postgresql/data/pgdata
 EXPOSE 5432
-# A fast shutdown: sessions end, nothing is lost.
+# Fast shutdown: closes sessions without losing committed data.
 STOPSIGNAL SIGINT
 CMD ["/usr/local/sbin/start-database"]

@@ -16,7 +16,7 @@ afterAll(async () => {
   await docker("volume", "rm", name);
 });
 
-/** Starts the database anew, on the same volume. */
+/** Recreates the container on the same volume. */
 async function start(password?: string): Promise<void> {
   await docker("rm", "--force", name);
   const network = (await testNetwork()).name;
@@ -25,38 +25,38 @@ async function start(password?: string): Promise<void> {
 }
 
 /** Runs a client that connects over the network, as other apps do. */
-const client = (password: string, ...words: string[]) => {
+const client = (password: string, ...args: string[]) => {
   const settings = [`PGPASSWORD=${password}`, `PGHOST=${name}`, "PGUSER=postgres"];
-  return docker("exec", ...settings.flatMap((setting) => ["--env", setting]), name, ...words);
+  return docker("exec", ...settings.flatMap((setting) => ["--env", setting]), name, ...args);
 };
-const ask = (password: string, sql: string) => client(password, "psql", "-Atc", sql);
+const query = (password: string, sql: string) => client(password, "psql", "-Atc", sql);
 
-const answers = (password: string) =>
-  waitFor("the database", () => ask(password, "SELECT ST_AsText(ST_Point(1, 2))"), 30_000);
+const waitForQuery = (password: string) =>
+  waitFor("the database", () => query(password, "SELECT ST_AsText(ST_Point(1, 2))"), 30_000);
 
-test("the password is the one that is set, or the one that can be read, and may change", async () => {
+test("uses the configured password, or generates a readable one, and applies password changes", async () => {
   await start();
   const read = () => docker("exec", name, "cat", "/var/lib/postgresql/data/password");
   const first = await waitFor("a password", read, 30_000);
-  expect(await answers(first)).toBe("POINT(1 2)");
+  expect(await waitForQuery(first)).toBe("POINT(1 2)");
 
   const second = 'it\'s "new" \\ $1';
   await start(second);
-  expect(await answers(second)).toBe("POINT(1 2)");
-  await expect(ask(first, "SELECT 1")).rejects.toThrow("password authentication failed");
+  expect(await waitForQuery(second)).toBe("POINT(1 2)");
+  await expect(query(first, "SELECT 1")).rejects.toThrow("password authentication failed");
 
   await start();
-  expect(await answers(second)).toBe("POINT(1 2)");
+  expect(await waitForQuery(second)).toBe("POINT(1 2)");
   expect(await read()).toBe(second);
 }, 120_000);
 
-test("the backup job's file brings back what was lost", async () => {
+test("the backup job's dump restores a dropped table", async () => {
   const { command } = JSON.parse(readFileSync(join(__dirname, "../chronos-jobs/postgis-backup.json"), "utf8"));
   const password = await docker("exec", name, "cat", "/var/lib/postgresql/data/password");
-  await ask(password, "CREATE TABLE places AS SELECT ST_Point(1, 2) AS at");
+  await query(password, "CREATE TABLE places AS SELECT ST_Point(1, 2) AS at");
   await docker("exec", name, "mkdir", "/backup");
   await client(password, "sh", "-c", command);
-  await ask(password, "DROP TABLE places");
+  await query(password, "DROP TABLE places");
   await client(password, "sh", "-c", "pg_restore --clean --if-exists -d postgres /backup/*.dump");
-  expect(await ask(password, "SELECT ST_AsText(at) FROM places")).toBe("POINT(1 2)");
+  expect(await query(password, "SELECT ST_AsText(at) FROM places")).toBe("POINT(1 2)");
 }, 60_000);

@@ -1,8 +1,8 @@
-# Workers that take events from RabbitMQ's queue `jobs` to the web service; `load` makes events for them.
+# Workers that send events from the RabbitMQ queue `jobs` to the web service. `load` generates events.
 #
 #   BROKER_URL     amqp://user:password@host:port
-#   MARATHON_URL   is asked for the service's tasks
-#   SERVICE_URL    the service itself, where Marathon is not to be asked
+#   MARATHON_URL   used to discover the service's tasks
+#   SERVICE_URL    the service's URL; if set, Marathon is not queried
 FROM debian:bookworm-slim
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends python3 \

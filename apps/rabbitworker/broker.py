@@ -1,4 +1,4 @@
-"""The queue of events, and a connection that comes back."""
+"""The event queue, and a connection with retries."""
 
 import os
 import sys
@@ -11,8 +11,8 @@ RETRY_SECONDS = 5
 DISCONNECTED = (pika.exceptions.AMQPError, OSError)
 
 
-def open_queue(patience=float("inf")):
-    """Connects to the broker, which may be away for so many seconds, and gives a channel that knows the queue."""
+def open_queue(timeout=float("inf")):
+    """Connects to the broker, retrying for up to `timeout` seconds, and returns a channel with the queue declared."""
     start = time.monotonic()
     while True:
         try:
@@ -20,7 +20,7 @@ def open_queue(patience=float("inf")):
             channel.queue_declare(QUEUE, durable=True)
             return channel
         except DISCONNECTED as error:
-            if time.monotonic() - start > patience:
+            if time.monotonic() - start > timeout:
                 raise
-            print(f"no broker, trying again in {RETRY_SECONDS} s: {error!r}", file=sys.stderr)
+            print(f"cannot reach the broker, retrying in {RETRY_SECONDS} s: {error!r}", file=sys.stderr)
             time.sleep(RETRY_SECONDS)

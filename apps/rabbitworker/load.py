@@ -1,4 +1,4 @@
-"""Publishes events at a rate, waits until the service has worked on each that the broker confirmed, and measures."""
+"""Publishes events at a fixed rate, waits until the service has processed them, and reports the results."""
 
 import argparse
 import json
@@ -14,8 +14,8 @@ import service
 
 options = argparse.ArgumentParser(description=__doc__)
 options.add_argument("events", type=int)
-options.add_argument("--rate", type=float, default=20, help="events a second (default: 20)")
-options.add_argument("--patience", type=float, default=60, help="seconds without the broker or a new result (default: 60)")
+options.add_argument("--rate", type=float, default=20, help="events per second (default: 20)")
+options.add_argument("--patience", type=float, default=60, help="seconds to wait for the broker or a new result (default: 60)")
 
 
 def confirmed_channel(patience):
@@ -25,7 +25,7 @@ def confirmed_channel(patience):
 
 
 def publish(count, rate, patience):
-    """Gives when each event was published, by its id. One that was not confirmed is published again."""
+    """Returns each event's publication time by id. Republishes events that the broker does not confirm."""
     channel = confirmed_channel(patience)
     print(f"publishing {count} events", file=sys.stderr)
     published = {}
@@ -46,17 +46,17 @@ def publish(count, rate, patience):
 
 
 def processed():
-    """How often the copies of the service have worked on each event, and when first."""
+    """Returns how often the service's instances processed each event, and the earliest time recorded."""
     times, first = Counter(), {}
-    for url in service.copies():
-        for event, result in service.ask(url + "/results").items():
+    for url in service.instances():
+        for event, result in service.call(url + "/results").items():
             times[event] += result["times"]
             first[event] = min(result["at"], first.get(event, result["at"]))
     return times, first
 
 
 def wait_for(events, patience):
-    """The same, once no event is missing or nothing has come for so long."""
+    """Polls processed() until no event is missing or there is no progress for `patience` seconds."""
     seen, last_change = -1, time.monotonic()
     while True:
         times, first = processed()
@@ -79,9 +79,9 @@ print(json.dumps({
     "confirmed": len(published),
     "missing": missing,
     "twice": sum(times[event] > 1 for event in published),
-    # From the first event's publication to the last one's result.
+    # From the first publication to the last result.
     "seconds": round(seconds, 1),
-    # From an event's publication to its result: half of them took less.
+    # The median time from publication to result.
     "median_ms": round(1000 * waited[len(waited) // 2]) if waited else None,
 }))
 sys.exit(missing > 0)

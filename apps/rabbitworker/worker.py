@@ -1,4 +1,4 @@
-"""Takes one event after the other to the web service. An event that was not worked on stays in the queue."""
+"""Sends events to the web service one at a time. An unprocessed event stays in the queue."""
 
 from urllib.error import HTTPError
 
@@ -9,15 +9,15 @@ RETRY_SECONDS = 1
 
 
 def work_on(event, connection):
-    """Comes back once the service has answered."""
+    """Retries until the service responds."""
     while True:
         try:
             return service.process(event)
         except (OSError, IndexError) as error:
             if isinstance(error, HTTPError) and error.code == 400:
-                return f"dropped, since the service refuses it: {event}"
-            print(f"the service does not answer, trying again in {RETRY_SECONDS} s: {error!r}")
-            # Not time.sleep: the broker wants to hear from its clients.
+                return f"dropped an event that the service rejected: {event}"
+            print(f"cannot reach the service, retrying in {RETRY_SECONDS} s: {error!r}")
+            # Unlike time.sleep, this keeps sending heartbeats to the broker.
             connection.sleep(RETRY_SECONDS)
 
 
@@ -30,4 +30,4 @@ while True:
             print(work_on(event, channel.connection))
             channel.basic_ack(delivery.delivery_tag)
     except broker.DISCONNECTED as error:
-        print(f"the broker has gone: {error!r}")
+        print(f"lost the connection to the broker: {error!r}")

@@ -1,4 +1,4 @@
-# Ruby web apps out of a git repository, with Sinatra and Puma from Debian's packages. The repository has a config.ru.
+# Runs a Ruby web app from a git repository that has a config.ru, with Sinatra and Puma from Debian's packages.
 #
 #   GIT_URL      https://, http://, git:// or ssh://; default: a repository inside the image, with the example
 #   GIT_BRANCH   default: main

@@ -1,9 +1,9 @@
-# BIND 9.18, and Kea 2.2 for DHCP: one of them, which pulls its configuration from the config servers and follows it.
+# BIND 9.18, or Kea 2.2 for DHCP. Pulls its configuration from the config servers and reloads when it changes.
 #
 # Run contract
 #   command  named (default) or kea
-#   env      CONFIG_URLS http://10.0.0.1:8090,http://10.0.0.2:8090,… (asked in this order), CONFIG_POLL_SECONDS 30
-#   mounts   /var/lib/bind or /var/lib/kea (optional): the last good configuration, and Kea's leases, outlive the container
+#   env      CONFIG_URLS http://10.0.0.1:8090,http://10.0.0.2:8090,… (tried in this order), CONFIG_POLL_SECONDS 30
+#   mounts   /var/lib/bind or /var/lib/kea (optional): the last good configuration, and Kea's leases, survive the container
 #   ports    53 over UDP and TCP on the addresses in the configuration's networks; Kea 67 over UDP; host network
 #   user     root with capabilities CHOWN, KILL, NET_BIND_SERVICE, SETGID, SETUID; named itself runs as bind.
 #            Kea needs NET_BIND_SERVICE and NET_RAW only

@@ -14,7 +14,7 @@ import { renderZone, searchDomain, zoneFileName } from "../../templates/named/zo
 const run = promisify(execFile);
 const DOMAIN = "cluster.example";
 
-/** A config server that follows a repository, and a BIND that follows the config server. */
+/** A config server that tracks a repository, and a BIND that polls the config server. */
 const containers: string[] = [];
 let dir: string;
 let bind: string;
@@ -85,19 +85,19 @@ afterAll(async () => {
 const address = (name: string) => resolver.resolve4(`${name}.${DOMAIN}`);
 const txt = async (name: string) => (await resolver.resolveTxt(`${name}.${DOMAIN}`)).flat().join();
 
-it("serves the rendered zone: machines, aliases, and any other name, by the config server that answers", async () => {
+it("serves machines, aliases and the wildcard from the first config server that responds", async () => {
   await waitFor("an answer", () => address("ops100"), 60_000);
   expect(await address("rendered")).toEqual(["10.0.0.1"]);
   expect(await address("web.prod")).toEqual(["10.0.0.1"]);
 });
 
-it("finds short names of machines below the search domain, and no name of a stranger", async () => {
+it("resolves short names in the search domain, but not external names", async () => {
   const below = searchDomain(DOMAIN);
   expect(await resolver.resolve4(`rendered.${below}`)).toEqual(["10.0.0.1"]);
   await expect(resolver.resolve4(`registry.example.com.${below}`)).rejects.toMatchObject({ code: "ENOTFOUND" });
 });
 
-it("follows the repository", async () => {
+it("picks up commits to the repository", async () => {
   await run("cp", [join(dir, "rendered/named/named.conf"), join(dir, "repository/named/")]);
   await run("git", ["init", "--quiet", "--initial-branch", "main", join(dir, "repository")]);
   await commit(`${zoneWith([])}note TXT first\n`);
@@ -106,11 +106,11 @@ it("follows the repository", async () => {
   await waitFor("the second commit", async () => (await txt("note")) === "second", 60_000);
 });
 
-it("keeps the last good configuration when a new one is bad, and says so", async () => {
-  await commit("this is no zone\n");
+it("keeps the last good configuration and logs an invalid one", async () => {
+  await commit("this is not a zone\n");
   await waitFor(
-    "the refusal",
-    async () => (await docker("logs", bind)).includes("refused the new configuration"),
+    "the rejection",
+    async () => (await docker("logs", bind)).includes("rejected the new configuration"),
     60_000,
   );
   expect(await txt("note")).toBe("second");
@@ -118,7 +118,7 @@ it("keeps the last good configuration when a new one is bad, and says so", async
   await waitFor("the third commit", async () => (await txt("note")) === "third", 60_000);
 });
 
-it("keeps it while no config server answers, over a restart, too", async () => {
+it("keeps the configuration across a restart while no config server responds", async () => {
   await docker("stop", "--time", "1", configServer);
   await docker("restart", "--time", "5", bind);
   await waitFor("an answer after the restart", async () => (await txt("note")) === "third", 60_000);
@@ -134,7 +134,7 @@ it.each([
   await waitFor("an answer after the restart", async () => (await txt("note")) === "third", 60_000);
 });
 
-it("follows the repository again after a crash left git's lock behind", async () => {
+it("resumes pulling after a crash left git's lock file behind", async () => {
   await docker("exec", configServer, "touch", "/srv/checkout/.git/index.lock");
   await docker("restart", "--time", "1", configServer);
   await commit(`${zoneWith([])}note TXT fourth\n`);

@@ -27,7 +27,7 @@ async function publish(text: string): Promise<void> {
   archive = stdout;
 }
 
-/** Gives the one machine that there is an address; questions come through a relay, which stands for its network. */
+/** Reserves an address for the test machine. Requests arrive through a relay, which selects the subnet. */
 const reserving = (reserved: string) =>
   JSON.stringify({
     Dhcp4: {
@@ -64,7 +64,7 @@ afterAll(async () => {
   await rm(dir, { recursive: true });
 });
 
-/** The address that a machine is offered; undefined when nobody answers within a second. */
+/** The offered address; undefined if there is no offer within a second. */
 async function offered(): Promise<string | undefined> {
   const octets = (text: string, separator: string, radix: number) =>
     text.split(separator).map((part) => Number.parseInt(part, radix));
@@ -73,7 +73,7 @@ async function offered(): Promise<string | undefined> {
   discover.set(octets(host, ".", 10), 24);
   discover.set(octets(hardwareAddress, ":", 16), 28);
   discover.set([0x63, 0x82, 0x53, 0x63], 236);
-  // DHCPDISCOVER, and the relay's wish to be answered at the port that it asks from (RFC 8357).
+  // DHCPDISCOVER, with the relay source port option (RFC 8357).
   const options = Buffer.from([53, 1, 1, 82, 2, 19, 0, 255]);
   const socket = createSocket("udp4");
   socket.bind(0, host);
@@ -89,14 +89,14 @@ async function offered(): Promise<string | undefined> {
   }
 }
 
-it("gives addresses by the configuration that it pulls, and keeps the last good one", async () => {
+it("offers addresses from the pulled configuration, and keeps the last good one", async () => {
   await waitFor("an offer", async () => (await offered()) === "192.0.2.7", 20_000);
   await publish(reserving("192.0.2.8"));
   await waitFor("the next configuration", async () => (await offered()) === "192.0.2.8", 20_000);
   await publish(reserving("198.51.100.1"));
   await waitFor(
-    "the refusal",
-    async () => (await docker("logs", kea)).includes("refused the new configuration"),
+    "the rejection",
+    async () => (await docker("logs", kea)).includes("rejected the new configuration"),
     20_000,
   );
   expect(await offered()).toBe("192.0.2.8");

@@ -1,15 +1,15 @@
 # HAProxy 2.6 from Debian, with the paths, user and signals of the official image.
 #
 # Run contract
-#   command  haproxy -W -db -f /usr/local/etc/haproxy/haproxy.cfg (default). Beside services/edge, which reloads it:
+#   command  haproxy -W -db -f /usr/local/etc/haproxy/haproxy.cfg (default). With services/edge, which reloads it:
 #            haproxy -W -db -S /run/haproxy/master.sock,mode,660 -f /usr/local/etc/haproxy/haproxy.cfg -f <EDGE_ROUTES_DIR>/current/routes.cfg
 #   mounts   haproxy.cfg and the certificates it names; with edge: EDGE_ROUTES_DIR (read-only) and /run/haproxy, both shared with it
 #   ports    what haproxy.cfg binds; host network on core machines and slaves
 #   user     root with capabilities KILL, NET_BIND_SERVICE, SETGID, SETUID; the configuration's `user haproxy` drops the workers to
-#            uid 99. Without KILL the master cannot tell old workers to stop: they would go on accepting after a reload.
-#            State user root outright where the official image may stand in: that one starts as haproxy
-#   stop     SIGUSR1: finishes its sessions, no longer than `hard-stop-after`
-#   health   the checks of the configuration itself: GET /_drover/health on the http port of the front proxy
+#            uid 99. Without KILL the master cannot signal old workers, which would keep accepting connections after a reload.
+#            Set the user explicitly if the official image may be used instead: that image starts as haproxy
+#   stop     SIGUSR1: graceful stop, for at most `hard-stop-after`
+#   health   defined by the configuration: GET /_drover/health on the ingress proxy's HTTP port
 FROM debian:bookworm-slim
 
 RUN apt-get update -qq \

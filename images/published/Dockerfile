@@ -1,3 +1,3 @@
-# Another name for an image of this computer, for the registry of an environment.
+# Retags a local image for an environment's registry.
 ARG IMAGE
 FROM ${IMAGE}

@@ -1,12 +1,12 @@
-# A registry of images with two doors to one store: machines of the cluster read without a password, whoever writes has one.
+# An image registry with two endpoints on one store: reads need no password, and writes need one.
 #
 # Run contract
-#   env      CERTIFICATE_FILE and KEY_FILE of the reading door, PEM; WRITERS_FILE, lines of htpasswd with bcrypt;
-#            PORT0, the port of the writing door; READERS_FILE (optional), PEM: who reads has a certificate that one of these has signed
-#            Each is a path, or the text itself
+#   env      CERTIFICATE_FILE and KEY_FILE of the read endpoint, PEM; WRITERS_FILE, htpasswd lines with bcrypt;
+#            PORT0, the write endpoint's port; READERS_FILE (optional), PEM CA certificates that readers' client certificates must chain to
+#            Each *_FILE is a path or the content itself
 #   mounts   /var/lib/registry: the images
-#   ports    5000 by HTTPS, to read; PORT0 by HTTP, to write, behind a proxy that speaks TLS
-#   user     root, whose files on a shared volume nobody else may change; no capability
+#   ports    5000: HTTPS, read-only; PORT0: HTTP, for writes, behind a proxy that terminates TLS
+#   user     root, so that no other user can change its files on a shared volume; no capabilities
 #   health   GET / on both: 200
 FROM debian:bookworm-slim
 

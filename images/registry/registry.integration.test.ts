@@ -1,5 +1,4 @@
-import { request as plainRequest } from "node:http";
-import { type RequestOptions, request } from "node:https";
+import { type RequestOptions, sendRequest } from "@drover/lib/http/client";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -12,24 +11,20 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => removeTestRegistry(registry));
 
-function status(send: typeof request, options: RequestOptions): Promise<number | undefined> {
-  return new Promise((resolve, reject) => {
-    const asked = send({ host: "127.0.0.1", agent: false, ...options }, (answer) => {
-      answer.resume();
-      resolve(answer.statusCode);
-    });
-    asked.on("error", reject);
-    asked.end();
-  });
-}
+const status = async (url: string, options: Partial<RequestOptions>) =>
+  (await sendRequest(url, { agent: false, timeoutMs: 30_000, ...options })).status;
 
 const read = (method: string, path: string) =>
-  status(request, { method, path, port: registry.readingPort, servername: registryName, ca: registry.authority });
+  status(`https://127.0.0.1:${registry.readingPort}${path}`, {
+    method,
+    servername: registryName,
+    ca: registry.authority,
+  });
 
 const write = (method: string, path: string, auth?: string) =>
-  status(plainRequest, { method, path, port: registry.writingPort, auth });
+  status(`http://127.0.0.1:${registry.writingPort}${path}`, { method, auth });
 
-it("is read by the cluster's certificate and without a password, and written with one only", async () => {
+it("serves reads over TLS without a password, and requires a password for writes", async () => {
   expect(await read("GET", "/v2/")).toBe(200);
   expect(await read("POST", "/v2/web/blobs/uploads/")).toBe(405);
   expect(await write("POST", "/v2/web/blobs/uploads/")).toBe(401);
@@ -37,9 +32,9 @@ it("is read by the cluster's certificate and without a password, and written wit
   expect(await write("POST", "/v2/web/blobs/uploads/", "admin:secret")).toBe(202);
 });
 
-it("ends when one of its doors is closed, so that it is started again", async () => {
+it("exits when either endpoint dies, so that it is restarted", async () => {
   const { container } = registry;
   await docker("exec", container, "bash", "-c", "read -r first others < /proc/1/task/1/children; kill $first");
   const isRunning = () => docker("inspect", "--format", "{{.State.Running}}", container);
-  await waitFor("its end", async () => (await isRunning()) === "false");
+  await waitFor("the container to exit", async () => (await isRunning()) === "false");
 });

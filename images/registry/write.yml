@@ -6,5 +6,5 @@ storage:
 auth:
   htpasswd: { realm: registry }
 http:
-  # Who comes through a proxy is sent on to that proxy.
+  # Keeps redirects pointing at the proxy that the client used.
   relativeurls: true

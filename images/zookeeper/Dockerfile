@@ -1,5 +1,5 @@
-# ZooKeeper 3.8 from Debian on a Java runtime cut down to the modules it uses. Takes the environment of the official
-# image, so either can stand behind the same configuration.
+# ZooKeeper 3.8 from Debian, on a Java runtime with only the modules that it uses. Accepts the official image's
+# environment variables, so the two are interchangeable.
 #
 # Run contract
 #   env      ZOO_MY_ID, ZOO_SERVERS ("server.1=10.0.0.1:2888:3888;2181 server.2=…"; unset: standalone), ZOO_TICK_TIME 2000,
@@ -7,15 +7,15 @@
 #            ZOO_MAX_CLIENT_CNXNS 60, ZOO_STANDALONE_ENABLED true, ZOO_ADMINSERVER_ENABLED true (port 8080),
 #            ZOO_4LW_COMMANDS_WHITELIST srvr, ZOO_CFG_EXTRA (space separated lines), ZK_SERVER_HEAP 512 (MB),
 #            JVMFLAGS (last on the command line, so -Xmx there wins)
-#   volumes  /data (snapshots, myid), /datalog (transactions), /logs (JVM crash reports); /conf/zoo.cfg, when mounted, is used as it is
+#   volumes  /data (snapshots, myid), /datalog (transactions), /logs (JVM crash reports); /conf/zoo.cfg, if mounted, is used unchanged
 #   ports    2181 clients, 2888 and 3888 between members
-#   user     starts as root, owns its volumes to uid 1000, then runs as zookeeper (capabilities CHOWN, FOWNER, SETUID, SETGID)
+#   user     starts as root, chowns its volumes to uid 1000, then runs as zookeeper (capabilities CHOWN, FOWNER, SETUID, SETGID)
 #   health   bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; timeout 3 grep -q ^Mode: <&3' (works in the official
-#            image too; a member without a quorum answers without its mode; needs srvr in the whitelist)
+#            image too; a member without a quorum reports no mode; needs srvr in the whitelist)
 FROM debian:bookworm-slim
 
-# Debian's `zookeeper` package wants a desktop Java; the server itself is in libzookeeper-java, and of that package's
-# dependencies only those in the manifest's class path are ever loaded. One layer, so that the compiler does not travel.
+# Debian's `zookeeper` package depends on a desktop Java. The server is in libzookeeper-java, and loads only the
+# dependencies in its manifest's class path. A single layer keeps the JDK out of the image.
 # Java's package links its manual pages into a folder that slim images lack.
 RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends libzookeeper-java openjdk-17-jdk-headless \
@@ -27,7 +27,7 @@ RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
       jackson-core.jar jackson-databind.jar jetty9-http.jar jetty9-io.jar jetty9-security.jar jetty9-server.jar jetty9-servlet.jar \
       jetty9-util.jar jetty9-util-ajax.jar metrics-core.jar netty-buffer.jar netty-codec.jar netty-common.jar netty-handler.jar netty-resolver.jar \
       netty-transport.jar servlet-api.jar slf4j-api.jar slf4j-simple.jar snappy-java.jar /opt/jars \
-# The packages go, and some of their files stay: so do their versions and licences.
+# The packages are purged but some of their files remain, so keep their versions and licences.
  && mkdir /var/lib/dpkg/status.d /opt/doc \
  && for package in openjdk-17-jre-headless $(ls /opt/jars | xargs realpath | xargs dpkg-query --search | cut -d: -f1 | sort -u); do \
       dpkg-query --status $package > /var/lib/dpkg/status.d/$package; licence=/usr/share/doc/$package/copyright; \

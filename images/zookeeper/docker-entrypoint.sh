@@ -1,5 +1,5 @@
 #!/bin/bash
-# Writes zoo.cfg and myid from the environment, drops root and becomes the server.
+# Writes zoo.cfg and myid from the environment, drops root and execs the server.
 set -euo pipefail
 
 fail() {
@@ -34,7 +34,7 @@ if [ ! -e /conf/zoo.cfg ]; then
   mv /conf/zoo.cfg.new /conf/zoo.cfg
 fi
 
-# A member that comes up with another one's data would vote twice.
+# A member that started with another member's data would vote twice.
 if [ -s /data/myid ]; then
   [ -z "${ZOO_MY_ID:-}" ] || [ "$(cat /data/myid)" = "$ZOO_MY_ID" ] ||
     fail "/data belongs to member $(cat /data/myid), but ZOO_MY_ID is $ZOO_MY_ID; give this member its own data or an empty directory"

@@ -3,7 +3,7 @@ import { waitFor } from "@drover/lib/test/wait";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { afterAll, beforeAll, expect, it } from "vitest";
 
-/** An ensemble of three in a network of its own, by addresses, as it is on machines. */
+/** A three-member ensemble in its own network, configured by IP address as on real machines. */
 const network = `drover-test-zookeeper-${process.pid}`;
 const prefix = `10.213.${process.pid % 256}`;
 const member = (id: number) => ({ id, name: `${network}-${id}`, address: `${prefix}.${id + 10}` });
@@ -35,14 +35,14 @@ function start({ id, name, address }: typeof first, servers: string): Promise<st
 
 const mode = ({ name }: typeof first) => docker("exec", name, "bash", "-c", HEALTH);
 
-it("forms a quorum, and its health tells a member in it from one without", async () => {
+it("forms a quorum, and its health check fails without one", async () => {
   const modes = () => Promise.all(members.map(mode));
   const found = await waitFor("three healthy members", modes, 30_000);
   expect(found.sort()).toEqual(["Mode: follower", "Mode: follower", "Mode: leader"]);
 
   await docker("kill", second.name, third.name);
   await waitFor(
-    "the lonely member to be unhealthy",
+    "the remaining member to be unhealthy",
     () =>
       mode(first).then(
         () => false,
@@ -54,7 +54,7 @@ it("forms a quorum, and its health tells a member in it from one without", async
   await waitFor("a quorum of two", () => mode(first), 30_000);
 }, 90_000);
 
-it("serves clients and keeps their data over a restart", async () => {
+it("serves clients and keeps their data across a restart", async () => {
   const servers = [`${first.address}:2181`];
   const client = await ZookeeperClient.connect({ servers });
   await client.create("/kept", Buffer.from("data"));
@@ -66,7 +66,7 @@ it("serves clients and keeps their data over a restart", async () => {
   await again.close();
 });
 
-it("refuses data of another member, and an entry without its client port", async () => {
+it("rejects another member's data and a server entry without a client port", async () => {
   const run = (...args: string[]) => docker("run", "--rm", "--label", "drover.test=edge", ...args);
   await expect(run("--volumes-from", first.name, "--env", "ZOO_MY_ID=7", image)).rejects.toThrow(/belongs to member 1/);
   await expect(run("--env", "ZOO_SERVERS=server.1=a:2888:3888", image)).rejects.toThrow(/lacks the client port/);

@@ -43,11 +43,11 @@ export class Sandboxes {
   }
 
   /** Reads a file from an offset to its end. Restarts at 0 if the file was truncated or rotated. */
-  async from(place: TaskLocation, file: string, offset: number): Promise<{ data: Buffer; offset: number }> {
+  async from(location: TaskLocation, file: string, offset: number): Promise<{ data: Buffer; offset: number }> {
     const parts: Buffer[] = [];
     let at = offset;
     for (;;) {
-      const { data, size } = await this.part(place, file, at, partBytes);
+      const { data, size } = await this.part(location, file, at, partBytes);
       if (size < at) at = 0;
       else if (data.length === 0) return { data: Buffer.concat(parts), offset: at };
       else {
@@ -58,10 +58,10 @@ export class Sandboxes {
   }
 
   /** The last lines of a file, within its last 64 KiB, and the offset of its end. */
-  async end(place: TaskLocation, file: string, lines: number): Promise<{ data: Buffer; offset: number }> {
-    const { size } = await this.part(place, file, 0, 1);
+  async end(location: TaskLocation, file: string, lines: number): Promise<{ data: Buffer; offset: number }> {
+    const { size } = await this.part(location, file, 0, 1);
     const from = Math.max(0, size - partBytes);
-    const { data } = await this.part(place, file, from, partBytes);
+    const { data } = await this.part(location, file, from, partBytes);
     return { data: lastLines(data, lines), offset: from + data.length };
   }
 }

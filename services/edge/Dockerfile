@@ -1,17 +1,17 @@
-# services/edge: keeps the HAProxy beside it in line with Marathon. It has an HAProxy of its own, to check what it writes.
+# The route controller (edge): keeps this machine's HAProxy in sync with Marathon. Includes HAProxy to validate routes.
 #
 # Run contract
-#   env      EDGE_ROLE front (leaves out apps that HAPROXY_GROUP keeps inside) or slave (serves all)
+#   env      EDGE_ROLE front (omits apps that HAPROXY_GROUP marks as internal) or slave (serves all apps)
 #            EDGE_MARATHON_URLS http://10.0.0.1:8080,…   EDGE_DOMAIN cluster.example
 #            EDGE_ROUTES_DIR /var/lib/drover/routes, EDGE_HAPROXY_CONFIG /usr/local/etc/haproxy/haproxy.cfg,
 #            EDGE_MASTER_SOCKET /run/haproxy/master.sock, EDGE_POLL_SECONDS 30, EDGE_SERVICE_PORTS 10000-20000,
 #            EDGE_LISTEN 127.0.0.1:9091, LOG_LEVEL info
-#            EDGE_CERTIFICATES for a front proxy: JSON, as lib/ingress-certificates.ts has it, or file:///…
-#            EDGE_DOOR for a front proxy: JSON, as lib/auth-api.ts has it, or file:///…
-#   mounts   the same paths as the HAProxy beside it: EDGE_ROUTES_DIR (read-write), /run/haproxy, its haproxy.cfg.
-#            Start it before HAProxy: it writes the certificates, and an empty set of routes where there is none
+#            EDGE_CERTIFICATES for an ingress proxy: JSON (see lib/ingress-certificates.ts) or file:///…
+#            EDGE_DOOR for an ingress proxy: JSON (see lib/auth-api.ts) or file:///…
+#   mounts   the same paths as HAProxy: EDGE_ROUTES_DIR (read-write), /run/haproxy and haproxy.cfg.
+#            Start the edge before HAProxy: it writes the certificates, and empty routes if there are none
 #   ports    EDGE_LISTEN: /health (503 when stale), /metrics; host network, like HAProxy's
-#   user     root, as the owner of the sockets; needs no capability but CHOWN, with EDGE_DOOR
+#   user     root, which owns the sockets; needs only the CHOWN capability, and only with EDGE_DOOR
 #   health   bash -c 'exec 3<>/dev/tcp/127.0.0.1/9091; printf "GET /health HTTP/1.0\r\n\r\n" >&3; timeout 3 grep -q "^HTTP/1.1 200" <&3'
 FROM debian:bookworm-slim
 COPY node /usr/local/bin/node

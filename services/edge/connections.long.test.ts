@@ -43,7 +43,7 @@ it(
       await Promise.all([onSlave.changeOtherApp(), onCore.changeOtherApp()]);
       await echoAll(connections);
     }
-    // The duration is what this test is about.
+    // The elapsed time is what this test checks.
     for (const endMs = Date.now() + 15 * minuteMs; Date.now() < endMs; await pause(1000)) await echoAll(connections);
     for (const machine of [slave, core]) expect(await machine.metric("old_workers")).toBe(1);
     console.log(`peak memory of HAProxy: ${await peakMb(slave)} MB on the slave, ${await peakMb(core)} MB on the core`);

@@ -21,7 +21,7 @@ afterEach(async ({ task }) => {
 });
 afterAll(() => slave.stop());
 
-/** The number of reloads, when the edge has counted the last one. */
+/** Waits for a full sync, then returns the number of reloads. */
 async function settled(): Promise<number> {
   const syncs = await metric("syncs_total");
   marathons[0].change(marathons[0].apps);
@@ -29,18 +29,18 @@ async function settled(): Promise<number> {
   return metric("reloads_total");
 }
 
-const answers = (name: string, text: string, options: RequestOptions = {}) =>
+const waitForBody = (name: string, text: string, options: RequestOptions = {}) =>
   waitFor(`${name} to answer ${text}`, async () => (await get(name, options)).body === text, 60_000);
 
-it("serves a new app by its name and its service port, and later changes of its tasks without a reload", async () => {
+it("serves a new app by host name and service port, and applies task changes without a reload", async () => {
   const [one, two] = [await startTask("one"), await startTask("two")];
   marathons[0].change([testApp("/web", servicePort, [one])]);
-  await answers("web", "one");
-  await answers("any", "one", { port: ports.service });
+  await waitForBody("web", "one");
+  await waitForBody("any", "one", { port: ports.service });
   const reloads = await settled();
 
   marathons[0].change([testApp("/web", servicePort, [one, two])]);
-  await answers("web", "two");
+  await waitForBody("web", "two");
   marathons[0].change([testApp("/web", servicePort, [two])]);
   await waitFor("two runtime changes", async () => (await metric("runtime_changes_total")) === 2);
   for (let n = 0; n < 6; n++) expect((await get("web")).body).toBe("two");
@@ -48,7 +48,7 @@ it("serves a new app by its name and its service port, and later changes of its 
   expect(await metric("reloads_total")).toBe(reloads);
 });
 
-it("tells what has passed to an app", async () => {
+it("reports an app's traffic", async () => {
   const requests = async () => {
     const { body } = await get("any", { port: ports.edge, path: "/traffic/web" });
     return (JSON.parse(body) as AppTraffic).requests;
@@ -58,13 +58,13 @@ it("tells what has passed to an app", async () => {
   expect((await requests()) - before).toBe(3);
 });
 
-it("leaves out the app that HAProxy refuses and serves the others", async () => {
+it("excludes an app that HAProxy rejects and serves the others", async () => {
   const address = await startTask("good");
   const offender = testApp("/offender", 10_002, [address], {
     labels: { HAPROXY_0_BACKEND_HTTP_OPTIONS: "http-request deny if { src nowhere }" },
   });
   marathons[0].change([offender, testApp("/good", 10_003, [address])]);
-  await answers("good", "good");
+  await waitForBody("good", "good");
   expect((await get("offender")).status).toBe(404);
   await waitFor("one problem", async () => (await metric("problems")) === 1);
   const { body } = await get("any", { port: ports.edge, path: "/health" });
@@ -75,11 +75,11 @@ it("leaves out the app that HAProxy refuses and serves the others", async () => 
   const reloads = await settled();
   const other = await startTask("other");
   marathons[0].change([offender, testApp("/good", 10_003, [address, other])]);
-  await answers("good", "other");
+  await waitForBody("good", "other");
   expect(await metric("reloads_total")).toBe(reloads);
 });
 
-it("leads to the app with the longest path, keeps a client with its server, and lets what is under way end", async () => {
+it("routes by longest path, keeps sticky sessions and lets in-flight requests finish", async () => {
   const finish: (() => void)[] = [];
   const slow = await startTask("slow", (_, response) => void finish.push(() => response.end("slow")));
   const [whole, one, two] = [await startTask("whole"), await startTask("one"), await startTask("two")];
@@ -89,8 +89,8 @@ it("leads to the app with the longest path, keeps a client with its server, and 
     testApp("/api", 10_006, servers, { labels: api }),
   ];
   marathons[0].change(apps(slow));
-  await answers("whole", "whole");
-  const underWay = get("whole", { path: "/API/v2", timeout: 60_000 });
+  await waitForBody("whole", "whole");
+  const inFlight = get("whole", { path: "/API/v2", timeout: 60_000 });
   await waitFor("the request", () => finish.length === 1);
 
   const reloads = await settled();
@@ -99,34 +99,34 @@ it("leads to the app with the longest path, keeps a client with its server, and 
   // An earlier request would wait at the slow server.
   await waitFor("the change", async () => (await metric("runtime_changes_total")) > runtimeChanges, 60_000);
   const first = await waitFor("another server", async () => {
-    const answer = await get("whole", { path: "/api" });
-    return answer.cookie ? answer : undefined;
+    const response = await get("whole", { path: "/api" });
+    return response.cookie ? response : undefined;
   });
   for (let n = 0; n < 5; n++) {
     const headers = { host: `whole.${domain}`, cookie: first.cookie };
     expect((await get("whole", { path: "/api", headers })).body).toBe(first.body);
   }
   finish[0]?.();
-  expect((await underWay).body).toBe("slow");
+  expect((await inFlight).body).toBe("slow");
   expect(await metric("reloads_total")).toBe(reloads);
 });
 
-it("leaves out the service port that another program holds", async () => {
+it("skips a service port that another program is using", async () => {
   const address = await startTask("neighbour");
   await docker("exec", "--detach", slave.edge, "node", "-e", `require("net").createServer().listen(10004)`);
   const listening = `require("net").connect(10004).on("connect",()=>process.exit(0)).on("error",()=>process.exit(1))`;
   await waitFor("the other program", () => docker("exec", slave.edge, "node", "-e", listening).then(() => true));
   marathons[0].change([testApp("/neighbour", 10_004, [address])]);
-  await answers("neighbour", "neighbour");
+  await waitForBody("neighbour", "neighbour");
   await waitFor("one problem", async () => (await metric("problems")) === 1);
 });
 
-it("keeps the servers that it had when it starts again while a new leader knows nobody's health", async () => {
+it("keeps its servers when it restarts while a new leader has no health results", async () => {
   const [known, fresh] = [await startTask("known"), await startTask("fresh")];
   const app = testApp("/checked", servicePort, [known, fresh], { healthChecks: [{}] as App["healthChecks"] });
   const healthy = { ...testTask(app.id, known), healthCheckResults: [{ alive: true }] };
   marathons[0].change([{ ...app, tasks: [healthy] } as App]);
-  await answers("checked", "known");
+  await waitForBody("checked", "known");
   await settled();
   const servers = await metric("servers");
   marathons[0].apps = [app];
@@ -136,36 +136,36 @@ it("keeps the servers that it had when it starts again while a new leader knows 
   expect((await get("checked")).body).toBe("known");
 });
 
-const [clientCount, leastRequests] = process.env.DROVER_TEST_FULL_SIZE ? [1000, 50_000] : [3, 50];
+const [clientCount, minRequests] = process.env.DROVER_TEST_FULL_SIZE ? [1000, 50_000] : [3, 50];
 
-it(`loses no request of ${clientCount} clients over 20 reloads, on new and on kept connections`, async () => {
+it(`loses no request from ${clientCount} clients over 20 reloads, on new and keep-alive connections`, async () => {
   const address = await slave.startQuickTask("steady");
   const apps = [testApp("/steady", servicePort, [address])];
   marathons[0].change(apps);
-  await answers("steady", "steady");
-  await answers("any", "steady", { port: ports.service });
+  await waitForBody("steady", "steady");
+  await waitForBody("any", "steady", { port: ports.service });
 
   const before = await settled();
   const failures: string[] = [];
   let requests = 0;
-  let isOver = false;
+  let isDone = false;
   const client = async (options: RequestOptions) => {
-    while (!isOver || requests < leastRequests) {
+    while (!isDone || requests < minRequests) {
       const result = await get("steady", options).catch((error: Error) => ({ status: 0, body: error.message }));
       requests++;
       if (result.body !== "steady") failures.push(`${result.status} ${result.body}`);
     }
   };
-  const kept = new Agent({ keepAlive: true, maxSockets: clientCount });
+  const keepAliveAgent = new Agent({ keepAlive: true, maxSockets: clientCount });
   const clients = [client({}), client({ port: ports.service })];
-  while (clients.length < clientCount) clients.push(client({ agent: kept }));
+  while (clients.length < clientCount) clients.push(client({ agent: keepAliveAgent }));
   for (let n = 1; n <= 20; n++) {
     marathons[0].change([...apps, testApp(`/extra-${randomBytes(3).toString("hex")}`, 0, [])]);
     await waitFor(`reload ${n}`, async () => (await metric("reloads_total")) >= before + n);
   }
-  isOver = true;
+  isDone = true;
   await Promise.all(clients);
-  kept.destroy();
+  keepAliveAgent.destroy();
   expect(failures).toEqual([]);
 }, 300_000);
 
@@ -193,13 +193,13 @@ it("closes idle connections, not a busy one, when old workers exceed half of the
   expect(await metric("old_workers_memory_bytes")).toBeLessThanOrEqual(32 * 1024 ** 2);
 }, 300_000);
 
-it("follows the other Marathon when the first one stops", async () => {
+it("switches to the other Marathon when the first one stops", async () => {
   const address = await startTask("second");
   marathons[1].apps = [testApp("/second", servicePort, [address])];
   await marathons[0].stop();
   await waitFor("an event stream from the other", () => marathons[1].listeners > 0, 60_000);
-  await answers("second", "second");
+  await waitForBody("second", "second");
   const other = await startTask("other");
   marathons[1].change([testApp("/second", servicePort, [other])]);
-  await answers("second", "other");
+  await waitForBody("second", "other");
 });

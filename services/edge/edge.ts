@@ -10,23 +10,23 @@ import type { Problem } from "./routes/types";
 import type { Settings } from "./settings";
 import type { Status } from "./status";
 
-/** Events after which an app's routes may be different. */
+/** Events that can change an app's routes. */
 const EVENT_TYPES = [
   ...["status_update_event", "health_status_changed_event", "api_post_event", "app_terminated_event"],
   ...["deployment_success", "deployment_failed", "group_change_success"],
 ];
 /** Marathon sends a blank line every 10 s. */
-const SILENCE_LIMIT_MS = 25_000;
+const IDLE_TIMEOUT_MS = 25_000;
 const RETRY_MS = 1_000;
 
-/** Keeps the proxy in line with Marathon: reads an app afresh after every event about it, and all of them at every poll. */
+/** Keeps the proxy in sync with Marathon. Rereads an app after each event about it, and all apps on every poll. */
 export class Edge {
   private readonly apps: MarathonApps;
   private stream: EventStream | undefined;
   private poll: NodeJS.Timeout | undefined;
   private retry: NodeJS.Timeout | undefined;
   private running: Promise<void> | undefined;
-  /** What is to be read next: apps by id, or all; undefined: nothing. */
+  /** The app ids to read next, "all", or undefined if no sync is pending. */
   private due: Set<string> | "all" | undefined;
   private isStopped = false;
   private reported = new Set<string>();
@@ -61,26 +61,26 @@ export class Edge {
         credentials: this.settings.marathonCredentials,
         types: EVENT_TYPES,
         isLight: true,
-        silenceLimitMs: SILENCE_LIMIT_MS,
+        silenceLimitMs: IDLE_TIMEOUT_MS,
       },
       {
         onConnected: (url) => {
-          this.log.info({ url }, "follows Marathon's events");
+          this.log.info({ url }, "subscribed to Marathon's events");
           this.status.stream(true);
-          this.ask();
+          this.requestSync();
         },
-        onEvent: (event) => this.ask(appsOf(event)),
+        onEvent: (event) => this.requestSync(appsOf(event)),
         onDisconnected: (error) => {
-          this.log.warn({ reason: error.message }, "lost Marathon's events, tries the next instance");
+          this.log.warn({ reason: error.message }, "Marathon's event stream closed; trying the next instance");
           this.status.stream(false);
         },
       },
     );
-    this.poll = setInterval(() => this.ask(), this.settings.pollSeconds * 1000);
-    this.ask();
+    this.poll = setInterval(() => this.requestSync(), this.settings.pollSeconds * 1000);
+    this.requestSync();
   }
 
-  /** Ends after the change in hand. */
+  /** Waits for the sync in progress. */
   async stop(): Promise<void> {
     this.isStopped = true;
     this.stream?.close();
@@ -89,8 +89,8 @@ export class Edge {
     clearTimeout(this.retry);
   }
 
-  /** Has apps read, all of them where none are named. What comes while others are read is read together after them. */
-  private ask(ids?: readonly string[]): void {
+  /** Schedules a sync of these apps, or of all. Requests that arrive during a sync are batched into the next one. */
+  private requestSync(ids?: readonly string[]): void {
     if (ids === undefined || this.due === "all") this.due = "all";
     else this.due = new Set([...(this.due ?? []), ...ids]);
     this.running ??= this.work();
@@ -104,13 +104,13 @@ export class Edge {
         await this.synchronise(due === "all" ? undefined : due);
       } catch (error) {
         this.status.failed(error as Error);
-        this.log.error({ reason: (error as Error).message }, "could not bring the proxy in line, tries again");
+        this.log.error({ reason: (error as Error).message }, "could not sync the proxy; retrying");
         clearTimeout(this.retry);
-        this.retry = setTimeout(() => this.ask(), RETRY_MS);
+        this.retry = setTimeout(() => this.requestSync(), RETRY_MS);
         break;
       }
     }
-    // At once with the last look at what is due, so that nothing is asked for in between and forgotten.
+    // Cleared in the same tick as the last check of `due`, so that no request is missed.
     this.running = undefined;
   }
 
@@ -127,10 +127,10 @@ export class Edge {
     const backends = table.apps.flatMap((app) => app.backends);
     const servers = backends.reduce((sum, backend) => sum + backend.servers.length, 0);
     this.status.synced(by, table.apps.length, servers, all);
-    if (by !== "nothing") this.log.info({ by, apps: table.apps.length, servers }, "proxy in line");
+    if (by !== "nothing") this.log.info({ by, apps: table.apps.length, servers }, "proxy synced");
   }
 
-  /** Every problem once, until it is gone. */
+  /** Logs each problem once, until it is resolved. */
   private report(problems: readonly Problem[]): void {
     const texts = new Set<string>();
     for (const { appId, message } of problems) {

@@ -1,9 +1,9 @@
 import { lookup } from "node:dns/promises";
 import { isIPv4 } from "node:net";
 
-const LIFE_MS = 60_000;
+const TTL_MS = 60_000;
 
-/** Addresses of the hosts that run tasks, asked of the system's resolver at most once a minute for each. */
+/** Caches the addresses of the hosts that run tasks, for one minute each. */
 export class HostAddresses {
   private readonly known = new Map<string, { address: string; until: number }>();
 
@@ -11,14 +11,14 @@ export class HostAddresses {
     return this.known.get(host)?.address;
   }
 
-  /** Looks up the names among `hosts`; one that cannot be found now keeps the address it had. */
+  /** Resolves expired host names. A name that fails to resolve keeps its previous address. */
   async refresh(hosts: Iterable<string>): Promise<void> {
     const now = Date.now();
     const due = [...new Set(hosts)].filter((host) => !isIPv4(host) && (this.known.get(host)?.until ?? 0) < now);
     await Promise.all(
       due.map(async (host) => {
         const found = await lookup(host, { family: 4 }).catch(() => undefined);
-        if (found) this.known.set(host, { address: found.address, until: now + LIFE_MS });
+        if (found) this.known.set(host, { address: found.address, until: now + TTL_MS });
       }),
     );
   }

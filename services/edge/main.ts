@@ -1,8 +1,8 @@
 import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
+import { serveAuthApi } from "./auth-api";
 import { Certificates } from "./certificates/certificates";
-import { serveDoor } from "./door";
 import { Edge } from "./edge";
 import { CertificateFiles } from "./haproxy/certificate-files";
 import { haproxyCheck } from "./haproxy/config-check";
@@ -15,7 +15,7 @@ import { readSettings } from "./settings";
 import { Status } from "./status";
 import { addTraffic } from "./traffic";
 
-/** Polls that may fail before the edge calls itself unhealthy. */
+/** The edge reports itself unhealthy after this many poll intervals without a sync. */
 const STALE_POLLS = 3;
 
 async function main(): Promise<void> {
@@ -27,7 +27,7 @@ async function main(): Promise<void> {
       settings.certificates &&
       new Certificates(settings.certificates, new CertificateFiles(settings.routesDir), master, () => edge.hosts, log);
     await certificates?.prepare();
-    const auditCopies = settings.door && (await serveDoor(settings.door, settings, log));
+    const auditCopies = settings.authApi && (await serveAuthApi(settings.authApi, settings, log));
     const files = new RouteFiles(settings.routesDir);
     const check = haproxyCheck(settings.haproxyConfig);
     const proxy = new Haproxy(files, master, check);

@@ -4,24 +4,24 @@ import { HostAddresses } from "./host-addresses";
 import type { AppRoutesOptions } from "./routes/app-routes";
 import { type ReadApp, readApp } from "./routes/read-app";
 
-/** With more apps to read one question for all is cheaper. */
-const mostAlone = 20;
+/** Above this many changed apps, one request for all apps is cheaper. */
+const maxSingleReads = 20;
 
-/** What Marathon's apps come to, kept between changes so that one app's change costs one app's work. */
+/** Caches each app's routes, so that a change to one app recomputes only that app. */
 export class MarathonApps {
   private readonly hosts = new HostAddresses();
   private apps = new Map<string, ReadApp>();
 
-  /** @param servedAtStart ids of tasks: in an upgrade a new edge meets a new leader, and neither knows who is healthy */
+  /** @param servedAtStart task ids; during an upgrade, neither a new edge nor a new leader knows which are healthy */
   constructor(
     private readonly marathon: MarathonClient,
     private readonly options: Pick<AppRoutesOptions, "domain" | "serves">,
     private readonly servedAtStart: ReadonlySet<string>,
   ) {}
 
-  /** Reads apps afresh. @param changed ids of those that may have changed; undefined: any may */
+  /** Rereads apps. @param changed the ids that may have changed; undefined means all */
   async read(changed?: ReadonlySet<string>): Promise<Iterable<ReadApp>> {
-    if (changed === undefined || changed.size > mostAlone) {
+    if (changed === undefined || changed.size > maxSingleReads) {
       const apps = await this.marathon.apps(["apps.tasks"]);
       await this.findHosts(apps);
       this.apps = new Map(apps.map((app) => [app.id, this.readOne(app)]));
@@ -55,7 +55,7 @@ export class MarathonApps {
   }
 }
 
-/** Ids of the apps that an event is about; undefined where it may be any. */
+/** The ids of the apps that an event affects; undefined if it could affect any. */
 export function appsOf(event: MarathonEvent): string[] | undefined {
   const { appId, appDefinition, plan } = event;
   if (typeof appId === "string") return [appId];

@@ -15,8 +15,8 @@ import { parseHostName } from "./routes/host-name";
 import type { PortRange } from "./routes/route-table";
 
 /**
- * `front`: the way in from outside; what has HAPROXY_GROUP must be in the group `external` to be found there.
- * `slave`: for the apps among themselves; serves all of them.
+ * `front`: an ingress proxy. An app with HAPROXY_GROUP is served only if it is in the group `external`.
+ * `slave`: carries traffic between apps, and serves all of them.
  */
 type Role = "front" | "slave";
 
@@ -24,19 +24,19 @@ export interface Settings {
   role: Role;
   marathonUrls: string[];
   marathonCredentials?: Credentials;
-  /** Who may read what the edge tells of itself. Default: everybody. */
+  /** The credentials that the status endpoints accept. Default: no authentication. */
   httpCredentials?: Credentials[];
   domain: string;
   routesDir: string;
   haproxyConfig: string;
   masterSocket: string;
-  /** Between full reads when no event asks for one. */
+  /** The interval between full reads, in addition to event-driven ones. */
   pollSeconds: number;
   servicePorts: PortRange;
-  /** Those of the front door; a proxy without TLS has none. */
+  /** Ingress proxies only. */
   certificates?: IngressCertificates;
-  /** Of the audit log and of logins, beside a front proxy. */
-  door?: AuthApiSettings;
+  /** Ingress proxies only. */
+  authApi?: AuthApiSettings;
   /** Where the edge's own /health and /metrics listen. */
   listen: { host: string; port: number };
 }
@@ -57,7 +57,7 @@ const FLAGS = {
   listen: { parse: parseListen, initial: "127.0.0.1:9091" },
 };
 
-/** Reads EDGE_* from the environment. @throws FlagError with all that is wrong */
+/** Reads EDGE_* from the environment. @throws FlagError that lists all problems */
 export function readSettings(environment: Record<string, string | undefined>): Settings {
   const { values } = parseFlags(FLAGS, environment, { prefix: "EDGE_" });
   return {
@@ -72,7 +72,7 @@ export function readSettings(environment: Record<string, string | undefined>): S
     pollSeconds: values.poll_seconds,
     servicePorts: values.service_ports,
     ...(values.certificates && { certificates: values.certificates }),
-    door: values.door,
+    authApi: values.door,
     listen: values.listen,
   };
 }

@@ -8,12 +8,13 @@ import { testApp } from "./test/marathon";
 import { SmallSlave, servicePort, slaveConfig } from "./test/small-slave";
 
 const slave = new SmallSlave();
-const limitMs = 60_000;
+const timeoutMs = 60_000;
 let address: string;
 
 const routesFile = () => join(slave.dir, "routes/current/routes.cfg");
-const served = () => waitFor("the app", async () => (await slave.get("web")).body === "web", limitMs);
-const healthy = () => waitFor("a healthy edge", async () => (await slave.ask("/ping")).status === 200, limitMs);
+const served = () => waitFor("the app", async () => (await slave.get("web")).body === "web", timeoutMs);
+const healthy = () =>
+  waitFor("a healthy edge", async () => (await slave.getFromEdge("/ping")).status === 200, timeoutMs);
 
 /** Starts HAProxy until it stays up, as systemd and Docker's restart policy do. */
 async function superviseProxy(): Promise<void> {
@@ -21,7 +22,7 @@ async function superviseProxy(): Promise<void> {
     await docker("start", slave.proxy);
     return (await slave.get("any", { path: "/_drover/health" })).status === 200;
   };
-  await waitFor("HAProxy to start", isUp, limitMs, 500);
+  await waitFor("HAProxy to start", isUp, timeoutMs, 500);
 }
 
 /** Routes as release f103d6d generated them: they need the table `clients`. */
@@ -42,13 +43,13 @@ beforeEach(async () => {
   }
   await served();
   await healthy();
-}, 2 * limitMs);
+}, 2 * timeoutMs);
 afterEach(async ({ task }) => {
   if (task.result?.state === "fail") console.error(await slave.logs());
 });
-afterAll(() => slave.stop(), limitMs);
+afterAll(() => slave.stop(), timeoutMs);
 
-/** Stops both containers, and keeps Marathon from answering until the next test. */
+/** Stops both containers and makes Marathon unavailable until the next test. */
 async function powerOff(): Promise<void> {
   await docker("kill", slave.edge, slave.proxy);
   for (const marathon of slave.marathons) marathon.isAvailable = false;
@@ -58,7 +59,7 @@ it("serves the previous release's saved routes before Marathon answers", async (
   await powerOff();
   await saveRoutesOfLastRelease();
   await docker("start", slave.edge);
-  await waitFor("the edge", () => slave.ask("/ping"), limitMs);
+  await waitFor("the edge", () => slave.getFromEdge("/ping"), timeoutMs);
   await superviseProxy();
   expect((await slave.get("any", { port: slave.ports.service })).body).toBe("web");
 });
@@ -83,10 +84,10 @@ it("starts without Marathon when another program has taken a saved service port"
     ...node(`require("http").createServer((_, r) => r.end("other")).listen(${servicePort})`),
   );
   const isTaken = async () => (await slave.get("any", { port: slave.ports.service })).body === "other";
-  await waitFor("the other program", isTaken, limitMs);
+  await waitFor("the other program", isTaken, timeoutMs);
   await superviseProxy();
   expect((await slave.get("web")).status).toBe(404);
-  // Ends the other program.
+  // Restarting kills the other program.
   await docker("restart", slave.edge);
 });
 

@@ -4,7 +4,7 @@ import type { CertificateState } from "./certificates/certificates";
 import type { OldWorkers } from "./haproxy/old-workers";
 import type { Problem } from "./routes/types";
 
-/** What the edge knows of itself, for /health and /metrics. */
+/** The edge's state, for /health and /metrics. */
 export class Status {
   private lastSyncMs: number | undefined;
   private lastError: string | undefined;
@@ -41,7 +41,7 @@ export class Status {
     this.streamUp = isUp;
   }
 
-  /** /ping has the status of /health, and tells nothing else. */
+  /** /ping returns the status code of /health without its details. */
   router(): Router {
     return new Router()
       .on("GET", "/ping", () => text("", this.health().status))
@@ -49,7 +49,7 @@ export class Status {
       .on("GET", "/metrics", () => text(this.metrics()));
   }
 
-  /** Seconds since the proxy was last known to match Marathon; undefined before the first time. */
+  /** Seconds since the last successful sync; undefined before the first. */
   private staleness(): number | undefined {
     return this.lastSyncMs === undefined ? undefined : (Date.now() - this.lastSyncMs) / 1000;
   }
@@ -71,18 +71,18 @@ export class Status {
     const old = this.oldWorkers.summary();
     return [
       metric("staleness_seconds", "gauge", "Time since the proxy last matched Marathon.", this.staleness()),
-      metric("event_stream_up", "gauge", "Whether Marathon's event stream stands.", Number(this.streamUp)),
+      metric("event_stream_up", "gauge", "Whether Marathon's event stream is connected.", Number(this.streamUp)),
       metric("apps", "gauge", "Apps with routes.", this.apps),
       metric("servers", "gauge", "Servers in all backends.", this.servers),
-      metric("problems", "gauge", "Apps, or parts of them, not served as asked.", this.problems.length),
+      metric("problems", "gauge", "Apps, or parts of them, not served as configured.", this.problems.length),
       metric("old_workers", "gauge", "Replaced HAProxy workers that still serve connections.", old.count),
       metric("old_workers_memory_bytes", "gauge", "Memory of the old workers.", old.memoryBytes),
       metric("old_workers_stopped_total", "counter", "Old workers stopped to bound their memory.", old.stopped),
-      metric("syncs_total", "counter", "Times the proxy was brought in line with Marathon.", syncs),
-      metric("sync_failures_total", "counter", "Times that failed.", failures),
+      metric("syncs_total", "counter", "Successful syncs with Marathon.", syncs),
+      metric("sync_failures_total", "counter", "Failed syncs with Marathon.", failures),
       metric("reloads_total", "counter", "Reloads of HAProxy.", reloads),
       metric("runtime_changes_total", "counter", "Changes made without a reload.", runtimeChanges),
-      metric("event_stream_losses_total", "counter", "Times the event stream broke.", streamLosses),
+      metric("event_stream_losses_total", "counter", "Event stream disconnects.", streamLosses),
     ].join("");
   }
 }

@@ -3,9 +3,9 @@ import type { Router } from "@drover/lib/http/router";
 import type { AppTraffic } from "@drover/lib/marathon/app-traffic";
 import type { MasterSocket } from "./haproxy/master-socket";
 
-/** Adds `GET /traffic/<app>`: what has gone through this proxy to an app since HAProxy's last reload. */
+/** Adds `GET /traffic/<app>`: an app's traffic through this proxy since HAProxy's last reload. */
 export function addTraffic(router: Router, proxy: MasterSocket): Router {
-  // Routes change by the same socket, which takes ten connections: however many ask, they have one of them.
+  // Concurrent requests share one query, because route updates also need this socket and it allows ten connections.
   let table: Promise<string> | undefined;
   return router.on("GET", "/traffic/*app", async ({ params: { app = "" } }) => {
     table ??= proxy.worker("show stat -1 2 -1").finally(() => {
@@ -15,7 +15,7 @@ export function addTraffic(router: Router, proxy: MasterSocket): Router {
   });
 }
 
-/** Adds up an app's backends. @param table HAProxy's `show stat`: lines of values with commas, headed by their names */
+/** Sums an app's backends. @param table the CSV output of HAProxy's `show stat` */
 export function readTraffic(table: string, appId: string): AppTraffic {
   const [head = "", ...lines] = table.split("\n");
   const names = head.replace(/^# /, "").split(",");

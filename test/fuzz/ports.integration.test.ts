@@ -10,7 +10,7 @@ import { expect, it, vi } from "vitest";
 import * as z from "zod";
 import { appLists, apps, bodies, dependentJobs, groups, pods, scheduledJobs } from "./support/definitions";
 import { dnsTarget } from "./support/dns";
-import { fuzz, limitMs } from "./support/fuzz";
+import { fuzz, timeoutMs } from "./support/fuzz";
 import { type Api, httpTarget } from "./support/http";
 import { directory, type Service } from "./support/service";
 import {
@@ -25,18 +25,18 @@ import {
   webConsole,
 } from "./support/services";
 
-vi.setConfig({ testTimeout: limitMs });
+vi.setConfig({ testTimeout: timeoutMs });
 
 const words = (text: string) => text.split(/\s+/);
 const memoryOf = (service: Service) => ({ memoryMb: async () => (await service.probe()).memoryMb });
 
-/** By the routes that the service tells itself, so that a new one is tried without a line here. */
-async function portOf(service: Service, api: Partial<Api>, wanted = /./) {
+/** A fuzz target for the routes that the service reports, so that new routes are covered automatically. */
+async function targetFor(service: Service, api: Partial<Api>, wanted = /./) {
   const routes = (await service.probe()).routes.filter((route) => wanted.test(route));
   return { ...httpTarget({ at: service.port, routes, ...api }), ...memoryOf(service) };
 }
 
-/** Whatever was taken can be removed again. */
+/** Also checks that everything that was accepted can be deleted. */
 async function removeApps(): Promise<void> {
   const { status, body } = await callJson("DELETE", `${(await marathon()).url}/v2/groups?force=true`);
   expect(status, JSON.stringify(body)).toBe(200);
@@ -67,18 +67,18 @@ it("Marathon", async ({ task }) => {
       [/secrets/, bodies(z.object({ value: z.string() }), { value: "a" })],
     ],
     // This Marathon has no Mesos master.
-    meant: /^503 .*cannot list persistent volumes/,
+    expected5xx: /^503 .*cannot list persistent volumes/,
   };
-  // All but the one that is meant to end the process.
+  // All routes except the one that stops the process.
   await fuzz(task.name, {
-    ...(await portOf(await marathon(), api, /^(?!DELETE \/v2\/leader)/)),
+    ...(await targetFor(await marathon(), api, /^(?!DELETE \/v2\/leader)/)),
     afterRound: removeApps,
   });
 });
 
 it("Chronos", async ({ task }) => {
   const report = z.object({ statusCode: z.number(), numAdditionalElementsProcessed: z.number() });
-  const port = await portOf(await chronos(), {
+  const port = await targetFor(await chronos(), {
     names: words("a a b c ct:1700000000000:0:a: 99thPercentile"),
     queries: words("arguments=-v name=a command=t any=b limit=1 offset=1"),
     bodies: [
@@ -93,7 +93,7 @@ it("Chronos", async ({ task }) => {
 const names = words("web.marathon.mesos _web._tcp.marathon.mesos leader.mesos slave.mesos mesos example.org");
 
 it("mesos-dns, HTTP", async ({ task }) => {
-  await fuzz(task.name, await portOf((await mesosDns()).service, { names, meant: /^501/ }));
+  await fuzz(task.name, await targetFor((await mesosDns()).service, { names, expected5xx: /^501/ }));
 });
 
 it("mesos-dns, DNS", async ({ task }) => {
@@ -102,10 +102,10 @@ it("mesos-dns, DNS", async ({ task }) => {
 });
 
 it("edge", async ({ task }) => {
-  await fuzz(task.name, await portOf(await edge(), { names: ["a", "g/b"] }));
+  await fuzz(task.name, await targetFor(await edge(), { names: ["a", "g/b"] }));
 });
 
-// The edge of a core machine gives its files to HAProxy's group.
+// A core machine's edge chowns its files to HAProxy's group, which requires root.
 const asRoot = it.runIf(process.getuid?.() === 0);
 
 asRoot("edge, logins and audit log", async ({ task }) => {
@@ -118,32 +118,32 @@ asRoot("edge, logins and audit log", async ({ task }) => {
       Cookie: "__Host-drover-login=state=s&nonce=n&verifier=v",
     },
   };
-  await fuzz(task.name, await portOf(await frontEdge(), api, /_drover/));
+  await fuzz(task.name, await targetFor(await frontEdge(), api, /_drover/));
 });
 
-asRoot("edge, copies of the audit log", async ({ task }) => {
+asRoot("edge, audit log replication", async ({ task }) => {
   const service = await frontEdge();
   const names = [...readdirSync(join(directory, "front", auditFolder)), "0", "999999999999999"];
   await fuzz(
     task.name,
-    await portOf(service, { names, headers: { Authorization: basicHeader(peerLogin) } }, / \/audit/),
+    await targetFor(service, { names, headers: { Authorization: basicHeader(peerLogin) } }, / \/audit/),
   );
 });
 
 it("console", async ({ task }) => {
-  const port = await portOf(await webConsole(), {
+  const port = await targetFor(await webConsole(), {
     names: words("a a b g/b c"),
     bodies: [
       [/^POST \/api\/jobs$/, fc.oneof(scheduledJobs, dependentJobs)],
       [/^P.* \/api\/(apps|check-app|scale)/, apps],
     ],
-    meant: /^502 .*No slave tells of volumes|^502 $/s,
+    expected5xx: /^502 .*No slave tells of volumes|^502 $/s,
   });
   await fuzz(task.name, { ...port, afterRound: () => Promise.all([removeApps(), removeJobs()]) });
 });
 
 it("volumes, report", async ({ task }) => {
-  await fuzz(task.name, await portOf(await volumes(), {}, /^GET/));
+  await fuzz(task.name, await targetFor(await volumes(), {}, /^GET/));
 });
 
 it("volumes, plugin", async ({ task }) => {
@@ -156,11 +156,11 @@ it("volumes, plugin", async ({ task }) => {
   const api: Partial<Api> = {
     at: join(directory, "rexray.sock"),
     bodies: [[/Driver\.(?!List|Capabilities)/, bodies(z.object({ Name: text, ID: text, Opts }), ...examples)]],
-    // It has come as far as the kernel.
-    meant: /^500 .*(spawn \w+ ENOENT|EFBIG)/s,
+    // The request was valid and reached the system calls.
+    expected5xx: /^500 .*(spawn \w+ ENOENT|EFBIG)/s,
   };
   const afterRound = () => rmSync(join(directory, "store"), { recursive: true, force: true, maxRetries: 3 });
-  await fuzz(task.name, { ...(await portOf(await volumes(), api, /Plugin|VolumeDriver/)), afterRound });
+  await fuzz(task.name, { ...(await targetFor(await volumes(), api, /Plugin|VolumeDriver/)), afterRound });
 });
 
 it("config server", async ({ task }) => {
@@ -172,8 +172,8 @@ it("config server", async ({ task }) => {
       at: port,
       routes: ["GET /_health", "GET /*file", "GET /named/:file"],
       names: words("named.tar.gz named.conf named/named.conf named .git/config ../nginx/nginx.conf"),
-      // nginx's answers to encodings and versions of HTTP that it does not know.
-      meant: /^50[15]/,
+      // nginx's responses to unknown encodings and HTTP versions.
+      expected5xx: /^50[15]/,
     }),
     memoryMb: async () => (await processes("rss,pid")).reduce((sum, line) => sum + Number.parseInt(line, 10) / 1000, 0),
   });

@@ -22,10 +22,10 @@ import { renderIngressProxy } from "../../templates/haproxy/ingress-proxy";
 import { renderLoadBalancer } from "../../templates/haproxy/load-balancer";
 import { defaultClientLimits } from "../../templates/haproxy/settings";
 import { writeTestCertificate } from "../../templates/haproxy/test/certificate";
-import { fuzz, limitMs } from "./support/fuzz";
+import { fuzz, timeoutMs } from "./support/fuzz";
 
-// Whatever the schema of environments takes becomes files that their readers take. What apps bring to HAProxy is tried in
-// services/edge/labels/labels.integration.test.ts.
+// Every configuration that the environment schema accepts must render to files that their real parsers accept. App
+// labels are fuzzed in services/edge/labels/labels.integration.test.ts.
 
 const directory = mkdtempSync(join(tmpdir(), "fuzz-renderers-"));
 const round = join(directory, "round");
@@ -47,7 +47,7 @@ const example = {
 
 const seen = new Set<string>();
 
-/** Leaves files for support/parsers.sh, unless it has had the same text. */
+/** Writes files for support/parsers.sh, skipping duplicates. */
 function keep(text: string, files: (id: string) => Record<string, string>): void {
   const id = createHash("sha256").update(text).digest("hex").slice(0, 12);
   if (seen.has(id)) return;
@@ -73,9 +73,9 @@ function keepFile({ path, content }: MachineFile): void {
 
 function keepUserData(text: string): void {
   keep(text, () => {
-    const meant = parse(text) as { write_files: MachineFile[] };
-    meant.write_files.forEach(keepFile);
-    return { "user-data": text, "user-data.json": JSON.stringify(meant) };
+    const parsed = parse(text) as { write_files: MachineFile[] };
+    parsed.write_files.forEach(keepFile);
+    return { "user-data": text, "user-data.json": JSON.stringify(parsed) };
   });
 }
 
@@ -90,8 +90,8 @@ function render(environment: Environment): void {
     );
   }
   for (const machine of core.slice(0, 1)) {
-    const walls = firewall({ inside: subnet.cidr, open: frontDoor.ports, from: environment.access.webFrom });
-    const parts = joinParts(walls, keepalivedParts(machine, environment));
+    const rules = firewall({ inside: subnet.cidr, open: frontDoor.ports, from: environment.access.webFrom });
+    const parts = joinParts(rules, keepalivedParts(machine, environment));
     keepUserData(renderUserData({ ...common(environment, sshPublicKey), hostname: machine.hostname, ...parts }));
     const context: Partial<CoreContext> = { environment, forwarders: dns.forwarders ?? [], plansSlaves: true };
     const [conf = "", zone = ""] =
@@ -100,13 +100,19 @@ function render(environment: Environment): void {
   }
   const ports = { httpPort: 80, httpsPort: 443 };
   const servers = core.map(({ hostname, address }) => ({ name: hostname, address }));
-  const door = renderLoadBalancer({ ...frontDoor, ...ports, serverHttpPort: 80, serverHttpsPort: 443, servers });
+  const loadBalancer = renderLoadBalancer({
+    ...frontDoor,
+    ...ports,
+    serverHttpPort: 80,
+    serverHttpsPort: 443,
+    servers,
+  });
   const proxy = renderIngressProxy({
     ...{ ...proxyPaths, ...ports, publicHttpsPort: frontDoor.httpsPort, domain, access },
     ...{ aliases: aliases(environment), requiredAliases: ["mesos"] },
     clientLimits: { inside: subnet.cidr, ...defaultClientLimits },
   });
-  for (const content of [door, proxy]) keepFile({ path: "haproxy.cfg", content });
+  for (const content of [loadBalancer, proxy]) keepFile({ path: "haproxy.cfg", content });
 }
 
 function attempt(given: unknown): string {
@@ -120,15 +126,15 @@ function attempt(given: unknown): string {
     );
     return "rendered";
   } catch (error) {
-    if (error instanceof ConfigurationError) return "refused";
+    if (error instanceof ConfigurationError) return "rejected";
     throw error;
   }
 }
 
-async function askParsers(): Promise<void> {
+async function runParsers(): Promise<void> {
   const { images } = JSON.parse(readFileSync(`${process.env.DROVER_STATE_DIR ?? ".drover"}/images.json`, "utf8"));
   const run = ["run", "--rm", "--label=drover.test=fuzz", "--network=none", "--user=root", "--cap-add=NET_ADMIN"];
-  const ask = (name: string) =>
+  const runIn = (name: string) =>
     docker(
       ...run,
       `--volume=${directory}:${directory}:ro`,
@@ -139,16 +145,21 @@ async function askParsers(): Promise<void> {
       round,
     );
   mkdirSync(round, { recursive: true });
-  const said = (await Promise.all(["machine", "haproxy", "bind"].map(ask))).join("\n").trim();
+  const errors = (await Promise.all(["machine", "haproxy", "bind"].map(runIn))).join("\n").trim();
   rmSync(round, { recursive: true });
-  if (said) throw new Error(said);
+  if (errors) throw new Error(errors);
 }
 
-it("renderers", { timeout: 4 * limitMs }, async ({ task }) => {
+it("renderers", { timeout: 4 * timeoutMs }, async ({ task }) => {
   copyFileSync(join(__dirname, "support/parsers.sh"), join(directory, "parsers.sh"));
   mkdirSync(join(directory, "current"));
   writeFileSync(join(directory, "current/hosts.map"), "");
   writeFileSync(join(directory, "server-state"), "1\n");
   await writeTestCertificate(directory, "shop", directory);
-  await fuzz(task.name, { inputs: mutated(configuration, example), attempt, deep: /rendered/, afterRound: askParsers });
+  await fuzz(task.name, {
+    inputs: mutated(configuration, example),
+    attempt,
+    accepted: /rendered/,
+    afterRound: runParsers,
+  });
 });

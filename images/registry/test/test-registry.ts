@@ -6,16 +6,16 @@ import { createCertificateAuthority, issueMemberCertificate } from "../../../ope
 /** Host name of the registry's certificate. */
 export const registryName = "docker.marathon.mesos";
 
-/** A registry in a container, with both of its doors at 127.0.0.1. Its writer is `admin` with the password `secret`. */
+/** A registry container with both endpoints on 127.0.0.1. The writer is `admin` with the password `secret`. */
 export interface TestRegistry {
   container: string;
   readingPort: number;
   writingPort: number;
-  /** PEM. */
+  /** The PEM CA certificate. */
   authority: string;
 }
 
-/** @param name of the test, for the container's label */
+/** @param name the test suite, for the container's label */
 export async function startTestRegistry(name: string): Promise<TestRegistry> {
   const authority = await createCertificateAuthority("test");
   const { certificate, key } = await issueMemberCertificate(authority, registryName);

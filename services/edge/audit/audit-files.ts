@@ -2,16 +2,16 @@ import { randomUUID } from "node:crypto";
 import { appendFile, mkdir, open, readdir, readlink, stat, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { ownAuditFile } from "@drover/lib/auth-api";
-import { letWorkersWrite } from "../haproxy/for-workers";
+import { letWorkersWrite } from "../haproxy/worker-access";
 
-/** The most that is copied at once. */
+/** The maximum size of one replication request. */
 const partBytes = 1024 * 1024;
 
 export const isLogName = (name: string) => /^[0-9a-f-]{36}\.log$/.test(name);
 
 /**
- * The audit log on one machine: the file that its proxy writes, and copies of those of all other disks that the core ever
- * had. A file has one writer and only grows, so that of two copies the longer one is right.
+ * One machine's audit log: the file that its proxy writes, and replicas of the files from every other core data disk
+ * that ever existed. Each file has one writer and is append-only, so the longest replica is the most recent.
  */
 export class AuditFiles {
   private constructor(
@@ -33,13 +33,13 @@ export class AuditFiles {
     return new AuditFiles(dir, own);
   }
 
-  /** Bytes by name. */
+  /** File sizes by name. */
   async sizes(): Promise<Map<string, number>> {
     const names = (await readdir(this.dir)).filter(isLogName);
     return new Map(await Promise.all(names.map(async (name) => [name, (await stat(this.path(name))).size] as const)));
   }
 
-  /** A part of a file. It is on the disk first: after a loss of power no copy may have what its original has not. */
+  /** Reads part of a file and syncs it, so that a replica is never ahead of its original after a power loss. */
   async part(name: string, from: number): Promise<Buffer> {
     const file = await open(this.path(name));
     try {
@@ -51,7 +51,7 @@ export class AuditFiles {
     }
   }
 
-  /** Writes a part of a copy at its place, so that it does no harm when two peers bring the same. @returns its end */
+  /** Writes part of a replica at its offset, so receiving it from two peers is harmless. @returns the end offset */
   async put(name: string, from: number, part: Buffer): Promise<number> {
     await appendFile(this.path(name), "", { mode: 0o600 });
     const file = await open(this.path(name), "r+");

@@ -2,24 +2,25 @@ import type { RequestListener } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import type { AuthApiSettings } from "@drover/lib/auth-api";
+import { formatCredentials } from "@drover/lib/credentials";
 import { withBasicAuth } from "@drover/lib/http/basic-auth";
+import { openRequest } from "@drover/lib/http/client";
 import { HttpError, json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
-import { open } from "@drover/lib/marathon/connection";
 import { type AuditFiles, isLogName } from "./audit-files";
 
-/** For so long a line is on one machine only. */
-const roundMs = 2_000;
+/** The replication interval. For up to this long, a new entry exists on only one machine. */
+const intervalMs = 2_000;
 
-const silenceLimitMs = 3_000;
+const timeoutMs = 3_000;
 
-/** At the edge's own port. */
+/** Served on the edge's own port. */
 const copiesPath = "/audit";
 
-/** Gives every core machine the whole audit log. Each fetches what it lacks: there is no request that writes. */
+/** Replicates the audit log to every core machine. Each edge pulls what it lacks, so there is no write endpoint. */
 export class AuditCopies {
-  private readonly away = new Set<string>();
+  private readonly failingPeers = new Set<string>();
 
   constructor(
     private readonly files: AuditFiles,
@@ -27,7 +28,7 @@ export class AuditCopies {
     private readonly log: Logger,
   ) {}
 
-  /** Answers the other edges, and leaves the rest to a handler. */
+  /** Serves replication requests from other edges, and passes all other requests to `others`. */
   before(others: RequestListener): RequestListener {
     const router = new Router()
       .on("GET", copiesPath, async () => json([...(await this.files.sizes())]))
@@ -39,15 +40,15 @@ export class AuditCopies {
     return (request, response) => (request.url?.startsWith(copiesPath) ? own : others)(request, response);
   }
 
-  /** For as long as the process runs. A peer that is silent keeps no other waiting. */
+  /** Replicates until the process exits. Each peer has its own loop, so an unresponsive one delays no other. */
   start(): void {
     const follow = async (peer: string) => {
-      for (;;) await Promise.all([this.tryToCopy(peer), delay(roundMs)]);
+      for (;;) await Promise.all([this.tryToCopy(peer), delay(intervalMs)]);
     };
     for (const peer of this.settings.peers) void follow(peer);
   }
 
-  /** Fetches what the peers have now, of those that answer. */
+  /** Pulls the current data from all reachable peers. */
   async catchUp(): Promise<void> {
     await Promise.all(this.settings.peers.map((peer) => this.tryToCopy(peer)));
   }
@@ -55,18 +56,19 @@ export class AuditCopies {
   private async tryToCopy(peer: string): Promise<void> {
     try {
       await this.copy(peer);
-      if (this.away.delete(peer)) this.log.info({ peer }, "the audit log is copied again");
+      if (this.failingPeers.delete(peer)) this.log.info({ peer }, "audit log replication resumed");
     } catch (error) {
-      if (!this.away.has(peer)) this.log.warn({ peer, error: (error as Error).message }, "the audit log is not copied");
-      this.away.add(peer);
+      if (!this.failingPeers.has(peer))
+        this.log.warn({ peer, error: (error as Error).message }, "audit log replication failed");
+      this.failingPeers.add(peer);
     }
   }
 
   private async copy(peer: string): Promise<void> {
-    const there = JSON.parse(String(await this.get(peer, ""))) as [string, number][];
-    const here = await this.files.sizes();
-    for (const [name, size] of there.filter(([name]) => isLogName(name) && name !== this.files.own)) {
-      for (let at = here.get(name) ?? 0; at < size; ) {
+    const remote = JSON.parse(String(await this.get(peer, ""))) as [string, number][];
+    const local = await this.files.sizes();
+    for (const [name, size] of remote.filter(([name]) => isLogName(name) && name !== this.files.own)) {
+      for (let at = local.get(name) ?? 0; at < size; ) {
         const part = await this.get(peer, `/${name}/${at}`);
         if (part.length === 0) break;
         at = await this.files.put(name, at, part);
@@ -75,10 +77,11 @@ export class AuditCopies {
   }
 
   private async get(peer: string, path: string): Promise<Buffer> {
-    const way = { urls: [peer], credentials: this.settings.credentials[0] };
-    const answer = await open(new URL(copiesPath + path, peer), way, { method: "GET", timeoutMs: silenceLimitMs });
-    const body = await buffer(answer);
-    if (answer.statusCode !== 200) throw new Error(`it answers ${answer.statusCode}`);
+    const [credentials] = this.settings.credentials;
+    const auth = credentials && formatCredentials(credentials);
+    const response = await openRequest(new URL(copiesPath + path, peer), { auth, timeoutMs });
+    const body = await buffer(response);
+    if (response.statusCode !== 200) throw new Error(`the peer returned ${response.statusCode}`);
     return body;
   }
 }

@@ -1,11 +1,11 @@
 import type { AuditEntry } from "@drover/lib/auth-api";
 import type { AuditFiles } from "./audit-files";
 
-/** As templates/haproxy/audit.ts writes them: a request, its user in Base64, and later its answer. */
+/** A line from templates/haproxy/audit.ts: a request with its Base64 user name, or later the response status. */
 type Line = { id: string } & ((Omit<AuditEntry, "time" | "status"> & { ms: number }) | { status: number });
 
-/** Undefined for one that was cut off. */
-function parsed(text: string): Line | undefined {
+/** Returns undefined for a truncated line. */
+function parseLine(text: string): Line | undefined {
   try {
     return JSON.parse(text) as Line;
   } catch {
@@ -13,7 +13,7 @@ function parsed(text: string): Line | undefined {
   }
 }
 
-/** The last entries of all files that have a text in user, path or subject; the oldest first. */
+/** The newest entries of all files whose user, path or subject contains `match`, oldest first. */
 export async function lastEntries(files: AuditFiles, count: number, match: string): Promise<AuditEntry[]> {
   let last: AuditEntry[] = [];
   for (const name of (await files.sizes()).keys()) {
@@ -27,11 +27,11 @@ async function lastOf(lines: AsyncIterable<string>, count: number, match: string
   const kept = new Map<string, AuditEntry>();
   const oldest = kept.keys();
   for await (const text of lines) {
-    const line = parsed(text);
+    const line = parseLine(text);
     if (line === undefined) continue;
     if ("status" in line) {
-      const asked = kept.get(line.id);
-      if (asked) asked.status = line.status;
+      const request = kept.get(line.id);
+      if (request) request.status = line.status;
       continue;
     }
     const { id, ms, user, ...rest } = line;

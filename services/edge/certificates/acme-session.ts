@@ -1,43 +1,36 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
-import { request } from "node:https";
+import { type HttpResponse, sendRequest } from "@drover/lib/http/client";
 import type { AcmeAccount } from "@drover/lib/ingress-certificates";
 
-const answerLimitMs = 30_000;
-/** How often a request is made again whose nonce the authority no longer knows. */
+const timeoutMs = 30_000;
+/** The maximum attempts for a request that fails with `badNonce`. */
 const nonceTries = 5;
-
-/** An authority's answer. */
-interface Answer {
-  status: number;
-  headers: NodeJS.Dict<string | string[]>;
-  body: string;
-}
 
 /** An error response of the CA. */
 export class AcmeError extends Error {
   readonly retryAfterMs: number | undefined;
 
-  constructor(message: string, answer: Answer) {
+  constructor(message: string, response: HttpResponse) {
     super(message);
-    this.retryAfterMs = retryAfterMs(answer);
+    this.retryAfterMs = retryAfterMs(response);
   }
 }
 
 /** How long a response's `Retry-After` header asks to wait. It has seconds or an HTTP date. */
-export function retryAfterMs({ headers }: Answer): number | undefined {
+export function retryAfterMs({ headers }: HttpResponse): number | undefined {
   const value = String(headers["retry-after"] ?? "").trim();
   const ms = /^\d+$/.test(value) ? Number(value) * 1000 : Date.parse(value) - Date.now();
   return ms > 0 ? ms : undefined;
 }
 
-/** Where an authority takes what; the rest of its directory is not needed. */
+/** The directory URLs that Drover uses. */
 interface Directory {
   newNonce: string;
   newAccount: string;
   newOrder: string;
 }
 
-/** Signed requests to an authority that speaks ACME (RFC 8555), by one account. */
+/** Sends signed ACME (RFC 8555) requests to a CA for one account. */
 export class AcmeSession {
   private readonly key: KeyObject;
   /** The account's URL, once it is known. */
@@ -52,10 +45,10 @@ export class AcmeSession {
     this.key = createPrivateKey(key);
   }
 
-  /** Opens the account, which is made where there is none with this key. */
+  /** Opens the account for this key, creating it if necessary. */
   static async open({ directory, email, key, ca }: AcmeAccount): Promise<AcmeSession> {
-    const found = await ask("GET", directory, ca);
-    if (found.status !== 200) throw new AcmeError(`${directory} answers ${found.status}`, found);
+    const found = await send("GET", directory, ca);
+    if (found.status !== 200) throw new AcmeError(`${directory} returned ${found.status}`, found);
     const session = new AcmeSession(JSON.parse(found.body) as Directory, ca, key);
     const { headers } = await session.post(session.directory.newAccount, {
       termsOfServiceAgreed: true,
@@ -66,24 +59,25 @@ export class AcmeSession {
   }
 
   /**
-   * Sends something, or asks for what there is when nothing is sent.
-   * @throws Error with the authority's own words when it refuses
+   * Sends a signed POST, or a POST-as-GET if there is no content.
+   * @throws AcmeError with the CA's error detail
    */
-  async post(url: string, content?: object): Promise<Answer> {
+  async post(url: string, content?: object): Promise<HttpResponse> {
     for (let tries = 1; ; tries++) {
       this.nonce ??= await this.newNonce();
-      const answer = await ask("POST", url, this.ca, this.signed(url, content));
-      this.nonce = answer.headers["replay-nonce"] as string | undefined;
-      if (answer.status < 400) return answer;
-      const isStale = answer.body.includes("urn:ietf:params:acme:error:badNonce");
-      if (!isStale || tries === nonceTries) throw new AcmeError(`the authority refuses: ${wordsOf(answer)}`, answer);
+      const response = await send("POST", url, this.ca, this.signed(url, content));
+      this.nonce = response.headers["replay-nonce"] as string | undefined;
+      if (response.status < 400) return response;
+      const isStale = response.body.includes("urn:ietf:params:acme:error:badNonce");
+      if (!isStale || tries === nonceTries)
+        throw new AcmeError(`the CA rejected the request: ${errorDetail(response)}`, response);
     }
   }
 
   private async newNonce(): Promise<string> {
-    const answer = await ask("HEAD", this.directory.newNonce, this.ca);
-    if (answer.status >= 400) throw new AcmeError(`${this.directory.newNonce} answers ${answer.status}`, answer);
-    return answer.headers["replay-nonce"] as string;
+    const response = await send("HEAD", this.directory.newNonce, this.ca);
+    if (response.status >= 400) throw new AcmeError(`${this.directory.newNonce} returned ${response.status}`, response);
+    return response.headers["replay-nonce"] as string;
   }
 
   private signed(url: string, content?: object): string {
@@ -100,7 +94,7 @@ function encoded(value: object): string {
   return Buffer.from(JSON.stringify(value)).toString("base64url");
 }
 
-function wordsOf({ status, body }: Answer): string {
+function errorDetail({ status, body }: HttpResponse): string {
   try {
     return (JSON.parse(body) as { detail?: string }).detail ?? `${status}`;
   } catch {
@@ -108,19 +102,11 @@ function wordsOf({ status, body }: Answer): string {
   }
 }
 
-function ask(method: string, url: string, ca: string | undefined, body?: string): Promise<Answer> {
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(answerLimitMs);
-    const headers = { "content-type": "application/jose+json", "user-agent": "drover" };
-    const call = request(url, { method, headers, signal, ...(ca && { ca }) }, (answer) => {
-      let text = "";
-      answer.setEncoding("utf8").on("data", (chunk: string) => {
-        text += chunk;
-      });
-      answer.on("end", () => resolve({ status: answer.statusCode ?? 0, headers: answer.headers, body: text }));
-      answer.on("error", reject);
-    });
-    call.on("error", ({ message }) => reject(new Error(`${new URL(url).host} does not answer: ${message}`)));
-    call.end(body);
+function send(method: string, url: string, ca: string | undefined, body?: string): Promise<HttpResponse> {
+  const { protocol, host } = new URL(url);
+  if (protocol !== "https:") throw new Error(`ACME requires HTTPS, but got the URL ${url}`);
+  const headers = { "content-type": "application/jose+json", "user-agent": "drover" };
+  return sendRequest(url, { method, headers, body, timeoutMs, ...(ca && { ca }) }).catch(({ message }: Error) => {
+    throw new Error(`cannot reach ${host}: ${message}`);
   });
 }

@@ -10,7 +10,7 @@ import { orderCertificate } from "./order";
 const minuteMs = 60_000;
 
 describe("a failed order", () => {
-  it("is repeated after a minute, then ever later, up to once a day", () => {
+  it("is retried after a minute, backing off to once a day", () => {
     let known: HostCertificate | undefined;
     let now = 0;
     for (const minutes of [1, 4, 16, 64, 256, 1024, 1440, 1440]) {

@@ -29,7 +29,7 @@ let zookeeper: TestZookeeper;
 let pebble: Pebble;
 let proxy: string;
 let httpsPort: number;
-/** Edges of front proxies, as far as certificates go. */
+/** The certificate managers of two ingress proxies. */
 let first: Certificates;
 let second: Certificates;
 let edge: (keys?: { key: string; otherKey?: string }) => Certificates;
@@ -75,18 +75,18 @@ beforeAll(async () => {
     ...["--volume", `${dir}:${dir}`, await buildTestImage("haproxy")],
     ...["haproxy", "-W", "-db", "-S", `${dir}/master.sock,mode,660`, "-f", `${dir}/haproxy.cfg`],
   );
-  await waitFor("HAProxy", () => shown("any.example"), 60_000);
+  await waitFor("HAProxy", () => servedCertificate("any.example"), 60_000);
 }, 900_000);
 
 afterEach(() => void vi.useRealTimers());
 afterAll(async () => {
-  // Some of them are missing when the setup has failed.
+  // Some are undefined if the setup failed.
   await Promise.all([proxy && docker("rm", "--force", "--volumes", proxy), zookeeper?.remove(), pebble?.stop()]);
   await rm(dir, { recursive: true });
 });
 
-/** What a client gets that asks for a host name. */
-function shown(servername: string): Promise<{ issuer: string; serial: string }> {
+/** The certificate that is served for an SNI host name. */
+function servedCertificate(servername: string): Promise<{ issuer: string; serial: string }> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: "127.0.0.1", port: httpsPort, servername, rejectUnauthorized: false }, () => {
       const { issuer, serialNumber } = socket.getPeerCertificate();
@@ -97,26 +97,26 @@ function shown(servername: string): Promise<{ issuer: string; serial: string }> 
   });
 }
 
-/** Asks on a connection that is kept, and gives the connection's own port. */
-function ask(agent: Agent): Promise<number | undefined> {
+/** Sends a request on a keep-alive connection and returns the connection's local port. */
+function keepAlivePort(agent: Agent): Promise<number | undefined> {
   const options = { host: "127.0.0.1", port: httpsPort, path: "/_drover/health", agent, rejectUnauthorized: false };
   return new Promise((resolve, reject) => {
-    get(options, (answer) => {
-      const port = answer.socket.localPort;
-      answer.resume().on("end", () => resolve(port));
+    get(options, (response) => {
+      const port = response.socket.localPort;
+      response.resume().on("end", () => resolve(port));
     }).on("error", reject);
   });
 }
 
-it("orders a certificate for each name that no given one has, and gives it to HAProxy while connections go on", async () => {
+it("orders a certificate for each uncovered host and installs it without dropping connections", async () => {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-  const port = await ask(agent);
-  expect((await shown("shop.example")).issuer).toBe(`*.${domain}`);
+  const port = await keepAlivePort(agent);
+  expect((await servedCertificate("shop.example")).issuer).toBe(`*.${domain}`);
 
-  await first.round();
-  for (const host of [domain, "shop.example"]) expect((await shown(host)).issuer).toMatch(/^Pebble/);
-  expect((await shown("a.given.example")).issuer).toBe("*.given.example");
-  expect((await shown("lost.example")).issuer).toBe(`*.${domain}`);
+  await first.reconcile();
+  for (const host of [domain, "shop.example"]) expect((await servedCertificate(host)).issuer).toMatch(/^Pebble/);
+  expect((await servedCertificate("a.given.example")).issuer).toBe("*.given.example");
+  expect((await servedCertificate("lost.example")).issuer).toBe(`*.${domain}`);
   const [given, ...ordered] = first.state();
   expect(given).toMatchObject({ name: "*.given.example" });
   expect(ordered.map(({ name, problem }) => [name, problem !== undefined])).toEqual([
@@ -124,44 +124,44 @@ it("orders a certificate for each name that no given one has, and gives it to HA
     ["shop.example", false],
     ["lost.example", true],
   ]);
-  expect(await ask(agent)).toBe(port);
+  expect(await keepAlivePort(agent)).toBe(port);
   agent.destroy();
 });
 
-it("renews one that is old, unless another edge is at it, and other edges find it", async () => {
-  const { serial } = await shown("shop.example");
-  await second.round();
-  expect((await shown("shop.example")).serial).toBe(serial);
+it("renews an old certificate unless another edge holds the lock, and shares it with other edges", async () => {
+  const { serial } = await servedCertificate("shop.example");
+  await second.reconcile();
+  expect((await servedCertificate("shop.example")).serial).toBe(serial);
 
   vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 61 * dayMs });
   const account = { directory: "", email: "", hosts: [], key, zookeeper: `zk://${zookeeper.server}/certificates` };
   await SharedCertificates.open(account, async (shared) => {
     expect(await shared.lock()).toBe(true);
-    await second.round();
-    expect((await shown("shop.example")).serial).toBe(serial);
+    await second.reconcile();
+    expect((await servedCertificate("shop.example")).serial).toBe(serial);
   });
-  await second.round();
-  const renewed = await shown("shop.example");
+  await second.reconcile();
+  const renewed = await servedCertificate("shop.example");
   expect(renewed.serial).not.toBe(serial);
   expect(renewed.issuer).toMatch(/^Pebble/);
   vi.useRealTimers();
-  await first.round();
+  await first.reconcile();
   expect(first.state()).toEqual(second.state());
 });
 
-it("keeps certificates while the account changes, and orders new ones when that is over", async () => {
-  const { serial } = await shown("shop.example");
-  // There and back, since the proxy answers for one account.
+it("keeps certificates during an account rotation and orders new ones afterwards", async () => {
+  const { serial } = await servedCertificate("shop.example");
+  // Rotate and rotate back, because this proxy responds to challenges for only one account.
   const other = acmeIdentity("the key of another authority").key;
   for (const keys of [
     { key: other, otherKey: key },
     { key, otherKey: other },
   ]) {
-    await edge(keys).round();
-    expect((await shown("shop.example")).serial).toBe(serial);
+    await edge(keys).reconcile();
+    expect((await servedCertificate("shop.example")).serial).toBe(serial);
   }
-  await first.round();
-  expect(await shown("shop.example")).toEqual({
+  await first.reconcile();
+  expect(await servedCertificate("shop.example")).toEqual({
     issuer: expect.stringMatching(/^Pebble/),
     serial: expect.not.stringMatching(serial),
   });
@@ -175,6 +175,6 @@ it("starts without saved certificates that are damaged, and restores them from Z
   const restarted = edge();
   await restarted.prepare();
   expect(await docker("exec", proxy, "haproxy", "-c", "-f", `${dir}/haproxy.cfg`)).toContain("is valid");
-  await restarted.round();
+  await restarted.reconcile();
   expect(await readFile(files.path("shop.example"), "utf8")).toBe(pem);
 });

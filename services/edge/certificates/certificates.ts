@@ -9,29 +9,29 @@ import { AcmeError } from "./acme-session";
 import { type HostCertificate, isDue, isLoadable, isOld, validityOf, withFailure } from "./host-certificate";
 import { type HostCertificates, SharedCertificates } from "./shared-certificates";
 
-const roundMs = 30_000;
+const intervalMs = 30_000;
 
-/** Longer names leave no room for `.pem` in the name of a file. */
-const longestHost = 250;
+/** Longer names exceed the file name limit once `.pem` is appended. */
+const maxHostLength = 250;
 
-/** What the files of given certificates begin with; no host name has an underscore. */
+/** The file name prefix of configured certificates. Host names cannot contain underscores, so it never collides. */
 const GIVEN = "given_";
 
-/** What there is to tell of a certificate. */
+/** A certificate's status in /health. */
 export interface CertificateState {
   name: string;
-  /** ISO 8601; undefined where there is none yet. */
+  /** The expiry in ISO 8601; undefined until a certificate is issued. */
   ends?: string;
   problem?: string;
-  /** ISO 8601: when a failed order is repeated. */
+  /** When a failed order is retried, in ISO 8601. */
   retryAt?: string;
 }
 
-/** The certificates of a front proxy: the given ones, and those that one edge of the cluster orders for all. */
+/** Manages an ingress proxy's certificates: the configured ones, and ACME ones that one edge orders for all. */
 export class Certificates {
   private ordered: HostCertificates = new Map();
 
-  /** @param appHosts the host names of apps, at the time when it is called */
+  /** @param appHosts returns the current host names of apps */
   constructor(
     private readonly wanted: IngressCertificates,
     private readonly files: CertificateFiles,
@@ -40,7 +40,7 @@ export class Certificates {
     private readonly log: Logger,
   ) {}
 
-  /** Makes sure that HAProxy can start, with the ordered certificates that were there before. */
+  /** Writes the files that HAProxy needs to start, keeping previously ordered certificates. */
   async prepare(): Promise<void> {
     if (this.wanted.acme) {
       for (const [name, pem] of await this.files.read()) {
@@ -52,18 +52,18 @@ export class Certificates {
     await this.files.write(this.all());
   }
 
-  /** Keeps HAProxy and the certificates in line for as long as this process lives. */
+  /** Reconciles until the process exits. */
   async run(): Promise<never> {
     for (;;) {
-      await this.round().catch(({ message }: Error) =>
-        this.log.warn({ reason: message }, "could not bring the certificates in line, tries again"),
+      await this.reconcile().catch(({ message }: Error) =>
+        this.log.warn({ reason: message }, "could not reconcile the certificates; retrying"),
       );
-      await pause(roundMs);
+      await pause(intervalMs);
     }
   }
 
-  /** Gives HAProxy what there is, then orders what is missing or old, unless another edge does. */
-  async round(): Promise<void> {
+  /** Installs the known certificates, then orders missing or expiring ones unless another edge holds the lock. */
+  async reconcile(): Promise<void> {
     await this.install();
     const { acme } = this.wanted;
     if (!acme) return;
@@ -73,7 +73,7 @@ export class Certificates {
       await this.install();
       if (this.due().length === 0 || !(await shared.lock())) return;
 
-      // Another edge may have ordered some before this one had the lock.
+      // Another edge may have ordered some before this one got the lock.
       this.ordered = await shared.read();
       for (const host of this.due()) {
         const ordered = await this.order(acme, host);
@@ -81,22 +81,22 @@ export class Certificates {
         this.ordered.set(host, ordered);
         await this.install();
       }
-      await this.removeEnded(shared);
+      await this.removeExpired(shared);
     });
   }
 
-  /** All but the cluster's own, which is the front door's to tell. */
+  /** Omits the cluster's default certificate, which clients can check at the public endpoint. */
   state(): CertificateState[] {
     const given = this.wanted.given.slice(1).map((pem) => ({
       name: new X509Certificate(pem).subjectAltName?.replaceAll("DNS:", "") ?? "given",
-      ends: endOf(pem),
-      ...(isOld(pem, Date.now()) && { problem: "drover:certificate.file needs the next one" }),
+      ends: expiryOf(pem),
+      ...(isOld(pem, Date.now()) && { problem: "drover:certificate.file must be replaced with a renewed certificate" }),
     }));
     const ordered = this.hosts().map((name) => {
       const { pem, problem, retryAt } = this.ordered.get(name) ?? {};
       return {
         name,
-        ...(pem && { ends: endOf(pem) }),
+        ...(pem && { ends: expiryOf(pem) }),
         ...(problem && { problem }),
         ...(retryAt && { retryAt: new Date(retryAt).toISOString() }),
       };
@@ -104,13 +104,13 @@ export class Certificates {
     return [...given, ...ordered];
   }
 
-  /** Host names for which certificates are ordered: those that no given one has. */
+  /** The host names that no configured certificate covers. */
   private hosts(): string[] {
     const { given, acme } = this.wanted;
     if (!acme) return [];
     const others = given.slice(1).map((pem) => new X509Certificate(pem));
     return [...new Set([...acme.hosts, ...this.appHosts()])].filter(
-      (host) => host.length <= longestHost && !others.some((certificate) => certificate.checkHost(host)),
+      (host) => host.length <= maxHostLength && !others.some((certificate) => certificate.checkHost(host)),
     );
   }
 
@@ -122,10 +122,10 @@ export class Certificates {
   private async order(account: AcmeAccount, host: string): Promise<HostCertificate> {
     const triedAt = Date.now();
     try {
-      // Loaded only here: few clusters and no slave need it.
+      // Loaded lazily, because most clusters and all slaves never need it.
       const { orderCertificate } = await import("./order");
       const pem = await orderCertificate(account, host);
-      this.log.info({ host, ends: endOf(pem) }, "has a new certificate");
+      this.log.info({ host, ends: expiryOf(pem) }, "obtained a certificate");
       return { pem, triedAt };
     } catch (error) {
       const problem = (error as Error).message;
@@ -136,8 +136,8 @@ export class Certificates {
     }
   }
 
-  /** A certificate stays until its end when its app has gone: the app may come back. */
-  private async removeEnded(shared: SharedCertificates): Promise<void> {
+  /** Keeps a removed app's certificate until it expires, because the app may be deployed again. */
+  private async removeExpired(shared: SharedCertificates): Promise<void> {
     const wanted = new Set(this.hosts());
     for (const [host, { pem }] of this.ordered) {
       if (wanted.has(host) || (pem && validityOf(pem).to > Date.now())) continue;
@@ -152,7 +152,7 @@ export class Certificates {
     await changeCertificates(this.proxy, this.files, all);
   }
 
-  /** By the name of their file. */
+  /** All certificates by file name. */
   private all(): Map<string, string> {
     const given = this.wanted.given.map((pem, i) => [`${GIVEN}${i}`, pem] as const);
     const ordered = [...this.ordered].flatMap(([host, { pem }]) => (pem ? [[host, pem] as const] : []));
@@ -160,6 +160,6 @@ export class Certificates {
   }
 }
 
-function endOf(pem: string): string {
+function expiryOf(pem: string): string {
   return new Date(validityOf(pem).to).toISOString();
 }

@@ -1,19 +1,19 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 
-/** What is known of the certificate that was ordered for a host name. */
+/** The stored state of a host's ACME certificate. */
 export interface HostCertificate {
   /** Certificate, chain and key; undefined while there is none. */
   pem?: string;
-  /** When it was last ordered, in milliseconds since 1970. */
+  /** The time of the last order, in Unix milliseconds. */
   triedAt: number;
-  /** Why that failed. */
+  /** Why the last order failed. */
   problem?: string;
-  /** Failed orders in a row. */
+  /** The number of consecutive failed orders. */
   failures?: number;
-  /** When a failed order may be repeated, in milliseconds since 1970. */
+  /** When a failed order may be retried, in Unix milliseconds. */
   retryAt?: number;
-  /** An account before this one has ordered it: who has the key of that may know the key of this, too. */
+  /** Ordered by a previous account. Anyone with that account's key may know this certificate's key. */
   isInherited?: boolean;
 }
 
@@ -23,7 +23,7 @@ const dayMs = 24 * 60 * minuteMs;
 /** For failures that an earlier release recorded, which have no `retryAt`. */
 const legacyRetryMs = 60 * minuteMs;
 
-/** Let's Encrypt's longest rate limit lasts a week. A later `Retry-After` is taken for an error. */
+/** Let's Encrypt's longest rate limit lasts a week, so a longer `Retry-After` is assumed to be a mistake. */
 const longestRetryAfterMs = 8 * dayMs;
 
 /**
@@ -64,15 +64,15 @@ export function isLoadable(pem: string): boolean {
   }
 }
 
-/** Whether a third of its life is left, or less: the time at which authorities want a certificate renewed. */
+/** Whether less than a third of the lifetime remains, which is when CAs recommend renewal. */
 export function isOld(pem: string, now: number): boolean {
   const { from, to } = validityOf(pem);
   return now > to - (to - from) / 3;
 }
 
 /**
- * Whether a certificate is to be ordered for a host name.
- * @param isRotating proxies may answer the authority for either account, so that an order may fail
+ * Whether to order a certificate for a host now.
+ * @param isRotating during an account rotation, proxies may respond to challenges for either account, so orders may fail
  */
 export function isDue(known: HostCertificate | undefined, now: number, isRotating: boolean): boolean {
   if (!known) return true;

@@ -5,73 +5,74 @@ import type { AcmeAccount } from "@drover/lib/ingress-certificates";
 import * as x509 from "@peculiar/x509";
 import { AcmeError, AcmeSession, retryAfterMs } from "./acme-session";
 
-const lookMs = 1_000;
-const limitMs = 120_000;
+const pollMs = 1_000;
+const timeoutMs = 120_000;
 
 const curve = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 
-/** What an authority tells of an order, or of its question whose a host name is. */
-interface Progress {
+/** An ACME order or authorization. */
+interface AcmeResource {
   status: "pending" | "ready" | "processing" | "valid" | "invalid";
   error?: { detail: string };
-  /** Of an order. */
+  /** Orders only. */
   authorizations: string[];
   finalize: string;
   certificate: string;
-  /** Of a question: the ways to answer it. */
+  /** Authorizations only. */
   challenges: { type: string; url: string; error?: { detail: string } }[];
 }
 
 /**
- * Orders a certificate for one host name, and proves by HTTP that the cluster has it. The proxies answer the authority by
- * themselves (`templates/haproxy/ingress-proxy.ts`), whichever of them it asks.
+ * Orders a certificate for one host with an HTTP-01 challenge. Every ingress proxy responds to the challenge by itself
+ * (templates/haproxy/ingress-proxy.ts).
  * @returns certificate, chain and key in one PEM text
- * @throws Error with the authority's own words
+ * @throws Error with the CA's error detail
  */
 export async function orderCertificate(account: AcmeAccount, host: string): Promise<string> {
   const session = await AcmeSession.open(account);
-  const made = await session.post(session.directory.newOrder, { identifiers: [{ type: "dns", value: host }] });
-  const order = JSON.parse(made.body) as Progress;
-  const url = String(made.headers.location);
+  const created = await session.post(session.directory.newOrder, { identifiers: [{ type: "dns", value: host }] });
+  const order = JSON.parse(created.body) as AcmeResource;
+  const url = String(created.headers.location);
 
-  for (const question of order.authorizations) {
-    const { status, challenges } = await progress(session, question);
+  for (const authorization of order.authorizations) {
+    const { status, challenges } = await fetchResource(session, authorization);
     if (status === "valid") continue;
     const challenge = challenges.find(({ type }) => type === "http-01");
-    if (!challenge) throw new Error("the authority does not take a proof by HTTP");
+    if (!challenge) throw new Error("the CA does not offer the http-01 challenge");
     await session.post(challenge.url, {});
-    await settled(session, question, "valid");
+    await waitForStatus(session, authorization, "valid");
   }
 
   const { request, key } = await signingRequest(host);
-  await settled(session, url, "ready");
+  await waitForStatus(session, url, "ready");
   await session.post(order.finalize, { csr: request });
-  const { certificate } = await settled(session, url, "valid");
+  const { certificate } = await waitForStatus(session, url, "valid");
   return `${(await session.post(certificate)).body}\n${key}`;
 }
 
-async function progress(session: AcmeSession, url: string): Promise<Progress> {
-  return JSON.parse((await session.post(url)).body) as Progress;
+async function fetchResource(session: AcmeSession, url: string): Promise<AcmeResource> {
+  return JSON.parse((await session.post(url)).body) as AcmeResource;
 }
 
-/** Waits until something has a status. @throws Error that says why it never will */
-async function settled(session: AcmeSession, url: string, wanted: Progress["status"]): Promise<Progress> {
-  const endMs = Date.now() + limitMs;
+/** Polls until a resource has a status, honouring `Retry-After`. @throws Error if it becomes invalid or times out */
+async function waitForStatus(session: AcmeSession, url: string, wanted: AcmeResource["status"]): Promise<AcmeResource> {
+  const deadline = Date.now() + timeoutMs;
   for (;;) {
-    const answer = await session.post(url);
-    const now = JSON.parse(answer.body) as Progress;
-    if (now.status === wanted) return now;
-    if (now.status === "invalid") {
-      const error = now.error ?? now.challenges?.find((challenge) => challenge.error)?.error;
-      throw new Error(error?.detail ?? "the authority calls the order invalid");
+    const response = await session.post(url);
+    const current = JSON.parse(response.body) as AcmeResource;
+    if (current.status === wanted) return current;
+    if (current.status === "invalid") {
+      const error = current.error ?? current.challenges?.find((challenge) => challenge.error)?.error;
+      throw new Error(error?.detail ?? "the CA marked the order as invalid");
     }
-    const waitMs = retryAfterMs(answer) ?? lookMs;
-    if (Date.now() + waitMs > endMs) throw new AcmeError(`the CA will not finish within ${limitMs / 1000} s`, answer);
+    const waitMs = retryAfterMs(response) ?? pollMs;
+    if (Date.now() + waitMs > deadline)
+      throw new AcmeError(`the CA will not finish within ${timeoutMs / 1000} s`, response);
     await pause(waitMs);
   }
 }
 
-/** A new key in PEM, and the request for its certificate. */
+/** Generates a PEM key and its certificate signing request. */
 async function signingRequest(host: string): Promise<{ request: string; key: string }> {
   const keys = await webcrypto.subtle.generateKey(curve, true, ["sign", "verify"]);
   const request = await x509.Pkcs10CertificateRequestGenerator.create({

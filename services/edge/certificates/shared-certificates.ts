@@ -8,7 +8,7 @@ import type { HostCertificate } from "./host-certificate";
 /** The ordered certificates, by host name. */
 export type HostCertificates = Map<string, HostCertificate>;
 
-/** Certificates in ZooKeeper, where all front proxies find them: a node for each host name, its key sealed. */
+/** Certificates shared by all ingress proxies through ZooKeeper: one encrypted node per host name. */
 export class SharedCertificates {
   private constructor(
     private readonly client: ZookeeperClient,
@@ -17,7 +17,7 @@ export class SharedCertificates {
     private readonly otherKey: string | undefined,
   ) {}
 
-  /** Opens them for as long as `work` takes. */
+  /** Connects for the duration of `work`. */
   static async open(
     { zookeeper, key, otherKey }: AcmeAccount,
     work: (shared: SharedCertificates) => Promise<void>,
@@ -32,12 +32,12 @@ export class SharedCertificates {
     }
   }
 
-  /** Those that another cluster's key has sealed are left out. */
+  /** Skips certificates that are encrypted with an unknown key. */
   async read(): Promise<HostCertificates> {
     return this.sealedWith(this.otherKey ? [this.key, this.otherKey] : [this.key]);
   }
 
-  /** Seals with this account's key what the other one has sealed, so that it is still there when that has gone. */
+  /** Re-encrypts the other account's certificates with this account's key, so that they survive the rotation. */
   async inherit(): Promise<void> {
     if (!this.otherKey) return;
     for (const [host, certificate] of await this.sealedWith([this.otherKey])) {
@@ -64,7 +64,7 @@ export class SharedCertificates {
     return this.client.remove(this.node(host));
   }
 
-  /** Makes this the only one that orders, until it closes or dies. Returns whether nobody else is. */
+  /** Takes the ordering lock until the session ends. Returns false if another edge holds it. */
   async lock(): Promise<boolean> {
     try {
       await this.client.create(`${this.path}/orders`, undefined, { ephemeral: true });

@@ -7,7 +7,7 @@ import { AppFilter } from "./app-filter";
 
 const options = { domain: "c.example", serves: () => true, addressOf: () => undefined, wasUsable: () => true };
 
-/** With an HAProxy that refuses one weight. */
+/** A filter whose mock HAProxy rejects `weight 13`. */
 const newFilter = () =>
   new AppFilter(async (apps) => (apps.some((app) => render(app).sections.includes("weight 13")) ? "13" : undefined));
 
@@ -29,7 +29,7 @@ it("serves an app again once its servers' options are corrected", async () => {
   expect(await filter.accepted(group(12))).toEqual({ apps: group(12), problems: [] });
 });
 
-it("leaves out the new app of a group that HAProxy refuses, and the old one keeps its servers", async () => {
+it("excludes a group's new app that HAProxy rejects, and keeps the old app's servers", async () => {
   const filter = newFilter();
   for (const { apps, problems } of [await filter.accepted(group(50, 13)), filter.known(group(50, 13))]) {
     expect(apps[0]?.backends[0]?.servers).toMatchObject([{ options: "weight 50" }]);

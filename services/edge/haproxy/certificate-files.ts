@@ -1,13 +1,13 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-/** What HAProxy's `crt-list` names: the certificates, a file a line. */
+/** HAProxy's `crt-list` file: one certificate file per line. */
 const LIST = "list";
 
-/** Certificates by the name that their file has before `.pem`. */
+/** Certificates by file name, without `.pem`. */
 export type Certificates = ReadonlyMap<string, string>;
 
-/** The folder of certificates that HAProxy reads when it starts or is reloaded. Its user alone may read them. */
+/** The directory of certificates that HAProxy reads at start and reload. Only its owner can read it. */
 export class CertificateFiles {
   private readonly dir: string;
 
@@ -24,7 +24,6 @@ export class CertificateFiles {
     return join(this.dir, `${name}.pem`);
   }
 
-  /** What there is from before. */
   async read(): Promise<Certificates> {
     const files = await readdir(this.dir).catch(() => []);
     const names = files.filter((file) => file.endsWith(".pem")).map((file) => file.slice(0, -".pem".length));
@@ -34,8 +33,8 @@ export class CertificateFiles {
   }
 
   /**
-   * Brings the folder to these certificates. The first one is for no name of its own, so that it gets only those who
-   * ask for a name that no other has.
+   * Replaces the directory's contents with these certificates. The first is the default: `!*` excludes it from SNI
+   * matching, so it is served only when no other certificate matches.
    */
   async write(certificates: Certificates): Promise<void> {
     await mkdir(this.dir, { recursive: true, mode: 0o700 });
@@ -46,7 +45,7 @@ export class CertificateFiles {
     for (const name of await readdir(this.dir)) if (!kept.has(name)) await rm(join(this.dir, name));
   }
 
-  /** Changes a file at once, and one that has the text already not at all. */
+  /** Replaces a file atomically, unless it is unchanged. */
   private async replace(path: string, text: string): Promise<void> {
     if ((await readFile(path, "utf8").catch(() => undefined)) === text) return;
     const next = join(this.dir, "next");

@@ -3,18 +3,18 @@ import { readFile } from "node:fs/promises";
 import { promisify } from "node:util";
 
 const run = promisify(execFile);
-const LIMIT_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 /** `[ALERT] (27) : config : parsing [/path/routes.cfg:4] : `, which differs from run to run. */
 const PREFIX = /^\[ALERT\]\s+\(\d+\) : (?:config : )?(?:parsing \[([^\]]*):(\d+)\] : )?/;
 
-/** Checks configuration files as one whole; resolves with HAProxy's complaint, or undefined when it has none. */
+/** Validates a routes file. Resolves with HAProxy's error, or undefined if it is valid. */
 export type ConfigCheck = (routesPath: string) => Promise<string | undefined>;
 
-/** The real `haproxy -c` on a proxy's own file together with one of routes. */
+/** Runs `haproxy -c` on the proxy's haproxy.cfg together with a routes file. */
 export function haproxyCheck(configPath: string): ConfigCheck {
   return async (routesPath) => {
     try {
-      await run("haproxy", ["-c", "-f", configPath, "-f", routesPath], { timeout: LIMIT_MS });
+      await run("haproxy", ["-c", "-f", configPath, "-f", routesPath], { timeout: TIMEOUT_MS });
       return undefined;
     } catch (error) {
       const { stderr, message } = error as { stderr?: string; message: string };
@@ -27,7 +27,7 @@ export function haproxyCheck(configPath: string): ConfigCheck {
   };
 }
 
-/** The label that a line stands for, as the line's comment says. */
+/** The label that generated a line, from the line's trailing comment. */
 async function labelAt(path: string, line: number): Promise<string | undefined> {
   const lines = (await readFile(path, "utf8")).split("\n");
   return /# (HAPROXY_\w+)$/.exec(lines[line - 1] ?? "")?.[1];

@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 
-/** Whether this machine has nobody listening on a TCP port: asked by listening there for a moment. */
+/** Checks whether a TCP port is free by briefly listening on it. */
 export function isPortFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

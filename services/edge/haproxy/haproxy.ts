@@ -1,6 +1,6 @@
-import { problemsOf } from "../routes/problems";
 import { frontendName } from "../routes/render";
 import type { AppRoutes, PortRoute, Problem } from "../routes/types";
+import { problemsOf } from "../routes/types";
 import { AppFilter } from "./app-filter";
 import type { ConfigCheck } from "./config-check";
 import { isPortFree } from "./free-ports";
@@ -9,17 +9,17 @@ import type { RouteFiles } from "./route-files";
 import { addCommands, type RuntimeChanges, runtimeChanges } from "./runtime-changes";
 
 export interface Applied {
-  /** What had to be done: nothing, servers changed at run time, or a reload. */
+  /** How the change was applied. */
   by: "nothing" | "runtime" | "reload";
   problems: Problem[];
 }
 
-/** The HAProxy beside this edge: brings it to a set of routes with as little disturbance as the change allows. */
+/** Applies routes to the local HAProxy with as little disruption as the change allows. */
 export class Haproxy {
   private applied: AppRoutes[] | undefined;
   private readonly filter: AppFilter;
-  /** Servers in maintenance that still had connections when they were to be removed. */
-  private leaving = new Set<string>();
+  /** Disabled servers that cannot be deleted yet because they still have connections. */
+  private draining = new Set<string>();
 
   constructor(
     private readonly files: RouteFiles,
@@ -29,7 +29,7 @@ export class Haproxy {
     this.filter = new AppFilter(async (apps) => check(this.files.configPath(await this.files.write(apps))));
   }
 
-  /** @throws Error when HAProxy cannot be brought there; the files then hold what it runs with */
+  /** @throws Error if the routes cannot be applied; the files then still match the running configuration */
   async apply(wanted: readonly AppRoutes[]): Promise<Applied> {
     const free = await this.withoutTakenPorts(wanted, await this.ownFrontends());
     const known = this.filter.known(free.apps);
@@ -50,24 +50,24 @@ export class Haproxy {
     await this.files.select(await this.files.write(apps));
   }
 
-  /** Undefined when HAProxy does not take the changes. */
+  /** Returns undefined if HAProxy rejects the changes. */
   private async applyAtRunTime(changes: RuntimeChanges, apps: AppRoutes[]): Promise<Applied["by"] | undefined> {
     if (changes.added.length === 0 && changes.removed.length === 0) {
-      await this.removeLeaving();
+      await this.removeDrained();
       return "nothing";
     }
     try {
       for (const added of changes.added) {
-        const { commands, answer } = addCommands(added);
-        await this.expect(commands, answer);
+        const { commands, expected } = addCommands(added);
+        await this.expect(commands, expected);
       }
       for (const id of changes.removed) {
         await this.expect([`disable server ${id}`], "");
-        this.leaving.add(id);
+        this.draining.add(id);
       }
-      await this.removeLeaving();
+      await this.removeDrained();
     } catch {
-      // For instance an algorithm that takes no servers at run time, or a wrong option: a check and a reload tell which.
+      // For example an invalid option, or an algorithm without runtime server changes. Fall back to a check and reload.
       this.applied = undefined;
       return undefined;
     }
@@ -76,19 +76,19 @@ export class Haproxy {
     return "runtime";
   }
 
-  private async expect(commands: readonly string[], answer: string): Promise<void> {
-    const given = await this.master.worker(...commands);
-    if (given !== answer) throw new Error(`HAProxy answered '${commands.join("; ")}' with: ${given}`);
+  private async expect(commands: readonly string[], expected: string): Promise<void> {
+    const response = await this.master.worker(...commands);
+    if (response !== expected) throw new Error(`HAProxy responded to '${commands.join("; ")}' with: ${response}`);
   }
 
-  /** A server goes once its last connection has ended; a reload ends the matter as well. */
-  private async removeLeaving(): Promise<void> {
-    for (const id of this.leaving) {
-      if ((await this.master.worker(`del server ${id}`)) === "Server deleted.") this.leaving.delete(id);
+  /** A server can be deleted once its last connection has closed. A reload also removes it. */
+  private async removeDrained(): Promise<void> {
+    for (const id of this.draining) {
+      if ((await this.master.worker(`del server ${id}`)) === "Server deleted.") this.draining.delete(id);
     }
   }
 
-  /** When the reload fails the former files come back, so that a restart of HAProxy finds what it ran with. */
+  /** Restores the previous files if the reload fails, so that a restarted HAProxy gets a working configuration. */
   private async reload(apps: AppRoutes[]): Promise<void> {
     const former = await this.files.current();
     const set = await this.files.write(apps);
@@ -102,10 +102,10 @@ export class Haproxy {
       throw error;
     }
     this.applied = apps;
-    this.leaving.clear();
+    this.draining.clear();
   }
 
-  /** A port that another program holds would make the whole reload fail, and `haproxy -c` does not see it. */
+  /** A port that another program is using would fail the whole reload, and `haproxy -c` does not detect that. */
   private async withoutTakenPorts(
     wanted: readonly AppRoutes[],
     own: ReadonlySet<string>,

@@ -1,14 +1,14 @@
 import { createConnection } from "node:net";
-import { setTimeout as pause } from "node:timers/promises";
+import { poll } from "@drover/lib/poll";
 
-const ANSWER_LIMIT_MS = 5_000;
-const RELOAD_LIMIT_MS = 20_000;
+const COMMAND_TIMEOUT_MS = 5_000;
+const RELOAD_TIMEOUT_MS = 20_000;
 
-/** HAProxy's master process, spoken to over the socket given by `haproxy -S`. */
+/** A client for HAProxy's master socket (`haproxy -S`). */
 export class MasterSocket {
   constructor(private readonly path: string) {}
 
-  /** Has the current worker carry commands out, one after the other, and returns the answers without surrounding blanks. */
+  /** Runs commands in order on the current worker and returns the trimmed output. */
   worker(...commands: string[]): Promise<string> {
     return this.send(commands.map((command) => `@1 ${command}`).join(";"));
   }
@@ -20,21 +20,21 @@ export class MasterSocket {
     return [...lines].map(([, pid, reloads]) => ({ pid: Number(pid), reloads: Number(reloads) }));
   }
 
-  /** Sends a command to one of {@link oldWorkers}, and returns the answer. */
+  /** Runs a command on one of {@link oldWorkers}. */
   oldWorker(pid: number, command: string): Promise<string> {
     return this.send(`@!${pid} ${command}`);
   }
 
   /**
-   * Has the master read its files again and waits until the new worker is in place. Connections go on undisturbed.
-   * @throws Error when the new configuration could not be loaded: the old worker goes on then
+   * Reloads the configuration and waits for the new worker. Existing connections stay on the old worker.
+   * @throws Error if the new configuration fails to load; the old worker keeps running
    */
   async reload(): Promise<void> {
     const before = parseMaster(await this.send("show proc"));
     await this.send("reload");
     const after = await this.afterReload(before.reloads);
     if (after.failed > before.failed) {
-      throw new Error("HAProxy could not load the new configuration and goes on with the old one; its log says why");
+      throw new Error("HAProxy could not load the new configuration and kept the old one; see its log");
     }
   }
 
@@ -56,29 +56,29 @@ export class MasterSocket {
     return new Set(names);
   }
 
-  /** The master replaces itself for a reload and refuses connections for a moment. */
+  /** The master re-executes itself during a reload, and briefly refuses connections. */
   private async afterReload(reloads: number): Promise<MasterState> {
-    const deadline = Date.now() + RELOAD_LIMIT_MS;
-    for (;;) {
+    const check = async () => {
       const state = await this.send("show proc").then(parseMaster, () => undefined);
-      if (state !== undefined && state.reloads > reloads) return state;
-      if (Date.now() > deadline) throw new Error(`HAProxy did not finish its reload within ${RELOAD_LIMIT_MS} ms`);
-      await pause(50);
-    }
+      return state !== undefined && state.reloads > reloads && state;
+    };
+    const state = await poll(check, { timeoutMs: RELOAD_TIMEOUT_MS, intervalMs: 50 });
+    if (!state) throw new Error(`HAProxy did not finish its reload within ${RELOAD_TIMEOUT_MS} ms`);
+    return state;
   }
 
   private send(command: string): Promise<string> {
     return new Promise((resolve, reject) => {
-      let answer = "";
+      let output = "";
       const socket = createConnection(this.path, () => socket.end(`${command}\n`));
-      socket.setTimeout(ANSWER_LIMIT_MS, () =>
-        socket.destroy(new Error(`HAProxy did not answer '${command}' within ${ANSWER_LIMIT_MS} ms`)),
+      socket.setTimeout(COMMAND_TIMEOUT_MS, () =>
+        socket.destroy(new Error(`HAProxy did not respond to '${command}' within ${COMMAND_TIMEOUT_MS} ms`)),
       );
       socket.setEncoding("utf8");
       socket.on("data", (text) => {
-        answer += text;
+        output += text;
       });
-      socket.on("end", () => resolve(answer.trim()));
+      socket.on("end", () => resolve(output.trim()));
       socket.on("error", reject);
     });
   }
@@ -93,7 +93,7 @@ interface MasterState {
 function parseMaster(processes: string): MasterState {
   const [, reloads, failed] = /\bmaster\s+(\d+)(?:\s+\[failed:\s*(\d+)\])?/.exec(processes) ?? [];
   if (reloads === undefined) {
-    throw new Error(`HAProxy's 'show proc' names no master: ${processes.slice(0, 200)}`);
+    throw new Error(`HAProxy's 'show proc' lists no master: ${processes.slice(0, 200)}`);
   }
   return { reloads: Number(reloads), failed: Number(failed ?? 0) };
 }

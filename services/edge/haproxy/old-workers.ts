@@ -8,7 +8,7 @@ import { WORKER_COMMANDS } from "./worker-script";
  */
 export const MAX_OLD_WORKERS = 128;
 
-/** Stands in for the container's memory limit when there is none. */
+/** Used when the container has no memory limit. */
 const DEFAULT_LIMIT_BYTES = 2 * 1024 ** 3;
 
 /** cgroup v1 reports "no limit" as a number near 2^63. */
@@ -32,7 +32,7 @@ export interface OldWorker extends Omit<Usage, "limitBytes"> {
 
 /**
  * Chooses the workers to stop so that the others fit into the budget. Those that have been idle longest go first, then
- * those with the fewest connections. Of equally busy workers the newest goes, so that long sessions survive. The worker
+ * those with the fewest connections. Of equally busy workers the newest is stopped, so that long sessions survive. The worker
  * that was replaced last is never chosen, because it is still finishing ordinary requests.
  */
 export function workersToStop(workers: readonly OldWorker[], budgetBytes: number): OldWorker[] {
@@ -83,9 +83,9 @@ export class OldWorkers {
     const workers: OldWorker[] = [];
     for (const { pid, reloads } of listed) {
       const before = known.get(pid);
-      const answer = await this.master.oldWorker(pid, WORKER_COMMANDS.usage).catch(() => undefined);
-      // A busy worker may not answer in time. One that has exited, or is from an earlier release, answers with an error.
-      const usage = answer === undefined ? before : parseUsage(answer);
+      const output = await this.master.oldWorker(pid, WORKER_COMMANDS.usage).catch(() => undefined);
+      // A busy worker may time out. A worker that has exited, or is from an earlier release, returns an error.
+      const usage = output === undefined ? before : parseUsage(output);
       if (!usage) continue;
       const lastActive = before && usage.sentBytes !== before.sentBytes ? check : (before?.lastActive ?? 0);
       workers.push({ ...usage, pid, reloads, lastActive });
@@ -102,15 +102,15 @@ export class OldWorkers {
         ? `there are more than ${MAX_OLD_WORKERS} old workers`
         : `old workers exceed ${Math.round(budgetBytes / 1024 ** 2)} MB; raise drover:limits.haproxy.memoryMb to keep more`;
     this.log.warn({ pid, connections }, `closing the connections of an old HAProxy worker: ${cause}`);
-    // The worker exits without an answer. If it does not, the next check finds it again.
+    // The worker exits without responding. If it survives, the next check finds it again.
     await this.master.oldWorker(pid, WORKER_COMMANDS.exit).catch(() => undefined);
     this.stopped++;
   }
 }
 
-function parseUsage(answer: string): Usage | undefined {
-  if (!/^\d+ \d+ \d+ -?\d+$/.test(answer)) return undefined;
-  const [memoryBytes = 0, limit = 0, connections = 0, sentBytes = 0] = answer.split(" ").map(Number);
+function parseUsage(output: string): Usage | undefined {
+  if (!/^\d+ \d+ \d+ -?\d+$/.test(output)) return undefined;
+  const [memoryBytes = 0, limit = 0, connections = 0, sentBytes = 0] = output.split(" ").map(Number);
   const limitBytes = limit > 0 && limit < LARGEST_LIMIT_BYTES ? limit : DEFAULT_LIMIT_BYTES;
   return { memoryBytes, limitBytes, connections, sentBytes };
 }

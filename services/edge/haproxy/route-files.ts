@@ -8,12 +8,12 @@ import { WORKER_SCRIPT } from "./worker-script";
 
 const CURRENT = "current";
 const SERVER_STATE = "server-state";
-/** What HAProxy takes for a file of no servers: the number of its format. */
+/** An empty server state file contains only its format version. */
 const NO_SERVER_STATE = "1";
 
 /**
- * The directory that HAProxy reads: every set of files has a folder of its own, and the link
- * `current` changes from one to the next at once.
+ * The directory that HAProxy reads. Each set of files has its own subdirectory, and the link `current` switches between
+ * them atomically.
  */
 export class RouteFiles {
   private written = 0;
@@ -54,7 +54,7 @@ export class RouteFiles {
     return (await readFile(this.configPath(), "utf8")).match(pattern) ?? [];
   }
 
-  /** Writes a set beside the current one and returns its name. */
+  /** Writes a new set without selecting it, and returns its name. */
   write(apps: readonly AppRoutes[]): Promise<string> {
     const routes = apps.map((app) => render(app).bytes);
     const hosts = apps.map((app) => render(app).hosts).join("");
@@ -64,7 +64,7 @@ export class RouteFiles {
   private async writeSet(routes: readonly Buffer[], hosts: string): Promise<string> {
     const set = `set-${Date.now()}-${this.written++}`;
     const script = join(this.dir, set, "worker.lua");
-    // Loaded by the routes, not by haproxy.cfg, so that the workers always have the commands of the edge that runs.
+    // The routes load the script, not haproxy.cfg, so that workers always have the running edge's commands.
     const head = `global\n  lua-load ${script}\n\n`;
     await mkdir(join(this.dir, set), { recursive: true });
     await writeFile(this.configPath(set), Buffer.concat([Buffer.from(head), ...routes]));
@@ -78,7 +78,7 @@ export class RouteFiles {
     return join(this.dir, set, "routes.cfg");
   }
 
-  /** Makes a set the current one and removes all others but the one it replaces. */
+  /** Makes a set current and deletes all others except the previous one. */
   async select(set: string): Promise<void> {
     const former = await this.current();
     const link = join(this.dir, `${CURRENT}.new`);
@@ -91,7 +91,7 @@ export class RouteFiles {
     }
   }
 
-  /** Keeps the servers' health for the worker to come. */
+  /** Saves the servers' health for the next worker. */
   async saveServerState(state: string): Promise<void> {
     const path = join(this.dir, SERVER_STATE);
     await writeFile(`${path}.new`, `${state}\n`);

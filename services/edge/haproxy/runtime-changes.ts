@@ -7,15 +7,15 @@ export interface Added {
   server: Server;
 }
 
-/** Servers to add, and those to take out by `<backend>/<server>`. */
+/** Servers to add, and the `<backend>/<server>` ids to remove. */
 export interface RuntimeChanges {
   added: Added[];
   removed: string[];
 }
 
 /**
- * What the runtime API has to do to get from one set of routes to another, or undefined when only a reload can: when
- * anything but servers differs, or a server of the same name is no longer the same.
+ * The runtime API changes between two sets of routes. Undefined if a reload is needed: something other than the list of
+ * servers differs, or an existing server changed.
  */
 export function runtimeChanges(before: readonly AppRoutes[], after: readonly AppRoutes[]): RuntimeChanges | undefined {
   if (before.length !== after.length) return undefined;
@@ -36,18 +36,18 @@ export function runtimeChanges(before: readonly AppRoutes[], after: readonly App
   return changes;
 }
 
-/** The commands for a new server, which starts in maintenance with its checks off, and what HAProxy answers to them all. */
-export function addCommands({ backend, server }: Added): { commands: string[]; answer: string } {
+/** The commands that add a server, and their expected output. A new server starts disabled, with its checks off. */
+export function addCommands({ backend, server }: Added): { commands: string[]; expected: string } {
   const id = `${backend.name}/${server.name}`;
   return {
     commands: [
       `add server ${id} ${serverWords(server)}`,
-      // Only this gives the new server a cookie.
+      // Without this, the new server has no cookie.
       ...(backend.isSticky ? [`enable dynamic-cookie backend ${backend.name}`] : []),
       `enable health ${id}`,
       `enable server ${id}`,
     ],
-    answer: "New server registered.",
+    expected: "New server registered.",
   };
 }
 

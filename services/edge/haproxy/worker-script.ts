@@ -5,10 +5,10 @@ const keywords = (command: string) => `{"${command.split(" ").join('", "')}"}`;
 
 /**
  * Lua that every worker loads. HAProxy has no command that reports a worker's memory or stops one worker, and the route
- * controller runs in another container. The file reads block for microseconds: they are answered by the kernel.
+ * controller runs in another container. The reads are from kernel file systems, so they block only for microseconds.
  *
  * `drover usage` prints four numbers: the worker's memory in bytes, the container's memory limit (0: unknown or none), its
- * client connections, and the bytes that it has sent, excluding these answers.
+ * client connections, and the bytes that it has sent, excluding this command's output.
  */
 export const WORKER_SCRIPT = `local function read(path)
   local file = io.open(path)

@@ -1,14 +1,14 @@
 import { quotedWord } from "@drover/lib/haproxy";
 
-/** What stands behind a backslash, outside of quotes and within double ones, and means something else there. */
+/** HAProxy's backslash escapes, which apply outside quotes and in double quotes. */
 const escapes: Readonly<Record<string, string>> = {
   ...{ n: "\n", r: "\r", t: "\t", " ": " ", "\\": "\\", "#": "#", '"': '"', "'": "'", $: "$" },
 };
 
-/** Words that mean the same with quotes and without. */
+/** Words that need no quotes. */
 const plain = /^[A-Za-z0-9_.,:/=!{}()[\]%+*@-]+$/;
 
-/** The words of a line as HAProxy reads them: quotes and escapes are gone, and so is what stands behind a `#`. */
+/** Splits a line into words as HAProxy does, resolving quotes and escapes and dropping comments. */
 export function readWords(line: string): string[] {
   const words: string[] = [];
   let word: string | undefined;
@@ -33,24 +33,24 @@ export function readWords(line: string): string[] {
       word = (word ?? "") + character;
     }
   }
-  if (quote !== "") throw new Error(`a quote is not closed in '${line.trim()}'`);
+  if (quote !== "") throw new Error(`unclosed quote in '${line.trim()}'`);
   return word === undefined ? words : [...words, word];
 }
 
-/** The line that HAProxy reads as these words. @throws Error for control characters, line breaks among them */
+/** The inverse of {@link readWords}. @throws Error for control characters, including line breaks */
 export function writeWords(words: readonly string[]): string {
   return words.map((word) => (plain.test(word) ? word : quotedWord(word))).join(" ");
 }
 
 /**
- * A text with marathon-lb's placeholders filled in, `{healthCheckPath}` for instance; `{{` stands for `{`.
+ * Substitutes marathon-lb's placeholders, such as `{healthCheckPath}`. `{{` is an escaped `{`.
  * @throws Error that names a placeholder without a value
  */
 export function fillIn(text: string, values: Readonly<Record<string, string | number>>): string {
   return text
     .replace(/(?<!\{)\{(\w+)\}/g, (_, name: string) => {
       const value = values[name];
-      if (value === undefined) throw new Error(`{${name}} is not known here`);
+      if (value === undefined) throw new Error(`unknown placeholder {${name}}`);
       return String(value);
     })
     .replaceAll("{{", "{")

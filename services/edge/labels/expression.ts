@@ -1,4 +1,4 @@
-/** What an app's labels may ask of a request: nothing of the proxy's own, no files, no other app. */
+/** The sample fetches that labels may use. None reads files, proxy state or another app's data. */
 const fetches = new Set([
   ...["src", "src_port", "dst", "dst_port", "ssl_fc", "ssl_fc_sni", "ssl_fc_protocol", "ssl_fc_cipher"],
   ...["method", "path", "pathq", "query", "url", "url_param", "urlp", "base", "hdr", "hdr_cnt", "hdr_ip"],
@@ -10,31 +10,31 @@ const converters = new Set([
   ...["ipmask", "mod", "div", "mul", "add", "sub", "regsub", "ub64enc", "ub64dec", "sha1", "sha2"],
 ]);
 
-/** How a criterion may end to say how it compares: `path_beg`, `hdr_dom(host)`. */
+/** The match-method suffixes of ACL criteria, as in `path_beg` and `hdr_dom(host)`. */
 const comparison = /_(beg|end|sub|reg|dir|dom|len|str|val)$/;
 
 const chain = /^[a-z][\w.-]*(\([^()]*\))?(,[a-z]\w*(\([^()]*\))?)*$/;
 
-/** @throws Error when a sample expression, `req.hdr(host),lower`, uses anything that labels may not ask for */
+/** @throws Error if a sample expression, such as `req.hdr(host),lower`, is not allowed */
 export function checkExpression(text: string): void {
   const [fetch = "", ...converted] = text.replace(/\([^()]*\)/g, "").split(",");
   const isKnown = fetches.has(fetch) || fetches.has(fetch.replace(comparison, ""));
   if (!chain.test(text) || !isKnown || !converted.every((name) => converters.has(name))) {
-    throw new Error(`'${text}' is nothing that a label may ask for`);
+    throw new Error(`'${text}' is not an allowed sample expression`);
   }
 }
 
-/** @throws Error when a text with `%[expression]` in it holds one that is not allowed */
+/** @throws Error if a log-format string contains a `%[expression]` that is not allowed */
 export function checkFormat(text: string): void {
   const rest = text.replace(/%\[([^\]]*)\]/g, (_, expression: string) => {
     checkExpression(expression);
     return "";
   });
-  if (/%(?!%|[a-zA-Z])/.test(rest.replaceAll("%%", ""))) throw new Error(`'${text}' has a '%' that stands for nothing`);
+  if (/%(?!%|[a-zA-Z])/.test(rest.replaceAll("%%", ""))) throw new Error(`'${text}' has a stray '%'`);
 }
 
 /**
- * Checks what follows `if` or `unless`: names of the label's own `acl` lines, and conditions in braces.
+ * Checks the condition after `if` or `unless`: ACL names, and anonymous ACLs in braces.
  * @throws Error that says which part is not allowed
  */
 export function checkCondition(words: readonly string[]): void {
@@ -45,9 +45,9 @@ export function checkCondition(words: readonly string[]): void {
       checkCriterion(inBraces);
       inBraces = undefined;
     } else if (inBraces) inBraces.push(word);
-    else if (!/^(!?[A-Za-z0-9_.-]+|\|\||!)$/.test(word)) throw new Error(`'${word}' is no condition`);
+    else if (!/^(!?[A-Za-z0-9_.-]+|\|\||!)$/.test(word)) throw new Error(`'${word}' is not a valid condition`);
   }
-  if (inBraces) throw new Error("a brace is not closed");
+  if (inBraces) throw new Error("unclosed brace");
 }
 
 /** Checks `path_beg -i /api /v2`. @throws Error that says which part is not allowed */

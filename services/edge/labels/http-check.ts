@@ -4,20 +4,20 @@ import { checkFormat } from "./expression";
 const expected = ["status", "rstatus", "string", "rstring"];
 
 /**
- * `option httpchk GET /health HTTP/1.1\r\nHost:\ shop` in the form that HAProxy has had since 2.2: headers are words of
- * `http-check send`.
+ * Converts `option httpchk GET /health HTTP/1.1\r\nHost:\ shop` to the syntax of HAProxy 2.2 and later, where headers
+ * are arguments of `http-check send`.
  */
 export function httpCheckOption([, , ...given]: readonly string[]): string[][] {
-  // A path alone is asked for by the method that HAProxy has as its own.
+  // With only a path, HAProxy's default method is OPTIONS.
   const [method, uri = "/", version = "HTTP/1.0"] = given.length === 1 ? ["OPTIONS", ...given] : given;
   if (method === undefined) return [["option", "httpchk"]];
-  if (!/^[A-Z]{3,10}$/.test(method)) throw new Error(`'${method}' is no HTTP method`);
-  if (!uri.startsWith("/")) throw new Error(`'${uri}' is no path to check`);
+  if (!/^[A-Z]{3,10}$/.test(method)) throw new Error(`'${method}' is not a valid HTTP method`);
+  if (!uri.startsWith("/")) throw new Error(`'${uri}' is not a valid check path`);
   const [protocol = "", ...headers] = version.split(/\r\n/).filter((line) => line !== "");
-  if (!/^HTTP\/\d\.\d$/.test(protocol)) throw new Error(`'${protocol}' is no version of HTTP`);
+  if (!/^HTTP\/\d\.\d$/.test(protocol)) throw new Error(`'${protocol}' is not a valid HTTP version`);
   const sent = headers.flatMap((line) => {
     const [, name, value = ""] = /^([A-Za-z0-9_-]+):\s*(.*)$/.exec(line) ?? [];
-    if (name === undefined) throw new Error(`'${line}' is no header`);
+    if (name === undefined) throw new Error(`'${line}' is not a valid header`);
     checkFormat(value);
     return ["hdr", name, value];
   });

@@ -4,15 +4,15 @@ const headerName = /^[A-Za-z0-9_-]{1,100}$/;
 
 type Check = (word: string) => void;
 const header: Check = (word) => {
-  if (!headerName.test(word)) throw new Error(`'${word}' is no name of a header`);
+  if (!headerName.test(word)) throw new Error(`'${word}' is not a valid header name`);
 };
 const format: Check = checkFormat;
 const regex: Check = () => {};
 const status: Check = (word) => {
-  if (!/^[2-5]\d\d$/.test(word)) throw new Error(`'${word}' is no HTTP status`);
+  if (!/^[2-5]\d\d$/.test(word)) throw new Error(`'${word}' is not a valid HTTP status`);
 };
 
-/** What rules may do, and what stands behind it. */
+/** The allowed actions, with a validator for each argument. */
 const actions: Readonly<Record<string, Readonly<Record<string, readonly Check[]>>>> = {
   "http-request": {
     ...{ "set-header": [header, format], "add-header": [header, format], "del-header": [header] },
@@ -28,7 +28,7 @@ const actions: Readonly<Record<string, Readonly<Record<string, readonly Check[]>
 };
 
 /**
- * Checks a rule, `http-request set-header X-Port %[dst_port] if { ssl_fc }`, and gives it back.
+ * Validates and returns a rule such as `http-request set-header X-Port %[dst_port] if { ssl_fc }`.
  * @throws Error that says which part is not allowed
  */
 export function httpRule([statement = "", action = "", ...rest]: readonly string[]): string[] {
@@ -36,9 +36,9 @@ export function httpRule([statement = "", action = "", ...rest]: readonly string
   const checks = actions[statement]?.[action];
   if (checks === undefined) throw new Error(`'${statement} ${action}' is not allowed`);
   const given = rest.slice(0, checks.length);
-  if (given.length < checks.length) throw new Error(`'${statement} ${action}' needs ${checks.length} words behind it`);
+  if (given.length < checks.length) throw new Error(`'${statement} ${action}' needs ${checks.length} arguments`);
   for (const [i, check] of checks.entries()) check(given[i] ?? "");
-  // The front proxy has set these already, and two of them confuse apps.
+  // The ingress proxy has already set these headers, and duplicates confuse apps.
   const written = action === "add-header" && /^x-forwarded-/i.test(given[0] ?? "") ? "set-header" : action;
   return [statement, written, ...given, ...condition(rest.slice(checks.length))];
 }
@@ -54,30 +54,30 @@ export function redirect([, kind = "", target = "", ...rest]: readonly string[])
     options.push(name);
     if (name !== "code") continue;
     const code = words.shift() ?? "";
-    if (!/^30[12378]$/.test(code)) throw new Error(`'${code}' is no code of a redirect`);
+    if (!/^30[12378]$/.test(code)) throw new Error(`'${code}' is not a valid redirect status`);
     options.push(code);
   }
   return ["redirect", kind, target, ...options, ...condition(words)];
 }
 
 /**
- * The rule that stands for one that HAProxy has had no more since 2.1: `rspadd Name:\ value`.
- * @throws Error for the others, with what to write
+ * Converts a rule that HAProxy 2.1 removed, such as `rspadd Name:\ value`, to its modern form.
+ * @throws Error that suggests a replacement, for rules that cannot be converted
  */
-export function formerRule([statement = "", pattern = "", ...rest]: readonly string[]): string[] {
+export function legacyRule([statement = "", pattern = "", ...rest]: readonly string[]): string[] {
   const side = statement.startsWith("req") ? "http-request" : "http-response";
   const [, name = "", value = ""] = /^\^?([A-Za-z0-9_-]+):\s*(.*)$/s.exec(pattern) ?? [];
   if (/^(req|rsp)add$/.test(statement)) return httpRule([side, "add-header", name, value, ...rest]);
   if (/^(req|rsp)i?del$/.test(statement)) return httpRule([side, "del-header", name, ...rest]);
   throw new Error(
-    `HAProxy has no '${statement}' since 2.1: write 'http-request replace-path' or '${side} replace-header'`,
+    `'${statement}' was removed in HAProxy 2.1: use 'http-request replace-path' or '${side} replace-header'`,
   );
 }
 
 function condition(words: readonly string[]): readonly string[] {
   if (words.length === 0) return words;
   const [keyword = "", ...conditions] = words;
-  if (keyword !== "if" && keyword !== "unless") throw new Error(`'${keyword}' is one word too many`);
+  if (keyword !== "if" && keyword !== "unless") throw new Error(`unexpected argument '${keyword}'`);
   checkCondition(conditions);
   return words;
 }

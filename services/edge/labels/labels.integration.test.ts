@@ -11,7 +11,7 @@ import { render } from "../routes/render";
 import { routeTable } from "../routes/route-table";
 import { anyApp } from "../test/any-app";
 import { testApp } from "../test/marathon";
-import { deploymentLabels, refusedLabels } from "./other-labels";
+import { deploymentLabels, unsupportedLabels } from "./other-labels";
 import { portLabels } from "./port-labels";
 
 const httpCheck = {
@@ -37,13 +37,13 @@ afterAll(async () => {
   await rm(dir, { recursive: true });
 });
 
-/** What the real `haproxy -c` says; warnings count as errors unless other flags are given. */
+/** Runs the real `haproxy -c`. By default, warnings count as errors. */
 async function check(config: string, flags = ["-dW"]): Promise<string> {
   await writeFile(join(dir, "haproxy.cfg"), head + config + CLIENTS_TABLE);
   return docker("exec", haproxy, "haproxy", "-c", ...flags, "-f", "/t/haproxy.cfg");
 }
 
-/** Labels as they stand in public definitions, and what comes of them. */
+/** Labels as found in public app definitions, and the configuration that they must produce. */
 const written: [labels: Record<string, string>, expected: string[]][] = [
   [
     {
@@ -136,7 +136,7 @@ const written: [labels: Record<string, string>, expected: string[]][] = [
   ],
 ];
 
-it("reads labels as they were written for marathon-lb, and HAProxy accepts what becomes of them", async () => {
+it("converts marathon-lb labels to a configuration that HAProxy accepts", async () => {
   const configs = written.map(([labels, expected], i) => {
     const app = readApp(
       testApp(`/web-${i}`, 10_001 + i, ["10.0.0.1:31001"], { labels, healthChecks: [httpCheck] }),
@@ -160,11 +160,11 @@ it("has a row in the docs for every label", async () => {
   const rows = [...page.matchAll(/^\| `?([A-Z_n,` ]+)`? \|/gm)].flatMap(
     ([, names = ""]) => names.match(/[A-Z][A-Z_n]+/g) ?? [],
   );
-  const known = [...Object.keys(portLabels), ...Object.keys(refusedLabels), ...deploymentLabels, "HAPROXY_GROUP"];
+  const known = [...Object.keys(portLabels), ...Object.keys(unsupportedLabels), ...deploymentLabels, "HAPROXY_GROUP"];
   expect(rows.sort()).toEqual(known.sort());
 });
 
-it("names the label that is wrong, and says why", () => {
+it("names an invalid label and the reason", () => {
   const broken: Record<string, string> = {
     HAPROXY_0_BALANCE: "roundrobin\n  stats enable",
     HAPROXY_0_AUTH: "realm:user:secret",
@@ -185,7 +185,7 @@ it("names the label that is wrong, and says why", () => {
   }
 });
 
-it("lets no expression, option or file through that is the proxy's own", () => {
+it("rejects expressions, options and files that would expose the proxy", () => {
   const hostile = [
     "http-request set-header X-A %[env(HOME)]",
     "http-request set-header X-A %[src,map(/etc/passwd)]",
@@ -206,7 +206,7 @@ it("lets no expression, option or file through that is the proxy's own", () => {
   }
 });
 
-it("makes of any app a configuration that HAProxy accepts, or an error that names the label", async () => {
+it("turns any app into a valid HAProxy configuration, or an error that names the label", async () => {
   const seed = Date.now();
   const apps = fc.sample(anyApp(httpCheck), { numRuns: 1500, seed });
   const byId = new Map(apps.map((app) => [app.id, readApp(app, options)]));
@@ -219,14 +219,14 @@ it("makes of any app a configuration that HAProxy accepts, or an error that name
     /^($|# \/| {2}|\.if defined\(DROVER_HAS_CLIENTS_TABLE\)$|\.endif$|(userlist users_http|backend (http|tcp))_[a-z0-9_.-]+$|frontend port_\d+$)/;
   expect(served.flatMap((one) => one.split("\n")).filter((line) => !own.test(line))).toEqual([]);
   for (const app of table.apps) expect(render(app).hosts).toMatch(/^([a-z0-9.-]+\/\S* http_\S+\n)*$/);
-  // What only HAProxy can tell is wrong, it tells with the line, and the line says whose it is.
-  for (let refused = [""]; refused.length > 0; ) {
-    const said = await check(served.join(""), []).catch((error: Error) => error.message);
+  // For errors that only HAProxy detects, it reports the line, whose comment must name the label.
+  for (let rejected = [""]; rejected.length > 0; ) {
+    const output = await check(served.join(""), []).catch((error: Error) => error.message);
     const lines = (head + served.join("")).split("\n");
-    refused = [...said.matchAll(/\[ALERT\].*?\[[^:\]]*:(\d+)\]/g)].map(([, line]) => lines[Number(line) - 1] ?? "");
-    if (refused.length === 0) expect(said, `seed ${seed}`).toContain("Configuration file is valid");
-    for (const line of refused) expect(line, `seed ${seed}`).toMatch(/ # HAPROXY_\d_[A-Z_]+$/);
-    served = served.filter((one) => !refused.some((line) => one.includes(line)));
+    rejected = [...output.matchAll(/\[ALERT\].*?\[[^:\]]*:(\d+)\]/g)].map(([, line]) => lines[Number(line) - 1] ?? "");
+    if (rejected.length === 0) expect(output, `seed ${seed}`).toContain("Configuration file is valid");
+    for (const line of rejected) expect(line, `seed ${seed}`).toMatch(/ # HAPROXY_\d_[A-Z_]+$/);
+    served = served.filter((one) => !rejected.some((line) => one.includes(line)));
   }
   expect(served.length).toBeGreaterThan(200);
 });

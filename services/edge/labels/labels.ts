@@ -1,14 +1,14 @@
 import type { App, HealthCheck } from "@drover/lib/marathon/types";
 import { checkOf } from "../routes/app-ports";
-import { deploymentLabels, refusedLabels } from "./other-labels";
+import { deploymentLabels, unsupportedLabels } from "./other-labels";
 import { noPortLabels, type PortLabels, portLabels } from "./port-labels";
 
-/** Which apps take each other's place, as blue and green do. */
+/** A set of apps that replace each other, as in a blue-green deployment. */
 export interface DeploymentGroup {
   name: string;
   /** ISO 8601; the app that started last is the new one. */
   startedAt: string;
-  /** So many instances serve while both are there. */
+  /** How many instances serve while the old and new apps overlap. */
   targetInstances: number;
 }
 
@@ -18,7 +18,7 @@ export interface AppLabels {
   deployment?: DeploymentGroup;
   /** By port index. */
   ports: Map<number, PortLabels>;
-  /** Labels that begin as marathon-lb's do and are none of them. */
+  /** Labels with the `HAPROXY_` prefix that marathon-lb does not define. */
   unknown: string[];
 }
 
@@ -26,7 +26,7 @@ const portLabel = /^HAPROXY_(\d{1,3})_([A-Z0-9_]+)$/;
 
 /**
  * Reads an app's labels as marathon-lb does.
- * @throws Error that names the label with a wrong value, or one that cannot be had
+ * @throws Error that names an invalid or unsupported label
  */
 export function readLabels({ labels, healthChecks, version }: App): AppLabels {
   const found: AppLabels = { groups: [], ports: new Map(), unknown: [] };
@@ -37,8 +37,8 @@ export function readLabels({ labels, healthChecks, version }: App): AppLabels {
     if (index === undefined) {
       if (label === "HAPROXY_GROUP") found.groups = value.split(",").map((group) => group.trim());
       else if (!deploymentLabels.includes(label)) found.unknown.push(label);
-    } else if (refusedLabels[key] !== undefined) {
-      throw new Error(`label ${label}: ${refusedLabels[key]}`);
+    } else if (unsupportedLabels[key] !== undefined) {
+      throw new Error(`label ${label}: ${unsupportedLabels[key]}`);
     } else if (portLabels[key] === undefined) {
       found.unknown.push(label);
     } else {
@@ -51,7 +51,7 @@ export function readLabels({ labels, healthChecks, version }: App): AppLabels {
   return deployment ? { ...found, deployment } : found;
 }
 
-/** Reads the labels of one port in the order of their table, and notes with each line whose it is. */
+/** Reads one port's labels in table order, and tags each generated line with its label in a comment. */
 function readPort(index: number, values: ReadonlyMap<string, string>, check: HealthCheck | undefined): PortLabels {
   const port = noPortLabels();
   for (const [key, read] of Object.entries(portLabels)) {
@@ -64,15 +64,15 @@ function readPort(index: number, values: ReadonlyMap<string, string>, check: Hea
     } catch (error) {
       throw new Error(`label ${label}: ${(error as Error).message}`);
     }
-    const noted = (line: string, i: number, first: number) => (i < first ? line : `${line} # ${label}`);
-    port.lines.http = port.lines.http.map((line, i) => noted(line, i, before[0]));
-    port.lines.tcp = port.lines.tcp.map((line, i) => noted(line, i, before[1]));
+    const tagged = (line: string, i: number, first: number) => (i < first ? line : `${line} # ${label}`);
+    port.lines.http = port.lines.http.map((line, i) => tagged(line, i, before[0]));
+    port.lines.tcp = port.lines.tcp.map((line, i) => tagged(line, i, before[1]));
     if (needsHttp(port)) port.httpLabel ??= label;
   }
   return port;
 }
 
-/** Whether something is asked for that a port in tcp mode would not do. Networks are kept out in both modes. */
+/** Whether the labels use a feature that TCP mode would ignore. Network ACLs work in both modes. */
 function needsHttp({ hosts, lines, serverOptions }: PortLabels): boolean {
   return (
     hosts.length > 0 ||
@@ -88,11 +88,11 @@ function readDeployment(labels: Readonly<Record<string, string>>, version: strin
   if (name === undefined) return undefined;
   const segments = name.replace(/^\//, "").split("/");
   if (!segments.every((segment) => /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(segment))) {
-    throw new Error(`label HAPROXY_DEPLOYMENT_GROUP: '${name}' must be written as the id of an app is`);
+    throw new Error(`label HAPROXY_DEPLOYMENT_GROUP: '${name}' must have the format of an app id`);
   }
   const target = labels.HAPROXY_DEPLOYMENT_TARGET_INSTANCES ?? "1";
   if (!/^\d{1,6}$/.test(target)) {
-    throw new Error(`label HAPROXY_DEPLOYMENT_TARGET_INSTANCES: '${target}' is no number of instances`);
+    throw new Error(`label HAPROXY_DEPLOYMENT_TARGET_INSTANCES: '${target}' is not a valid number of instances`);
   }
   const startedAt = labels.HAPROXY_DEPLOYMENT_STARTED_AT ?? version;
   return { name: `/${segments.join("/")}`, startedAt, targetInstances: Number(target) };

@@ -1,14 +1,14 @@
-/** Labels of an app as a whole. The last four are notes of scripts that deploy by colours. */
+/** App-level labels. Only blue-green deployment scripts use the last four. */
 export const deploymentLabels = [
   ...["HAPROXY_DEPLOYMENT_GROUP", "HAPROXY_DEPLOYMENT_STARTED_AT", "HAPROXY_DEPLOYMENT_TARGET_INSTANCES"],
   ...["HAPROXY_DEPLOYMENT_NEW_INSTANCES", "HAPROXY_DEPLOYMENT_COLOUR", "HAPROXY_DEPLOYMENT_ALT_PORT", "HAPROXY_APP_ID"],
 ];
 
-const routing = "it would be written where all apps' requests pass: say which are yours by VHOST, PATH and AUTH";
+const routing = "it would change the frontend that all apps share: use VHOST, PATH and AUTH instead";
 
-/** Labels of marathon-lb that cannot be had, by what follows `HAPROXY_n_`, and why. An app with one is not served. */
-export const refusedLabels: Readonly<Record<string, string>> = {
-  BIND_OPTIONS: "how ports are bound is the same for all apps",
+/** Unsupported marathon-lb labels, keyed by the part after `HAPROXY_n_`, with the reason. Their apps are not served. */
+export const unsupportedLabels: Readonly<Record<string, string>> = {
+  BIND_OPTIONS: "bind options cannot be set per app",
   ...Object.fromEntries(
     [
       ...["HTTP_FRONTEND_ACL", "HTTP_FRONTEND_ACL_ONLY", "HTTP_FRONTEND_ACL_WITH_AUTH", "HTTP_FRONTEND_ACL_WITH_PATH"],

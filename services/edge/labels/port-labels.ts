@@ -18,19 +18,19 @@ import {
   userLine,
 } from "./values";
 
-/** What an app's labels say of one of its ports. */
+/** The settings of one app port, from its labels. */
 export interface PortLabels {
   isEnabled: boolean;
-  /** In the place of the app's own groups. */
+  /** Overrides the app's groups. */
   groups?: string[];
   hosts: string[];
-  /** The hosts' requests below these paths only, in lower case; none: all of them. */
+  /** Lower-case path prefixes to route for these hosts; empty means all paths. */
   paths: string[];
-  /** Of two apps with the same host and path the one with more has them. */
+  /** If two apps claim the same host and path, the higher priority wins. */
   priority: number;
-  /** In the place of the one in the definition. */
+  /** Overrides the service port in the app definition. */
   servicePort?: number;
-  /** The service port is not to be had without TLS. */
+  /** The service port must not be served without TLS. */
   wantsTls?: boolean;
   mode?: Mode;
   /** The first label that works in http mode only. */
@@ -38,16 +38,16 @@ export interface PortLabels {
   balance?: string;
   /** Lines of the backends, by their mode. */
   lines: Record<Mode, string[]>;
-  /** Who may use the app: `user … password …` */
+  /** The allowed users, as `user … password …` lines. */
   users: string[];
-  /** The line that keeps a client with its server, and whether it is wanted. */
+  /** The sticky session cookie line, used if `isSticky` is set. */
   cookie: string;
   isSticky: boolean;
-  /** How long a client of the service port may be silent. */
+  /** The service port's client idle timeout. */
   clientTimeout?: string;
-  /** Keywords of every server. */
+  /** Options for every server. */
   serverOptions: string[];
-  /** Index of the port that is checked in the place of this one. */
+  /** The index of the port to health-check instead of this one. */
   checkPortIndex?: number;
 }
 
@@ -59,7 +59,7 @@ export function noPortLabels(): PortLabels {
   };
 }
 
-/** Takes a label's value in. @param check of the port, where Marathon has one @param all labels of the port */
+/** Applies a label's value. @param check the port's Marathon health check @param all all labels of the port */
 type Reader = (
   port: PortLabels,
   value: string,
@@ -67,7 +67,7 @@ type Reader = (
   all: ReadonlyMap<string, string>,
 ) => void;
 
-/** Text that marathon-lb writes into the configuration as it stands. */
+/** Reads a label that marathon-lb copies into the configuration verbatim. */
 const statements =
   (modes: readonly Mode[], placeholders?: Readonly<Record<string, string>>) => (port: PortLabels, value: string) => {
     const read = readStatements(placeholders ? fillIn(value, placeholders) : value);
@@ -78,14 +78,14 @@ const statements =
     port.clientTimeout = read.clientTimeout ?? port.clientTimeout;
   };
 
-/** The same for what speaks of the app's health check: without one marathon-lb leaves it out. */
-const ofCheck =
+/** Reads a health check template. Like marathon-lb, ignores it if the port has no health check. */
+const healthCheckTemplate =
   (reader: Reader): Reader =>
   (port, value, check, all) => {
     if (check) reader(port, fillIn(value, checkPlaceholders(check)), check, all);
   };
 
-/** Lines in the place of those that the label `key` would make, whose value is `{placeholder}`; without that label, none. */
+/** Reads a template that replaces the lines of the label `key`, whose value fills `{placeholder}`. Needs that label. */
 const templateOf =
   (key: string, placeholder: string, mode: Mode = "http"): Reader =>
   (port, template, _, all) => {
@@ -98,8 +98,8 @@ const addServerOptions: Reader = (port, value) => {
 };
 
 /**
- * The labels of marathon-lb that are read, by what follows `HAPROXY_n_`. They are read in this order, which is that of
- * their lines in the configuration: who may not come in is sent away before anything else is looked at.
+ * The supported marathon-lb labels, keyed by the part after `HAPROXY_n_`. Their lines are generated in this order, so
+ * access control comes before all other rules.
  */
 export const portLabels: Readonly<Record<string, Reader>> = {
   ENABLED: (port, value) => {
@@ -148,7 +148,7 @@ export const portLabels: Readonly<Record<string, Reader>> = {
   },
   USERLIST_HEAD: (port, value, _, all) => {
     const auth = all.get("AUTH");
-    if (auth === undefined) throw new Error("without AUTH nobody is asked for a password");
+    if (auth === undefined) throw new Error("it has no effect without the AUTH label");
     port.users = readUsers(value, parseAuth(auth));
   },
   HTTP_BACKEND_REDIR: (port, value) => {
@@ -183,23 +183,23 @@ export const portLabels: Readonly<Record<string, Reader>> = {
   BACKEND_HEALTHCHECK_PORT_INDEX: (port, value) => {
     port.checkPortIndex = parseInteger(value, 0, 1000);
   },
-  BACKEND_HTTP_HEALTHCHECK_OPTIONS: ofCheck(statements(["http"])),
-  BACKEND_TCP_HEALTHCHECK_OPTIONS: ofCheck(statements(["tcp"])),
-  BACKEND_SERVER_HTTP_HEALTHCHECK_OPTIONS: ofCheck(addServerOptions),
-  BACKEND_SERVER_TCP_HEALTHCHECK_OPTIONS: ofCheck(addServerOptions),
+  BACKEND_HTTP_HEALTHCHECK_OPTIONS: healthCheckTemplate(statements(["http"])),
+  BACKEND_TCP_HEALTHCHECK_OPTIONS: healthCheckTemplate(statements(["tcp"])),
+  BACKEND_SERVER_HTTP_HEALTHCHECK_OPTIONS: healthCheckTemplate(addServerOptions),
+  BACKEND_SERVER_TCP_HEALTHCHECK_OPTIONS: healthCheckTemplate(addServerOptions),
   BACKEND_SERVER_OPTIONS: (port, value) => {
     const lines = value.split(/\r?\n/);
     const isServer = (line: string) => !/^\s*(timeout|option|no|retries|http-|acl)\b/.test(line);
     port.serverOptions.push(...lines.filter(isServer).map(serverLineOptions));
     statements(["http", "tcp"])(port, lines.filter((line) => !isServer(line)).join("\n"));
   },
-  // The front proxies do so for every app, and slaves have no HTTPS that they could lead to.
+  // The ingress proxies redirect for every app, and slaves do not serve HTTPS.
   REDIRECT_TO_HTTPS: (_, value) => {
     parseBoolean(value);
   },
   BACKEND_REDIRECT_HTTP_TO_HTTPS: (_, value) => checkRedirectToHttps(value),
   BACKEND_REDIRECT_HTTP_TO_HTTPS_WITH_PATH: (_, value) => checkRedirectToHttps(value),
-  // Of marathon-lb's port 9091, which is not there: they keep nobody out of anything.
+  // These apply to marathon-lb's port 9091, which Drover does not have, so ignoring them grants no access.
   HTTP_FRONTEND_APPID_ACL: () => {},
   MAP_HTTP_FRONTEND_APPID_ACL: () => {},
   BIND_ADDR: (_, value) => {
@@ -207,10 +207,10 @@ export const portLabels: Readonly<Record<string, Reader>> = {
   },
 };
 
-/** Stands for the name of the backend's list of users until the backend has its name; no label can hold it. */
+/** A placeholder for the backend's userlist name until that is known. Labels cannot contain a NUL. */
 export const usersOf = "\0users";
 
-/** Characters that mean something in a regular expression. */
+/** Regular expression metacharacters. */
 const special = /[.*+?^${}()|[\]\\]/g;
 
 function checkPlaceholders(check: HealthCheck): Record<string, string> {
@@ -220,7 +220,7 @@ function checkPlaceholders(check: HealthCheck): Record<string, string> {
     ...{ healthCheckProtocol: protocol, healthCheckPath: path, healthCheckPortIndex: portIndex },
     ...{ healthCheckTimeoutSeconds: timeoutSeconds, healthCheckIntervalSeconds: intervalSeconds },
     ...{ healthCheckGracePeriodSeconds: gracePeriodSeconds, healthCheckMaxConsecutiveFailures: failures },
-    // The port is each server's own, and written by Drover.
+    // Drover writes each server's check port itself.
     ...{ healthCheckFalls: failures + 1, healthCheckPortOptions: "" },
   };
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));

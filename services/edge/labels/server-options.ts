@@ -7,7 +7,7 @@ const interval = { test: (word: string) => isTime(word, 1) };
 const port = { test: (word: string) => positive.test(word) && Number(word) <= 65_535 };
 const oneOf = (...words: string[]) => new RegExp(`^(${words.join("|")})$`);
 
-/** What a label may say of an app's servers, and the words behind it. */
+/** The allowed server options that take a value, with a validator for it. */
 const withValue: Readonly<Record<string, Pick<RegExp, "test">>> = {
   ...{ maxconn: number, minconn: number, maxqueue: number, rise: positive, fall: positive, "error-limit": positive },
   ...{ "pool-max-conn": /^(-1|\d{1,9})$/, weight: /^(\d{1,2}|1\d\d|2[0-4]\d|25[0-6])$/, port },
@@ -17,15 +17,24 @@ const withValue: Readonly<Record<string, Pick<RegExp, "test">>> = {
   "on-error": oneOf("fastinter", "fail-check", "sudden-death", "mark-down"),
   "on-marked-down": oneOf("shutdown-sessions"),
 };
-const alone = new Set(["check", "backup", "ssl", "check-ssl", "no-check-ssl", "send-proxy", "send-proxy-v2", "tfo"]);
+const withoutValue = new Set([
+  "check",
+  "backup",
+  "ssl",
+  "check-ssl",
+  "no-check-ssl",
+  "send-proxy",
+  "send-proxy-v2",
+  "tfo",
+]);
 
-/** marathon-lb's line for a server up to where its options begin. */
+/** The start of marathon-lb's server template, up to its options. */
 const templateHead = /^\s*server\s+\{serverName\}\s+\{host(_ipv4)?\}:\{port\}/;
 const ownOptions = /\s+id\s+\{serverId\}|\{(cookie|healthCheck|other)Options\}/g;
 
 /**
  * The options in a line such as `server {serverName} {host_ipv4}:{port}{healthCheckOptions} maxconn 50`, or in one that
- * has options alone.
+ * contains only options.
  * @throws Error that names what is not allowed
  */
 export function serverLineOptions(line: string): string {
@@ -38,19 +47,17 @@ export function serverLineOptions(line: string): string {
   return serverOptions(options);
 }
 
-/** Checks `check inter 5s maxconn 50` and writes it anew. @throws Error that names what is not allowed */
+/** Validates and re-serializes options such as `check inter 5s maxconn 50`. @throws Error that names the option */
 export function serverOptions(text: string): string {
   const words = readWords(text);
   for (let i = 0; i < words.length; i++) {
     const word = words[i] ?? "";
-    if (alone.has(word)) continue;
+    if (withoutValue.has(word)) continue;
     const value = words[++i] ?? "";
     if (!withValue[word]?.test(value)) throw new Error(`'${`${word} ${value}`.trim()}' is not allowed for a server`);
   }
   if ((words.includes("ssl") || words.includes("check-ssl")) && !words.includes("verify")) {
-    throw new Error(
-      "'ssl' needs 'verify none' beside it: the proxies know no authority to check a task's certificate by",
-    );
+    throw new Error("'ssl' requires 'verify none': the proxies have no CA to verify a task's certificate");
   }
   return writeWords(words);
 }

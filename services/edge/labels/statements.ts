@@ -2,16 +2,16 @@ import type { Mode } from "../routes/types";
 import { readWords, writeWords } from "./config-text";
 import { checkCriterion } from "./expression";
 import { httpCheck, httpCheckOption } from "./http-check";
-import { formerRule, httpRule, redirect } from "./http-rules";
+import { httpRule, legacyRule, redirect } from "./http-rules";
 import { isTime, parseBalance } from "./values";
 
 const time = /^\d{1,9}(us|ms|s|m|h|d)?$/;
 const number = /^\d{1,9}$/;
 
-/** The timeouts of a backend. That of the client is its frontend's. */
+/** The allowed backend timeouts. `timeout client` belongs to the frontend. */
 const timeouts = ["server", "server-fin", "connect", "tunnel", "queue", "check", "tarpit", "http-request"];
 
-/** Options without words behind them; `no` may stand before. */
+/** Options without arguments. Each can be negated with `no`. */
 const options = new Set([
   ...[
     "abortonclose",
@@ -25,16 +25,16 @@ const options = new Set([
   ...["log-health-checks", "ldap-check", "redis-check", "ssl-hello-chk", "smtpchk", "tcp-check"],
 ]);
 
-/** What marathon-lb's placeholders for a section's name and address are filled with. */
+/** The value substituted for marathon-lb's section name and bind address placeholders. */
 const ownSection = "own";
 
-/** Placeholders of marathon-lb's templates for the head of a section. */
+/** The placeholders of marathon-lb's section header templates. */
 export const headPlaceholders = {
   ...{ backend: ownSection, bindAddr: ownSection, balance: "", mode: "" },
   ...{ servicePort: "", sslCert: "", bindOptions: "" },
 };
 
-/** What a label's text says that is not part of a backend. */
+/** The parsed content of a configuration label. */
 export interface Statements {
   /** Lines of the backend. */
   lines: string[];
@@ -42,33 +42,33 @@ export interface Statements {
   clientTimeout?: string;
   balance?: string;
   mode?: Mode;
-  /** The line by which a client keeps its server. */
+  /** The sticky session cookie line. */
   cookie?: string;
 }
 
 /**
- * Reads a label that holds lines of HAProxy's configuration. Every line is taken apart, checked against what an app may
- * say of its own backend, and written anew.
+ * Reads a label that contains HAProxy configuration. Every line is parsed, checked against an allowlist for the app's
+ * own backend, and re-serialized.
  * @throws Error that names what is not allowed
  */
 export function readStatements(text: string): Statements {
   const statements: Statements = { lines: [] };
   for (const line of text.split(/\r?\n/)) {
     const words = readWords(line);
-    if (words.length > 0) take(statements, words);
+    if (words.length > 0) addStatement(statements, words);
   }
   return statements;
 }
 
-function take(statements: Statements, words: readonly string[]): void {
+function addStatement(statements: Statements, words: readonly string[]): void {
   const [statement = "", first = "", second = ""] = words;
   const add = (line: readonly string[]) => statements.lines.push(writeWords(line));
   switch (statement) {
-    // The first lines of a section, as marathon-lb's own templates have them: Drover writes its own.
+    // Section headers from marathon-lb's default templates. Drover writes its own.
     case "backend":
     case "frontend":
     case "bind":
-      if (first !== ownSection) throw new Error(`'${statement} ${first}' is not allowed: that is Drover's to say`);
+      if (first !== ownSection) throw new Error(`'${statement} ${first}' is not allowed: Drover sets it`);
       return;
     case "use_backend":
     case "default_backend":
@@ -83,7 +83,7 @@ function take(statements: Statements, words: readonly string[]): void {
       if (first !== "") statements.balance = parseBalance(words.slice(1).join(" "));
       return;
     case "timeout":
-      if (!isTime(second)) throw new Error(`'${second}' is no time such as 30s or 5m, up to 24d`);
+      if (!isTime(second)) throw new Error(`'${second}' is not a valid duration (such as 30s or 5m, up to 24d)`);
       if (first === "client") statements.clientTimeout = second;
       else if (timeouts.includes(first)) add(words.slice(0, 3));
       else throw new Error(`'timeout ${first}' is not allowed`);
@@ -99,10 +99,10 @@ function take(statements: Statements, words: readonly string[]): void {
       return void add(words.slice(0, 3));
     case "retries":
     case "fullconn":
-      if (!number.test(first)) throw new Error(`'${first}' is no number`);
+      if (!number.test(first)) throw new Error(`'${first}' is not a valid number`);
       return void add(words.slice(0, 2));
     case "acl":
-      if (!/^[A-Za-z0-9_.-]+$/.test(first)) throw new Error(`'${first}' is no name for an acl`);
+      if (!/^[A-Za-z0-9_.-]+$/.test(first)) throw new Error(`'${first}' is not a valid ACL name`);
       checkCriterion(words.slice(2));
       return void add(words);
     case "cookie":
@@ -116,24 +116,24 @@ function take(statements: Statements, words: readonly string[]): void {
     case "redirect":
       return void add(redirect(words));
     default:
-      if (/^(req|rsp)[a-z]+$/.test(statement)) return void add(formerRule(words));
+      if (/^(req|rsp)[a-z]+$/.test(statement)) return void add(legacyRule(words));
       throw new Error(`'${statement}' is not allowed`);
   }
 }
 
 /**
- * The line for a cookie of this name and with these options. Its values are made of the servers' addresses: servers that
- * come at run time can be given none.
+ * The `cookie` line for a name and options. It is always `dynamic` (derived from the server's address), because
+ * servers added at run time cannot be given a cookie value.
  * @throws Error that names what is not allowed
  */
 export function stickyCookie([name = "", ...options]: readonly string[]): string {
-  if (!/^[A-Za-z0-9_.-]+$/.test(name)) throw new Error(`'${name}' is no name for a cookie`);
+  if (!/^[A-Za-z0-9_.-]+$/.test(name)) throw new Error(`'${name}' is not a valid cookie name`);
   for (let i = 0; i < options.length; i++) {
     const option = options[i] ?? "";
     if (cookieOptions.includes(option)) continue;
     const value = options[++i] ?? "";
-    const isRight = option === "domain" ? /^[A-Za-z0-9.-]+$/ : /^max(idle|life)$/.test(option) ? time : undefined;
-    if (!isRight?.test(value)) throw new Error(`'${`${option} ${value}`.trim()}' is not allowed for a cookie`);
+    const pattern = option === "domain" ? /^[A-Za-z0-9.-]+$/ : /^max(idle|life)$/.test(option) ? time : undefined;
+    if (!pattern?.test(value)) throw new Error(`'${`${option} ${value}`.trim()}' is not allowed for a cookie`);
   }
   return writeWords(["cookie", name, ...options, "dynamic"]);
 }

@@ -1,7 +1,7 @@
 import { fillIn, readWords } from "./config-text";
 import { type Auth, userLine } from "./values";
 
-/** Templates of marathon-lb that hold other lines than a backend's. Each function throws an Error that says what is wrong. */
+/** marathon-lb templates that do not contain backend lines. Each function throws an Error for an invalid template. */
 
 const linesOf = (text: string) =>
   text
@@ -9,22 +9,22 @@ const linesOf = (text: string) =>
     .map(readWords)
     .filter((words) => words.length > 0);
 
-/** The users in USERLIST_HEAD. The list's name is Drover's to say. */
+/** The users in USERLIST_HEAD. Drover chooses the list's name. */
 export function readUsers(template: string, auth: Auth): string[] {
   const lines = linesOf(fillIn(template, { backend: "", user: auth.user, passwd: auth.password }));
   const users = lines.filter(([statement]) => statement !== "userlist");
-  if (users.length === 0) throw new Error("it names no user");
+  if (users.length === 0) throw new Error("it lists no users");
   return users.map(([statement, user = "", kind, password = "", ...rest]) => {
     if (statement !== "user" || kind !== "password" || rest.length > 0) {
-      throw new Error("each line must be 'user <name> password <crypted>'");
+      throw new Error("each line must be 'user <name> password <hash>'");
     }
     return userLine(user, password);
   });
 }
 
-/** Makes sure that a template asks for no more than what the front door does anyway. */
+/** Accepts only an HTTPS redirect, which the ingress proxy does anyway. */
 export function checkRedirectToHttps(template: string): void {
   if (!linesOf(template).every((words) => /^(http-request )?redirect scheme https\b/.test(words.join(" ")))) {
-    throw new Error("only 'redirect scheme https' is allowed: other rules go into BACKEND_HTTP_OPTIONS");
+    throw new Error("only 'redirect scheme https' is allowed: put other rules in BACKEND_HTTP_OPTIONS");
   }
 }

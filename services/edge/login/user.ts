@@ -3,13 +3,13 @@ import type { OidcSettings } from "@drover/lib/auth-api";
 
 export type Claims = Readonly<Record<string, unknown>>;
 
-/** The texts of a claim. An e-mail address counts once the provider has checked it: elsewhere users type what they like. */
+/** A claim's string values. An email address counts only if verified, because users can often enter any address. */
 function valuesOf(claims: Claims, name: string): string[] {
   if (name === "email" && claims.email_verified !== true) return [];
   return [claims[name]].flat().filter((value) => typeof value === "string");
 }
 
-/** Who somebody is, never by the name of a password's user, and what they may do; undefined: nothing. */
+/** The user's name, prefixed so that it never collides with a password user, and their access level, if any. */
 export function userOf(claims: Claims, settings: OidcSettings): { name: string; access: Access | undefined } {
   const [name = claims.sub] = valuesOf(claims, settings.nameClaim);
   const isAmong = (wanted: readonly string[]) =>

@@ -1,9 +1,9 @@
 import { isIPv4 } from "node:net";
 import type { App, HealthCheck, Task } from "@drover/lib/marathon/types";
 
-/** A port of an app that proxies may lead to. */
+/** An app port that can be proxied. */
 export interface AppPort {
-  /** Among all ports of the app. */
+  /** The index among all ports of the app. */
   index: number;
   servicePort: number;
   /** Undefined where tasks are reached through a port of their host. */
@@ -23,7 +23,7 @@ export function tcpPorts(app: App): AppPort[] {
   return all.filter((port) => port.protocol !== "udp");
 }
 
-/** Ports of hosts that this app will take, whichever its tasks' hosts: no proxy may listen there. */
+/** The fixed host ports that this app uses on any host. No proxy may listen on them. */
 export function fixedHostPorts(app: App): number[] {
   const mapped = (app.container?.portMappings ?? []).map((mapping) => mapping.hostPort ?? 0);
   const defined = app.requirePorts ? (app.portDefinitions ?? []).map((definition) => definition.port) : [];
@@ -36,8 +36,8 @@ export function checkOf(checks: readonly HealthCheck[], index: number): HealthCh
 }
 
 /**
- * Where a task answers for a port, or undefined when that is not known.
- * @param addressOf the address of a host name: servers are given to HAProxy by address only
+ * A task's address and port for an app port; undefined if unknown.
+ * @param addressOf resolves a host name, because HAProxy is given only IP addresses
  */
 export function endpoint(
   task: Task,

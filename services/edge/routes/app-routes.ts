@@ -5,32 +5,31 @@ import { noPortLabels, type PortLabels, usersOf } from "../labels/port-labels";
 import { type AppPort, checkOf, endpoint, tcpPorts } from "./app-ports";
 import { parseHostName } from "./host-name";
 import type { AppRoutes, Backend, HostRoute, Mode, PortRoute, Server } from "./types";
-import { usableTasks } from "./usable-tasks";
 
 export interface AppRoutesOptions {
-  /** Apps get names below it. */
+  /** The parent domain of the apps' host names. */
   domain: string;
-  /** Whether this proxy serves what is in these groups; none: any proxy may. */
+  /** Whether this proxy serves these HAPROXY_GROUP groups. An empty list means any proxy. */
   serves: (groups: readonly string[]) => boolean;
   /** Address of a host name, or undefined when it has none. */
   addressOf: (host: string) => string | undefined;
-  /** Whether a task id was usable the last time. */
+  /** Whether a task was usable at the previous read. */
   wasUsable: (taskId: string) => boolean;
 }
 
 const serverName = /^[A-Za-z0-9_.:-]+$/;
 
-/** With these HAProxy takes servers at run time only where their place is found by consistent hashes. */
+/** Hash-based algorithms. HAProxy can add their servers at run time only with consistent hashing. */
 const hashes = /^(source|uri|url_param|hdr|rdp-cookie)\b/;
 
-/** Above any BACKEND_WEIGHT. An app's id counts more than the name of a group, which is only a label. */
+/** Higher than any BACKEND_WEIGHT. An app id outranks a deployment group's name, which is only a label. */
 const ownNamePriority = { app: Number.POSITIVE_INFINITY, group: Number.MAX_SAFE_INTEGER };
 
 /**
- * Works out how one app is reached. Its first port answers to `<app>.<domain>` unless its mode is tcp, any port to the
- * names in HAPROXY_n_VHOST. A service port is passed on as http when the app says so by HAPROXY_n_MODE, by a label
- * that needs it or by an HTTP health check, else as tcp. Apps of a deployment group are called as the group is.
- * @throws Error when a label or a name is wrong
+ * Computes one app's routes. Its first port is served at `<app>.<domain>` unless its mode is tcp, and any port at the
+ * names in HAPROXY_n_VHOST. A service port uses HTTP mode if HAPROXY_n_MODE, an HTTP-only label or an HTTP health check
+ * calls for it, and TCP mode otherwise. Apps in a deployment group use the group's name.
+ * @throws Error for an invalid label or name
  */
 export function appRoutes(app: App, labels: AppLabels, options: AppRoutesOptions): AppRoutes {
   const ports = tcpPorts(app);
@@ -46,7 +45,7 @@ export function appRoutes(app: App, labels: AppLabels, options: AppRoutesOptions
     const given = labels.ports.get(port.index) ?? noPortLabels();
     if (!given.isEnabled || !options.serves(given.groups ?? labels.groups)) return;
     const { index } = port;
-    // A label for HTTP that did nothing might be one that keeps somebody out.
+    // Do not ignore an HTTP-only label: it might be an access restriction.
     if (given.mode === "tcp" && given.httpLabel) {
       throw new Error(`label ${given.httpLabel}: it needs HTTP, but HAPROXY_${index}_MODE is tcp`);
     }
@@ -89,7 +88,7 @@ function ownName(name: string, { deployment }: AppLabels, domain: string): strin
   }
 }
 
-/** A check by HTTPS counts as tcp: TLS ends in the task, not here. */
+/** An HTTPS check implies TCP mode, because the task terminates TLS. */
 function hasHttpCheck(check: HealthCheck | undefined): boolean {
   return check?.protocol === "HTTP" || check?.protocol === "MESOS_HTTP";
 }
@@ -101,7 +100,7 @@ function backendOf(name: string, mode: Mode, given: PortLabels, servers: Server[
     `balance ${balance}`,
     ...(hashes.test(balance) ? ["hash-type consistent"] : []),
     ...given.lines[mode].map((line) => line.replace(usersOf, `users_${name}`)),
-    // The same on every proxy, so that a client may come through any of them.
+    // The key is the same on every proxy, so that a sticky client can use any of them.
     ...(isSticky ? ["dynamic-cookie-key drover", given.cookie] : []),
   ];
   return { name, mode, lines, isSticky, servers, users: given.users };
@@ -119,4 +118,18 @@ function serverOf(
   const check = checked && endpoint(task, checked, addressOf);
   const options = [...given.serverOptions, ...(check ? [`port ${check.port}`] : [])].filter(Boolean).join(" ");
   return [{ name: task.id, ...at, options }];
+}
+
+/**
+ * The tasks that may receive requests: running, and passing all health checks. A new Marathon leader briefly has no
+ * results, and until then a task keeps its previous status.
+ * @param wasUsable whether a task was usable at the previous read
+ */
+function usableTasks(app: App, wasUsable: (taskId: string) => boolean): Task[] {
+  return (app.tasks ?? []).filter((task) => {
+    if (task.state !== "TASK_RUNNING") return false;
+    if (app.healthChecks.length === 0) return true;
+    const results = task.healthCheckResults ?? [];
+    return results.length === 0 ? wasUsable(task.id) : results.every((result) => result.alive);
+  });
 }

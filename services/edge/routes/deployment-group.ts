@@ -9,9 +9,8 @@ export interface Member {
 }
 
 /**
- * The routes of the apps of a group together, as marathon-lb has them: ports, names and options are the oldest app's, and
- * the tasks are everybody's. Of the older apps as many tasks get nothing new as the newest has usable ones, as long as
- * there are as many left as are wanted.
+ * Merges a deployment group's routes as marathon-lb does: the oldest app's ports, names and options, with every app's
+ * tasks. Each usable task of the newest app drains one older task, as long as the target instance count remains.
  */
 export function mergeGroup(members: readonly Member[]): AppRoutes {
   const [oldest, ...others] = [...members].sort((a, b) => (a.deployment.startedAt < b.deployment.startedAt ? -1 : 1));
@@ -34,7 +33,7 @@ export function mergeGroup(members: readonly Member[]): AppRoutes {
   };
 }
 
-/** Every proxy is to choose the same tasks. */
+/** A stable order, so that every proxy drains the same tasks. */
 function byName(a: Server, b: Server): number {
   return a.name < b.name ? -1 : 1;
 }

@@ -4,25 +4,25 @@ import { fixedHostPorts } from "./app-ports";
 import { type AppRoutesOptions, appRoutes } from "./app-routes";
 import type { AppRoutes, Problem } from "./types";
 
-/** What an app's definition and tasks come to, for itself alone. */
+/** One app's routes and problems, before conflicts with other apps are resolved. */
 export interface ReadApp {
   id: string;
-  /** Undefined for one that is not served at all. */
+  /** Undefined if the app is not served at all. */
   routes?: AppRoutes;
   deployment?: DeploymentGroup;
-  /** Ports that its tasks take on their hosts. */
+  /** The fixed host ports of its tasks. */
   hostPorts: readonly number[];
   problems: readonly Problem[];
 }
 
-/** Reads one app. What is wrong with it is in its problems. */
+/** Reads one app. Errors are returned as problems, not thrown. */
 export function readApp(app: App, options: AppRoutesOptions): ReadApp {
   const { id } = app;
   const hostPorts = fixedHostPorts(app);
   try {
     const labels = readLabels(app);
     const routes = appRoutes(app, labels, options);
-    const problems = remarks(labels).map((message) => ({ appId: id, message, isServed: true }));
+    const problems = warnings(labels).map((message) => ({ appId: id, message, isServed: true }));
     return { id, routes, hostPorts, problems, ...(labels.deployment ? { deployment: labels.deployment } : {}) };
   } catch (error) {
     const message = `not served: ${(error as Error).message}`;
@@ -30,11 +30,12 @@ export function readApp(app: App, options: AppRoutesOptions): ReadApp {
   }
 }
 
-/** What an app that is served does not get. */
-function remarks({ unknown, ports }: AppLabels): string[] {
-  const closed = "the service port stays closed, as it can have no TLS; host names have the front door's certificates";
+/** Warnings for an app that is served. */
+function warnings({ unknown, ports }: AppLabels): string[] {
+  const closed =
+    "the service port stays closed because it cannot use TLS; host names use the ingress proxy's certificates";
   return [
-    ...(unknown.length > 0 ? [`labels that mean nothing: ${unknown.join(", ")}`] : []),
+    ...(unknown.length > 0 ? [`unknown labels: ${unknown.join(", ")}`] : []),
     ...[...ports].flatMap(([index, { wantsTls }]) => (wantsTls ? [`label HAPROXY_${index}_SSL_CERT: ${closed}`] : [])),
   ];
 }

@@ -2,30 +2,30 @@ import { COUNT_CLIENT_IF_POSSIBLE } from "@drover/lib/haproxy";
 import type { AppRoutes, Backend, PortRoute, Server } from "./types";
 
 /**
- * Keywords of every server, in the file and at run time alike: HAProxy's default-server does not reach servers that
- * are added at run time. Health is Marathon's to say; the checks find a dead host before Mesos does, and are frequent only
- * once a request has failed, since every proxy checks every server. The weight leaves room for servers that get less.
+ * The options of every server, repeated because `default-server` does not apply to servers added at run time. Marathon
+ * decides health; these checks only detect a dead host before Mesos does. Every proxy checks every server, so checks
+ * are frequent only after a failed request. The weight of 100 leaves room for lower weights.
  */
 const serverKeywords =
   "check inter 10s fastinter 1s downinter 2s fall 2 rise 1 observe layer4 error-limit 1 on-error fastinter weight 100";
 
-/** The parts of the configuration that stand for one app. */
+/** One app's part of the configuration. */
 interface Rendered {
-  /** Without servers: two equal texts differ in nothing that the runtime API cannot change. */
+  /** Excludes the servers. If two structures are equal, the runtime API can apply the difference. */
   structure: string;
   /** Sections of HAProxy's configuration: backends and service ports. */
   sections: string;
-  /** The same, encoded: doing that for all apps at every change would be most of its cost. */
+  /** `sections`, encoded. Encoding all apps on every change would dominate its cost. */
   bytes: Buffer;
   /** Lines of the map from `<host><path>` to backend. */
   hosts: string;
 }
 
-/** An app's routes never change, so that its texts are made once however often the others change. */
-const known = new WeakMap<AppRoutes, Rendered>();
+/** AppRoutes objects are immutable, so each is rendered only once. */
+const cache = new WeakMap<AppRoutes, Rendered>();
 
 export function render(app: AppRoutes): Rendered {
-  const found = known.get(app);
+  const found = cache.get(app);
   if (found) return found;
   const hosts = app.hosts.map(({ host, path, backend }) => `${host}${path} ${backend}\n`).join("");
   const sections = (withServers: boolean) =>
@@ -37,7 +37,7 @@ export function render(app: AppRoutes): Rendered {
     ].join("");
   const whole = sections(true);
   const rendered = { hosts, sections: whole, bytes: Buffer.from(whole), structure: sections(false) + hosts };
-  known.set(app, rendered);
+  cache.set(app, rendered);
   return rendered;
 }
 
@@ -51,8 +51,7 @@ export function serverWords({ address, port, options }: Server): string {
 }
 
 /**
- * A request that met a closing server is tried on another one: always when it was not delivered, and when it may have
- * been, only where doing it twice is harmless.
+ * A failed request is retried on another server: always if it was not delivered, and otherwise only for safe methods.
  */
 function renderBackend({ name, mode, lines, users, servers }: Backend, withServers: boolean): string {
   const list = users.length > 0 ? [`userlist users_${name}`, ...users.map((user) => `  ${user}`)] : [];

@@ -24,7 +24,7 @@ const hosts = (app: App) => only(app)?.hosts.map(({ host }) => host);
 const messages = (apps: App[]) => table(apps).problems.map(({ appId, message }) => `${appId} ${message}`);
 const httpCheck = { protocol: "HTTP" } as HealthCheck;
 
-it("serves an app by its path read backwards, by its virtual hosts, and by its service port", () => {
+it("serves an app by its reversed path, its virtual hosts and its service port", () => {
   expect(hosts(testApp("/demo-nginx", 10_001, []))).toEqual(["demo-nginx.c.example"]);
   expect(hosts(testApp("/prod/web", 10_001, []))).toEqual(["web.prod.c.example"]);
   const labels = { HAPROXY_0_VHOST: "Shop.example,www.shop.example" };
@@ -35,7 +35,7 @@ it("serves an app by its path read backwards, by its virtual hosts, and by its s
   ]);
 });
 
-it("treats a port as http only where the app says so, but answers to the app's name in any case", () => {
+it("uses HTTP mode for a service port only if the app calls for it, and serves the host name unless MODE is tcp", () => {
   const modes = (changes: Partial<App>) => {
     const routes = only(testApp("/a", 10_001, [], changes));
     return [routes?.ports[0]?.backend, routes?.hosts[0]?.backend];
@@ -46,11 +46,11 @@ it("treats a port as http only where the app says so, but answers to the app's n
   expect(modes({ healthChecks: [httpCheck], labels: { HAPROXY_0_MODE: "tcp" } })).toEqual(["tcp_a_0", undefined]);
 });
 
-it("sends requests to tasks that run and, with health checks, are alive", () => {
+it("routes only to running tasks that pass their health checks", () => {
   const alive = (isAlive: boolean) => [{ alive: isAlive, consecutiveFailures: 0 }];
   const tasks: Task[] = [
     testTask("/a", "10.0.0.1:31001", { id: "alive", healthCheckResults: alive(true) }),
-    testTask("/a", "10.0.0.1:31002", { id: "ill", healthCheckResults: alive(false) }),
+    testTask("/a", "10.0.0.1:31002", { id: "unhealthy", healthCheckResults: alive(false) }),
     testTask("/a", "10.0.0.1:31003", { id: "half", healthCheckResults: [...alive(true), ...alive(false)] }),
     testTask("/a", "10.0.0.1:31004", { id: "fresh" }),
     testTask("/a", "10.0.0.1:31005", { id: "known" }),
@@ -61,10 +61,10 @@ it("sends requests to tasks that run and, with health checks, are alive", () => 
       wasUsable: (id) => id === "known",
     })?.backends[0]?.servers.map(({ name }) => name);
   expect(names([httpCheck])).toEqual(["alive", "known"]);
-  expect(names([])).toEqual(["alive", "ill", "half", "fresh", "known"]);
+  expect(names([])).toEqual(["alive", "unhealthy", "half", "fresh", "known"]);
 });
 
-it("reaches tasks by host and host port, by address in a network of containers, and never by an unknown name", () => {
+it("addresses tasks by host port or container IP, and skips unresolvable hosts", () => {
   const server = (changes: Partial<App>, host: string) =>
     only(testApp("/a", 10_001, [`${host}:31001`], changes))?.backends[0]?.servers.map((s) => `${s.address}:${s.port}`);
   expect(server({}, "10.0.0.1")).toEqual(["10.0.0.1:31001"]);
@@ -77,7 +77,7 @@ it("reaches tasks by host and host port, by address in a network of containers, 
   ]);
 });
 
-it("leaves out what an app gets wrong, says so, and serves the others", () => {
+it("reports and excludes invalid apps, and serves the others", () => {
   const apps = [
     testApp("/bad-host", 10_001, [], { labels: { HAPROXY_0_VHOST: "a b\n  server x" } }),
     testApp("/bad-index", 10_002, [], { labels: { HAPROXY_3_MODE: "http" } }),
@@ -89,11 +89,11 @@ it("leaves out what an app gets wrong, says so, and serves the others", () => {
     expect.stringContaining("/bad-host not served: label HAPROXY_0_VHOST: 'a b"),
     "/bad-index not served: labels HAPROXY_3_… are given, but the app has no tcp port with that index",
     "/bad-mode not served: label HAPROXY_0_MODE: 'udp' is neither http nor tcp",
-    "/good labels that mean nothing: HAPROXY_0_VHOSTS",
+    "/good unknown labels: HAPROXY_0_VHOSTS",
   ]);
 });
 
-it("gives a name or port to one app only, and none that a machine needs", () => {
+it("assigns each host name and port to one app, and never a port that a machine needs", () => {
   const fixed = testApp("/fixed", 10_005, []);
   for (const mapping of fixed.container?.portMappings ?? []) mapping.hostPort = 16_666;
   const apps = [
@@ -104,8 +104,8 @@ it("gives a name or port to one app only, and none that a machine needs", () => 
     fixed,
   ];
   expect(messages(apps)).toEqual([
-    "/b host name a.c.example belongs to /a already",
-    "/b service port 10001 belongs to /a already",
+    "/b host name a.c.example already belongs to /a",
+    "/b service port 10001 already belongs to /a",
     "/c service port 16666 is not proxied: /fixed takes it as a host port",
     "/d service port 5050 is not within 10000 to 20000",
   ]);
@@ -114,7 +114,7 @@ it("gives a name or port to one app only, and none that a machine needs", () => 
   const sections = routes.map((app) => render(app).sections).join("");
   expect(sections.match(/bind :\d+/g)).toEqual(["bind :10001", "bind :10005"]);
 });
-it("serves what is for inside only where it is for inside, port by port", () => {
+it("serves internal apps and ports only on internal proxies", () => {
   const front = { serves: (groups: readonly string[]) => groups.length === 0 || groups.includes("external") };
   const grouped = (labels: Record<string, string>) => only(testApp("/a", 10_001, [], { labels }), front);
   expect(grouped({ HAPROXY_GROUP: "internal" })).toBeUndefined();
@@ -123,7 +123,7 @@ it("serves what is for inside only where it is for inside, port by port", () => 
   expect(grouped({ HAPROXY_0_ENABLED: "false" })).toBeUndefined();
 });
 
-it("has blue and green take turns under one name, and gives a canary the share of its weight", () => {
+it("shifts traffic from blue to green under one name, and gives a canary its weight", () => {
   const deployed = (colour: string, port: number, count: number, labels: Record<string, string>) =>
     testApp(
       `/shop-${colour}`,
@@ -159,10 +159,10 @@ it("has blue and green take turns under one name, and gives a canary the share o
 it("gives a shared host name and path to the app with the greater BACKEND_WEIGHT", () => {
   const shop = (id: string, weight: string) =>
     testApp(id, 0, [], { labels: { HAPROXY_0_VHOST: "shop.example", HAPROXY_0_BACKEND_WEIGHT: weight } });
-  expect(messages([shop("/a", "1"), shop("/b", "2")])).toEqual(["/a host name shop.example belongs to /b already"]);
+  expect(messages([shop("/a", "1"), shop("/b", "2")])).toEqual(["/a host name shop.example already belongs to /b"]);
 });
 
-it("keeps out at the service port whom it keeps out at the host name", () => {
+it("applies access restrictions to the service port as well as the host name", () => {
   const guards = {
     HAPROXY_0_AUTH: "realm:user:$5$salt$abcdefgh",
     HAPROXY_0_BACKEND_HTTP_OPTIONS: "http-request deny if { path_beg /admin }",
@@ -174,7 +174,7 @@ it("keeps out at the service port whom it keeps out at the host name", () => {
   }
 });
 
-it("lets no label take an app's own name, or the port that Marathon gave it", () => {
+it("does not let a label claim another app's own name or assigned port", () => {
   const labels = { HAPROXY_0_VHOST: "z.c.example", HAPROXY_0_BACKEND_WEIGHT: "9", HAPROXY_0_PORT: "10003" };
   const apps = [
     testApp("/a", 10_001, [], { labels }),
@@ -182,9 +182,9 @@ it("lets no label take an app's own name, or the port that Marathon gave it", ()
     testApp("/z", 10_003, []),
   ];
   expect(messages(apps)).toEqual([
-    "/a host name z.c.example belongs to /z already",
-    "/a service port 10003 belongs to /z already",
-    "/b host name z.c.example belongs to /z already",
+    "/a host name z.c.example already belongs to /z",
+    "/a service port 10003 already belongs to /z",
+    "/b host name z.c.example already belongs to /z",
   ]);
 });
 

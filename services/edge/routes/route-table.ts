@@ -1,9 +1,9 @@
 import { type Member, mergeGroup } from "./deployment-group";
-import { problemsOf } from "./problems";
 import type { ReadApp } from "./read-app";
 import type { AppRoutes, HostRoute, PortRoute, Problem } from "./types";
+import { problemsOf } from "./types";
 
-/** Service ports outside of it are not served: a port of another service must never be taken. Both ends included. */
+/** The allowed service ports, inclusive. The range keeps apps from taking another service's port. */
 export interface PortRange {
   first: number;
   last: number;
@@ -16,8 +16,8 @@ export interface RouteTable {
 }
 
 /**
- * The routes of all apps. What one app gets wrong costs that app only: a host name or service port that belongs to another
- * app or to a machine stays with it. Routes that lose nothing are the very objects that came in.
+ * Combines all apps' routes. An app loses only the host names and service ports that belong to another app or to a
+ * machine. Unaffected routes are returned as the same objects, which keeps the render cache valid.
  */
 export function routeTable(read: Iterable<ReadApp>, { first, last }: PortRange): RouteTable {
   const all = [...read];
@@ -30,12 +30,12 @@ export function routeTable(read: Iterable<ReadApp>, { first, last }: PortRange):
   const hostProblem = (app: AppRoutes, { host, path }: HostRoute) => {
     const owner = hosts.get(host + path)?.app;
     if (owner === app) return undefined;
-    return `host name ${host}${path === "/" ? "" : path} belongs to ${owner?.appId} already`;
+    return `host name ${host}${path === "/" ? "" : path} already belongs to ${owner?.appId}`;
   };
   const portProblem = (_: AppRoutes, route: PortRoute) => {
     const { port } = route;
     const owner = ports.get(port);
-    if (owner?.route !== route) return `service port ${port} belongs to ${owner?.appId} already`;
+    if (owner?.route !== route) return `service port ${port} already belongs to ${owner?.appId}`;
     const taker = hostPorts.get(port);
     if (taker !== undefined) return `service port ${port} is not proxied: ${taker} takes it as a host port`;
     if (port < first || port > last) return `service port ${port} is not within ${first} to ${last}`;
@@ -61,7 +61,7 @@ export function routeTable(read: Iterable<ReadApp>, { first, last }: PortRange):
   };
 }
 
-/** Apps for themselves, and those of deployment groups together. */
+/** The apps that have routes, with each deployment group merged into one. */
 function served(read: readonly ReadApp[]): AppRoutes[] {
   const groups = new Map<string, Member[]>();
   const alone: AppRoutes[] = [];
@@ -73,7 +73,7 @@ function served(read: readonly ReadApp[]): AppRoutes[] {
   return [...alone, ...[...groups.values()].map(mergeGroup)].filter(({ backends }) => backends.length > 0);
 }
 
-/** Whose a host and path are: of the app with the highest priority, and of the first by id among equals. */
+/** A host and path belong to the app with the highest priority. Ties go to the first by id. */
 function hostOwners(apps: readonly AppRoutes[]): Map<string, { app: AppRoutes; priority: number }> {
   const owners = new Map<string, { app: AppRoutes; priority: number }>();
   for (const app of apps) {
@@ -85,7 +85,7 @@ function hostOwners(apps: readonly AppRoutes[]): Map<string, { app: AppRoutes; p
   return owners;
 }
 
-/** Whose a service port is: of the app that Marathon gave it to, else of the first by id. */
+/** A service port belongs to the app that Marathon assigned it to, or else to the first by id. */
 function portOwners(apps: readonly AppRoutes[]): Map<number, { appId: string; route: PortRoute }> {
   const owners = new Map<number, { appId: string; route: PortRoute }>();
   for (const { appId, ports } of apps) {

@@ -1,46 +1,48 @@
-export type { RouteProblem as Problem } from "@drover/lib/marathon/route-problem";
+import type { RouteProblem as Problem } from "@drover/lib/marathon/route-problem";
+
+export type { Problem };
 
 export type Mode = "http" | "tcp";
 
 /** One task behind a port. */
 export interface Server {
-  /** The task id: unique for ever, so HAProxy never mistakes one task for another. */
+  /** The task id. It is never reused, so HAProxy cannot confuse two tasks. */
   name: string;
   address: string;
   port: number;
-  /** Further keywords for HAProxy; empty: none. */
+  /** Extra HAProxy server options; may be empty. */
   options: string;
 }
 
 export interface Backend {
   name: string;
   mode: Mode;
-  /** Its statements but for the servers. */
+  /** Its configuration lines, except the servers. */
   lines: readonly string[];
-  /** Who may use it, each as `user … password …`; none: anybody. */
+  /** The allowed users, as `user … password …` lines. Empty means no authentication. */
   users: readonly string[];
-  /** Whether clients stay with their servers. */
+  /** Whether it uses sticky sessions. */
   isSticky: boolean;
   servers: readonly Server[];
 }
 
-/** Requests for a host, and for what is below a path there, go to a backend in http mode. */
+/** Routes a host and path prefix to an HTTP backend. */
 export interface HostRoute {
   host: string;
   /** `/` for all. */
   path: string;
-  /** Of two apps with the same host and path the one with more has them. */
+  /** If two apps claim the same host and path, the higher priority wins. */
   priority: number;
   backend: string;
 }
 
 export interface PortRoute {
   port: number;
-  /** Marathon gave it to the app, which counts more than the wish of a label. */
+  /** Marathon assigned the port to this app, which outranks a label's claim. */
   isOwn: boolean;
   mode: Mode;
   backend: string;
-  /** How long a client may be silent, where the proxy's own limit does not do. */
+  /** Overrides the proxy's client idle timeout. */
   clientTimeout?: string;
 }
 
@@ -51,8 +53,13 @@ export interface AppRoutes {
   hosts: readonly HostRoute[];
   /** Service ports. */
   ports: readonly PortRoute[];
-  /** Of a deployment group: the ids of its apps, the oldest first. */
+  /** For a deployment group: the ids of its apps, oldest first. */
   members?: readonly string[];
-  /** Of a deployment group of several: what it is without its newest app. */
+  /** For a deployment group of several apps: its routes without the newest app. */
   withoutNewest?: AppRoutes;
+}
+
+/** Reports a problem under each member app's id, because users do not search by deployment group name. */
+export function problemsOf({ appId, members = [appId] }: AppRoutes, message: string, isServed: boolean): Problem[] {
+  return members.map((member) => ({ appId: member, message, isServed }));
 }

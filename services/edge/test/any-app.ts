@@ -10,7 +10,7 @@ const joined = (part: fc.Arbitrary<string>, by: string, maxLength: number) =>
 const pair = (first: fc.Arbitrary<string>, second: fc.Arbitrary<string>) =>
   fc.tuple(first, second).map((words) => words.join(" "));
 
-/** Words that mean something to HAProxy, put together in ways that mostly do not. */
+/** HAProxy keywords, in mostly invalid combinations. */
 const word = fc.oneof(
   oneOf("/api true http tcp 10.0.0.0/8 backend x { } !{ if unless ssl_fc \n \\ \\n shop.example balance roundrobin"),
   oneOf("http-request set-header deny redirect location X-A %[src] %[ acl src path_beg -i option httpchk httplog GET"),
@@ -22,9 +22,9 @@ const serverOption = fc.oneof(
   pair(oneOf("rise fall inter fastinter downinter slowstart weight port maxconn error-limit pool-max-conn"), amount),
   fc.constantFrom("observe layer7", "proto h2", "check-ssl", "ssl verify none", "sni status", "sni req.hdr(host)"),
 );
-/** Few enough to be wanted twice, and any. */
+/** Ports from a narrow range, to cause collisions, or any port. */
 const port = fc.oneof(fc.integer({ min: 9_990, max: 10_300 }), fc.nat(65_535));
-/** Of an id that Marathon takes: with dots, and longer than DNS allows. */
+/** A segment of a valid Marathon id. It may contain dots or exceed DNS's length limit. */
 const segment = fc.oneof(
   { weight: 20, arbitrary: fc.stringMatching(/^[a-z0-9]([.-]?[a-z0-9]){0,8}$/) },
   { weight: 5, arbitrary: oneOf(`0 a a.0 http backend ${"x".repeat(63)} ${"x".repeat(64)}`) },
@@ -48,7 +48,7 @@ const label = fc.oneof(
   { weight: 3, arbitrary: named("HAPROXY_0_BACKEND_SERVER_OPTIONS", joined(serverOption, " ", 2)) },
 );
 
-/** Apps with any id, service port and labels, with a health check or without. */
+/** Apps with an arbitrary id, service port and labels, with or without a health check. */
 export function anyApp(check: HealthCheck): fc.Arbitrary<App> {
   return fc
     .tuple(joined(segment, "/", 4), port, fc.array(label, { maxLength: 3 }), fc.subarray([check]))

@@ -8,7 +8,7 @@ import { WebSocket, WebSocketServer } from "ws";
 import { testApp } from "./marathon";
 import { domain, type SmallSlave, servicePort } from "./small-slave";
 
-const limitMs = 60_000;
+const timeoutMs = 60_000;
 
 /** A client's connection to an echo server. */
 export interface Connection {
@@ -17,7 +17,7 @@ export interface Connection {
   echo(): Promise<void>;
 }
 
-/** A TCP app on the service port and a WebSocket app, with other apps that come and go around them. */
+/** A TCP app on the service port and a WebSocket app, while other apps are added and removed. */
 export class LongConnections {
   private changes = 0;
 
@@ -80,7 +80,7 @@ export class LongConnections {
   private async reloadWith(others: App[]): Promise<void> {
     const before = await this.slave.metric("reloads_total");
     this.slave.marathons[0].change([...this.apps, ...others]);
-    await waitFor("a reload", async () => (await this.slave.metric("reloads_total")) > before, limitMs, 20);
+    await waitFor("a reload", async () => (await this.slave.metric("reloads_total")) > before, timeoutMs, 20);
   }
 }
 
@@ -95,7 +95,7 @@ async function verified(
   const echo = async () => {
     const before = echoes;
     if (isOpen()) send();
-    await waitFor("an echo", () => echoes > before || !isOpen(), limitMs, 5);
+    await waitFor("an echo", () => echoes > before || !isOpen(), timeoutMs, 5);
     if (!isOpen()) throw new Error("the connection was closed");
   };
   await echo();

@@ -4,7 +4,7 @@ import { Router } from "@drover/lib/http/router";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import type { App, Task } from "@drover/lib/marathon/types";
 
-/** The calls of Marathon that the edge makes, answered from a list of apps that a test changes. */
+/** A mock of the Marathon endpoints that the edge uses, serving a list of apps that tests can change. */
 export class TestMarathon {
   apps: App[] = [];
   /** False: every request gets 503, as during an election. */
@@ -23,7 +23,7 @@ export class TestMarathon {
         response.writeHead(200, { "Content-Type": "text/event-stream" });
         response.flushHeaders();
         this.streams.add(response);
-        // Like Marathon's. Without it the edge takes a quiet stream for a dead one.
+        // Send heartbeats like Marathon, or the edge times out an idle stream.
         const heartbeat = setInterval(() => response.write("\r\n"), 10_000);
         response.on("close", () => {
           clearInterval(heartbeat);
@@ -43,7 +43,7 @@ export class TestMarathon {
     return this.streams.size;
   }
 
-  /** Changes the apps and tells it on the event stream. @param appId of the only one that changed */
+  /** Replaces the apps and emits an event. @param appId the app that changed, if only one did */
   change(apps: App[], appId?: string): void {
     this.apps = apps;
     const event = { eventType: "status_update_event", timestamp: new Date().toISOString(), appId };

@@ -7,8 +7,8 @@ import { testCertificate } from "../../../templates/haproxy/test/certificate";
 export const client = { clientId: "drover", clientSecret: "of the client" };
 
 /**
- * A real provider of OpenID Connect, whose own page takes any password.
- * @param accounts claims by the name that is typed
+ * A real OpenID Connect provider whose login page accepts any password.
+ * @param accounts claims by login name
  */
 export async function startProvider(callback: string, accounts: Record<string, object>) {
   const pem = await testCertificate("localhost");

@@ -1,8 +1,8 @@
 import { createSocket, type Socket } from "node:dgram";
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { get } from "node:https";
 import { join } from "node:path";
+import { sendRequest } from "@drover/lib/http/client";
 import { freePort } from "@drover/lib/test/port";
 import { ServerProcess } from "@drover/lib/test/server-process";
 import { waitFor } from "@drover/lib/test/wait";
@@ -16,7 +16,7 @@ import { testCertificate } from "../../../templates/haproxy/test/certificate";
 const version = "v2.8.0";
 const folder = join(cacheDir, `pebble-${version}`);
 
-/** Let's Encrypt's small server for tests of ACME clients; built from its Go module the first time. */
+/** Let's Encrypt's ACME test server, built from its Go module on first use. */
 async function pebbleProgram(): Promise<string> {
   const program = join(folder, "pebble");
   if (!existsSync(program)) {
@@ -27,31 +27,31 @@ async function pebbleProgram(): Promise<string> {
   return program;
 }
 
-/** A certificate authority that asks at a port of this computer whose a host name is. */
+/** A test CA that sends HTTP-01 challenges to a local port. */
 export class Pebble {
   private constructor(
     readonly directory: string,
-    /** Its own certificate. */
+    /** The CA certificate of its HTTPS endpoint. */
     readonly ca: string,
     private readonly server: ServerProcess,
-    private readonly names: Socket,
+    private readonly dns: Socket,
   ) {}
 
   /**
-   * @param dir for its files
-   * @param httpPort where it asks
-   * @param lost host names that lead nowhere; all others lead to this computer
+   * @param dir the directory for its files
+   * @param httpPort the port that challenges are sent to
+   * @param unresolvable host names without an address; all others resolve to 127.0.0.1
    */
-  static async start(dir: string, httpPort: number, lost: readonly string[]): Promise<Pebble> {
-    const [port, management, namesPort] = [await freePort(), await freePort(), await freePort()];
-    const names = createSocket("udp4");
-    names.on("message", (message, peer) => {
+  static async start(dir: string, httpPort: number, unresolvable: readonly string[]): Promise<Pebble> {
+    const [port, management, dnsPort] = [await freePort(), await freePort(), await freePort()];
+    const dns = createSocket("udp4");
+    dns.on("message", (message, peer) => {
       const { id, questions = [] } = decode(message);
       const [{ name, type } = { name: "", type: "A" as const }] = questions;
-      const answers = type === "A" && !lost.includes(name) ? [{ name, type, ttl: 1, data: "127.0.0.1" }] : [];
-      names.send(encode({ id, type: "response", questions, answers }), peer.port, peer.address);
+      const answers = type === "A" && !unresolvable.includes(name) ? [{ name, type, ttl: 1, data: "127.0.0.1" }] : [];
+      dns.send(encode({ id, type: "response", questions, answers }), peer.port, peer.address);
     });
-    names.bind(namesPort, "127.0.0.1");
+    dns.bind(dnsPort, "127.0.0.1");
 
     const pem = await testCertificate("localhost");
     const file = join(dir, "pebble.pem");
@@ -63,21 +63,16 @@ export class Pebble {
     };
     const config = join(dir, "pebble.json");
     await writeFile(config, JSON.stringify({ pebble }));
-    const args = ["-config", config, "-dnsserver", `127.0.0.1:${namesPort}`];
+    const args = ["-config", config, "-dnsserver", `127.0.0.1:${dnsPort}`];
     const server = new ServerProcess("Pebble", port, args, { PEBBLE_VA_NOSLEEP: "1" }, await pebbleProgram());
     const directory = `https://localhost:${port}/dir`;
-    const answers = () =>
-      new Promise<boolean>((resolve) => {
-        get(directory, { ca: pem }, (answer) => resolve(answer.resume().statusCode === 200)).on("error", () =>
-          resolve(false),
-        );
-      });
-    await waitFor("Pebble", answers, 60_000);
-    return new Pebble(directory, pem, server, names);
+    const isUp = async () => (await sendRequest(directory, { ca: pem, timeoutMs: 10_000 })).status === 200;
+    await waitFor("Pebble", isUp, 60_000);
+    return new Pebble(directory, pem, server, dns);
   }
 
   async stop(): Promise<void> {
-    this.names.close();
+    this.dns.close();
     await this.server.end("SIGTERM");
   }
 }

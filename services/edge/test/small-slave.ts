@@ -17,7 +17,7 @@ import { buildEdgeImage } from "./edge";
 import { TestMarathon } from "./marathon";
 
 export const domain = "c.example";
-/** The one service port that can be reached from this computer. */
+/** The only service port that is published to the host. */
 export const servicePort = 10_001;
 
 const configFile = "/usr/local/etc/haproxy/haproxy.cfg";
@@ -33,24 +33,24 @@ const frontConfig = renderIngressProxy({
   requiredAliases: [],
 });
 
-export interface Answer {
+export interface ProxyResponse {
   status: number;
   body: string;
-  /** The first one that is set. */
+  /** The first cookie in the response. */
   cookie?: string;
 }
 
-/** HAProxy and the edge from their images in one network, as on a slave; two Marathons and tasks on this computer. */
+/** HAProxy and the edge in one network namespace, as on a slave. Two mock Marathons and the tasks run on the host. */
 export class SmallSlave {
   readonly marathons = [new TestMarathon(), new TestMarathon()] as const;
   readonly ports = { http: 0, service: 0, edge: 0 };
-  /** This computer's address as the containers reach it. */
+  /** The host's address as seen from the containers. */
   host = "";
   /** The edge's container. */
   edge = "";
   /** HAProxy's container. */
   proxy = "";
-  /** Has haproxy.cfg, and the generated files in `routes`. */
+  /** Contains haproxy.cfg, and the generated files in `routes`. */
   dir = "";
   private readonly containers: string[] = [];
   private readonly tasks: HttpServer[] = [];
@@ -71,7 +71,7 @@ export class SmallSlave {
 
     this.dir = await mkdtemp(join(tmpdir(), "edge-"));
     for (const folder of ["run", "routes"]) await mkdir(join(this.dir, folder));
-    // A copy for each, as on a core machine, where an upgrade replaces them one after the other.
+    // Separate copies, as on a core machine, where an upgrade replaces them one at a time.
     for (const file of ["haproxy.cfg", "edge-haproxy.cfg"])
       await writeFile(join(this.dir, file), role === "slave" ? slaveConfig : frontConfig);
     const certificates =
@@ -107,7 +107,7 @@ export class SmallSlave {
       ...["haproxy", "-W", "-db", "-S", "/run/haproxy/master.sock,mode,660", "-f", configFile],
       ...["-f", "/routes/current/routes.cfg"],
     );
-    await waitFor("a healthy edge", async () => (await this.ask("/health")).status === 200, 60_000);
+    await waitFor("a healthy edge", async () => (await this.getFromEdge("/health")).status === 200, 60_000);
     await waitFor("an event stream", () => this.marathons[0].listeners > 0);
   }
 
@@ -117,20 +117,20 @@ export class SmallSlave {
     if (this.dir) await rm(this.dir, { recursive: true });
   }
 
-  /** The last lines that the edge and HAProxy have written. */
+  /** The last log lines of the edge and HAProxy. */
   async logs(): Promise<string> {
     const logs = this.containers.slice(1).map((container) => docker("logs", "--tail", "40", container));
     return (await Promise.all(logs)).join("\n");
   }
 
-  /** Starts a task that answers with its name, or by `answer`; returns its address. */
-  async startTask(name: string, answer: Parameters<typeof listen>[0] = (_, response) => response.end(name)) {
-    const server = await listen(answer, 0, this.host);
+  /** Starts a task that responds with its name, or with `handler`. Returns its address. */
+  async startTask(name: string, handler: Parameters<typeof listen>[0] = (_, response) => response.end(name)) {
+    const server = await listen(handler, 0, this.host);
     this.tasks.push(server);
     return `${this.host}:${server.port}`;
   }
 
-  /** The same for many clients: a Node.js that is busy with them would take only a few new connections a second. */
+  /** Like `startTask`, for many clients. A busy Node.js process accepts only a few new connections per second. */
   async startQuickTask(name: string): Promise<string> {
     const file = join(this.dir, `${name}.cfg`);
     const lines = [
@@ -165,8 +165,8 @@ export class SmallSlave {
     return { https, service };
   }
 
-  /** Asks HAProxy for a page of an app. */
-  get(name: string, options: RequestOptions = {}): Promise<Answer> {
+  /** Requests an app's page through HAProxy. */
+  get(name: string, options: RequestOptions = {}): Promise<ProxyResponse> {
     return new Promise((resolve, reject) => {
       const headers = { host: `${name}.${domain}` };
       const defaults = { host: "127.0.0.1", port: this.ports.http, agent: false as const, timeout: 60_000 };
@@ -180,18 +180,17 @@ export class SmallSlave {
         response.on("end", () => resolve({ status, body, ...(cookie ? { cookie } : {}) }));
         response.on("error", reject);
       });
-      request.on("timeout", () => request.destroy(new Error("no answer within 60 s")));
+      request.on("timeout", () => request.destroy(new Error("no response within 60 s")));
       request.on("error", reject);
     });
   }
 
-  /** Asks the edge itself. */
-  ask(path: string): Promise<Answer> {
+  getFromEdge(path: string): Promise<ProxyResponse> {
     return this.get("any", { port: this.ports.edge, path });
   }
 
   async metric(name: string): Promise<number> {
-    const { body } = await this.ask("/metrics");
+    const { body } = await this.getFromEdge("/metrics");
     return Number(new RegExp(`^drover_edge_${name} (.*)$`, "m").exec(body)?.[1]);
   }
 

@@ -6,9 +6,9 @@ import * as z from "zod";
 import { jobSchema } from "../../../services/chronos/model/job-schema";
 import { mostly } from "./fuzz";
 
-// Bodies of requests. They have few names, so that later requests meet what earlier ones have made.
+// Request bodies. They share a few names, so that later requests hit objects that earlier ones created.
 
-/** Mostly changed examples, sometimes made of the schema alone. */
+/** Mostly mutated examples, sometimes values generated from the schema alone. */
 export const bodies = (schema: z.ZodType, ...examples: unknown[]) =>
   mostly(mutated(schema, ...examples), 15, almostValid(schema, 3));
 

@@ -6,7 +6,7 @@ import { forward, type Transport } from "../../../services/mesos-dns/forward";
 import { damaged, mostly, type Target } from "./fuzz";
 
 const headerBytes = 12;
-const isQuestion = (message: Buffer) => message.length >= headerBytes && message.readUInt8(2) < 0x80;
+const isQuery = (message: Buffer) => message.length >= headerBytes && message.readUInt8(2) < 0x80;
 
 function messages(names: readonly string[]): fc.Arbitrary<Buffer> {
   const question = fc.record({
@@ -22,7 +22,7 @@ function messages(names: readonly string[]): fc.Arbitrary<Buffer> {
       additionals: fc.array(edns, { maxLength: 2 }),
     })
     .map((packet) => encode(packet));
-  // More questions, whose names only point at the first one's, or at themselves.
+  // Extra questions whose names are compression pointers to the first name, or to themselves.
   const pointing = fc
     .tuple(question, fc.nat(200), mostly(fc.constant(headerBytes), 2, fc.nat(60)))
     .map(([first, more, at]) => {
@@ -36,22 +36,23 @@ function messages(names: readonly string[]): fc.Arbitrary<Buffer> {
   return mostly(whole, 3, mostly(damaged(whole), 5, pointing));
 }
 
-/** Messages over UDP and TCP. Each question gets an answer, never SERVFAIL, and a refusal is no amplifier. */
+/** Messages over UDP and TCP. Every query must get a response, never SERVFAIL, and errors must not amplify. */
 export function dnsTarget(port: number, names: readonly string[]): Target<[Buffer, Transport]> {
   const server = [{ address: "127.0.0.1", port }];
   return {
     inputs: fc.tuple(messages(names), mostly(fc.constant("udp"), 10, fc.constant("tcp"))),
-    deep: /noError/,
+    accepted: /noError/,
     async attempt([message, transport]) {
-      if (!isQuestion(message)) {
+      if (!isQuery(message)) {
         if (await forward(message, transport, server, 3).catch(() => undefined))
-          throw new Error("no question, but an answer");
+          throw new Error("got a response to a message that is not a query");
         return "ignored";
       }
-      const answer = await forward(message, transport, server, 10_000);
-      const [code = "unknown"] = Object.entries(RCODE).find(([, number]) => number === answer.readUInt8(3) % 16) ?? [];
+      const response = await forward(message, transport, server, 10_000);
+      const [code = "unknown"] =
+        Object.entries(RCODE).find(([, number]) => number === response.readUInt8(3) % 16) ?? [];
       if (/serverFailure|unknown/.test(code)) throw new Error(code);
-      if (code !== "noError" && answer.length > 512) throw new Error(`${code} has ${answer.length} bytes`);
+      if (code !== "noError" && response.length > 512) throw new Error(`${code} has ${response.length} bytes`);
       return code;
     },
   };

@@ -4,22 +4,22 @@ import { corrupted, oddText } from "@drover/lib/test/schema-arbitrary";
 import fc from "fast-check";
 import { damaged, mostly, type Target } from "./fuzz";
 
-/** What a port understands. */
+/** Describes an HTTP API to fuzz. */
 export interface Api {
   /** A port of 127.0.0.1, or a socket's path. */
   at: number | string;
   /** Each as `GET /v2/apps/*id`. */
   routes: readonly string[];
-  /** What makes sense in the place of a route's parameters. */
+  /** Plausible values for route parameters. */
   names?: readonly string[];
   /** Each as `force=true`. */
   queries?: readonly string[];
-  /** What every request has, now and then with a spoiled value. */
+  /** Headers for every request, occasionally with a corrupted value. */
   headers?: Readonly<Record<string, string>>;
-  /** The first that fits a route counts. */
+  /** The first entry that matches a route is used. */
   bodies?: readonly [route: RegExp, body: fc.Arbitrary<unknown>][];
-  /** Answers from 500 on that are meant, each as `<status> <body>`. */
-  meant?: RegExp;
+  /** Matches intended 5xx responses, as `<status> <body>`. */
+  expected5xx?: RegExp;
 }
 
 interface Request {
@@ -29,20 +29,20 @@ interface Request {
   body: string;
 }
 
-const answerLimitMs = 30_000;
+const timeoutMs = 30_000;
 const methods = fc.constantFrom("GET", "HEAD", "POST", "PUT", "PATCH", "OPTIONS", "TRACE");
 const headerLines = [
   ...["Accept: text/plain", "Accept: text/event-stream", "Accept-Encoding: gzip", "Content-Type: text/xml"],
   ...["Authorization: Basic YTpi", "Origin: http://a", 'If-None-Match: "a"', "Range: bytes=1-2", "Cookie: a=b"],
   "Expect: 100-continue",
 ];
-/** What no client library sends as it is told to. */
+/** Header lines that no client library would send verbatim. */
 const framing = fc.constantFrom(
   ...["", "Transfer-Encoding: chunked\r\n", "Content-Length: -1\r\n", `Cookie: ${"a".repeat(20_000)}\r\n`],
   "Connection: upgrade\r\nUpgrade: websocket\r\nOrigin: http://a\r\n",
 );
 
-/** Only what cannot stand in a request's head is escaped: `%`, `?` and `/` keep their meaning. */
+/** Escapes only characters that cannot appear in a request line or header. `%`, `?` and `/` keep their meaning. */
 const sendable = (text: string) => String(Buffer.from(text)).replace(/[^!-~]/gu, encodeURIComponent);
 const word = (known: readonly string[]) => mostly(fc.constantFrom(...known), 4, corrupted(fc.constantFrom(...known)));
 
@@ -80,34 +80,36 @@ function bytesOf([sent, more]: [Request, string]): Buffer {
   return Buffer.from(`${sent.method} ${sent.path} HTTP/1.1\r\n${lines.join("")}${more}\r\n${sent.body}`);
 }
 
-/** `<status> <beginning of the body>`; a stream is left as soon as it has begun. */
-function ask(at: Api["at"], agent: Agent, sent: Request): Promise<string> {
+/** Returns `<status> <start of the body>`. Closes an event stream as soon as it starts. */
+function send(at: Api["at"], agent: Agent, sent: Request): Promise<string> {
   const place = typeof at === "string" ? { socketPath: at } : { host: "127.0.0.1", port: at };
   return new Promise((resolve, reject) => {
-    const asked = request({ ...place, ...sent, headers: headersOf(sent), agent }, (response) => {
-      let answer = `${response.statusCode} `;
+    const outgoing = request({ ...place, ...sent, headers: headersOf(sent), agent }, (response) => {
+      let result = `${response.statusCode} `;
       if (response.headers["content-type"] === "text/event-stream") {
-        resolve(answer);
-        asked.destroy();
+        resolve(result);
+        outgoing.destroy();
       }
       response.once("data", (chunk: Buffer) => {
-        answer += chunk.subarray(0, 1000);
+        result += chunk.subarray(0, 1000);
       });
-      response.on("end", () => resolve(answer)).on("error", reject);
+      response.on("end", () => resolve(result)).on("error", reject);
     });
-    asked.on("timeout", () => asked.destroy(new Error(`no answer in ${answerLimitMs} ms`)));
-    // What is no HTTP is refused at its first line, and a long body then meets the close before the answer is read.
-    const isRefused = ({ code = "" }: NodeJS.ErrnoException) =>
+    outgoing.on("timeout", () => outgoing.destroy(new Error(`no response in ${timeoutMs} ms`)));
+    // The server rejects invalid HTTP at the first line, so writing a long body can fail before the response is read.
+    const isRejected = ({ code = "" }: NodeJS.ErrnoException) =>
       !sent.path.startsWith("/") && ["ECONNRESET", "EPIPE"].includes(code);
-    asked.on("error", (error) => (isRefused(error) ? resolve("closed") : reject(error))).end(Buffer.from(sent.body));
+    outgoing
+      .on("error", (error) => (isRejected(error) ? resolve("closed") : reject(error)))
+      .end(Buffer.from(sent.body));
   });
 }
 
-/** Sends bytes and hangs up, so that the connection may be closed without an answer. */
+/** Sends raw bytes and half-closes. The server may close the connection without a response. */
 function sendBytes(at: Api["at"], bytes: Buffer): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = typeof at === "string" ? connect(at) : connect(at, "127.0.0.1");
-    socket.setTimeout(answerLimitMs, () => reject(new Error(`neither an answer nor an end in ${answerLimitMs} ms`)));
+    socket.setTimeout(timeoutMs, () => reject(new Error(`neither a response nor a close in ${timeoutMs} ms`)));
     socket.on("error", () => {}).on("close", () => resolve("closed"));
     socket.end(bytes).once("data", (chunk) => {
       resolve(/^HTTP\/1\.1 (.*)/s.exec(String(chunk))?.[1] ?? "closed");
@@ -116,18 +118,18 @@ function sendBytes(at: Api["at"], bytes: Buffer): Promise<string> {
   });
 }
 
-/** Requests after a port's routes; one in twenty is broken as HTTP. */
+/** Requests for an API's routes. One in twenty is malformed HTTP. */
 export function httpTarget(api: Api): Target<Request | Buffer> {
-  const agent = new Agent({ keepAlive: true, timeout: answerLimitMs });
+  const agent = new Agent({ keepAlive: true, timeout: timeoutMs });
   const whole = requests(api);
   const bytes = fc.tuple(whole, framing).map(bytesOf);
   return {
     inputs: mostly(whole, 20, mostly(damaged(bytes), 3, bytes)),
-    deep: /^2/,
+    accepted: /^2/,
     async attempt(input) {
-      const answer = await (Buffer.isBuffer(input) ? sendBytes(api.at, input) : ask(api.at, agent, input));
-      if (answer.startsWith("5") && !api.meant?.test(answer)) throw new Error(answer);
-      return answer.split(" ", 1).join();
+      const result = await (Buffer.isBuffer(input) ? sendBytes(api.at, input) : send(api.at, agent, input));
+      if (result.startsWith("5") && !api.expected5xx?.test(result)) throw new Error(result);
+      return result.split(" ", 1).join();
     },
   };
 }

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Has the programs that read rendered files say what they have against them, and prints nothing else.
-# In an image of ours: parsers.sh <image> <folder>, which has a folder for each file, or for files that belong together.
+# Runs the real parsers on rendered files, and prints only their errors.
+# Usage, inside one of Drover's images: parsers.sh <image> <directory>. Each subdirectory holds a file or a set of related files.
 cd "$2" || exit
 each() {
-  find . -name "$1" | while read -r file; do said=$($2 "$file" 2>&1) || echo "$file: $said"; done
+  find . -name "$1" | while read -r file; do errors=$($2 "$file" 2>&1) || echo "$file: $errors"; done
 }
 named() { sed "s#file \".*\"#file \"$PWD/${1%/*}/zone\"#" "$1" | named-checkconf -z /dev/stdin; }
 
@@ -14,13 +14,13 @@ case $1 in
     each '*.sh' "bash -n"
     each '*.rules' "iptables-restore --test --noflush"
     each '*.rules6' "ip6tables-restore --test --noflush"
-    # What is about a line of theirs: programs and other units are not here.
+    # Keep only errors about a line in these files: the programs and other units that they reference are absent.
     find . -name '*.service' -exec systemd-analyze verify --man=no {} + 2>&1 | grep "^$PWD/.*:[0-9]*:"
     python3 - 2>&1 << END
 import glob, json, yaml
 for file in glob.glob("*/user-data"):
     if yaml.load(open(file), yaml.CSafeLoader) != json.load(open(file + ".json")):
-        print(file, "means something else to cloud-init's YAML:", open(file).read(80))
+        print(file, "is parsed differently by cloud-init's YAML library:", open(file).read(80))
 END
     ;;
 esac

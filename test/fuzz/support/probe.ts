@@ -1,6 +1,6 @@
 import { Router } from "@drover/lib/http/router";
 
-// Bundled before a service: at SIGUSR2 it tells its routes, and what is left in its memory after a collection.
+// Bundled ahead of a service. On SIGUSR2 it prints the service's routes and its memory use after garbage collection.
 
 const routes = new Set<string>();
 const { on } = Router.prototype;
@@ -10,7 +10,7 @@ Router.prototype.on = function (method, pattern, handler) {
 };
 
 process.on("SIGUSR2", () => {
-  // The second one waits for the buffers that the first has let go.
+  // The second collection waits for the buffers that the first one released.
   for (const _ of [1, 2]) global.gc?.();
   const { heapUsed, external } = process.memoryUsage();
   process.stderr.write(`probe ${JSON.stringify({ routes: [...routes], memoryMb: (heapUsed + external) / 1e6 })}\n`);

@@ -7,7 +7,6 @@ import { waitFor, waitForStatus } from "@drover/lib/test/wait";
 import { afterAll, onTestFailed } from "vitest";
 import { bundle } from "../../../cli/images/bundle";
 
-/** For the files of the services. */
 export const directory = mkdtempSync(join(tmpdir(), "fuzz-"));
 const started: Service[] = [];
 
@@ -16,9 +15,9 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** A program of services/ with the heap that its image gives it, and with probe.ts in it. */
+/** A service from services/, bundled with probe.ts and run with its image's heap limits. */
 export class Service extends ServerProcess {
-  /** @param readyPath answers 200 once it serves */
+  /** @param readyPath returns 200 once the service is ready */
   static async start(
     name: string,
     readyPath: string,
@@ -32,15 +31,15 @@ export class Service extends ServerProcess {
       .flatMap((file) => readFileSync(file, "utf8").match(/--max-\w+-space-size=\d+/g) ?? []);
     const port = await freePort();
     const { args = [], environment = {} } = settings(port);
-    const words = ["--expose-gc", ...heap, join(directory, `${name}.cjs`), ...args];
-    const service = new Service(name, port, words, environment);
+    const nodeArgs = ["--expose-gc", ...heap, join(directory, `${name}.cjs`), ...args];
+    const service = new Service(name, port, nodeArgs, environment);
     started.push(service);
-    onTestFailed(() => void process.stdout.write(service.complaints()));
+    onTestFailed(() => void process.stdout.write(service.recentErrors()));
     await waitForStatus(service.url + readyPath, 200, 60_000);
     return service;
   }
 
-  /** @throws Error when it has ended */
+  /** @throws Error if the process has exited */
   async probe(): Promise<{ routes: string[]; memoryMb: number }> {
     const from = this.output.length;
     process.kill(this.pid, "SIGUSR2");
@@ -49,8 +48,8 @@ export class Service extends ServerProcess {
     );
   }
 
-  /** The last errors in its log, and what Node says of a crash. */
-  private complaints(): string {
+  /** The last errors in its log, including Node's crash output. */
+  private recentErrors(): string {
     const lines = this.output.split("\n").filter((line) => !/^probe |"level":("info"|"warn"|30|40)/.test(line));
     return lines
       .slice(-20)

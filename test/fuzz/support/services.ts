@@ -12,10 +12,10 @@ import { client, startProvider } from "../../../services/edge/test/oidc-provider
 import { oidc } from "../../../stacks/oidc-schema";
 import { directory, Service } from "./service";
 
-// What is fuzzed, each started when it is first asked for. There is no Mesos: what is generated must never be run.
+// The fuzzed services, each started on first use. There is no Mesos, because generated commands must never run.
 
-const endings: (() => Promise<unknown>)[] = [];
-afterAll(() => Promise.all(endings.map((end) => end())), 60_000);
+const cleanups: (() => Promise<unknown>)[] = [];
+afterAll(() => Promise.all(cleanups.map((end) => end())), 60_000);
 
 function onDemand<T>(start: () => Promise<T>): () => Promise<T> {
   let started: Promise<T> | undefined;
@@ -32,17 +32,17 @@ async function container(image: string, options: string[], command: string[] = [
     await buildTestImage(image),
     ...command,
   );
-  endings.push(() => docker("rm", "--force", "--volumes", id));
+  cleanups.push(() => docker("rm", "--force", "--volumes", id));
   return id;
 }
 
 const zookeeper = onDemand(async () => {
   const { server, remove } = await startZookeeper("fuzz");
-  endings.push(remove);
+  cleanups.push(remove);
   return server;
 });
 
-/** Tells of one slave with more tasks than fit a datagram, whatever it is asked. */
+/** A mock master. Every request gets a state with one slave and more tasks than fit in a datagram. */
 const master = onDemand(async () => {
   const tasks = Array.from({ length: 12 }, (_, n) => ({
     ...{ id: `web.${n}`, name: "web", slave_id: "a-S0", state: "TASK_RUNNING", statuses: [] },
@@ -61,7 +61,7 @@ const master = onDemand(async () => {
   const state = () =>
     JSON.stringify({ leader: `master@127.0.0.1:${port}`, slaves, frameworks: [{ name: "marathon", tasks }] });
   const port = await freePort();
-  endings.push((await listen((_, response) => response.end(state()), port, "127.0.0.1")).close);
+  cleanups.push((await listen((_, response) => response.end(state()), port, "127.0.0.1")).close);
   return `127.0.0.1:${port}`;
 });
 
@@ -101,19 +101,19 @@ export const mesosDns = onDemand(async () => {
   return { service, dnsPort };
 });
 
-/** Beside a real HAProxy, and with a Marathon that has no apps. */
+/** An edge with a real HAProxy and a mock Marathon without apps. */
 export const edge = onDemand(async () => {
   const [config, socket] = [join(directory, "haproxy.cfg"), join(directory, "master.sock")];
   writeFileSync(config, "global\n  maxconn 10\nlisten http_a_10000\n  bind :10000\n");
   const options = ["--network=none", "--user=root", `--volume=${directory}:${directory}`];
   await container("haproxy", options, ["haproxy", "-W", "-db", "-S", `${socket},mode,666`, "-f", config]);
-  // This computer has no `haproxy` to check routes with, and there are none to check.
+  // A stub `haproxy`: the host has none to check routes with, and there are no routes.
   const programs = join(directory, "bin");
   mkdirSync(programs);
   writeFileSync(join(programs, "haproxy"), "#!/bin/sh\n", { mode: 0o755 });
   const apps = new TestMarathon();
   const marathonUrl = await apps.start("127.0.0.1");
-  endings.push(() => apps.stop());
+  cleanups.push(() => apps.stop());
   return Service.start("edge", "/health", (port) => ({
     environment: {
       PATH: programs,
@@ -127,14 +127,14 @@ export const edge = onDemand(async () => {
   }));
 });
 
-/** By which the edges of core machines know each other. */
+/** The credentials that the core machines' edges use with each other. */
 export const peerLogin = { user: "audit", password: "of the fuzz" };
 
-/** The edge of a core machine, with a real provider of logins. */
+/** A core machine's edge, with a real OIDC provider. */
 export const frontEdge = onDemand(async () => {
   const [frontDoor, trusted] = ["https://a", join(directory, "provider.pem")];
   const { issuer, pem, stop } = await startProvider(`${frontDoor}${oidcPath}/callback`, {});
-  endings.push(async () => stop());
+  cleanups.push(async () => stop());
   writeFileSync(trusted, pem);
   const logins = { ...oidc.parse({ issuer, ...client, admins: ["a"] }), frontDoor, sessionKey: "a2V5" };
   return Service.start("edge", "/metrics", (port) => ({
@@ -165,7 +165,7 @@ export const webConsole = onDemand(async () => {
   }));
 });
 
-/** It finds no programs, so that it makes sparse files and touches no device of this computer. */
+/** Its PATH is empty, so it only creates sparse files and cannot touch the host's devices. */
 export const volumes = onDemand(async () => {
   const zk = await zookeeper();
   return Service.start("volumes", "/volumes", (port) => ({

@@ -25,12 +25,12 @@ import { PING } from "../../templates/haproxy/alias";
 import { startBrowser, visit } from "../console/test/browser";
 import { startConsole } from "../console/test/console-process";
 import { commandCode } from "./login/command-code";
-import { DoorMachine } from "./test/door-machine";
+import { IngressMachine } from "./test/ingress-machine";
 import { client, startProvider } from "./test/oidc-provider";
 
-/** A clone that has an environment's file, and no state. */
-const clone = vi.hoisted(() => `${process.env.TMPDIR ?? "/tmp"}/drover-door-clone-${process.pid}`);
-vi.mock("../../cli/host/paths", async (real) => ({ ...(await real<object>()), root: clone, stateDir: clone }));
+/** A checkout with an environment file but no state. */
+const checkout = vi.hoisted(() => `${process.env.TMPDIR ?? "/tmp"}/drover-auth-clone-${process.pid}`);
+vi.mock("../../cli/host/paths", async (real) => ({ ...(await real<object>()), root: checkout, stateDir: checkout }));
 
 const domain = "drover.localhost";
 const owner = { username: "admin", password: "s3cret" };
@@ -42,20 +42,23 @@ const accounts = {
   eve: { groups: ["guests"] },
 };
 
-const dir = mkdtempSync(join(tmpdir(), "drover-door-"));
+const dir = mkdtempSync(join(tmpdir(), "drover-auth-"));
 const stops: (() => unknown)[] = [];
 let [frontDoor, marathon, ca] = ["", "", ""];
 let browser: Browser;
-let first: DoorMachine;
-let second: DoorMachine;
+let first: IngressMachine;
+let second: IngressMachine;
 let startFirst: () => Promise<void>;
 
 beforeAll(async () => {
   chmodSync(dir, 0o755);
   const [httpPort, httpsPort] = [await freePort(), await freePort()];
   [frontDoor, marathon] = [`https://${domain}:${httpsPort}`, `https://marathon.${domain}:${httpsPort}`];
-  mkdirSync(join(clone, "stacks"), { recursive: true });
-  writeFileSync(join(clone, "stacks/Pulumi.local.yaml"), `config:\n  drover:frontDoor: { httpsPort: ${httpsPort} }\n`);
+  mkdirSync(join(checkout, "stacks"), { recursive: true });
+  writeFileSync(
+    join(checkout, "stacks/Pulumi.local.yaml"),
+    `config:\n  drover:frontDoor: { httpsPort: ${httpsPort} }\n`,
+  );
   const provider = await startProvider(`${frontDoor}${oidcPath}/callback`, accounts);
   const authority = await createCertificateAuthority("test");
   const { serverCertificate, serverKey } = await issueServerCertificate(authority, domain);
@@ -65,7 +68,7 @@ beforeAll(async () => {
   writeFileSync(join(dir, "certificates.json"), JSON.stringify({ given: [`${serverCertificate}\n${serverKey}`] }));
   await bundle({ edge: join(__dirname, "main.ts") }, dir);
 
-  // Enough of Marathon and Mesos for one app, whose task is on a slave that is gone.
+  // A minimal Marathon and Mesos with one app, whose task is on an unreachable slave.
   const app = { ...anApp({ id: "/web" }), tasks: [{ id: "web.1", host: "127.0.0.99" }] };
   const service = await listen(
     ({ url }, response) => response.end(JSON.stringify(url?.startsWith("/v2/deployments") ? [] : { app, slaves: [] })),
@@ -77,17 +80,17 @@ beforeAll(async () => {
     ...{ CONSOLE_MESOS_URLS: url, CONSOLE_MARATHON_URLS: url, CONSOLE_EDGE_URLS: "http://127.0.0.1:1" },
     ...{ CONSOLE_FRONT_DOOR: frontDoor, CONSOLE_CLUSTER: "local" },
   });
-  [first, second] = [new DoorMachine(dir, await freePort()), new DoorMachine(dir, await freePort())];
+  [first, second] = [new IngressMachine(dir, await freePort()), new IngressMachine(dir, await freePort())];
   stops.push(provider.stop, service.close, () => console.end("SIGKILL"));
   const roles = oidc.parse({ issuer: provider.issuer, ...client, admins: ["operations"], readers: ["staff"] });
-  const beside = ({ edgePort }: DoorMachine) => ({
+  const settingsWithPeer = ({ edgePort }: IngressMachine) => ({
     peers: [`http://127.0.0.1:${edgePort}`],
     credentials: [{ user: "audit", password: "of edges" }],
     oidc: { ...roles, frontDoor, sessionKey: access.sessionKey },
   });
   const at = ({ port }: { port: number }) => [{ name: "a", address: "127.0.0.1", port }];
   startFirst = async () => {
-    await first.startEdge(beside(second));
+    await first.startEdge(settingsWithPeer(second));
     await first.startProxy({
       ...{ domain, httpPort, httpsPort, publicHttpsPort: httpsPort, access, requiredAliases: [] },
       aliases: [
@@ -96,15 +99,15 @@ beforeAll(async () => {
       ],
     });
   };
-  [browser] = await Promise.all([startBrowser(), startFirst(), second.startEdge(beside(first))]);
+  [browser] = await Promise.all([startBrowser(), startFirst(), second.startEdge(settingsWithPeer(first))]);
 }, 240_000);
 
 afterAll(async () => {
-  await Promise.all([browser?.close(), first?.lose(), second?.lose(), ...stops.map((stop) => stop())]);
-  for (const folder of [dir, clone]) rmSync(folder, { recursive: true });
+  await Promise.all([browser?.close(), first?.destroy(), second?.destroy(), ...stops.map((stop) => stop())]);
+  for (const folder of [dir, checkout]) rmSync(folder, { recursive: true });
 }, 60_000);
 
-const ask = (method: string, url: string, headers: OutgoingHttpHeaders = {}, body?: unknown) =>
+const send = (method: string, url: string, headers: OutgoingHttpHeaders = {}, body?: unknown) =>
   exchange(
     new URL(url, frontDoor),
     { urls: [], ca, lookup: fixedLookup("127.0.0.1"), headers },
@@ -112,18 +115,18 @@ const ask = (method: string, url: string, headers: OutgoingHttpHeaders = {}, bod
   );
 
 const logged = async (match: string): Promise<AuditEntry[]> =>
-  JSON.parse((await ask("GET", `${auditPath}?lines=100&match=${match}`, as(owner))).body);
+  JSON.parse((await send("GET", `${auditPath}?lines=100&match=${match}`, as(owner))).body);
 
-/** A browser that nobody has used, at an address. */
+/** Opens an address in a fresh browser context. */
 async function pageAt(address: string): Promise<Page> {
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
-  // The provider's page names a font of the internet.
+  // The provider's page loads a font from the internet.
   await page.route(/fonts\./, (route) => route.abort());
   await visit(page, address);
   return page;
 }
 
-/** Answers the provider's pages. */
+/** Completes the provider's login and consent pages. */
 async function signIn(page: Page, account: keyof typeof accounts): Promise<Page> {
   await page.fill("[name=login]", account);
   await page.fill("[name=password]", "any");
@@ -133,7 +136,7 @@ async function signIn(page: Page, account: keyof typeof accounts): Promise<Page>
   return page;
 }
 
-/** Runs a command, and gives what it prints. @param account logs in where it asks for that */
+/** Runs a command and returns its output. @param account the account to use if the command starts a login */
 async function drover(line: string, account: keyof typeof accounts = "eve"): Promise<string> {
   let printed = "";
   let browsing: Promise<unknown> | undefined;
@@ -151,7 +154,7 @@ async function drover(line: string, account: keyof typeof accounts = "eve"): Pro
   return printed;
 }
 
-it("a browser goes from the login page by the provider to where it wanted, and acts in its user's name", async () => {
+it("a browser logs in at the provider, returns to the requested page and is audited as that user", async () => {
   const page = await pageAt(`${marathon}/wanted?a=1`);
   await page.getByText("single sign-on").click();
   expect((await signIn(page, "ada")).url()).toBe(`${marathon}/wanted?a=1`);
@@ -162,20 +165,20 @@ it("a browser goes from the login page by the provider to where it wanted, and a
   await page.close();
 });
 
-it("there is no session without a role, nor from a login that another has begun", async () => {
+it("denies a session to a user without a role, and to a login that another client started", async () => {
   const page = await signIn(await pageAt(`${frontDoor}${oidcPath}/start`), "eve");
-  expect(await page.textContent("body")).toContain("oidc:eve has no role here");
+  expect(await page.textContent("body")).toContain("oidc:eve has no role");
   expect(await page.evaluate("fetch('/').then(({ status }) => status)")).toBe(401);
-  expect((await ask("GET", page.url())).status).toBe(400);
-  const other = await ask("GET", page.url(), { cookie: "__Host-drover-login=state=a&nonce=b&verifier=c" });
+  expect((await send("GET", page.url())).status).toBe(400);
+  const other = await send("GET", page.url(), { cookie: "__Host-drover-login=state=a&nonce=b&verifier=c" });
   expect(other).toEqual({ status: 401, body: expect.stringContaining('"state"') });
   const code = commandCode(access.sessionKey, { name: "ada", access: "write" }, pkceChallenge("hers"));
   const status = async (verifier: string) =>
-    (await ask("GET", `${oidcPath}/token`, { [proofHeader]: `${code} ${verifier}` })).status;
+    (await send("GET", `${oidcPath}/token`, { [proofHeader]: `${code} ${verifier}` })).status;
   expect([await status("another"), await status("hers")]).toEqual([401, 200]);
 });
 
-it("the command works without a state: a reader looks, an admin changes", async () => {
+it("the CLI works without Pulumi state: readers can read, admins can modify", async () => {
   expect(await drover(`login --ca ${dir}/ca.pem --address 127.0.0.1`, "bob")).toContain("oidc:bob is a reader");
   expect(await drover("logs web")).toContain("127.0.0.99");
   await expect(drover("remove web --yes")).rejects.toThrow("may look, and change nothing");
@@ -187,34 +190,34 @@ it("the command works without a state: a reader looks, an admin changes", async 
   );
 });
 
-it("the log believes no header, and has no secret", async () => {
+it("the audit log ignores forged headers and contains no secrets", async () => {
   const token = sessionToken(access.sessionKey, { name: "ada", access: "write" });
   const renamed = token.replace(/:[^:.]+\./, ":Ym9i.");
-  expect((await ask("PUT", `${marathon}/forged`, { authorization: `Bearer ${renamed}` })).status).toBe(401);
-  const lies = { "x-forwarded-for": "1.2.3.4", Authorization: [`Bearer ${renamed}`, as(owner).authorization] };
+  expect((await send("PUT", `${marathon}/forged`, { authorization: `Bearer ${renamed}` })).status).toBe(401);
+  const forgedHeaders = { "x-forwarded-for": "1.2.3.4", Authorization: [`Bearer ${renamed}`, as(owner).authorization] };
   const id = 'forged"}\n{"user":"Ym9i';
-  await ask("POST", `${marathon}/v2/apps?key=hidden`, lies, { id, env: { KEY: "hidden".repeat(20_000) } });
+  await send("POST", `${marathon}/v2/apps?key=hidden`, forgedHeaders, { id, env: { KEY: "hidden".repeat(20_000) } });
   const upgrade = { connection: "upgrade", upgrade: "websocket", "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==" };
-  await ask("GET", `/api/shell/forged${"x".repeat(10_000)}`, { authorization: `Bearer ${token}`, ...upgrade });
+  await send("GET", `/api/shell/forged${"x".repeat(10_000)}`, { authorization: `Bearer ${token}`, ...upgrade });
   expect(await logged("forged")).toMatchObject([
     { user: "admin", from: "127.0.0.1", path: "/v2/apps", subject: id, status: 200 },
     { user: "ada", method: "GET", status: 403 },
   ]);
-  expect(await first.written()).not.toMatch(/hidden|Basic|write:/);
-  const read = (headers: object) => ask("GET", `${auditPath}?lines=1`, { ...headers, "x-drover-access": "write" });
-  const answers = [
+  expect(await first.auditLog()).not.toMatch(/hidden|Basic|write:/);
+  const read = (headers: object) => send("GET", `${auditPath}?lines=1`, { ...headers, "x-drover-access": "write" });
+  const responses = [
     await read({}),
     await read(as(viewerLogin(owner))),
     await fetch(`http://127.0.0.1:${first.edgePort}/audit`),
   ];
-  expect(answers.map(({ status }) => status)).toEqual([401, 403, 401]);
+  expect(responses.map(({ status }) => status)).toEqual([401, 403, 401]);
 });
 
-it("the log is written while the edge is away, and comes back to a machine that has lost its disk", async () => {
-  await first.withoutEdge(() => ask("PUT", `${marathon}/stays/1`, as(owner)));
-  await waitFor("a copy", async () => (await second.written()).includes("stays"), 60_000);
-  await first.lose();
+it("the audit log is written while the edge is down, and is restored after a disk loss", async () => {
+  await first.withoutEdge(() => send("PUT", `${marathon}/stays/1`, as(owner)));
+  await waitFor("a copy", async () => (await second.auditLog()).includes("stays"), 60_000);
+  await first.destroy();
   await startFirst();
-  await ask("PUT", `${marathon}/stays/2`, as(owner));
+  await send("PUT", `${marathon}/stays/2`, as(owner));
   expect((await logged("stays")).map(({ path }) => path)).toEqual(["/stays/1", "/stays/2"]);
 }, 120_000);

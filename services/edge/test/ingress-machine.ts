@@ -7,20 +7,20 @@ import { proxyPaths } from "../../../components/proxy/edge";
 import { auditScript } from "../../../templates/haproxy/audit";
 import { type IngressProxyOptions, renderIngressProxy } from "../../../templates/haproxy/ingress-proxy";
 
-/** A front proxy and its edge, in containers with no more rights than on a core machine, and with a disk of their own. */
-export class DoorMachine {
+/** An ingress proxy and its edge, in containers with a core machine's capabilities and their own volumes. */
+export class IngressMachine {
   private edge = "";
   private proxy = "";
 
-  /** @param dir has edge.cjs, certificates.json and provider.pem */
+  /** @param dir contains edge.cjs, certificates.json and provider.pem */
   constructor(
     private readonly dir: string,
     readonly edgePort: number,
   ) {}
 
-  async startEdge(door: AuthApiSettings): Promise<void> {
+  async startEdge(authApi: AuthApiSettings): Promise<void> {
     const { dir, edgePort } = this;
-    await writeFile(join(dir, `${edgePort}.json`), JSON.stringify(door));
+    await writeFile(join(dir, `${edgePort}.json`), JSON.stringify(authApi));
     const env = {
       ...{ EDGE_ROLE: "front", EDGE_DOMAIN: "c.example", EDGE_MARATHON_URLS: "http://127.0.0.1:1" },
       EDGE_LISTEN: `127.0.0.1:${edgePort}`,
@@ -46,8 +46,8 @@ export class DoorMachine {
     await waitForStatus(`http://127.0.0.1:${options.httpPort}/_drover/health`, 200);
   }
 
-  /** All of the audit log as it is on the disk. */
-  written(): Promise<string> {
+  /** The raw audit log on disk. */
+  auditLog(): Promise<string> {
     return docker("exec", this.edge, "sh", "-c", `cat ${proxyPaths.routesDir}/audit/*.log`);
   }
 
@@ -57,8 +57,8 @@ export class DoorMachine {
     await docker("start", this.edge);
   }
 
-  /** With its disk. */
-  async lose(): Promise<void> {
+  /** Removes the containers and their volumes. */
+  async destroy(): Promise<void> {
     for (const id of [this.proxy, this.edge]) if (id) await docker("rm", "--force", "--volumes", id);
   }
 }
@@ -68,7 +68,7 @@ let image: Promise<string> | undefined;
 async function run(capabilities: string[], options: string[], command: string[]): Promise<string> {
   image ??= buildTestImage("haproxy");
   return docker(
-    ...["run", "--detach", "--label=drover.test=door", "--network=host", "--user=0:0", "--read-only", "--cap-drop=ALL"],
+    ...["run", "--detach", "--label=drover.test=edge", "--network=host", "--user=0:0", "--read-only", "--cap-drop=ALL"],
     ...[...capabilities.map((name) => `--cap-add=${name}`), ...options, await image, ...command],
   );
 }
