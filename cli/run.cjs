@@ -1,43 +1,55 @@
-// The first step of every `npm run …` command: plain JavaScript, because on a fresh clone nothing else is there.
-// It installs the node modules when the lock file has changed since the last time, then hands over to main.ts.
-const { createHash } = require("node:crypto");
-const { execFileSync } = require("node:child_process");
-const { existsSync, mkdirSync, readFileSync, writeFileSync } = require("node:fs");
+// Starts `drover`. This is plain JavaScript without dependencies, because a fresh checkout has nothing else.
+// In a checkout it first installs the node modules and compiles the command, if either is out of date.
+const { existsSync, readFileSync, statSync, writeFileSync } = require("node:fs");
 const { join } = require("node:path");
 
 const root = join(__dirname, "..");
-const limitMinutes = 10;
+const installMinutes = 10;
+
+function fail(message) {
+  process.stderr.write(`error: ${message}\n`);
+  process.exit(1);
+}
+
+function run(command, args, minutes) {
+  const options = { cwd: root, stdio: ["ignore", "ignore", "inherit"], timeout: minutes * 60_000 };
+  return require("node:child_process").spawnSync(command, args, options).status === 0;
+}
+
+const installStamp = join(root, "node_modules", ".drover-lock");
 
 function installNodeModules() {
-  const stamp = join(root, "node_modules", ".drover-lock");
-  const lock = createHash("sha256")
-    .update(readFileSync(join(root, "package-lock.json")))
-    .digest("hex");
-  if (existsSync(stamp) && readFileSync(stamp, "utf8") === lock) return;
+  const lockFile = readFileSync(join(root, "package-lock.json"));
+  const digest = require("node:crypto").createHash("sha256").update(lockFile).digest("hex");
+  if (existsSync(installStamp) && readFileSync(installStamp, "utf8") === digest) return;
   const started = Date.now();
-  process.stderr.write(`[  0.0s] node modules: installing (limit ${limitMinutes} min)\n`);
-  try {
-    execFileSync("npm", ["ci", "--no-audit", "--no-fund", "--loglevel=error"], {
-      cwd: root,
-      stdio: ["ignore", "ignore", "inherit"],
-      timeout: limitMinutes * 60_000,
-    });
-  } catch (error) {
-    process.stderr.write(
-      `node modules: \`npm ci\` failed in ${root} (${error.message}). Check that the npm registry can be reached, then run the command again.\n`,
-    );
-    process.exit(1);
+  process.stderr.write(`[  0.0s] node modules: installing (timeout ${installMinutes} min)\n`);
+  if (!run("npm", ["ci", "--no-audit", "--no-fund", "--loglevel=error"], installMinutes)) {
+    fail(`\`npm ci\` failed in ${root}. Check that the npm registry is reachable, then run the command again.`);
   }
-  mkdirSync(join(root, "node_modules"), { recursive: true });
-  writeFileSync(stamp, lock);
+  writeFileSync(installStamp, digest);
   process.stderr.write(`[${((Date.now() - started) / 1000).toFixed(1).padStart(5)}s] node modules: ready\n`);
 }
 
-const major = Number(process.versions.node.split(".")[0]);
-if (major < 20) {
-  process.stderr.write(`Node.js ${process.versions.node} is too old: install Node.js 20 or newer.\n`);
-  process.exit(1);
+/** Reads the stamp that cli/compile/stamp.ts writes. It includes package-lock.json. */
+function isCompiled() {
+  try {
+    const files = JSON.parse(readFileSync(join(root, "dist", "cli.stamp"), "utf8"));
+    return Object.keys(files).every((file) => statSync(`${root}/${file}`).mtimeMs === files[file]);
+  } catch {
+    return false;
+  }
 }
-installNodeModules();
-require("tsx/cjs");
-require("./main.ts").main(process.argv.slice(2));
+
+if (Number(process.versions.node.split(".")[0]) < 20) {
+  fail(`Node.js ${process.versions.node} is too old. Install Node.js 20 or newer.`);
+}
+if (existsSync(join(__dirname, "main.ts")) && !(isCompiled() && existsSync(installStamp))) {
+  installNodeModules();
+  if (!run(process.execPath, ["--require", "tsx/cjs", "cli/compile/command.ts"], 5)) process.exit(1);
+} else if (!existsSync(join(root, "dist", "cli.cjs"))) {
+  fail(
+    "this installation of Drover has no compiled code. Install it again from a tarball, or from git without --ignore-scripts.",
+  );
+}
+require("../dist/cli.cjs").main(process.argv.slice(2));

@@ -1,39 +1,67 @@
+import type { Environment } from "../stacks/environment";
 import { checkEngine, platformProblem } from "./host/computer";
 import { checkArchitecture } from "./images/mesos-library";
 import { baseImageStep } from "./steps/base-image";
+import { checkCloudSdk, cloudPlugin } from "./steps/cloud-plugin";
 import { dockerEngine } from "./steps/docker-engine";
-import { images } from "./steps/images";
+import { imagesStep, recordImages } from "./steps/images";
 import { plugins } from "./steps/plugins";
 import { pulumiToolchain } from "./steps/pulumi";
 import { state } from "./steps/state";
 import { runStep } from "./steps/step";
 import { systemTools } from "./steps/system-tools";
 
-/**
- * What it takes to work with stacks that are there: state, Docker, Pulumi. What is there already is left as it is.
- * @param runsMachines whether machines are to run on this computer, which not every Docker engine can do
- */
-export async function setUpTools(runsMachines = false): Promise<void> {
+// Every function here installs only what is missing.
+
+async function setUpHost(): Promise<void> {
   const problem = platformProblem(process.platform);
   if (problem) throw new Error(problem);
   await runStep(state);
   await runStep(systemTools);
-  await runStep(dockerEngine);
-  // Before what takes long.
-  if (runsMachines) await checkEngine();
-  await checkArchitecture();
+}
+
+/** Sets up the state folder, the Pulumi CLI and its plugins. This needs no Docker. */
+export async function setUpPulumi(): Promise<void> {
+  await setUpHost();
   await runStep(pulumiToolchain);
   await runStep(plugins);
 }
 
-/** What machines and their services start from. */
-export async function setUpImages(): Promise<void> {
-  await runStep(baseImageStep);
-  await runStep(images);
+/**
+ * Sets up Docker and Pulumi.
+ * @param runsMachines whether machines run on this host, which not every Docker engine supports
+ */
+export async function setUpTools(runsMachines = false): Promise<void> {
+  await setUpHost();
+  await runStep(dockerEngine);
+  // An unsuitable engine is reported before the slow steps.
+  if (runsMachines) await checkEngine();
+  await checkArchitecture();
+  await setUpPulumi();
 }
 
-/** Everything that a stack needs on this machine to come up. */
+async function setUpCloud(environment: Environment): Promise<void> {
+  checkCloudSdk(environment);
+  const plugin = cloudPlugin(environment);
+  if (plugin) await runStep(plugin);
+}
+
+/** Sets up the images that an environment uses, and its cloud's plugin. Without an environment it builds all images. */
+export async function setUpImages(environment?: Environment): Promise<void> {
+  if (environment) await setUpCloud(environment);
+  await runStep(await imagesStep(environment));
+}
+
+/** Sets up what a preview needs. It builds no image, and uses Docker only if the machines run on it. */
+export async function setUpPreview(environment: Environment): Promise<void> {
+  await (environment.cloud === "docker" ? setUpTools() : setUpPulumi());
+  await setUpCloud(environment);
+  await recordImages(environment);
+}
+
+/** Sets up everything that a cluster on Docker needs. */
 export async function setUp(): Promise<void> {
   await setUpTools();
+  await runStep(baseImageStep);
   await setUpImages();
 }

@@ -1,28 +1,35 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { version } from "../package.json";
 
-/** What set-up found and made on this computer; cli/steps/images.ts writes it. */
+/** The facts about images and the host that set-up records for the program. cli/steps/images.ts writes them. */
 export interface LocalSetUp {
-  /** Digest of the sources that the images were made from. */
-  sources: string;
-  /** Volume that local machines start their image store from. */
+  /** The release of Drover that wrote the file. Releases up to 0.2.0 omit it. */
+  release?: string;
+  /** The volume from which machines on Docker get their images. */
   store: string;
-  /** Its state folder, which tells what one clone makes on this computer from what another does. */
+  /** The project's state folder, which identifies its objects on a shared Docker engine. */
   clone: string;
-  /** 1 or 2: which control-group hierarchy the Docker engine uses. */
+  /** The cgroup version of the host's Docker engine. */
   cgroupVersion: 1 | 2;
-  /** Reference of every image built here, by name. */
+  /** The reference of each of Drover's images, by name. */
   images: Readonly<Record<string, string>>;
-  /** The same for those of apps/ that environments run, by folder. */
+  /** The reference of each declared app's image, by its folder in apps/. */
   appImages: Readonly<Record<string, string>>;
 }
 
-/** The clone's state folder, relative to the project so that no path of this computer gets into the state. */
+/** The project's state folder. It is relative, so that no path of the host gets into the Pulumi state. */
 export const stateFolder = process.env.DROVER_STATE_DIR ?? ".drover";
 
-/** Reads what set-up has left. Throws an error that says to run it. */
+/** @throws Error when set-up has not run for this release */
 export function readLocalSetUp(): LocalSetUp {
   const file = join(stateFolder, "images.json");
-  if (!existsSync(file)) throw new Error(`${file} is missing: run \`npm run setup\` in the clone first`);
-  return JSON.parse(readFileSync(file, "utf8")) as LocalSetUp;
+  if (!existsSync(file)) throw new Error(`${file} is missing. Run: drover setup`);
+  const setUp = JSON.parse(readFileSync(file, "utf8")) as LocalSetUp;
+  if (setUp.release !== undefined && setUp.release !== version) {
+    throw new Error(
+      `${file} lists the images of Drover ${setUp.release}, but ${version} is installed. Run: drover setup`,
+    );
+  }
+  return setUp;
 }

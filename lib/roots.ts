@@ -27,4 +27,4 @@ export function findProjectRoot(start: string, drover: string): string {
 }
 
 /** The user's files: Pulumi.yaml, index.ts, stacks/, apps/ and .drover/. In a checkout it equals `packageRoot`. */
-export const projectRoot: string = findProjectRoot(process.cwd(), packageRoot);
+export const projectRoot: string = findProjectRoot(process.env.DROVER_PROJECT_DIR ?? process.cwd(), packageRoot);

@@ -8,7 +8,6 @@ import { allImages } from "../images/catalogue";
 import { contentsOf } from "../sbom/contents";
 import { cycloneDx } from "../sbom/cyclonedx";
 import { licenceProblems } from "../sbom/licences";
-import { baseImage, baseImageStep } from "../steps/base-image";
 import { dockerEngine } from "../steps/docker-engine";
 import { runStep } from "../steps/step";
 import { say } from "../terminal/progress";
@@ -29,12 +28,11 @@ async function sbom(names: string[]): Promise<number> {
   const unknown = names.find((name) => !known.includes(name));
   if (unknown) throw new Error(`there is no image ${unknown}; there are ${known.join(", ")}`);
   await runStep(dockerEngine);
-  await runStep(baseImageStep);
   const recipes = allImages().filter(({ name }) => names.length === 0 || names.includes(name));
   const folder = join(stateDir, "sbom");
   await mkdir(folder, { recursive: true });
   const problems: string[] = [];
-  for (const [name, reference] of Object.entries(await buildImages(recipes, baseImage, say))) {
+  for (const [name, reference] of Object.entries(await buildImages(recipes, say))) {
     const contents = await contentsOf(reference);
     const file = join(folder, `${name}.cdx.json`);
     await writeFile(file, cycloneDx(contents));

@@ -1,11 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
+import { type DockerInfo, dockerInfo } from "./docker-info";
 import { exec } from "./exec";
 
-/** What `docker info` says, as far as it matters here. */
-export interface EngineInfo {
-  OperatingSystem: string;
-  SecurityOptions?: readonly string[];
-}
+export type EngineInfo = Pick<DockerInfo, "OperatingSystem" | "SecurityOptions">;
 
 /** The socket that Pulumi's docker plugin uses, whatever context the Docker CLI is in. */
 const defaultSocket = "unix:///var/run/docker.sock";
@@ -36,10 +33,9 @@ export function engineProblem(info: EngineInfo, endpoint: string, chosen?: strin
 
 /** Throws when machines cannot run on the Docker engine in use. */
 export async function checkEngine(): Promise<void> {
-  const ask = (...args: string[]) => exec("docker", args, { limitMs: 10_000 });
-  const info = JSON.parse(await ask("info", "--format", "{{json .}}")) as EngineInfo;
-  const endpoint = (await ask("context", "inspect", "--format", "{{.Endpoints.docker.Host}}")).trim();
-  const problem = engineProblem(info, endpoint, process.env.DOCKER_HOST);
+  const inspect = ["context", "inspect", "--format", "{{.Endpoints.docker.Host}}"];
+  const endpoint = (await exec("docker", inspect, { limitMs: 30_000 })).trim();
+  const problem = engineProblem(await dockerInfo(), endpoint, process.env.DOCKER_HOST);
   if (problem) throw new Error(problem);
 }
 

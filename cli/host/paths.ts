@@ -1,8 +1,12 @@
+import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { projectRoot } from "@drover/lib/roots";
+import { packageRoot, projectRoot } from "@drover/lib/roots";
 
-export { packageRoot } from "@drover/lib/roots";
+export { packageRoot };
+
+/** Whether Drover runs from its sources. An installed package has only compiled code. */
+export const isCheckout = existsSync(join(packageRoot, "cli", "main.ts"));
 
 /** The project's root: the user's Pulumi.yaml, stacks/ and apps/. Drover's own files are under `packageRoot`. */
 export const root = projectRoot;

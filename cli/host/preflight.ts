@@ -2,7 +2,8 @@ import { statfsSync } from "node:fs";
 import { createServer } from "node:net";
 import { type Environment, environmentOf } from "../../stacks/environment";
 import { readStackFile } from "../../stacks/file/read";
-import { exec, tryExec } from "./exec";
+import { dockerInfo } from "./docker-info";
+import { tryExec } from "./exec";
 
 /** What images, stores and two machines' disks need, with room for the users' own images. */
 const neededGb = 10;
@@ -20,7 +21,7 @@ export function checkFreeDisk(folder: string, statfs: typeof statfsSync = statfs
 
 /** Where the Docker engine keeps its data, when that is on this computer. */
 export async function dockerFolder(): Promise<string> {
-  return (await exec("docker", ["info", "-f", "{{.DockerRootDir}}"], { limitMs: 10_000 })).trim();
+  return (await dockerInfo()).DockerRootDir;
 }
 
 /** A command may read its environment several times. */

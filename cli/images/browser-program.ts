@@ -1,17 +1,17 @@
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 
 const suffix = /\?browser$/;
 
 /**
- * `import script from "./page/main?browser"` gives the text of a program for browsers, bundled into one script.
- * @param madeOf is given the files of each, by the name that it has among the inputs of the outer bundle
+ * `import script from "./page/main?browser"` imports the text of a bundled browser script.
+ * @param sources receives each script's source files, keyed by its name among the outer bundle's inputs
  */
-export const browserPrograms = (madeOf: Map<string, string[]>): Plugin => ({
+export const browserPrograms = (sources: Map<string, string[]>): Plugin => ({
   name: "browser-programs",
   setup(builder) {
     builder.onResolve({ filter: suffix }, ({ path, resolveDir }) => ({
-      // It stands in the bundle, which is to be the same in every clone.
+      // The path appears in the bundle, so it must not be absolute.
       path,
       pluginData: join(resolveDir, path.replace(suffix, "")),
       namespace: "browser-program",
@@ -19,7 +19,7 @@ export const browserPrograms = (madeOf: Map<string, string[]>): Plugin => ({
     builder.onLoad({ filter: /./, namespace: "browser-program" }, async ({ path, pluginData: file }) => {
       const { outputFiles, metafile } = await build({
         entryPoints: [file],
-        absWorkingDir: dirname(file),
+        absWorkingDir: builder.initialOptions.absWorkingDir,
         bundle: true,
         minify: true,
         write: false,
@@ -32,7 +32,7 @@ export const browserPrograms = (madeOf: Map<string, string[]>): Plugin => ({
         loader: { ".css": "text" },
         logLevel: "error",
       });
-      madeOf.set(`browser-program:${path}`, Object.keys(metafile.inputs));
+      sources.set(`browser-program:${path}`, Object.keys(metafile.inputs));
       return { contents: outputFiles[0]?.text ?? "", loader: "text" };
     });
   },

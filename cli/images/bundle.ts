@@ -1,24 +1,27 @@
-import { chmod, mkdir } from "node:fs/promises";
-import { basename, join } from "node:path";
-import { build } from "esbuild";
+import { join } from "node:path";
+import { type BuildOptions, build } from "esbuild";
+import { writeAtomically } from "../compile/stamp";
+import { packageRoot } from "../host/paths";
 import { browserPrograms } from "./browser-program";
 import { leaveOutUnusedParts } from "./unused-parts";
 
-/** Parts of libraries that are compiled for speed only; the libraries do without them. */
+/** Native add-ons that only speed libraries up. */
 const optionalNatives = ["cpu-features", "*.node"];
 
-/**
- * Bundles TypeScript entry points into one CommonJS file each: `<outDir>/<name>.cjs`.
- * @returns the files that each is made of
- */
-export async function bundle(entries: Record<string, string>, outDir: string): Promise<Record<string, string[]>> {
-  await mkdir(outDir, { recursive: true });
+export interface Bundle {
+  code: Uint8Array;
+  /** Every file that was read, relative to the base folder. */
+  sources: string[];
+  /** The files that contribute code. */
+  included: string[];
+}
+
+/** Bundles a TypeScript entry point to CommonJS. Paths in the result are relative to `base`, never to the working directory. */
+export async function bundleInMemory(entry: string, base: string, options: BuildOptions = {}): Promise<Bundle> {
   const inner = new Map<string, string[]>();
-  const { metafile } = await build({
-    metafile: true,
-    entryPoints: entries,
-    outdir: outDir,
-    outExtension: { ".js": ".cjs" },
+  const { metafile, outputFiles } = await build({
+    entryPoints: [entry],
+    absWorkingDir: base,
     bundle: true,
     platform: "node",
     format: "cjs",
@@ -28,13 +31,29 @@ export async function bundle(entries: Record<string, string>, outDir: string): P
     external: optionalNatives,
     loader: { ".css": "text", ".html": "text", ".svg": "text" },
     plugins: [leaveOutUnusedParts, browserPrograms(inner)],
-    logLevel: "error",
+    logLevel: "silent",
+    ...options,
+    metafile: true,
+    write: false,
   });
-  for (const name of Object.keys(entries)) await chmod(join(outDir, `${name}.cjs`), 0o755);
-  return Object.fromEntries(
-    Object.entries(metafile.outputs).map(([output, { inputs }]) => [
-      basename(output, ".cjs"),
-      Object.keys(inputs).flatMap((file) => inner.get(file) ?? file),
-    ]),
-  );
+  const filesOf = (inputs: object) => Object.keys(inputs).flatMap((file) => inner.get(file) ?? file);
+  return {
+    code: outputFiles[0]?.contents ?? new Uint8Array(),
+    sources: filesOf(metafile.inputs),
+    included: Object.values(metafile.outputs).flatMap(({ inputs }) => filesOf(inputs)),
+  };
+}
+
+/**
+ * Bundles each entry point to `<outDir>/<name>.cjs`.
+ * @returns the files in each bundle
+ */
+export async function bundle(entries: Record<string, string>, outDir: string): Promise<Record<string, string[]>> {
+  const included: Record<string, string[]> = {};
+  for (const [name, entry] of Object.entries(entries)) {
+    const result = await bundleInMemory(entry, packageRoot);
+    writeAtomically(join(outDir, `${name}.cjs`), result.code, 0o755);
+    included[name] = result.included;
+  }
+  return included;
 }

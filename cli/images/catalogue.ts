@@ -1,63 +1,65 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { appFolder } from "../../components/apps/app-folder";
 import { imageNames } from "../../stacks/settings/services";
-import { root } from "../host/paths";
+import { shipped, type Target } from "../compile/compile";
+import { bundlesDir, isCheckout, packageRoot, root } from "../host/paths";
 import type { FetchedFile } from "./fetched-file";
 import { mesosLibrary } from "./mesos-library";
 import { nodeBinary } from "./node-binary";
 
-/** An image that is built here: its folder, and the bundle that goes into it when it runs a service of ours. */
+/** An image that Drover builds. Its tag on the host is `drover/<name>:<digest of the recipe>`. */
 export interface ImageRecipe {
-  /** Short name: the folder's name, the key in images.json. */
+  /** The folder's name, and the key in images.json. */
   name: string;
-  /** Has the Dockerfile and what it copies; TypeScript, tests and pages in it stay out of the build context. */
+  /** The build context, except for TypeScript, Markdown, tests and browser pages. */
   folder: string;
-  /** Entry point of the TypeScript service; staged as `<name>.cjs`. */
-  entry?: string;
-  /** What the Dockerfile copies besides. */
+  /** A TypeScript program, which is added to the context as `<name>.cjs`. */
+  program?: Target;
+  /** A downloaded file that is added to the context. */
   fetched?: FetchedFile;
-  /**
-   * What an app definition calls it, on the machines. This computer knows it as `drover/<name>:<digest of its content>`
-   * like all others, so that an image of the user's own is not replaced.
-   */
+  /** An extra tag on the machines, for app definitions. The host does not get it, where it could hide a user's image. */
   tag?: string;
-  /** Goes into the image store that every machine starts with. */
+  /** Whether it is in the image store that machines on Docker start with. */
   stored: boolean;
 }
 
-/** Third-party software. */
-const image = (name: string): ImageRecipe => ({ name, folder: join(root, "images", name), stored: true });
-
-/** A service of Drover's own: its program and its Dockerfile are in one folder. */
-const service = (name: string): ImageRecipe => {
-  const folder = join(root, "services", name);
-  return { name, folder, entry: join(folder, "main.ts"), fetched: nodeBinary, stored: true };
-};
-
-const hasProgram = (name: string) => existsSync(join(root, "services", name, "main.ts"));
-
-/** Master and agent. */
-export const mesos: ImageRecipe = { ...image("mesos"), folder: join(root, "services", "mesos"), fetched: mesosLibrary };
-
-/** Every image that set-up builds. */
-export const catalogue: readonly ImageRecipe[] = [
-  { ...image("machine"), stored: false },
-  ...imageNames.map((name) => (name === mesos.name ? mesos : hasProgram(name) ? service(name) : image(name))),
-  { name: "demo-nginx", folder: join(root, "apps", "demo-nginx"), tag: "nginx:latest", stored: true },
-  { name: "postgis", folder: join(root, "apps", "postgis"), tag: "postgis:15-3.3", stored: true },
-];
-
-export const appsFolder = join(root, "apps");
-
-/** What a folder of apps/ makes, for the cluster's registry; its program is bundled where it has one. */
-export function appImage(name: string): ImageRecipe {
-  const folder = join(appsFolder, name);
-  const program = join(folder, "main.ts");
-  return { name, folder, ...(existsSync(program) && { entry: program }), stored: false };
+/** An image of the package's own. */
+function own(parent: "images" | "services" | "apps", name: string): ImageRecipe {
+  const program = shipped(`image-${name}`, join(parent, name, "main.ts"), true);
+  const hasProgram = existsSync(isCheckout ? program.entry : `${program.output}.cjs`);
+  return { name, folder: join(packageRoot, parent, name), ...(hasProgram && { program }), stored: true };
 }
 
-/** Those that set-up builds, and those of all other apps. */
+/** The Mesos master and agent. */
+export const mesos: ImageRecipe = { ...own("services", "mesos"), fetched: mesosLibrary };
+
+function serviceImage(name: string): ImageRecipe {
+  if (name === mesos.name) return mesos;
+  const service = own("services", name);
+  return service.program ? { ...service, fetched: nodeBinary } : own("images", name);
+}
+
+/** Every image that set-up can build. */
+export const catalogue: readonly ImageRecipe[] = [
+  { ...own("images", "machine"), stored: false },
+  ...imageNames.map(serviceImage),
+  { ...own("apps", "demo-nginx"), tag: "nginx:latest" },
+  { ...own("apps", "postgis"), tag: "postgis:15-3.3" },
+];
+
+/** The image of an app: from the project's apps/, or else from the package's examples. */
+export function appImage(name: string): ImageRecipe {
+  const folder = appFolder(name) ?? join(root, "apps", name);
+  if (folder === join(packageRoot, "apps", name)) return { ...own("apps", name), stored: false };
+  const entry = join(folder, "main.ts");
+  const program: Target = { entry, output: join(bundlesDir, name), base: root, isStandalone: true };
+  return { name, folder, ...(existsSync(entry) && { program }), stored: false };
+}
+
+/** The catalogue and the images of all other apps. */
 export function allImages(): ImageRecipe[] {
-  const apps = readdirSync(appsFolder).filter((name) => existsSync(join(appsFolder, name, "Dockerfile")));
-  return [...catalogue, ...apps.filter((app) => !catalogue.some(({ name }) => name === app)).map(appImage)];
+  const folders = [packageRoot, root].map((base) => join(base, "apps")).filter((folder) => existsSync(folder));
+  const apps = new Set(folders.flatMap((folder) => readdirSync(folder)).filter((name) => appFolder(name)));
+  return [...catalogue, ...[...apps].filter((app) => !catalogue.some(({ name }) => name === app)).map(appImage)];
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 
-/** Folders that are no input of any image. */
+/** Folders that are never part of a build context. */
 const skipped = new Set(["node_modules", ".git", ".drover", "dist"]);
 
 /** Every file below a folder (or the file itself), sorted, so that digests do not depend on the file system. */
@@ -17,13 +17,13 @@ export function filesBelow(path: string): string[] {
     });
 }
 
-/** A digest over names, run bits and contents of files, and further texts. 12 hexadecimal digits: enough for a tag. */
-export function digestOf(base: string, paths: readonly string[], texts: readonly string[] = []): string {
+/** A 12-digit digest of the files' relative paths, executable bits and contents, and of further values. */
+export function digestOf(base: string, paths: readonly string[], texts: readonly (string | Buffer)[] = []): string {
   const hash = createHash("sha256");
   for (const path of paths) {
     hash.update(`${relative(base, path)}\0${statSync(path).mode & 0o100 ? "x" : "-"}\0`);
     hash.update(readFileSync(path));
   }
-  for (const text of texts) hash.update(`\0${text}`);
+  for (const text of texts) hash.update("\0").update(text);
   return hash.digest("hex").slice(0, 12);
 }

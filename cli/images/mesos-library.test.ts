@@ -1,8 +1,8 @@
 import { expect, it, vi } from "vitest";
 import { checkArchitecture } from "./mesos-library";
 
-vi.mock("../host/exec", () => ({ exec: async () => "arm64\n" }));
+vi.mock("../host/exec", () => ({ exec: async () => '{"Architecture":"aarch64"}' }));
 
-it("a Docker engine on ARM is refused, with what helps", async () => {
-  await expect(checkArchitecture()).rejects.toThrow(/x86-64 only.* arm64.*remote Docker host/);
+it("rejects a Docker engine on ARM and suggests alternatives", async () => {
+  await expect(checkArchitecture()).rejects.toThrow(/x86-64 only.* aarch64.*remote Docker host/);
 });

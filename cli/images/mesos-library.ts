@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { dockerInfo } from "../host/docker-info";
 import { exec, tryExec } from "../host/exec";
 import { installPackages } from "../host/packages";
-import { cacheDir } from "../host/paths";
+import { cacheDir, packageRoot } from "../host/paths";
 import type { FetchedFile } from "./fetched-file";
 
 /** The package in which the Apache Mesos project published its last release as a library. */
@@ -13,14 +14,14 @@ const sha256 = "4940ebb70894ee004cf8a12b7b66b52a351be1070ec2a4e6f7dae4ec04f8cb61
 /** The last line of setuptools that can fetch eggs; the machine's own may be newer, or missing. */
 const eggClient = "setuptools==75.8.0 --hash=sha256:e3982f444617239225d675215d51f6ba05f845d4eec313da4418fdbb56fb27e3";
 
-const script = join(__dirname, "mesos-library.py");
+const script = join(packageRoot, "cli", "images", "mesos-library.py");
 
 /** Throws on computers whose Docker engine cannot run the library. */
 export async function checkArchitecture(): Promise<void> {
-  const architecture = (await exec("docker", ["version", "-f", "{{.Server.Arch}}"], { limitMs: 10_000 })).trim();
-  if (architecture === "amd64") return;
+  const { Architecture: architecture } = await dockerInfo();
+  if (architecture === "x86_64") return;
   throw new Error(
-    `Apache Mesos is published for x86-64 only, and this Docker engine runs on ${architecture}. Clone Drover on an x86-64 computer, virtual machine or remote Docker host, and run it there: docs/docker.md`,
+    `Apache Mesos is published for x86-64 only, and this Docker engine runs on ${architecture}. Run Drover on an x86-64 host, virtual machine or remote Docker host. See docs/docker.md`,
   );
 }
 

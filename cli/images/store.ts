@@ -1,20 +1,24 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { poll } from "@drover/lib/poll";
+import { seedScript } from "../../components/clouds/docker/seed-script";
+import { shellWord } from "../../operations/ssh/shell";
 import { exec, tryExec } from "../host/exec";
-import { stateDir } from "../host/paths";
+import { exclusively } from "../host/mutex";
+import { digestOf } from "./digest";
 
-/** How long the dockerd inside the machine that fills a store may take to answer. */
-const daemonLimitSeconds = 60;
+// An image store is a volume with a prepared data root of dockerd. Machines on Docker start with hard links into it.
 
-/** The label that marks image stores, so that they can be found and counted as cache. */
+const daemonTimeoutSeconds = 60;
+
+/** Marks image stores as a cache. */
 export const storeLabel = "drover.cache=image-store";
 
-/** The label of stores that this clone has made. */
-const cloneLabel = `drover.clone=${stateDir}`;
+/** Lists a store's images, so that the next store can start from the most similar one. */
+const contentsLabel = "drover.images";
 
-/** Written into a store when it is complete; without it the filling was cut off. */
-const marker = "/store/.complete";
+/** Written last. A store without it was interrupted. */
+const marker = ".complete";
 
-/** What a container needs for a dockerd of its own inside; the same as a machine gets. */
+/** What a container needs to run its own dockerd. */
 const machineFlags = [
   "--cap-add=SYS_ADMIN",
   "--cap-add=NET_ADMIN",
@@ -22,89 +26,120 @@ const machineFlags = [
   "--security-opt=apparmor=unconfined",
 ];
 
-/** True when the volume is there; a quick look that does not open it. */
-export async function storeExists(volume: string): Promise<boolean> {
-  return (await tryExec("docker", ["volume", "inspect", "-f", "{{.Name}}", volume])) !== undefined;
-}
-
-/** Runs a command with the store at /store. */
-function inStore(volume: string, machineImage: string, command: readonly string[]): string[] {
-  return ["run", "--rm", "--network=none", "-v", `${volume}:/store`, machineImage, ...command];
-}
-
-/** True when the store is there and was filled to the end. */
-export async function storeComplete(volume: string, machineImage: string): Promise<boolean> {
-  if (!(await storeExists(volume))) return false;
-  return (await tryExec("docker", inStore(volume, machineImage, ["test", "-f", marker]))) !== undefined;
-}
-
-/** An image that a store gets. */
 export interface StoredImage {
-  /** Its name on this computer. */
+  /** Its name on the host. */
   reference: string;
-  /** A further name that it has on the machines. */
+  /** An extra name on the machines. */
   tag?: string | undefined;
 }
 
-/**
- * Makes a volume that holds a ready data-root of dockerd with the given images in it. Machines get their first
- * images as hard links into it. A marker in the volume tells a finished store from one whose filling was cut off.
- */
-export async function makeStore(volume: string, machineImage: string, images: readonly StoredImage[]): Promise<void> {
+const docker = (...args: string[]) => exec("docker", args, { limitMs: 120_000 });
+const tryDocker = (...args: string[]) => tryExec("docker", args, 120_000);
+const words = (text = "") => text.split(/\s+/).filter(Boolean);
+
+/** The volume's name for a list of images. */
+export function storeName(images: readonly StoredImage[]): string {
+  return `drover-images-${digestOf("", [], [JSON.stringify(images)])}`;
+}
+
+/** When the volume was created, or undefined if it does not exist. */
+export async function storeCreatedAt(volume: string): Promise<string | undefined> {
+  return (await tryDocker("volume", "inspect", "-f", "{{.CreatedAt}}", volume))?.trim();
+}
+
+function inStore(volume: string, machineImage: string, ...command: string[]): string[] {
+  return ["run", "--rm", "--network=none", "-v", `${volume}:/store`, "-w", "/store", machineImage, ...command];
+}
+
+async function isComplete(volume: string, machineImage: string): Promise<boolean> {
+  if ((await storeCreatedAt(volume)) === undefined) return false;
+  // A failure of Docker itself must not count as "incomplete", which would delete a store that is in use.
+  return words(await docker(...inStore(volume, machineImage, "ls", "-A"))).includes(marker);
+}
+
+/** Hard-links the layers of the complete store that shares the most images into a new one. */
+async function seedFromSimilar(volume: string, machineImage: string, references: readonly string[]): Promise<void> {
+  const format = `{{.Name}} {{.Label "${contentsLabel}"}}`;
+  const stores = (await docker("volume", "ls", "--filter", `label=${storeLabel}`, "--format", format))
+    .split("\n")
+    .map(words)
+    .map(([name = "", ...images]) => ({ name, shared: images.filter((image) => references.includes(image)).length }))
+    .filter(({ name, shared }) => name !== volume && shared > 0)
+    .sort((a, b) => b.shared - a.shared);
+  const mountpoint = (await docker("volume", "inspect", "-f", "{{.Mountpoint}}", volume)).trim();
+  const volumes = mountpoint.split("/").slice(0, -2).join("/");
+  const script = `test -f "/volumes/$1/_data/${marker}" || exit 1\n${seedScript}`;
+  for (const { name } of stores) {
+    if ((await storeCreatedAt(name)) === undefined) continue;
+    // Hard links need both volumes in one mount. The second mount keeps the source from being removed meanwhile.
+    const mounts = ["-v", `${volumes}:/volumes`, "-v", `${name}:/source:ro`];
+    const run = ["run", "--rm", "--network=none", ...mounts, machineImage, "sh", "-c", script, "seed", name, volume];
+    if ((await tryDocker(...run)) !== undefined) return;
+    await docker(...inStore(volume, machineImage, "find", ".", "-mindepth", "1", "-delete"));
+  }
+}
+
+async function startDaemon(container: string, volume: string, machineImage: string): Promise<void> {
+  await docker(
+    ...["run", "-d", "--name", container, "--stop-signal=SIGTERM", "--network=none", ...machineFlags],
+    ...["-v", `${volume}:/var/lib/docker`, "--tmpfs", "/run:exec", machineImage],
+    ...["dockerd", "--iptables=false", "--bridge=none", "--ip-masq=false"],
+  );
+  const answers = () => tryDocker("exec", container, "docker", "version");
+  if (await poll(answers, { timeoutMs: daemonTimeoutSeconds * 1000, intervalMs: 200 })) return;
+  const log = await tryExec("sh", ["-c", `docker logs --tail 10 ${container} 2>&1`]);
+  throw new Error(`the dockerd that fills the image store did not start within ${daemonTimeoutSeconds} s:\n${log}`);
+}
+
+/** Loads the missing images into the container's engine, and removes all others. */
+async function synchronize(container: string, images: readonly StoredImage[]): Promise<void> {
+  const inner = (...args: string[]) => docker("exec", container, "docker", ...args);
+  const present = words(await inner("image", "ls", "--format", "{{.Repository}}:{{.Tag}}"));
+  const missing = images.map(({ reference }) => reference).filter((reference) => !present.includes(reference));
+  if (missing.length > 0) {
+    const load = `docker save ${missing.map(shellWord).join(" ")} | docker exec -i ${container} docker load -q`;
+    await exec("bash", ["-o", "pipefail", "-c", load], { limitMs: 600_000 });
+  }
+  for (const { reference, tag } of images) if (tag) await inner("tag", reference, tag);
+  const outdated = present.filter((name) => !images.some(({ reference, tag }) => name === reference || name === tag));
+  if (outdated.length > 0) await inner("image", "rm", ...outdated);
+}
+
+/** Creates the store for these images unless it exists. Only images that no other store has are copied. */
+export function ensureStore(
+  machineImage: string,
+  images: readonly StoredImage[],
+  note: (text: string) => void,
+): Promise<void> {
+  const volume = storeName(images);
   const filler = `${volume}-filler`;
-  await tryExec("docker", ["rm", "-f", filler]);
-  await tryExec("docker", ["volume", "rm", "-f", volume]);
-  await exec("docker", ["volume", "create", "--label", storeLabel, "--label", cloneLabel, volume], { limitMs: 30_000 });
-  try {
-    const mounts = ["-v", `${volume}:/var/lib/docker`, "--tmpfs", "/run:exec"];
-    const daemon = ["dockerd", "--iptables=false", "--bridge=none", "--ip-masq=false"];
-    const run = [
-      "run",
-      "-d",
-      "--name",
-      filler,
-      "--stop-signal=SIGTERM",
-      "--network=none",
-      ...machineFlags,
-      ...mounts,
-      machineImage,
-      ...daemon,
-    ];
-    await exec("docker", run, { limitMs: 60_000 });
-    await daemonAnswers(filler);
-    const refs = images.map(({ reference }) => `'${reference}'`).join(" ");
-    await exec("sh", ["-c", `docker save ${refs} | docker exec -i ${filler} docker load -q`], { limitMs: 600_000 });
-    for (const { reference, tag } of images) {
-      if (tag) await exec("docker", ["exec", filler, "docker", "tag", reference, tag], { limitMs: 30_000 });
+  const references = images.map(({ reference }) => reference);
+  return exclusively(volume, note, async () => {
+    if (await isComplete(volume, machineImage)) return;
+    note("filling the image store that machines start with");
+    // The lock is held, so these can only be left over from an interrupted run.
+    await tryDocker("rm", "-f", filler);
+    await docker("volume", "rm", "-f", volume);
+    await docker(
+      "volume",
+      "create",
+      "--label",
+      storeLabel,
+      "--label",
+      `${contentsLabel}=${references.join(" ")}`,
+      volume,
+    );
+    try {
+      await seedFromSimilar(volume, machineImage, references);
+      await startDaemon(filler, volume, machineImage);
+      await synchronize(filler, images);
+      await docker("stop", "-t", "30", filler);
+      await docker(...inStore(volume, machineImage, "touch", marker));
+    } catch (error) {
+      await tryDocker("rm", "-f", filler);
+      await tryDocker("volume", "rm", volume);
+      throw error;
     }
-    await exec("docker", ["stop", "-t", "30", filler], { limitMs: 60_000 });
-    await exec("docker", inStore(volume, machineImage, ["touch", marker]), { limitMs: 60_000 });
-  } catch (error) {
-    await tryExec("docker", ["rm", "-f", filler], 30_000);
-    await tryExec("docker", ["volume", "rm", volume], 30_000);
-    throw error;
-  }
-  await exec("docker", ["rm", "-f", filler], { limitMs: 30_000 });
-}
-
-async function daemonAnswers(container: string): Promise<void> {
-  const until = Date.now() + daemonLimitSeconds * 1000;
-  while ((await tryExec("docker", ["exec", container, "docker", "version"])) === undefined) {
-    if (Date.now() > until) {
-      const log = await tryExec("docker", ["logs", "--tail", "10", container]);
-      throw new Error(`the dockerd that fills the image store does not answer after ${daemonLimitSeconds} s:\n${log}`);
-    }
-    await delay(200);
-  }
-}
-
-/**
- * Removes stores that this clone has made, other than the one in use: machines hold links of their own, so nothing
- * depends on them. Another clone may still start machines with its own.
- */
-export async function removeOtherStores(volume: string): Promise<void> {
-  const names = await tryExec("docker", ["volume", "ls", "-q", "--filter", `label=${cloneLabel}`]);
-  for (const name of (names ?? "").split("\n").filter((name) => name && name !== volume)) {
-    await tryExec("docker", ["volume", "rm", name], 60_000);
-  }
+    await docker("rm", "-f", filler);
+  });
 }

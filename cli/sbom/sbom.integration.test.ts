@@ -17,7 +17,9 @@ const folder = mkdtempSync(join(tmpdir(), "sbom-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it("all that is bundled, for browsers too, and Kafka's jars have licences that are allowed", async () => {
-  const entries = Object.fromEntries(allImages().flatMap(({ name, entry }) => (entry ? [[name, entry]] : [])));
+  const entries = Object.fromEntries(
+    allImages().flatMap(({ name, program }) => (program ? [[name, program.entry]] : [])),
+  );
   const files = await bundle(entries, folder);
   const purls = (name: string) => bundledParts(files[name] ?? []).map(({ purl }) => purl.split("@")[0]);
   expect(purls("console")).toEqual(expect.arrayContaining(["pkg:npm/ws", "pkg:npm/preact", "pkg:npm/%40xterm/xterm"]));

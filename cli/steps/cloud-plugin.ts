@@ -1,22 +1,39 @@
 import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { exec } from "../host/exec";
-import { binDir, pulumiHome } from "../host/paths";
+import { binDir, packageRoot, pulumiHome } from "../host/paths";
 import { pulumiEnv } from "../pulumi/pulumi-env";
 import type { Step } from "./step";
 
 const limitMinutes = 15;
 
-/** Where Pulumi keeps a plugin that it has fetched. */
+/** Where Pulumi keeps a downloaded plugin. */
 export function pluginBinary({ name, version }: { name: string; version: string }): string {
   return join(pulumiHome, "plugins", `resource-${name}-v${version}`, `pulumi-resource-${name}`);
 }
 
+/** The command that installs the SDK of an environment's cloud, if it is missing. The SDKs are optional peer dependencies. */
+export function cloudSdkInstallation(environment: Environment): string | undefined {
+  const { plugin } = cloudFacts(environment);
+  if (!plugin) return undefined;
+  const sdk = `@pulumi/${plugin.name}`;
+  const folders = createRequire(join(packageRoot, "package.json")).resolve.paths(sdk) ?? [];
+  if (folders.some((folder) => existsSync(join(folder, sdk)))) return undefined;
+  return `npm install --save-exact ${sdk}@${plugin.version}`;
+}
+
+/** @throws Error when the SDK of an environment's cloud is not installed */
+export function checkCloudSdk(environment: Environment): void {
+  const command = cloudSdkInstallation(environment);
+  if (command) throw new Error(`${environment.name} needs the Pulumi SDK for ${environment.cloud}. Run: ${command}`);
+}
+
 /**
- * The Pulumi plugin of a cloud, undefined where none is needed. Left to itself, Pulumi would look for those of all
- * clouds at every start (Pulumi's own switch for that is in system/pulumi-env.ts).
+ * Installs the Pulumi plugin of an environment's cloud, if it has one. Pulumi's automatic download is turned off,
+ * because it would look for the plugins of all clouds at every start.
  */
 export function cloudPlugin(environment: Environment): Step | undefined {
   const { plugin } = cloudFacts(environment);
@@ -28,7 +45,7 @@ export function cloudPlugin(environment: Environment): Step | undefined {
     limitMinutes,
     check: async () => existsSync(binary),
     async apply(note) {
-      note("fetching it");
+      note("downloading");
       await exec(join(binDir, "pulumi"), ["plugin", "install", "resource", name, version], {
         env: pulumiEnv(),
         limitMs: limitMinutes * 60_000,

@@ -2,7 +2,8 @@ import { existsSync, mkdirSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ExecError, exec, tryExec } from "../host/exec";
+import { dockerInfo } from "../host/docker-info";
+import { tryExec } from "../host/exec";
 import { installPackages } from "../host/packages";
 import { stateDir } from "../host/paths";
 import { execAsRoot } from "../host/root";
@@ -16,10 +17,10 @@ type Answer = "answers" | "forbids" | "silent";
 
 async function ask(): Promise<Answer> {
   try {
-    await exec("docker", ["version", "--format", "{{.Server.Version}}"], { limitMs: 5_000 });
+    await dockerInfo();
     return "answers";
   } catch (error) {
-    return error instanceof ExecError && /permission denied/i.test(error.output) ? "forbids" : "silent";
+    return /permission denied/i.test((error as Error).message) ? "forbids" : "silent";
   }
 }
 

@@ -7,7 +7,7 @@ import { dockerPluginVersion } from "../host/versions";
 let state: string;
 afterAll(() => rm(state, { recursive: true }));
 
-/** A CLI that lists the stacks of stacks.json, and has the official plugin at hand. */
+/** A mock CLI that lists the stacks in stacks.json and installs the official plugin. */
 async function fakePulumi(): Promise<void> {
   const folder = join(state, "pulumi", "plugins", `resource-docker-v${dockerPluginVersion}`);
   const script = `#!/bin/sh
@@ -21,7 +21,7 @@ esac`;
   await chmod(join(state, "bin", "pulumi"), 0o755);
 }
 
-it("the stand-in stays while a stack that it made has resources, and the official plugin for good", async () => {
+it("keeps the fallback plugin while a stack has resources, and never replaces the official one", async () => {
   state = await mkdtemp(join(tmpdir(), "drover-plugin-"));
   vi.stubEnv("DROVER_STATE_DIR", state);
   const { buildPlugin, installDockerPlugin } = await import("./docker-plugin");
@@ -35,7 +35,7 @@ it("the stand-in stays while a stack that it made has resources, and the officia
 
   const plugin = await buildPlugin(join(state, "pulumi", "plugins", `resource-docker-v${dockerPluginVersion}`));
   expect(await installed([{ name: "local", resourceCount: 99 }, { name: "ci" }])).toBe("#!/usr/bin/env node");
-  expect(notes).toEqual([expect.stringContaining("with which local was made")]);
+  expect(notes).toEqual([expect.stringContaining("which created local")]);
   expect(await installed([{ name: "local", resourceCount: 0 }])).toBe("official");
   expect(await installed([{ name: "local", resourceCount: 99 }])).toBe("official");
 });

@@ -1,40 +1,55 @@
-import { existsSync } from "node:fs";
-import { chmod, mkdir, readFile, rename, rm } from "node:fs/promises";
+import { closeSync, existsSync, openSync, readFileSync, readSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { build } from "esbuild";
+import { compile } from "../compile/compile";
+import { writeAtomically } from "../compile/stamp";
+import { dockerPluginTarget } from "../compile/targets";
 import { tryExec } from "../host/exec";
-import { binDir, pulumiHome, root } from "../host/paths";
+import { binDir, pulumiHome } from "../host/paths";
 import { dockerPluginVersion } from "../host/versions";
-import { leaveOutUnusedParts } from "../images/unused-parts";
 import { pulumi } from "../pulumi/stack";
 
-/** Long enough for a slow line; where there is none, it fails at once. */
-const downloadLimitMs = 10 * 60_000;
+/** Allows for a slow connection. Without one, the download fails at once. */
+const downloadTimeoutMs = 10 * 60_000;
 
-/** The name under which Pulumi looks for the plugin on PATH. */
-const PLUGIN = "pulumi-resource-docker";
-
+const fileName = "pulumi-resource-docker";
 const folder = join(pulumiHome, "plugins", `resource-docker-v${dockerPluginVersion}`);
-const binary = join(folder, PLUGIN);
+const binary = join(folder, fileName);
 
-/** True when Pulumi has a docker plugin. */
-export const hasDockerPlugin = () => existsSync(binary);
+/** The fallback is a script, and the official plugin is a large executable. */
+function installedPlugin(): "official" | "fallback" | undefined {
+  if (!existsSync(binary)) return undefined;
+  const [file, start] = [openSync(binary, "r"), Buffer.alloc(2)];
+  readSync(file, start);
+  closeSync(file);
+  return start.toString() === "#!" ? "fallback" : "official";
+}
+
+async function fallbackScript(): Promise<Buffer> {
+  const { code } = await compile(dockerPluginTarget);
+  return Buffer.concat([Buffer.from("#!/usr/bin/env node\n"), readFileSync(code)]);
+}
+
+/** Whether Pulumi has the official plugin or this release's fallback. */
+export async function hasCurrentDockerPlugin(): Promise<boolean> {
+  const installed = installedPlugin();
+  return installed === "official" || (installed === "fallback" && readFileSync(binary).equals(await fallbackScript()));
+}
 
 /**
- * Installs the official docker plugin, or the stand-in of offline/docker-plugin where that cannot be downloaded. The plugin
- * that living stacks were made with stays: another one could see differences in them, and replace machines and disks.
+ * Installs the official Docker plugin, or the fallback in offline/docker-plugin if the download fails. The plugin that
+ * created running stacks stays: the other one could find differences in them, and replace machines and disks.
  */
 export async function installDockerPlugin(note: (text: string) => void): Promise<void> {
-  // The stand-in is a script; the official plugin is a machine's program.
-  const isScript = hasDockerPlugin() && (await readFile(binary)).subarray(0, 2).equals(Buffer.from("#!"));
-  if (hasDockerPlugin() && !isScript) return;
-  const living = isScript ? await stacksWithResources() : [];
-  if (living.length > 0) {
-    note(`renewing the stand-in of the docker plugin, with which ${living.join(", ")} was made`);
+  const installed = installedPlugin();
+  if (installed === "official") return;
+  const running = installed === "fallback" ? await stacksWithResources() : [];
+  if (running.length > 0) {
+    note(`updating the fallback Docker plugin, which created ${running.join(", ")}`);
   } else {
-    note(`fetching the docker plugin ${dockerPluginVersion}`);
+    note(`downloading the Docker plugin ${dockerPluginVersion}`);
     if (await download()) return;
-    note("installing the stand-in of offline/docker-plugin, since it cannot be downloaded here");
+    note("the download failed; installing the fallback Docker plugin");
   }
   await buildPlugin(folder);
 }
@@ -48,27 +63,14 @@ async function download(): Promise<boolean> {
   await rm(folder, { recursive: true, force: true });
   const install = ["plugin", "install", "resource", "docker", dockerPluginVersion];
   const env = [`PULUMI_HOME=${pulumiHome}`, "PULUMI_SKIP_UPDATE_CHECK=true"];
-  return (await tryExec("env", [...env, join(binDir, "pulumi"), ...install], downloadLimitMs)) !== undefined;
+  return (await tryExec("env", [...env, join(binDir, "pulumi"), ...install], downloadTimeoutMs)) !== undefined;
 }
 
-/** Bundles the stand-in to one executable file in `directory`; returns its path. */
+/** Writes the fallback plugin into a directory. @returns the executable's path */
 export async function buildPlugin(directory: string): Promise<string> {
-  await mkdir(directory, { recursive: true });
-  const outfile = join(directory, PLUGIN);
-  await build({
-    entryPoints: [join(root, "offline", "docker-plugin", "main.ts")],
-    outfile: `${outfile}.new`,
-    bundle: true,
-    minify: true,
-    keepNames: true,
-    platform: "node",
-    target: "node20",
-    format: "cjs",
-    banner: { js: "#!/usr/bin/env node" },
-    plugins: [leaveOutUnusedParts],
-    logLevel: "warning",
-  });
-  await chmod(`${outfile}.new`, 0o755);
-  await rename(`${outfile}.new`, outfile);
-  return outfile;
+  const file = join(directory, fileName);
+  writeAtomically(file, await fallbackScript(), 0o755);
+  // The project may declare ES modules, and the file has no extension.
+  writeAtomically(join(directory, "package.json"), '{ "type": "commonjs" }\n');
+  return file;
 }

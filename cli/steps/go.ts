@@ -1,11 +1,19 @@
 import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { exec, tryExec } from "../host/exec";
 import { installPackages } from "../host/packages";
-import { cacheDir } from "../host/paths";
-import { goVersion } from "../host/versions";
+import { cacheDir, packageRoot } from "../host/paths";
+import { goVersion, pulumiVersion } from "../host/versions";
 
 const minutesMs = 60_000;
+
+/** Keeps Go's caches inside Drover's, and writable, so that deleting that folder removes everything. */
+export const goCaches = {
+  GOFLAGS: "-buildvcs=false -modcacherw",
+  GOMODCACHE: join(cacheDir, "go", "mod"),
+  GOCACHE: join(cacheDir, "go", "build"),
+};
 
 /** "go version go1.24.3 linux/amd64" -> [1, 24]; undefined for anything else. */
 export function parseGoVersion(text: string): [number, number] | undefined {
@@ -21,8 +29,8 @@ function isNewEnough(text: string): boolean {
 }
 
 /**
- * A Go compiler that can build the toolchain: the one on PATH when it is new enough; else a release that the module
- * proxy serves as the module golang.org/toolchain, fetched with whatever (older) Go the distribution has.
+ * Finds a Go compiler that can build Pulumi. If the one on PATH is too old, the distribution's Go downloads a newer
+ * release from the module proxy.
  */
 export async function findGo(note: (text: string) => void): Promise<string> {
   const onPath = await tryExec("go", ["version"]);
@@ -34,7 +42,7 @@ export async function findGo(note: (text: string) => void): Promise<string> {
   if (existsSync(binary) && (await tryExec(binary, ["version"]))) return binary;
 
   if (onPath === undefined) {
-    note("installing the distribution's Go, to fetch a newer one with");
+    note("installing the distribution's Go, to download a newer release");
     await installPackages("Go", ["golang-go", "ca-certificates"], "only these");
   }
   note(`fetching Go ${goVersion} from the module proxy`);
@@ -43,11 +51,34 @@ export async function findGo(note: (text: string) => void): Promise<string> {
     env: { GOMODCACHE: modules, GOFLAGS: "-modcacherw", GO111MODULE: "on" },
     cwd: "/",
   });
-  // Module archives carry no permissions, and a compiler is of no use without its run bits.
+  // Module archives do not preserve the executable bit.
   await exec("chmod", ["-R", "u+x", join(toolchain, "bin"), join(toolchain, "pkg", "tool")], { limitMs: 60_000 });
   return binary;
 }
 
 function goArch(): string {
   return process.arch === "x64" ? "amd64" : process.arch;
+}
+
+/** Builds the tool that a module in offline/ names. Go verifies every download against the module's go.sum. */
+async function buildTool(go: string, module: string, output: string): Promise<void> {
+  const cwd = join(packageRoot, "offline", module);
+  const tool = (await readFile(join(cwd, "go.mod"), "utf8")).match(/^tool (\S+)/m)?.[1];
+  if (!tool) throw new Error(`offline/${module}/go.mod has no tool line`);
+  const flags = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${pulumiVersion}`;
+  // The linker strips debug information, so generating it would waste time.
+  await exec(go, ["build", "-gcflags=all=-dwarf=false", "-ldflags", flags, "-o", output, tool], {
+    cwd,
+    limitMs: 15 * minutesMs,
+    env: { GOTOOLCHAIN: "local", CGO_ENABLED: "0", ...goCaches },
+  });
+}
+
+/** Builds the Pulumi CLI and its Node.js language host into a folder, for hosts that cannot download the release. */
+export async function buildPulumi(folder: string, note: (text: string) => void): Promise<void> {
+  const go = await findGo(note);
+  note("building the CLI from Go modules (2 to 4 min on 2 cores)");
+  await buildTool(go, "pulumi", join(folder, "pulumi"));
+  note("building the Node.js language host from Go modules");
+  await buildTool(go, "language-nodejs", join(folder, "pulumi-language-nodejs"));
 }

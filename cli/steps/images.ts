@@ -1,70 +1,98 @@
 import { existsSync, readFileSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { imageFolders } from "../../components/apps/app-images";
+import { declaredApps } from "../../components/apps/declared-apps";
 import type { LocalSetUp } from "../../components/local-setup";
-import { exec, tryExec } from "../host/exec";
-import { imagesFile, root, stateDir } from "../host/paths";
-import { buildImages } from "../images/build";
-import { catalogue } from "../images/catalogue";
-import { digestOf, filesBelow } from "../images/digest";
-import { makeStore, removeOtherStores, storeComplete, storeExists } from "../images/store";
-import { baseImage } from "./base-image";
+import { version } from "../../package.json";
+import type { Environment } from "../../stacks/environment";
+import { imageNames } from "../../stacks/settings/services";
+import { writeAtomically } from "../compile/stamp";
+import { dockerInfo } from "../host/docker-info";
+import { imagesFile, stateDir } from "../host/paths";
+import { buildImages, hasImages } from "../images/build";
+import { appImage, catalogue, type ImageRecipe } from "../images/catalogue";
+import { referencesOf } from "../images/references";
+import { ensureStore, type StoredImage, storeCreatedAt, storeName } from "../images/store";
+import { claimStore, releaseOtherStores } from "../images/store-claims";
 import type { Step } from "./step";
 
-/** What decides what the images hold, besides their own folders. */
-const sources = ["lib", "services", "package-lock.json", "cli/images", "cli/host/versions.ts"];
+/** Names the store that was last seen complete, so that the check need not start a container. */
+const storeStamp = join(stateDir, "image-store");
 
-function sourcesDigest(): string {
-  const folders = [...catalogue.map(({ folder }) => folder), ...sources.map((path) => join(root, path))];
-  const files = folders.flatMap((path) => filesBelow(path));
-  return digestOf(
-    root,
-    files.filter((file) => !file.endsWith(".test.ts")),
-  );
+const readText = (file: string) => (existsSync(file) ? readFileSync(file, "utf8") : undefined);
+
+/** Whether machines are containers on this host. Without an environment, everything is set up. */
+const runsMachines = (environment?: Environment) => !environment || environment.cloud === "docker";
+
+/**
+ * The catalogue's images that an environment uses. On Docker these are all of them: the store is the machines' only
+ * source of images, and apps that are deployed later rely on it.
+ */
+export function imagesUsedBy(environment?: Environment): ImageRecipe[] {
+  if (!environment || runsMachines(environment)) return [...catalogue];
+  const used: readonly string[] = imageNames.filter((name) => !environment.images[name]);
+  return catalogue.filter(({ name }) => used.includes(name));
 }
 
-function readImages(): LocalSetUp | undefined {
-  return existsSync(imagesFile) ? (JSON.parse(readFileSync(imagesFile, "utf8")) as LocalSetUp) : undefined;
+function appImagesOf(environment?: Environment): ImageRecipe[] {
+  if (!environment || Object.keys(environment.apps).length === 0) return [];
+  return imageFolders(declaredApps(environment)).map(appImage);
 }
 
-/** Which control-group hierarchy the Docker engine uses: machines are given theirs accordingly. */
-async function cgroupVersion(): Promise<1 | 2> {
-  const version = await exec("docker", ["info", "-f", "{{.CgroupVersion}}"], { limitMs: 10_000 });
-  return version.trim() === "2" ? 2 : 1;
+function storedImages(references: Readonly<Record<string, string>>): StoredImage[] {
+  return catalogue.filter(({ stored }) => stored).map(({ name, tag }) => ({ reference: references[name] ?? "", tag }));
 }
 
-/** Every image of images/ and apps/demo-nginx, and the store that local machines start with. */
-export const images: Step = {
-  name: "images",
-  limitMinutes: 15,
-  async check() {
-    const known = readImages();
-    if (known?.clone !== stateDir || known.sources !== sourcesDigest() || !(await storeExists(known.store)))
-      return false;
-    if (known.cgroupVersion !== (await cgroupVersion())) return false;
-    const inspect = ["image", "inspect", "-f", "{{.Id}}", ...Object.values(known.images)];
-    return (await tryExec("docker", inspect)) !== undefined;
-  },
-  async apply(note) {
-    const digest = sourcesDigest();
-    const references = await buildImages(catalogue, baseImage, note);
-    const recipes = catalogue.filter((recipe) => recipe.stored);
-    const stored = recipes.map(({ name, tag }) => ({ reference: references[name] ?? "", tag }));
-    const machine = references.machine ?? "";
-    const store = `drover-images-${digestOf(root, [], [JSON.stringify(stored)])}`;
-    if (!(await storeComplete(store, machine))) {
-      note("filling the image store that machines start with");
-      await makeStore(store, machine, stored);
-    }
-    await removeOtherStores(store);
-    const content: LocalSetUp = {
-      sources: digest,
-      store,
-      clone: stateDir,
-      cgroupVersion: await cgroupVersion(),
-      images: references,
-      appImages: readImages()?.appImages ?? {},
-    };
-    await writeFile(imagesFile, `${JSON.stringify(content, null, 2)}\n`);
-  },
-};
+/** What the Pulumi program needs to know. Only machines on Docker make this query the engine. */
+async function describe(environment?: Environment): Promise<LocalSetUp> {
+  const previous = JSON.parse(readText(imagesFile) ?? "{}") as Partial<LocalSetUp>;
+  const images = await referencesOf(catalogue);
+  const cgroupVersion = async () => ((await dockerInfo()).CgroupVersion === "2" ? 2 : 1);
+  return {
+    release: version,
+    store: storeName(storedImages(images)),
+    clone: stateDir,
+    cgroupVersion: runsMachines(environment) ? await cgroupVersion() : (previous.cgroupVersion ?? 2),
+    images,
+    appImages: { ...previous.appImages, ...(await referencesOf(appImagesOf(environment))) },
+  };
+}
+
+function record(setUp: LocalSetUp): void {
+  const text = `${JSON.stringify(setUp, null, 2)}\n`;
+  if (readText(imagesFile) !== text) writeAtomically(imagesFile, text);
+}
+
+/** Writes the image tags for a preview, without building anything. */
+export async function recordImages(environment: Environment): Promise<void> {
+  record(await describe(environment));
+}
+
+/** Builds the images of an environment and its apps, and the store that machines on Docker start with. */
+export async function imagesStep(environment?: Environment): Promise<Step> {
+  const setUp = await describe(environment);
+  const [services, apps] = [imagesUsedBy(environment), appImagesOf(environment)];
+  const references = [
+    ...services.map(({ name }) => setUp.images[name] ?? ""),
+    ...apps.map(({ name }) => setUp.appImages[name] ?? ""),
+  ];
+  const storeIdentity = async () => `${setUp.store} ${await storeCreatedAt(setUp.store)}`;
+  const hasStore = async () => !runsMachines(environment) || readText(storeStamp) === (await storeIdentity());
+  return {
+    name: "images",
+    limitMinutes: 15,
+    async check() {
+      const isReady = (await Promise.all([hasImages(references), hasStore()])).every(Boolean);
+      if (isReady) record(setUp);
+      return isReady;
+    },
+    async apply(note) {
+      await buildImages([...services, ...apps], note);
+      if (!runsMachines(environment)) return;
+      await claimStore(setUp.store);
+      await ensureStore(setUp.images.machine ?? "", storedImages(setUp.images), note);
+      writeAtomically(storeStamp, await storeIdentity());
+      await releaseOtherStores(setUp.store);
+    },
+  };
+}

@@ -1,54 +1,30 @@
-import { existsSync } from "node:fs";
-import { chmod, mkdir, readFile, writeFile } from "node:fs/promises";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bundlesDir, root, stateDir } from "../host/paths";
-import { bundle } from "../images/bundle";
-import { digestOf, filesBelow } from "../images/digest";
-import { hasDockerPlugin, installDockerPlugin } from "./docker-plugin";
+import { shellWord } from "../../operations/ssh/shell";
+import { compile } from "../compile/compile";
+import { writeAtomically } from "../compile/stamp";
+import { providerTarget } from "../compile/targets";
+import { stateDir } from "../host/paths";
+import { hasCurrentDockerPlugin, installDockerPlugin } from "./docker-plugin";
 import type { Step } from "./step";
 
-const stamp = join(bundlesDir, "plugins.digest");
-/** The provider judges definitions by the rules of Marathon and Chronos themselves. */
-const sources = [
-  "plugins",
-  "operations",
-  "offline/docker-plugin",
-  "services/marathon",
-  "services/chronos",
-  "stacks",
-  "templates",
-  "lib",
-  "package-lock.json",
-];
-const notBundled = /\.test\.ts$|Pulumi\.[^/]+\.yaml$/;
+/** Pulumi cannot find a plugin in an npm package, so Pulumi.yaml names this folder. */
+const launcherFile = join(stateDir, "provider", "pulumi-resource-drover");
 
-function sourcesDigest(): string {
-  return digestOf(
-    root,
-    sources.flatMap((path) => filesBelow(join(root, path))).filter((file) => !notBundled.test(file)),
-  );
+async function launcher(): Promise<string> {
+  return `#!/bin/sh\nexec node ${shellWord((await compile(providerTarget)).code)} "$@"\n`;
 }
 
-/** A program that Pulumi can start: hands its arguments to a bundle. */
-async function writeLauncher(folder: string, name: string, bundleName: string): Promise<void> {
-  await mkdir(folder, { recursive: true });
-  const file = join(folder, `pulumi-resource-${name}`);
-  await writeFile(file, `#!/bin/sh\nexec node '${join(bundlesDir, `${bundleName}.cjs`)}' "$@"\n`);
-  await chmod(file, 0o755);
-}
-
-/** The provider `drover`, and the docker plugin. */
+/** The provider `drover` and the Docker plugin. */
 export const plugins: Step = {
   name: "Pulumi plugins",
   limitMinutes: 12,
   async check() {
-    return hasDockerPlugin() && existsSync(stamp) && (await readFile(stamp, "utf8")) === sourcesDigest();
+    if (!existsSync(launcherFile) || readFileSync(launcherFile, "utf8") !== (await launcher())) return false;
+    return hasCurrentDockerPlugin();
   },
   async apply(note) {
-    note("bundling the provider");
-    await bundle({ drover: join(root, "plugins", "drover", "main.ts") }, bundlesDir);
-    await writeLauncher(join(stateDir, "provider"), "drover", "drover");
+    writeAtomically(launcherFile, await launcher(), 0o755);
     await installDockerPlugin(note);
-    await writeFile(stamp, sourcesDigest());
   },
 };

@@ -1,109 +1,106 @@
-import { existsSync } from "node:fs";
-import { chmod, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { download } from "../host/download";
+import { existsSync, readFileSync, readlinkSync } from "node:fs";
+import { cp, mkdir, mkdtemp, rename, rm, symlink } from "node:fs/promises";
+import { delimiter, join } from "node:path";
+import { shellWord } from "../../operations/ssh/shell";
+import { writeAtomically } from "../compile/stamp";
+import { ChecksumError, download } from "../host/download";
 import { exec, tryExec } from "../host/exec";
-import { binDir, cacheDir, root, shellDir } from "../host/paths";
-import { pulumiVersion } from "../host/versions";
-import { findGo } from "./go";
+import { exclusively } from "../host/mutex";
+import { binDir, cacheDir, packageRoot, root, shellDir } from "../host/paths";
+import { pulumiSha256, pulumiVersion } from "../host/versions";
+import { buildPulumi } from "./go";
 import { pulumiLauncher } from "./pulumi-launcher";
 import type { Step } from "./step";
 
-const sdk = join(root, "node_modules", "@pulumi", "pulumi");
-const built = join(cacheDir, `pulumi-${pulumiVersion}`);
+const cached = join(cacheDir, `pulumi-${pulumiVersion}`);
+const programs = ["pulumi", "pulumi-language-nodejs"];
+const versionFile = join(binDir, ".pulumi-version");
 
-/** Below our own cache, so that removing that removes all; module files are writable for the same reason. */
-export const goCaches = {
-  GOFLAGS: "-buildvcs=false -modcacherw",
-  GOMODCACHE: join(cacheDir, "go", "mod"),
-  GOCACHE: join(cacheDir, "go", "build"),
-};
-const marker = join(binDir, ".pulumi-version");
-
-/** Node.js programs that the CLI and the language host start by name; the package ships them without the run bit. */
-const launchers = ["pulumi-resource-pulumi-nodejs", "pulumi-analyzer-policy"];
-
-/** The version that a `pulumi` on PATH gives itself, without its leading v. */
-async function versionOf(command: string): Promise<string | undefined> {
-  const text = await tryExec(command, ["version"], 5_000);
-  return text?.trim().replace(/^v/, "").split("-")[0];
+/** Runs a module of the SDK that the working directory resolves. Newer SDKs no longer include such launchers. */
+function sdkLauncher(module: string): string {
+  const run = `exec node -e 'require("@pulumi/pulumi/cmd/${module}")' -- ${module} "$@"`;
+  // A policy pack runs in its own folder, from which the project cannot always be found.
+  return `#!/bin/sh\nexport DROVER_PROJECT_DIR=${shellWord(root)}\n${run}\n`;
 }
 
-async function onPath(): Promise<boolean> {
-  const path = (process.env.PATH ?? "")
-    .split(":")
-    .filter((dir) => dir !== binDir)
-    .join(":");
-  const found = (await tryExec("env", [`PATH=${path}`, "sh", "-c", "command -v pulumi"]))?.trim();
-  if (!found || (await versionOf(found)) !== pulumiVersion) return false;
-  await symlink(found, join(binDir, "pulumi"));
-  const host = (await tryExec("env", [`PATH=${path}`, "sh", "-c", "command -v pulumi-language-nodejs"]))?.trim();
-  if (host) await symlink(host, join(binDir, "pulumi-language-nodejs"));
-  return host !== undefined;
+/** The scripts that set-up writes, by path. */
+function scripts(): [string, string][] {
+  return [
+    [join(binDir, "pulumi-resource-pulumi-nodejs"), sdkLauncher("dynamic-provider")],
+    [join(binDir, "pulumi-analyzer-policy"), sdkLauncher("run-policy-pack")],
+    [join(shellDir, "pulumi"), pulumiLauncher(join(binDir, "pulumi"))],
+  ];
 }
 
-async function fetchRelease(note: (text: string) => void): Promise<boolean> {
-  const arch = process.arch === "x64" ? "x64" : process.arch;
-  const archive = join(cacheDir, `pulumi-${pulumiVersion}.tar.gz`);
-  const url = `https://get.pulumi.com/releases/sdk/pulumi-v${pulumiVersion}-linux-${arch}.tar.gz`;
-  if (!(await download(url, archive, note))) return false;
-  await mkdir(built, { recursive: true });
-  await exec("tar", ["-xzf", archive, "-C", built, "--strip-components=1"], { limitMs: 180_000 });
+const hasContent = (file: string, text: string) => existsSync(file) && readFileSync(file, "utf8") === text;
+const hasPrograms = (folder: string) => programs.every((name) => existsSync(join(folder, name)));
+const isInstalled = () => hasPrograms(binDir) && hasContent(versionFile, pulumiVersion);
+
+/** The folder of the user's own installation, if it has the same version. */
+async function folderOnPath(): Promise<string | undefined> {
+  const folder = (process.env.PATH ?? "").split(delimiter).find((dir) => dir !== binDir && hasPrograms(dir));
+  const version = folder && (await tryExec(join(folder, "pulumi"), ["version"], 5_000));
+  return version?.trim().replace(/^v/, "").split("-")[0] === pulumiVersion ? folder : undefined;
+}
+
+/** Downloads and unpacks the official release. @returns false if it is unavailable or fails verification */
+async function unpackRelease(folder: string, note: (text: string) => void): Promise<boolean> {
+  const sha256 = pulumiSha256[process.arch];
+  if (!sha256) return false;
+  const archive = `${cached}.tar.gz`;
+  const url = `https://get.pulumi.com/releases/sdk/pulumi-v${pulumiVersion}-linux-${process.arch}.tar.gz`;
+  note(`downloading Pulumi ${pulumiVersion}`);
+  try {
+    if (!(await download({ url, sha256 }, archive, note))) return false;
+  } catch (error) {
+    if (!(error instanceof ChecksumError)) throw error;
+    note(`warning: ${error.message}`);
+    return false;
+  }
+  await exec("tar", ["-xzf", archive, "-C", folder, "--strip-components=1"], { limitMs: 180_000 });
   await rm(archive);
   return true;
 }
 
-/** Builds one of the commands of cli/toolchain from Go modules. */
-async function build(go: string, folder: string, target: string, version: string): Promise<void> {
-  const cwd = join(root, "offline", folder);
-  const tool = (await readFile(join(cwd, "go.mod"), "utf8")).match(/^tool (\S+)/m)?.[1];
-  if (!tool) throw new Error(`offline/${folder}/go.mod has no tool line`);
-  const flags = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${version}`;
-  // What a debugger needs would be made only to be left out by the linker.
-  await exec(go, ["build", "-gcflags=all=-dwarf=false", "-ldflags", flags, "-o", join(built, target), tool], {
-    cwd,
-    limitMs: 15 * 60_000,
-    env: { GOTOOLCHAIN: "local", CGO_ENABLED: "0", ...goCaches },
-  });
+async function fillCache(note: (text: string) => void): Promise<void> {
+  if (hasPrograms(cached)) return;
+  await mkdir(cacheDir, { recursive: true });
+  const folder = await mkdtemp(`${cached}-`);
+  try {
+    if (!(await unpackRelease(folder, note))) await buildPulumi(folder, note);
+    await rm(cached, { recursive: true, force: true });
+    await rename(folder, cached);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
 }
 
-async function buildFromModules(note: (text: string) => void): Promise<void> {
-  const go = await findGo(note);
-  await mkdir(built, { recursive: true });
-  note("building the CLI from Go modules (about 2 min of download and compiling on 2 cores)");
-  await build(go, "pulumi", "pulumi", pulumiVersion);
-  note("building the Node.js language host from Go modules");
-  await build(go, "language-nodejs", "pulumi-language-nodejs", pulumiVersion);
+async function installPrograms(note: (text: string) => void): Promise<void> {
+  await rm(binDir, { recursive: true, force: true });
+  await mkdir(binDir, { recursive: true });
+  const own = await folderOnPath();
+  if (!own) await exclusively(cached, note, () => fillCache(note));
+  for (const name of programs) {
+    // Copies survive the deletion of the cache.
+    await (own ? symlink(join(own, name), join(binDir, name)) : cp(join(cached, name), join(binDir, name)));
+  }
+  writeAtomically(versionFile, pulumiVersion);
 }
 
-/** `drover`, the Pulumi CLI, its Node.js language host and the SDK's launchers: one folder that goes first on PATH. */
+const [command, commandLink] = [join(packageRoot, "drover"), join(binDir, "drover")];
+
+/** `drover`, the Pulumi CLI, its Node.js language host and the SDK's launchers, in one folder that goes first on PATH. */
 export const pulumiToolchain: Step = {
   name: "Pulumi toolchain",
   limitMinutes: 20,
   async check() {
-    const files = ["drover", "pulumi", "pulumi-language-nodejs", ...launchers].map((file) => join(binDir, file));
-    const isThere = [...files, join(shellDir, "pulumi"), marker].every(existsSync);
-    if (!isThere || (await readFile(marker, "utf8")) !== pulumiVersion) return false;
-    return (await readFile(join(shellDir, "pulumi"), "utf8")) === pulumiLauncher(join(binDir, "pulumi"));
+    if (!isInstalled() || !existsSync(commandLink) || readlinkSync(commandLink) !== command) return false;
+    return scripts().every(([file, text]) => hasContent(file, text));
   },
   async apply(note) {
-    await rm(binDir, { recursive: true, force: true });
-    await mkdir(binDir, { recursive: true });
-    await mkdir(cacheDir, { recursive: true });
-    if (!(await onPath())) {
-      if (!existsSync(join(built, "pulumi-language-nodejs"))) {
-        note(`fetching Pulumi ${pulumiVersion}`);
-        if (!(await fetchRelease(note))) await buildFromModules(note);
-      }
-      for (const file of ["pulumi", "pulumi-language-nodejs"]) await cp(join(built, file), join(binDir, file));
-    }
-    for (const launcher of launchers) {
-      await chmod(join(sdk, launcher), 0o755);
-      await symlink(join(sdk, launcher), join(binDir, launcher));
-    }
-    await symlink(join(root, "drover"), join(binDir, "drover"));
-    await mkdir(shellDir);
-    await writeFile(join(shellDir, "pulumi"), pulumiLauncher(join(binDir, "pulumi")), { mode: 0o755 });
-    await writeFile(marker, pulumiVersion);
+    if (!isInstalled()) await installPrograms(note);
+    await rm(commandLink, { force: true });
+    await symlink(command, commandLink);
+    for (const [file, text] of scripts()) writeAtomically(file, text, 0o755);
   },
 };

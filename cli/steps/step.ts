@@ -14,9 +14,16 @@ export interface Step {
 /** Seconds between two reminders of a step that is still at work. */
 const reminderSeconds = 15;
 
-/** Runs one step unless it was done before, with progress lines and its limit. */
+/** Steps that this process has completed or checked. */
+const done = new WeakSet<Step>();
+
+/** Runs a step if it is needed, with progress lines and a timeout. */
 export async function runStep(step: Step): Promise<void> {
-  if (await step.check()) return;
+  if (!done.has(step) && !(await step.check())) await applyStep(step);
+  done.add(step);
+}
+
+async function applyStep(step: Step): Promise<void> {
   let doing = "working";
   let since = Date.now();
   let said = since;

@@ -1,11 +1,8 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import type { Environment } from "../../stacks/environment";
 import { appRegistry } from "../../templates/cloud-init/app-registry";
 import type { LocalSetUp } from "../local-setup";
+import { appFolder } from "./app-folder";
 import type { DeclaredApps } from "./declared-apps";
-
-const apps = join(__dirname, "..", "..", "apps");
 
 const inRegistry = `${appRegistry.host}:${appRegistry.port}/`;
 
@@ -13,7 +10,7 @@ const inRegistry = `${appRegistry.host}:${appRegistry.port}/`;
 function folderOf(text: unknown): string | undefined {
   if (typeof text !== "string" || !text.startsWith(inRegistry)) return undefined;
   const name = text.slice(inRegistry.length);
-  return /^[a-z0-9-]+$/.test(name) && existsSync(join(apps, name, "Dockerfile")) ? name : undefined;
+  return /^[a-z0-9-]+$/.test(name) && appFolder(name) ? name : undefined;
 }
 
 /** The definition with these names in the registry for images that folders of apps/ make, wherever it has them. */
