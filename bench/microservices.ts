@@ -5,7 +5,6 @@ import { exec, tryExec } from "../cli/host/exec";
 import { root } from "../cli/host/paths";
 import { buildImages } from "../cli/images/build";
 import { appImage } from "../cli/images/catalogue";
-import { baseImage } from "../cli/steps/base-image";
 import { computer } from "./computer";
 import { renderPlot, type Series } from "./plot";
 
@@ -85,11 +84,7 @@ export async function microservices(): Promise<number> {
   const measured: Series[] = [];
   await removeAll();
   try {
-    const images = await buildImages(
-      ["rabbitmq", "mywebservice", "rabbitworker"].map(appImage),
-      baseImage,
-      console.log,
-    );
+    const images = await buildImages(["rabbitmq", "mywebservice", "rabbitworker"].map(appImage), console.log);
     await startAround(images, folder);
     for (const service of services) {
       const tasks = numbers(service.copies).map((copy) => {

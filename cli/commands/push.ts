@@ -1,5 +1,5 @@
 import { existsSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { registryPushLogin } from "@drover/lib/access";
 import type { Command } from "commander";
 import { openRegistryDoor } from "../../operations/registry/door";
@@ -11,8 +11,7 @@ import { type Cluster, withCluster } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { exec } from "../host/exec";
 import { buildFolder, buildImages } from "../images/build";
-import { appImage, appsFolder } from "../images/catalogue";
-import { baseImage } from "../steps/base-image";
+import { appImage } from "../images/catalogue";
 import { say } from "../terminal/progress";
 
 /** What the registry's address is for definitions. */
@@ -39,9 +38,9 @@ async function built(path: string): Promise<string> {
   if (!existsSync(join(folder, "Dockerfile"))) throw new Error(`${folder} has no Dockerfile to build an image from`);
   const name = `${registry}/${basename(folder)}`;
   say(`building ${folder}`);
-  if (dirname(folder) === appsFolder) {
-    const recipe = appImage(basename(folder));
-    const { [recipe.name]: built = "" } = await buildImages([recipe], baseImage, say);
+  const recipe = appImage(basename(folder));
+  if (recipe.folder === folder) {
+    const { [recipe.name]: built = "" } = await buildImages([recipe], say);
     await exec("docker", ["tag", built, name], { limitMs: 10_000 });
     return name;
   }

@@ -25,8 +25,6 @@ import { refuseEarlyStep } from "../rotation/refuse-step";
 import { setUpImages, setUpTools } from "../setup";
 import { renderClosingBlock } from "../status/closing-block";
 import { frontDoorState } from "../status/front-door";
-import { appImages } from "../steps/app-images";
-import { cloudPlugin } from "../steps/cloud-plugin";
 import { kernelDevices } from "../steps/kernel-devices";
 import { runStep } from "../steps/step";
 import { say } from "../terminal/progress";
@@ -92,10 +90,7 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
     await checkPorts(stack, localPorts(environment));
     await checkSubnet(stack, environment.subnet);
   }
-  await setUpImages();
-  await runStep(appImages(environment));
-  const plugin = cloudPlugin(environment);
-  if (plugin) await runStep(plugin);
+  await setUpImages(environment);
   checkFreeDisk(await dockerFolder());
 
   removeStaleLocks(stack);

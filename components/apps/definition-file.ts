@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { projectRoot } from "@drover/lib/roots";
 import { refused } from "../../stacks/refused";
-
-const root = join(__dirname, "..", "..");
 
 /** A definition as its file has it. What it is shows in its fields. */
 export type FileContent = Record<string, unknown>;
@@ -12,7 +11,7 @@ export function readDefinition(name: string, file: string): FileContent {
   const wrong = (why: string) => new Error(refused(`apps.${name}.definition`, file, why));
   let text: string;
   try {
-    text = readFileSync(join(root, file), "utf8");
+    text = readFileSync(join(projectRoot, file), "utf8");
   } catch {
     throw wrong("there is no such file below the repository's root");
   }

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { registryPushLogin } from "@drover/lib/access";
+import { packageRoot } from "@drover/lib/roots";
 import * as pulumi from "@pulumi/pulumi";
 import { hashSync } from "bcryptjs";
 import type { Definition } from "../../operations/workloads/definition";
@@ -15,7 +16,7 @@ import type { LocalSetUp } from "../local-setup";
 import type { CoreHost } from "../machines/core-host";
 import type { SecretsKeys } from "./secrets-key";
 
-const definitionFile = join(__dirname, "..", "..", "apps", "docker", "app.json");
+const definitionFile = join(packageRoot, "apps", "docker", "app.json");
 
 /** Sixteen zero bytes. The password is beyond guessing without a salt, and the same password must give the same app. */
 const noSalt = `$2b$04$${".".repeat(22)}`;

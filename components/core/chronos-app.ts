@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { packageRoot } from "@drover/lib/roots";
 import * as pulumi from "@pulumi/pulumi";
 import type { Definition } from "../../operations/workloads/definition";
 import { MarathonApp } from "../../plugins/drover/sdk/resources";
@@ -11,7 +12,7 @@ import type { CoreHost } from "../machines/core-host";
 import { chronosFlags } from "./chronos";
 import type { SecretsKeys } from "./secrets-key";
 
-const definitionFile = join(__dirname, "..", "..", "apps", "chronos", "app.json");
+const definitionFile = join(packageRoot, "apps", "chronos", "app.json");
 
 /**
  * Chronos as an app of Marathon: three instances, spread over the slaves, on ports that Marathon gives them. They share

@@ -6,7 +6,6 @@ import { promisify } from "node:util";
 import { cacheDir } from "../../cli/host/paths";
 import { buildImages } from "../../cli/images/build";
 import { mesos } from "../../cli/images/catalogue";
-import { baseImage } from "../../cli/steps/base-image";
 
 const run = promisify(execFile);
 
@@ -15,7 +14,7 @@ const run = promisify(execFile);
  * image if it is out of date.
  */
 export async function mesosPrograms(): Promise<string> {
-  const { mesos: image = "" } = await buildImages([mesos], baseImage, console.log);
+  const { mesos: image = "" } = await buildImages([mesos], console.log);
   const folder = join(cacheDir, image.replace(/^.*:/, "mesos-"));
   if (existsSync(folder)) return folder;
   const staging = await mkdtemp(`${folder}-`);

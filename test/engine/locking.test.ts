@@ -27,7 +27,6 @@ vi.mock("../../cli/host/preflight", async (original) => ({
 }));
 vi.mock("../../cli/setup");
 vi.mock("../../cli/steps/step");
-vi.mock("../../cli/steps/app-images");
 vi.mock("../../cli/host/subnet");
 vi.mock("../../cli/terminal/progress");
 vi.mock("../../cli/pulumi/update");

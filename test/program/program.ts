@@ -80,7 +80,6 @@ function setUp(digest: string): LocalSetUp {
   const images = Object.fromEntries(imageNames.map((name) => [name, `drover/${name}:${digest}`]));
   const machine = "drover/machine:0123456789ab";
   return {
-    sources: digest,
     store: `drover-images-${digest}`,
     clone: "/clone/.drover",
     cgroupVersion: 1,

@@ -9,8 +9,7 @@ import { waitFor } from "@drover/lib/test/wait";
 import { decode, encode } from "dns-packet";
 import { exec } from "../../../cli/host/exec";
 import { cacheDir } from "../../../cli/host/paths";
-import { findGo } from "../../../cli/steps/go";
-import { goCaches } from "../../../cli/steps/pulumi";
+import { findGo, goCaches } from "../../../cli/steps/go";
 import { testCertificate } from "../../../templates/haproxy/test/certificate";
 
 const version = "v2.8.0";

@@ -7,7 +7,6 @@ import type { SavedTree } from "../../../cli/backup/tree-files";
 import { writeTree } from "../../../cli/backup/zookeeper-trees";
 import { buildImages } from "../../../cli/images/build";
 import { catalogue } from "../../../cli/images/catalogue";
-import { baseImage } from "../../../cli/steps/base-image";
 import type { Get } from "../../upgrade/support/snapshot";
 
 const startLimitMs = 120_000;
@@ -24,7 +23,7 @@ export class IsolatedServices {
 
   async start(): Promise<void> {
     const recipes = catalogue.filter(({ name }) => ["zookeeper", "marathon", "chronos"].includes(name));
-    this.images = await buildImages(recipes, baseImage, () => {});
+    this.images = await buildImages(recipes, () => {});
     await docker("network", "create", "--internal", "--label", "drover.test=compatibility", this.network);
     const address = await this.run("zookeeper", { ZOO_ADMINSERVER_ENABLED: "false", ZK_SERVER_HEAP: "128" });
     this.zookeeper = `${address}:${zooKeeperPort}`;

@@ -70,7 +70,6 @@ export class Project {
     symlinkSync(join(root, "images"), join(folder, "images"));
     const names = [...imageNames, "machine"].map((name) => [name, `drover/${name}:0123456789ab`]);
     const setUp = {
-      sources: "s",
       store: "drover-images-s",
       clone: "c",
       cgroupVersion: 1,
