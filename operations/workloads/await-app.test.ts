@@ -7,7 +7,7 @@ import { anApp, aQueueEntry } from "../../cli/test/app";
 import { clusterThat } from "../../cli/test/cluster";
 import { awaitApp } from "./await-app";
 
-/** An agent that has one file, `stderr`, of every task. */
+/** A mock agent that serves the `stderr` of the task web.3. */
 async function agentWith(cluster: Cluster, log: string): Promise<void> {
   const agent = createServer(async (request, response) => {
     let body = "";
@@ -26,23 +26,23 @@ async function agentWith(cluster: Cluster, log: string): Promise<void> {
   Object.assign(cluster.link, { dial: async () => connect(port, "127.0.0.1") });
 }
 
-it("waits until the deployment has ended and all are healthy, and tells what stands in the way", async () => {
-  const onItsWay = { tasksRunning: 0, tasksHealthy: 0, deployments: [{ id: "d" }] };
+it("waits until the deployment has finished and all tasks are healthy, and reports what blocks it", async () => {
+  const deploying = { tasksRunning: 0, tasksHealthy: 0, deployments: [{ id: "d" }] };
   const { cluster } = await clusterThat({
     "GET /v2/apps/web": [
-      { body: { app: anApp(onItsWay) } },
+      { body: { app: anApp(deploying) } },
       { status: 503, body: { message: "no leader" } },
       { body: { app: anApp() } },
     ],
     "GET /v2/queue": [{ body: { queue: [aQueueEntry(["InsufficientPorts"])] } }],
   });
-  const told: string[] = [];
+  const reported: string[] = [];
   const options = { before: undefined, timeoutSeconds: 10 };
-  expect(await awaitApp(cluster, "/web", options, (line) => told.push(line))).toMatchObject({ id: "/web" });
-  expect(told).toEqual(["web: 0 of 2 healthy: no slave has its ports free"]);
+  expect(await awaitApp(cluster, "/web", options, (line) => reported.push(line))).toMatchObject({ id: "/web" });
+  expect(reported).toEqual(["web: 0 of 2 healthy: no slave has its ports free"]);
 });
 
-it("an app that nobody checks is up when the same tasks have run for a while", async () => {
+it("an app without health checks is up when the same tasks have run for a while", async () => {
   const running = (id: string) => {
     const tasks = [{ id }] as never;
     return { body: { app: anApp({ healthChecks: [], tasks }) } };
@@ -55,7 +55,7 @@ it("an app that nobody checks is up when the same tasks have run for a while", a
   expect(await awaitApp(cluster, "/web", options, () => {})).toMatchObject({ tasks: [{ id: "web.2" }] });
 });
 
-it("shows the first failure with the end of its log at once, and again when the time is over", async () => {
+it("reports the first failure with its log at once, and again on timeout", async () => {
   const failed = (taskId: string) => {
     const lastTaskFailure = { taskId, host: "10.0.0.20", message: "Container exited with status 1" } as never;
     return { body: { app: anApp({ tasksRunning: 0, tasksHealthy: 0, deployments: [{ id: "d" }], lastTaskFailure }) } };
@@ -67,10 +67,10 @@ it("shows the first failure with the end of its log at once, and again when the 
   });
   await agentWith(cluster, "starting\nno such file: /etc/größe\n");
   const before = failed("web.0").body.app.lastTaskFailure;
-  const log = "\nThe end of its log on 10.0.0.20:\n  starting\n  no such file: /etc/größe";
-  const told: string[] = [];
-  await expect(awaitApp(cluster, "/web", { before, timeoutSeconds: 0.8 }, (line) => told.push(line))).rejects.toThrow(
-    `web is not up after 0.8 s: 0 of 2 healthy.\nThe last failure: Container exited with status 1${log}`,
-  );
-  expect(told).toEqual(["web: 0 of 2 healthy", `web: a task has failed${log}`]);
+  const log = "\nLast log lines on 10.0.0.20:\n  starting\n  no such file: /etc/größe";
+  const reported: string[] = [];
+  await expect(
+    awaitApp(cluster, "/web", { before, timeoutSeconds: 0.8 }, (line) => reported.push(line)),
+  ).rejects.toThrow(`web is not up after 0.8 s: 0 of 2 healthy.\nLast failure: Container exited with status 1${log}`);
+  expect(reported).toEqual(["web: 0 of 2 healthy", `web: a task has failed${log}`]);
 });

@@ -1,5 +1,4 @@
-import type { TunnelResponse } from "@drover/lib/http/tunnel";
-import { tunnelRequest } from "@drover/lib/http/tunnel";
+import { type TunnelResponse, tunnelRequest } from "@drover/lib/http/tunnel";
 import { chronosPort } from "@drover/lib/ports";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
@@ -12,33 +11,33 @@ const limitMs = 10_000;
 
 export type AskChronos = (method: string, path: string, body?: object) => Promise<TunnelResponse>;
 
-/** `address` and port of each instance. */
+/** The address and port of each instance. */
 async function instances(core: readonly SshTarget[], placement: ChronosPlacement): Promise<[string, number][]> {
   if (placement === "core") return core.map(({ address }) => [address, chronosPort]);
   const tasks = await withMarathon(core, ({ marathon }) => marathon.tasks("/chronos"));
   return tasks.map(({ host, ports }) => [host, ports[0] ?? chronosPort]);
 }
 
-/** Works with Chronos through a tunnel; each instance passes on to the leader, so the first that answers will do. */
+/** Connects to Chronos through an SSH tunnel. Every instance proxies to the leader, so the first that answers is used. */
 export async function withChronos<T>(
   core: readonly SshTarget[],
   placement: ChronosPlacement,
   work: (ask: AskChronos) => Promise<T>,
 ): Promise<T> {
-  const places = await instances(core, placement);
+  const addresses = await instances(core, placement);
   const link = new ClusterLink(core);
   try {
     return await work(async (method, path, body) => {
-      const question = { method, path, limitMs, ...(body && { body: JSON.stringify(body) }) };
-      let problem = new Error("there is no instance of Chronos");
-      for (const [address, instancePort] of places) {
+      const request = { method, path, limitMs, ...(body && { body: JSON.stringify(body) }) };
+      let lastError = new Error("no Chronos instance is running");
+      for (const [address, instancePort] of addresses) {
         try {
-          return await tunnelRequest(link.dial, address, instancePort, question);
+          return await tunnelRequest(link.dial, address, instancePort, request);
         } catch (error) {
-          problem = error as Error;
+          lastError = error as Error;
         }
       }
-      throw problem;
+      throw lastError;
     });
   } finally {
     link.close();

@@ -4,7 +4,7 @@ import { appsIn, groupsIn, type Tree } from "./members";
 
 /**
  * The ids of the apps and groups, and the names of the jobs, that an update declares under any key. A resource is named
- * after its key, so Pulumi deletes it when the key is renamed. What it stands for stays while it is declared.
+ * after its key, so Pulumi deletes it when the key is renamed. The app, group or job itself stays while it is declared.
  */
 export class Declared {
   readonly apps = new Set<string>();

@@ -1,4 +1,4 @@
-/** A job as its file has it: with a `schedule`, or with the `parents` after which it runs. */
+/** The JSON definition of a Chronos job, with either a `schedule` or `parents`. */
 export type JobDefinition = Readonly<Record<string, unknown>> & { readonly name: string };
 
 export interface Variable {
@@ -6,7 +6,7 @@ export interface Variable {
   value: string;
 }
 
-/** The definition with more variables in its environment, in the place of those of the same names. */
+/** Adds or overrides a job's environment variables. */
 export function withJobVariables(
   definition: JobDefinition,
   variables: Readonly<Record<string, string>>,

@@ -6,18 +6,18 @@ import { emptyRoot, type Root } from "@drover/lib/marathon/model/root";
 import type { RunSpec, Unversioned } from "@drover/lib/marathon/model/run-spec";
 import { prepareChange } from "../../services/marathon/leader/change-preparation";
 
-/** As components/core/marathon.ts starts it. */
-const rules = { role: "*", features: new Set(["task_killing", "external_volumes", "secrets"]) };
+/** Must match the flags in components/core/marathon.ts. */
+export const rules = { role: "*", features: new Set(["task_killing", "external_volumes", "secrets"]) };
 const changeRules = { servicePorts: { first: 10_000, last: 20_000 }, defaultRole: rules.role };
 const version = "new";
 
-/** A Marathon on which nothing runs. */
+/** Marathon's state without any app. */
 export const empty: Root = emptyRoot("");
 
 /**
- * What Marathon has after this was put, by Marathon's own rules: complete with defaults, and the same object as before
- * for each app that would not change.
- * @throws ApiError 422 with the path of every field that is wrong
+ * Computes Marathon's state after a PUT, with Marathon's own code. Defaults are filled in, and an unchanged app remains
+ * the same object.
+ * @throws ApiError 422 with the path of every invalid field
  */
 export type Put = (before: Root, definition: object) => Root;
 
@@ -34,7 +34,7 @@ export const putGroup: Put = (before, definition) => {
   return prepareChange(before, wanted, version, changeRules);
 };
 
-/** Whether both have the same apps and pods, not one of them changed. */
+/** Whether both states have the same apps and pods, all unchanged. */
 export function isSame(before: Root, after: Root): boolean {
   return (
     before.specs.size === after.specs.size && [...before.specs].every(([id, spec]) => after.specs.get(id) === spec)

@@ -7,20 +7,21 @@ import { marathonPort } from "@drover/lib/ports";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
 
-const electionLimitMs = 30_000;
+const electionTimeoutMs = 30_000;
 const pollMs = 250;
 
-/** Asks again while a new leader reads its state, as it does whenever an update has changed the core: it has done nothing then. */
-async function pastElection(once: () => Promise<Answer>): Promise<Answer> {
-  const end = Date.now() + electionLimitMs;
+/** Repeats a request while a new leader loads its state, as after every update of the core. That is safe for any method. */
+async function retryDuringElection(send: () => Promise<Answer>): Promise<Answer> {
+  const deadline = Date.now() + electionTimeoutMs;
   for (;;) {
-    const answer = await once();
-    if (answer.status !== 503 || !answer.body.includes("just been elected") || Date.now() > end) return answer;
+    const answer = await send();
+    // Releases before 0.2.0 say "just been elected".
+    if (answer.status !== 503 || !/just (been )?elected/.test(answer.body) || Date.now() > deadline) return answer;
     await delay(pollMs);
   }
 }
 
-/** Works with the cluster's Marathons through a tunnel. Any of them will do: the others pass on to the leader. */
+/** Connects to Marathon through an SSH tunnel. Every instance proxies to the leader. */
 export async function withMarathon<T>(
   core: readonly SshTarget[],
   work: (workplace: Workplace) => Promise<T>,
@@ -29,7 +30,7 @@ export async function withMarathon<T>(
   const marathon = new MarathonClient({
     urls: core.map(({ address }) => `http://${address}:${marathonPort}`),
     exchange: ({ hostname, pathname, search }, { method, body, timeoutMs }) =>
-      pastElection(() =>
+      retryDuringElection(() =>
         tunnelRequest(link.dial, hostname, marathonPort, {
           method,
           path: pathname + search,

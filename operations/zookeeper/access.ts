@@ -5,7 +5,7 @@ import { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
 
-/** A port of this computer that leads to a port inside the cluster. */
+/** Forwards a local port to a port inside the cluster. */
 function tunnel(link: ClusterLink, address: string, port: number): Promise<Server> {
   const server = createServer((socket) => {
     link.dial(address, port).then(
@@ -24,8 +24,8 @@ function tunnel(link: ClusterLink, address: string, port: number): Promise<Serve
 }
 
 /**
- * Works with the cluster's ZooKeeper through SSH, so that its port need not be reachable from here.
- * @param given what the session shows. Default: the credentials of the core, where it has any
+ * Opens a ZooKeeper session through SSH, so that its port need not be reachable from the host.
+ * @param given the session's credentials. Default: those of the core machines, if any
  */
 export async function withZooKeeper<T>(
   core: readonly SshTarget[],

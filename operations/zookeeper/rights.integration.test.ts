@@ -7,7 +7,7 @@ const login = (user: string) => ({ user, password: `of ${user}` });
 const [former, present, slave] = [login("core-0"), login("core-1"), login("slave-0")];
 const refused = { code: "NO_AUTH" };
 
-test("nodes go from one password to the next; slaves have their leases, and others see who leads", async () => {
+test("ACLs follow a password rotation; slaves can write only leases, and anyone can read the Mesos leader", async () => {
   const zookeeper = await startZookeeper("rights");
   onTestFinished(() => zookeeper.remove());
   const session = async (...credentials: Credentials[]) => {

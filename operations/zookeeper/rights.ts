@@ -5,24 +5,24 @@ import { ownersAcl } from "@drover/lib/zookeeper/acl";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
 
-/** Who has nodes in ZooKeeper, each with all passwords that hold. */
+/** The owners of ZooKeeper nodes, each with all its valid credentials. */
 export interface Owners {
   core: Credentials[];
   slave: Credentials[];
 }
 
-/** The leases of block volumes: all that slaves write. */
+/** Slaves write only the leases of block volumes. */
 const slavesTree = "/drover/volumes";
 
-/** The list of members, which ZooKeeper itself lets everybody read and nobody write. */
+/** The ensemble's configuration, whose ACL ZooKeeper manages. */
 const ownNode = "/zookeeper/config";
 
 const isIn = (tree: string, path: string) => `${path}/`.startsWith(`${tree}/`);
 
-/** Everybody may read which master leads, as Mesos has it, and the way to the trees. */
+/** Anyone may read Mesos' leader election, as upstream allows, and the parents of the trees. */
 const isPublic = (path: string) => isIn("/mesos", path) || path === "/" || path === posix.dirname(slavesTree);
 
-/** Gives every node to its owners and to nobody else. @param client has shown the credentials of all of them */
+/** Restricts the ACL of every node to its owners. @param client authenticated as all owners */
 export async function setRights(client: ZookeeperClient, { core, slave }: Owners): Promise<void> {
   const setAndList = async (path: string) => {
     try {
