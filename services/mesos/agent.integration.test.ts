@@ -32,7 +32,7 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(`${master.output}\n${agent.output}`);
 });
 
-/** Posts a call whose answer is a stream of what a container prints, and gives that text when the container has ended. */
+/** Posts a call that streams a container's output, and returns the output when the container exits. */
 function outputOf(call: object): Promise<string> {
   return new Promise((resolve, reject) => {
     const headers = {
@@ -57,28 +57,28 @@ function outputOf(call: object): Promise<string> {
     });
     post
       .on("error", reject)
-      .on("timeout", () => post.destroy(new Error(`nothing heard for 30 s: ${JSON.stringify(call)}`)));
+      .on("timeout", () => post.destroy(new Error(`no output for 30 s: ${JSON.stringify(call)}`)));
     post.end(JSON.stringify(call));
   });
 }
 
-test("a command outlives its agent's crash, and is found again", async () => {
-  const { container_status } = await commands.run("lasting", "exec sleep 600");
+test("a task survives an agent crash and is recovered", async () => {
+  const { container_status } = await commands.run("long-running", "exec sleep 600");
   await agent.end("SIGKILL");
   agent.start();
   await waitFor("the agent", async () => (await agent.get("/health")).status === 200, 30_000);
   const containers = () => agent.json<{ container_id: string }[]>("/containers").catch(() => []);
   await waitFor("its container", async () => (await containers()).length === 1, 30_000);
   expect(await containers()).toMatchObject([{ container_id: container_status?.container_id?.value }]);
-  await commands.kill("lasting");
-  await commands.state("lasting", "TASK_KILLED");
+  await commands.kill("long-running");
+  await commands.state("long-running", "TASK_KILLED");
 }, 120_000);
 
-test("a path that --firewall_rules names is closed", async () => {
+test("--firewall_rules blocks the listed paths", async () => {
   expect((await agent.get("/flags")).status).toBe(403);
 });
 
-test("what a container prints is heard by who attaches to it", async () => {
+test("an attached client receives a container's output", async () => {
   const { container_status } = await commands.run("parent", "exec sleep 600");
   const container_id = { value: "attached", parent: { value: container_status?.container_id?.value } };
   const command = { value: "for n in $(seq 30); do echo line; sleep 0.1; done", shell: true };
@@ -89,13 +89,13 @@ test("what a container prints is heard by who attaches to it", async () => {
   );
 }, 60_000);
 
-test("a command can be run beside a task, and what it prints is heard", async () => {
+test("a nested container session streams stdout and stderr", async () => {
   const { container_status } = await commands.run("host", "exec sleep 600");
   const parent = { value: container_status?.container_id?.value };
   expect((await agent.get("/containerizer/debug")).status).toBe(200);
   const container_id = { value: "session", parent };
-  const command = { value: "echo heard; echo too >&2", shell: true };
+  const command = { value: "echo out; echo err >&2", shell: true };
   const session = { container_id, command, container: { type: "MESOS" } };
   const output = await outputOf({ type: "LAUNCH_NESTED_CONTAINER_SESSION", launch_nested_container_session: session });
-  expect(output.split("\n").sort()).toEqual(["", "heard", "too"]);
+  expect(output.split("\n").sort()).toEqual(["", "err", "out"]);
 }, 60_000);

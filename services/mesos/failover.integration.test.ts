@@ -39,8 +39,8 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write([...masters, agent].map(({ output }) => output).join("\n"));
 });
 
-test("a leader that is told to stop hands over long before its session ends, and the next one has its tasks", async () => {
-  await commands.run("lasting", "sleep 600");
+test("on SIGTERM the leader steps down before its session expires, and the next leader recovers the tasks", async () => {
+  await commands.run("long-running", "sleep 600");
   const first = await leaderOf(masters);
   await first.end("SIGTERM");
   expect(first.exitCode).toBe(0);
@@ -48,13 +48,13 @@ test("a leader that is told to stop hands over long before its session ends, and
   expect(second).not.toBe(first);
   const tasks = () => second.json<{ tasks: { id: string; state: string }[] }>("/tasks").then(({ tasks }) => tasks);
   await waitFor("its task", async () => (await tasks()).length === 1, 30_000);
-  expect(await tasks()).toMatchObject([{ id: "lasting", state: "TASK_RUNNING" }]);
+  expect(await tasks()).toMatchObject([{ id: "long-running", state: "TASK_RUNNING" }]);
   await commands.run("later", "sleep 600");
-  await commands.kill("lasting");
-  await commands.state("lasting", "TASK_KILLED");
+  await commands.kill("long-running");
+  await commands.state("long-running", "TASK_KILLED");
 }, 150_000);
 
-test("agents that are lost together are removed no faster than the operator allows", async ({ onTestFinished }) => {
+test("--agent_removal_rate_limit applies to agents that become unreachable together", async ({ onTestFinished }) => {
   const programs = await mesosPrograms();
   const master = await MesosMaster.start(programs, {
     MESOS_REGISTRY: "in_memory",
@@ -65,13 +65,13 @@ test("agents that are lost together are removed no faster than the operator allo
   const flags = { MESOS_MASTER: `127.0.0.1:${master.port}`, MESOS_CONTAINERIZERS: "mesos" };
   const agents = [await MesosAgent.create(programs, flags), await MesosAgent.create(programs, flags)];
   onTestFinished(async () => {
-    await Promise.all([master.end("SIGKILL"), ...agents.map((lost) => lost.remove())]);
+    await Promise.all([master.end("SIGKILL"), ...agents.map((each) => each.remove())]);
   });
   const counted = (name: string, count: number) =>
     waitFor(name, async () => (await master.metric(`master/${name}`)) === count, 30_000);
-  for (const lost of agents) lost.start();
+  for (const each of agents) each.start();
   await counted("slaves_active", 2);
-  for (const lost of agents) process.kill(lost.pid, "SIGSTOP");
+  for (const each of agents) process.kill(each.pid, "SIGSTOP");
   await counted("slave_unreachable_scheduled", 2);
   await counted("slaves_unreachable", 1);
   expect(await master.metric("master/slave_unreachable_completed")).toBe(1);

@@ -12,7 +12,7 @@ const operator = { principal: "operator", secret: "o" };
 const guest = { principal: "guest", secret: "g" };
 const node = { principal: "node", secret: "n" };
 const any = { type: "ANY" };
-/** The guest looks, and runs tasks in the role `play`; everything else is the operator's. */
+/** The guest may read, and run tasks in the role `play`. Everything else requires the operator. */
 const acls = {
   permissive: false,
   register_agents: [{ principals: { values: ["node"] }, agents: any }],
@@ -72,7 +72,7 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(`${master.output}\n${agent.output}`);
 });
 
-/** Asks the operator API. */
+/** Calls the operator API. */
 async function call({ principal, secret }: typeof operator, type: string, body: object = {}) {
   const Authorization = `Basic ${Buffer.from(`${principal}:${secret}`).toString("base64")}`;
   const headers = { Authorization, Accept: "application/json" };
@@ -81,18 +81,18 @@ async function call({ principal, secret }: typeof operator, type: string, body: 
   return { status: response.status, body: text.startsWith("{") ? JSON.parse(text)[type.toLowerCase()] : text };
 }
 
-test("only who proves to be one that the rules name gets in", async () => {
+test("requires authentication, and enforces the ACLs for frameworks", async () => {
   expect((await master.get("/state")).status).toBe(401);
   expect((await call({ ...guest, secret: "wrong" }, "GET_AGENTS")).status).toBe(401);
   await waitFor("the agent", async () => (await call(guest, "GET_AGENTS")).body.agents?.length === 1, 30_000);
   const [allowed, refused] = ["play", "work"].map((role) => new Commands(`127.0.0.1:${master.port}`, role, guest));
   await allowed?.run("allowed", "sleep 600");
-  expect(await waitFor("a refusal", () => refused?.refusal, 30_000)).toContain("Not authorized");
+  expect(await waitFor("the rejection", () => refused?.refusal, 30_000)).toContain("Not authorized");
   await allowed?.end();
   await refused?.end();
 }, 120_000);
 
-test("weights, quotas and maintenance are the operator's to change, and the agent's to drain", async () => {
+test("only the operator may change weights and quotas, schedule maintenance and drain agents", async () => {
   const weights = { weight_infos: [{ role: "play", weight: 2.5 }] };
   expect((await call(guest, "UPDATE_WEIGHTS", weights)).status).toBe(403);
   expect((await call(operator, "UPDATE_WEIGHTS", weights)).status).toBe(200);
@@ -108,7 +108,7 @@ test("weights, quotas and maintenance are the operator's to change, and the agen
   const schedule = { schedule: { windows: [{ machine_ids: [machine], unavailability }] } };
   expect((await call(operator, "UPDATE_MAINTENANCE_SCHEDULE", schedule)).status).toBe(200);
   expect((await call(operator, "GET_MAINTENANCE_SCHEDULE")).body.schedule.windows[0].machine_ids).toEqual([machine]);
-  // What has a maintenance window cannot be drained as well.
+  // An agent with a maintenance window cannot also be drained.
   expect((await call(operator, "UPDATE_MAINTENANCE_SCHEDULE", { schedule: { windows: [] } })).status).toBe(200);
 
   const agents = async () => (await call(operator, "GET_AGENTS")).body.agents;

@@ -9,17 +9,17 @@
 
 #include "text.hpp"
 
-static bool isLoneGzip(const std::string& name) { return endsWith(name, ".gz") && !endsWith(name, ".tar.gz"); }
+static bool isPlainGzip(const std::string& name) { return endsWith(name, ".gz") && !endsWith(name, ".tar.gz"); }
 
 bool isArchiveName(const std::string& name) {
-  for (auto ending : {".tar", ".tgz", ".tar.gz", ".tbz2", ".tar.bz2", ".txz", ".tar.xz", ".zip", ".gz"})
-    if (endsWith(name, ending)) return true;
+  for (auto suffix : {".tar", ".tgz", ".tar.gz", ".tbz2", ".tar.bz2", ".txz", ".tar.xz", ".zip", ".gz"})
+    if (endsWith(name, suffix)) return true;
   return false;
 }
 
-static void check(archive* side, int result) {
+static void check(archive* handle, int result) {
   if (result < ARCHIVE_WARN)
-    throw std::runtime_error(archive_error_string(side) ? archive_error_string(side) : "the archive is broken");
+    throw std::runtime_error(archive_error_string(handle) ? archive_error_string(handle) : "corrupt archive");
 }
 
 void extract(const std::string& file, const std::string& name, const std::string& folder) {
@@ -28,12 +28,12 @@ void extract(const std::string& file, const std::string& name, const std::string
   archive_read_support_filter_gzip(from.get());
   archive_read_support_filter_bzip2(from.get());
   archive_read_support_filter_xz(from.get());
-  if (isLoneGzip(name)) archive_read_support_format_raw(from.get());
+  if (isPlainGzip(name)) archive_read_support_format_raw(from.get());
   archive_read_support_format_tar(from.get());
   archive_read_support_format_zip(from.get());
   check(from.get(), archive_read_open_filename(from.get(), file.c_str(), 1 << 16));
-  // The names in an archive are relative to where it is extracted.
-  if (chdir(folder.c_str())) throw std::runtime_error("no folder " + folder);
+  // Archive entries are extracted relative to the working directory.
+  if (chdir(folder.c_str())) throw std::runtime_error("cannot enter the folder " + folder);
   archive_write_disk_set_options(to.get(), ARCHIVE_EXTRACT_TIME | ARCHIVE_EXTRACT_PERM |
                                                ARCHIVE_EXTRACT_SECURE_SYMLINKS | ARCHIVE_EXTRACT_SECURE_NODOTDOT |
                                                ARCHIVE_EXTRACT_SECURE_NOABSOLUTEPATHS);
@@ -41,13 +41,13 @@ void extract(const std::string& file, const std::string& name, const std::string
     int result = archive_read_next_header(from.get(), &entry);
     if (result == ARCHIVE_EOF) return;
     check(from.get(), result);
-    if (isLoneGzip(name)) archive_entry_set_pathname(entry, name.substr(0, name.size() - 3).c_str());
+    if (isPlainGzip(name)) archive_entry_set_pathname(entry, name.substr(0, name.size() - 3).c_str());
     check(to.get(), archive_write_header(to.get(), entry));
-    const void* part;
+    const void* chunk;
     size_t size;
     la_int64_t offset;
-    while ((result = archive_read_data_block(from.get(), &part, &size, &offset)) == ARCHIVE_OK)
-      check(to.get(), int(archive_write_data_block(to.get(), part, size, offset)));
+    while ((result = archive_read_data_block(from.get(), &chunk, &size, &offset)) == ARCHIVE_OK)
+      check(to.get(), int(archive_write_data_block(to.get(), chunk, size, offset)));
     if (result != ARCHIVE_EOF) check(from.get(), result);
     check(to.get(), archive_write_finish_entry(to.get()));
   }

@@ -1,4 +1,4 @@
-// Repeats a question to a task and tells what is new about the answers.
+// Periodic checks of a task.
 #pragma once
 #include <functional>
 #include <memory>
@@ -6,34 +6,34 @@
 #include "loop.hpp"
 #include "probe.hpp"
 
-/** Asks after a delay, and again an interval after each answer, for as long as it lives. */
-class Repeated {
+/** Probes a task after an initial delay, then one interval after each result, until it is destroyed. */
+class PeriodicCheck {
  public:
-  using Answer = std::optional<int>;
+  using Result = std::optional<int>;
 
-  struct Times {
+  struct Timing {
     double delaySeconds, intervalSeconds, timeoutSeconds;
   };
 
-  /** @param task outlives this @param networkOf a process in the task's network, 0 for the executor's own */
-  Repeated(Loop& loop, Runnable& task, pid_t networkOf, Probe probe, Times times, std::function<void(Answer)> onAnswer);
+  /** @param task must outlive this object @param networkOf a process in the task's network namespace; 0: the executor's */
+  PeriodicCheck(Loop& loop, Runnable& task, pid_t networkOf, Probe probe, Timing timing, std::function<void(Result)> onResult);
 
  private:
   struct State;
-  static void askAfter(std::shared_ptr<State> state, Nanoseconds delay);
+  static void schedule(std::shared_ptr<State> state, Nanoseconds delay);
   std::shared_ptr<State> state;
 };
 
 /**
- * Upstream's rule of health: failures do not count within the grace period after the start as long as the task has
- * never been healthy; after that each is told, and too many in a row end the task.
+ * Upstream's health policy. Failures during the grace period are ignored until the task has been healthy once.
+ * Later failures are reported, and too many consecutive ones kill the task.
  */
-class HealthRule {
+class HealthTracker {
  public:
-  enum class Verdict { nothingNew, healthy, unhealthy, lethal };
+  enum class Verdict { unchanged, healthy, unhealthy, fatal };
 
-  HealthRule(const mesos::HealthCheck& check, Clock::time_point start);
-  Verdict note(bool healthy, Clock::time_point now);
+  HealthTracker(const mesos::HealthCheck& check, Clock::time_point start);
+  Verdict record(bool healthy, Clock::time_point now);
 
  private:
   const Clock::time_point graceEnd;
@@ -42,5 +42,5 @@ class HealthRule {
   bool everHealthy = false;
 };
 
-/** The result of a check as its framework sees it: empty below its type when there is none. */
+/** Builds the status that the framework receives. Without a result, the field for the check's type is empty. */
 mesos::CheckStatus checkStatus(const mesos::Check& check, std::optional<int> result);

@@ -35,9 +35,9 @@ struct User {
 };
 
 User findUser(const std::string& name) {
-  char room[16384];
+  char buffer[16384];
   passwd entry, *found = nullptr;
-  getpwnam_r(name.c_str(), &entry, room, sizeof room, &found);
+  getpwnam_r(name.c_str(), &entry, buffer, sizeof buffer, &found);
   if (!found) throw std::runtime_error("User '" + name + "' does not exist on this machine");
   User user = {entry.pw_uid, entry.pw_gid, std::vector<gid_t>(256)};
   int count = int(user.groups.size());
@@ -46,9 +46,9 @@ User findUser(const std::string& name) {
   return user;
 }
 
-std::vector<char*> pointers(const Words& words) {
+std::vector<char*> pointers(const Strings& args) {
   std::vector<char*> result;
-  for (auto& word : words) result.push_back(const_cast<char*>(word.c_str()));
+  for (auto& arg : args) result.push_back(const_cast<char*>(arg.c_str()));
   result.push_back(nullptr);
   return result;
 }
@@ -59,7 +59,7 @@ int openOrThrow(const std::string& path, int flags) {
   return fd;
 }
 
-/** Only async-signal-safe: runs between fork and exec. */
+/** Runs between fork and exec, so it must be async-signal-safe. */
 bool mountAll(const std::vector<Mount>& mounts) {
   if (mounts.empty()) return true;
   if (unshare(CLONE_NEWNS) || mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr)) return false;
@@ -70,7 +70,7 @@ bool mountAll(const std::vector<Mount>& mounts) {
   return true;
 }
 
-/** Closes what the child alone needs. */
+/** Closes the parent's copies of the child's file descriptors. */
 struct Files {
   std::vector<int> open;
   int add(int fd) { return open.push_back(fd), fd; }
@@ -82,21 +82,21 @@ struct Files {
 }  // namespace
 
 pid_t startChild(const Child& child) {
-  // All that may allocate happens before the fork: another thread may hold the allocator's lock then.
-  Words variables;
+  // Allocate everything before the fork: another thread may hold the allocator's lock at that moment.
+  Strings variables;
   for (auto& [name, value] : child.environment) variables.push_back(name + "=" + value);
-  auto argv = pointers(child.words), environment = pointers(variables);
+  auto argv = pointers(child.args), environment = pointers(variables);
   User user = child.user.empty() ? User{getuid(), getgid(), {}} : findUser(child.user);
   bool switchUser = user.id != getuid();
   Files files;
-  int nothing = files.add(openOrThrow("/dev/null", O_RDWR));
+  int devNull = files.add(openOrThrow("/dev/null", O_RDWR));
   int network =
       child.networkOf ? files.add(openOrThrow("/proc/" + std::to_string(child.networkOf) + "/ns/net", O_RDONLY)) : -1;
-  std::vector<int> groups;
-  for (auto& group : child.groups) groups.push_back(files.add(openOrThrow(group, O_WRONLY)));
-  int problem[2];
-  if (pipe2(problem, O_CLOEXEC)) throw std::runtime_error(std::string("pipe: ") + std::strerror(errno));
-  files.add(problem[0]);
+  std::vector<int> cgroups;
+  for (auto& group : child.cgroups) cgroups.push_back(files.add(openOrThrow(group, O_WRONLY)));
+  int errorPipe[2];
+  if (pipe2(errorPipe, O_CLOEXEC)) throw std::runtime_error(std::string("pipe: ") + std::strerror(errno));
+  files.add(errorPipe[0]);
 
   pid_t pid = fork();
   if (pid == 0) {
@@ -105,10 +105,10 @@ pid_t startChild(const Child& child) {
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, nullptr);
     signal(SIGPIPE, SIG_DFL);
-    bool ready = dup2(child.input < 0 ? nothing : child.input, 0) >= 0 &&
-                 dup2(child.output < 0 ? nothing : child.output, 1) >= 0 &&
-                 dup2(child.errors < 0 ? nothing : child.errors, 2) >= 0;
-    for (int group : groups) ready = ready && write(group, "0", 1) == 1;
+    bool ready = dup2(child.input < 0 ? devNull : child.input, 0) >= 0 &&
+                 dup2(child.output < 0 ? devNull : child.output, 1) >= 0 &&
+                 dup2(child.errors < 0 ? devNull : child.errors, 2) >= 0;
+    for (int group : cgroups) ready = ready && write(group, "0", 1) == 1;
     ready = ready && (network < 0 || setns(network, CLONE_NEWNET) == 0);
     ready = ready && mountAll(child.mounts);
     if (switchUser)
@@ -116,13 +116,13 @@ pid_t startChild(const Child& child) {
     ready = ready && (child.directory.empty() || chdir(child.directory.c_str()) == 0);
     if (ready) execvpe(argv[0], argv.data(), environment.data());
     int reason = errno;
-    (void)!write(problem[1], &reason, sizeof reason);
+    (void)!write(errorPipe[1], &reason, sizeof reason);
     _exit(127);
   }
   int reason = pid < 0 ? errno : 0;
-  close(problem[1]);
-  if (pid > 0 && read(problem[0], &reason, sizeof reason) == sizeof reason) awaitChild(pid);
-  if (reason) throw std::runtime_error("Failed to execute '" + child.words[0] + "': " + std::strerror(reason));
+  close(errorPipe[1]);
+  if (pid > 0 && read(errorPipe[0], &reason, sizeof reason) == sizeof reason) awaitChild(pid);
+  if (reason) throw std::runtime_error("Failed to execute '" + child.args[0] + "': " + std::strerror(reason));
   return pid;
 }
 
@@ -139,17 +139,17 @@ int awaitChild(pid_t pid, Clock::time_point deadline) {
 
 bool succeeded(int status) { return WIFEXITED(status) && WEXITSTATUS(status) == 0; }
 
-/** All that was written to a file, from its start. */
+/** Reads a file from offset 0. */
 static std::string contentOf(int fd) {
   std::string content;
-  char part[4096];
-  for (ssize_t got; (got = pread(fd, part, sizeof part, off_t(content.size()))) > 0;) content.append(part, size_t(got));
+  char chunk[4096];
+  for (ssize_t got; (got = pread(fd, chunk, sizeof chunk, off_t(content.size()))) > 0;) content.append(chunk, size_t(got));
   return content;
 }
 
-Outcome runChild(Child child, const std::function<void(pid_t)>& onStart) {
+ChildResult runChild(Child child, const std::function<void(pid_t)>& onStart) {
   Files files;
-  // Files in memory, not pipes: nobody has to read while it runs.
+  // Unlike pipes, in-memory files need no reader while the child runs.
   child.output = files.add(memfd_create("output", MFD_CLOEXEC));
   child.errors = files.add(memfd_create("errors", MFD_CLOEXEC));
   pid_t pid = startChild(child);

@@ -1,4 +1,4 @@
-// Starts other programs.
+// Child processes.
 #pragma once
 #include <sys/types.h>
 
@@ -9,7 +9,7 @@
 
 #include "socket.hpp"
 
-using Words = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 using Variables = std::map<std::string, std::string>;
 
 struct Mount {
@@ -18,17 +18,17 @@ struct Mount {
 };
 
 struct Child {
-  Words words;  // the program is looked for in PATH
+  Strings args;  // the first is the program, which is looked up in PATH
   Variables environment;
   std::string directory = {};  // empty: the executor's
   std::string user = {};       // empty: the executor's
-  int input = -1;              // -1: /dev/null; these three are taken as they are, not closed
+  int input = -1;              // -1: /dev/null; the caller keeps ownership of these three descriptors
   int output = -1;
   int errors = -1;
-  pid_t networkOf = 0;             // joins the network of this process
-  std::vector<Mount> mounts = {};  // folders that it sees elsewhere too; needs root
-  Words groups = {};               // `cgroup.procs` files of the control groups that it enters
-  bool ownSession = true;          // so that all it starts can be signalled together
+  pid_t networkOf = 0;             // the process whose network namespace the child joins
+  std::vector<Mount> mounts = {};  // bind mounts; they require root
+  Strings cgroups = {};            // the `cgroup.procs` files of the cgroups to join
+  bool ownSession = true;          // lets the child and its descendants be signalled together
 };
 
 /** The executor's own environment. */
@@ -40,16 +40,16 @@ Variables ownEnvironment();
  */
 pid_t startChild(const Child& child);
 
-/** Waits for its end, and kills it with all that it has started at the deadline. @returns what waitpid(2) tells */
+/** Waits for a child to exit, and kills its process group at the deadline. @returns the waitpid(2) status */
 int awaitChild(pid_t pid, Clock::time_point deadline = NEVER);
 
-/** True when it ended by itself with status 0. */
+/** Whether a waitpid(2) status is a normal exit with code 0. */
 bool succeeded(int status);
 
-struct Outcome {
+struct ChildResult {
   int status;  // of waitpid(2)
   std::string output, errors;
 };
 
-/** Runs a program to its end and keeps what it prints. @param onStart is told its process, so that others may end it */
-Outcome runChild(Child child, const std::function<void(pid_t)>& onStart = {});
+/** Runs a program and captures its output. @param onStart receives the pid, so that another thread can kill it */
+ChildResult runChild(Child child, const std::function<void(pid_t)>& onStart = {});

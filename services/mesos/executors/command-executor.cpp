@@ -1,5 +1,5 @@
-// mesos-executor: runs a task without an image, for the agent's Mesos containerizer, which has put this process into
-// the task's sandbox, as the task's user, and limits it.
+// mesos-executor: runs a task without an image. The Mesos containerizer starts it in the task's sandbox, as the task's
+// user and with the task's limits.
 #include <unistd.h>
 
 #include "process-container.hpp"

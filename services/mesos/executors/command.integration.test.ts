@@ -9,7 +9,7 @@ import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestExecutors } from "./test/test-executors";
 
-/** Of Debian's user `nobody`. */
+/** The uid of Debian's user `nobody`. */
 const NOBODY = 65_534;
 
 let executors: TestExecutors;
@@ -32,8 +32,8 @@ beforeAll(async () => {
   const flags = { MESOS_SWITCH_USER: "true", MESOS_LAUNCHER_DIR: join(files, "programs/libexec") };
   executors = await TestExecutors.start("executors-command", flags);
   chmodSync(executors.agent.workDir, 0o755);
-  // Longer than any connection may take to be made.
-  await executors.launch("patient", { command: { value: "sleep 11; exit 7" } });
+  // Runs for longer than the executor's connect timeout.
+  await executors.launch("slow", { command: { value: "sleep 11; exit 7" } });
 }, 90_000);
 afterAll(async () => {
   await executors?.remove();
@@ -41,7 +41,7 @@ afterAll(async () => {
   rmSync(files, { recursive: true });
 });
 
-test("a command runs in its sandbox and ends with its status", async () => {
+test("a command runs in its sandbox and reports its exit status", async () => {
   const environment = { variables: [{ name: "GREETING", value: "a b" }] };
   await executors.launch("good", {
     command: { value: 'pwd; echo "$MESOS_SANDBOX $GREETING"; echo oops >&2', environment },
@@ -57,25 +57,25 @@ test("a command runs in its sandbox and ends with its status", async () => {
   expect(executors.read("good", "stderr")).toBe("oops\n");
 });
 
-test("a kill ends all that a command has started, by force when it must", async () => {
-  const mark = `100${process.pid}`;
-  const command = { value: `trap '' TERM; sleep ${mark} & echo up; while :; do sleep 0.1; done` };
-  await executors.launch("stubborn", { command });
-  await executors.reached("stubborn", "TASK_RUNNING");
-  await waitFor("its trap", () => executors.read("stubborn", "stdout") === "up\n");
-  await executors.kill("stubborn", 1);
-  const killed = await executors.reached("stubborn", "TASK_KILLED");
+test("a kill terminates all of a command's processes, with SIGKILL if necessary", async () => {
+  const marker = `100${process.pid}`;
+  const command = { value: `trap '' TERM; sleep ${marker} & echo up; while :; do sleep 0.1; done` };
+  await executors.launch("ignores-term", { command });
+  await executors.reached("ignores-term", "TASK_RUNNING");
+  await waitFor("its trap", () => executors.read("ignores-term", "stdout") === "up\n");
+  await executors.kill("ignores-term", 1);
+  const killed = await executors.reached("ignores-term", "TASK_KILLED");
   expect(killed.message).toBe("Command terminated with signal Killed");
-  const isGone = () => !execFileSync("ps", ["-eo", "args"], { encoding: "utf8" }).includes(`sleep ${mark}`);
-  await waitFor("its processes to end", isGone);
+  const isGone = () => !execFileSync("ps", ["-eo", "args"], { encoding: "utf8" }).includes(`sleep ${marker}`);
+  await waitFor("its processes to exit", isGone);
 });
 
 test("a killed command is TASK_KILLED even when it exits 0", async () => {
-  await executors.launch("polite", { command: { value: "trap 'exit 0' TERM; echo up; sleep 1000 & wait" } });
-  await executors.reached("polite", "TASK_RUNNING");
-  await waitFor("its trap", () => executors.read("polite", "stdout") === "up\n");
-  await executors.kill("polite", 2);
-  expect(await executors.reached("polite", "TASK_KILLED")).toMatchObject({ message: "Command exited with status 0" });
+  await executors.launch("graceful", { command: { value: "trap 'exit 0' TERM; echo up; sleep 1000 & wait" } });
+  await executors.reached("graceful", "TASK_RUNNING");
+  await waitFor("its trap", () => executors.read("graceful", "stdout") === "up\n");
+  await executors.kill("graceful", 2);
+  expect(await executors.reached("graceful", "TASK_KILLED")).toMatchObject({ message: "Command exited with status 0" });
 });
 
 test("programs under a shell get the grace period, and SIGKILL after it", async () => {
@@ -96,7 +96,7 @@ test("programs under a shell get the grace period, and SIGKILL after it", async 
   await executors.reached("ignoring", "TASK_KILLED");
 });
 
-test("a command of another user owns what was fetched for it", async () => {
+test("fetched files belong to the command's user", async () => {
   mkdirSync(join(files, "folder"));
   writeFileSync(join(files, "folder/inner"), "inner");
   execFileSync("tar", ["-C", files, "-czf", join(files, "packed.tgz"), "folder"]);
@@ -118,21 +118,21 @@ test("a command of another user owns what was fetched for it", async () => {
   }
 });
 
-test("nothing that is fetched leaves the sandbox, and the sandbox tells what went wrong", async () => {
+test("the fetcher never writes outside the sandbox, and logs failures to stderr", async () => {
   const known = join(files, "known");
   writeFileSync(known, "known");
   const archives = `ln -s ${files} way; ln -s ${files}/stolen nowhere; tar -cf link.tar way nowhere
     tar -Pcf up.tar ../$(basename ${files})/known; echo x > a; ln a b; tar -Pcf hard.tar --transform 'flags=h;s,.*,${known},' a b`;
   execFileSync("sh", ["-ec", archives], { cwd: files });
   const archive = (name: string) => ({ value: join(files, `${name}.tar`) });
-  const wrong = {
+  const invalid = {
     missing: [{ value: `${url}/missing` }],
     "by-link": [archive("link"), { value: known, output_file: "way/stolen" }],
     "by-name": [archive("up")],
     "by-hard-link": [archive("hard")],
     "by-output": [{ value: known, output_file: "../stolen" }],
   };
-  for (const [id, uris] of Object.entries(wrong)) {
+  for (const [id, uris] of Object.entries(invalid)) {
     await executors.launch(id, { command: { value: "true", user: "nobody", uris } });
     expect((await executors.reached(id, "TASK_FAILED")).message).toContain("Failed to fetch all URIs");
     expect(executors.read(id, "stderr")).toMatch(/^Failed to fetch '/m);
@@ -145,11 +145,11 @@ test("nothing that is fetched leaves the sandbox, and the sandbox tells what wen
   expect(statSync(known).uid).toBe(0);
 });
 
-test("a command that has run for a while is heard of when it ends", async () => {
-  expect(await executors.reached("patient", "TASK_FAILED")).toMatchObject({ message: "Command exited with status 7" });
+test("a command that outlasts the connect timeout still reports its exit", async () => {
+  expect(await executors.reached("slow", "TASK_FAILED")).toMatchObject({ message: "Command exited with status 7" });
 });
 
-test("a command outlives its agent, and what ended meanwhile is told", async () => {
+test("commands survive an agent restart, and exits during the outage are reported", async () => {
   await executors.launch("short", { command: { value: "until [ -e stop ]; do sleep 0.05; done" } });
   await executors.launch("long", { command: { value: "until [ -e stop ]; do sleep 0.05; done; exit 5" } });
   await executors.reached("short", "TASK_RUNNING");
@@ -162,15 +162,15 @@ test("a command outlives its agent, and what ended meanwhile is told", async () 
   expect(await executors.reached("long", "TASK_FAILED")).toMatchObject({ message: "Command exited with status 5" });
 });
 
-test("executors end their tasks when their agent does not return", async () => {
+test("executors kill their tasks after the agent's recovery timeout", async () => {
   await executors.killAgent();
   executors.agent.start({ MESOS_RECOVERY_TIMEOUT: "1secs" });
-  const mark = `200${process.pid}`;
-  await executors.launch("orphan", { command: { value: `exec sleep ${mark}` } });
-  await executors.launchPod("orphans", { one: { command: { value: `exec sleep ${mark}` } } });
+  const marker = `200${process.pid}`;
+  await executors.launch("orphan", { command: { value: `exec sleep ${marker}` } });
+  await executors.launchPod("orphans", { one: { command: { value: `exec sleep ${marker}` } } });
   for (const id of ["orphan", "one"]) await executors.reached(id, "TASK_RUNNING");
   await executors.killAgent();
-  const isGone = () => !execFileSync("ps", ["-eo", "args"], { encoding: "utf8" }).includes(`sleep ${mark}`);
-  await waitFor("the tasks to end", isGone, 20_000);
+  const isGone = () => !execFileSync("ps", ["-eo", "args"], { encoding: "utf8" }).includes(`sleep ${marker}`);
+  await waitFor("the tasks to exit", isGone, 20_000);
   executors.agent.start();
 });

@@ -1,4 +1,4 @@
-// What a task runs in.
+// The interface between an executor and a task's container or process.
 #pragma once
 #include <stdexcept>
 #include <string>
@@ -7,20 +7,20 @@
 #include "mesos.pb.h"
 #include "socket.hpp"
 
-/** Why a task does not run, in words for the framework. */
+/** A launch failure. The message is sent to the framework. */
 struct TaskError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-struct Running {
-  /** A process in the task's network, which checks join; 0: the executor's own network. */
+struct StartResult {
+  /** A process whose network namespace checks join; 0: the executor's own namespace. */
   pid_t pid = 0;
   std::vector<std::string> addresses;
-  /** Goes to the framework with the first TASK_RUNNING. */
+  /** Sent to the framework with the first TASK_RUNNING. */
   std::string data;
 };
 
-struct Ending {
+struct ExitResult {
   bool succeeded;
   std::string message;
   bool outOfMemory = false;
@@ -28,20 +28,20 @@ struct Ending {
   std::string diagnosis = {};
 };
 
-/** A Docker container or a process. Its functions wait, so they are called on threads of their own. */
+/** A Docker container or a process. Its methods block, so they are called on background threads. */
 class Runnable {
  public:
   virtual ~Runnable() = default;
 
   /** @throws TaskError when the task can't run */
-  virtual Running start() = 0;
+  virtual StartResult start() = 0;
 
-  /** Waits for the end of what `start` has started. */
-  virtual Ending wait() = 0;
+  /** Waits for the started task to exit. */
+  virtual ExitResult wait() = 0;
 
-  /** SIGTERM, and SIGKILL when that has not ended it within the grace. Before or during `start`: gives that up. */
+  /** Sends SIGTERM, then SIGKILL after the grace period. Before or during `start`, it cancels the launch. */
   virtual void stop(Nanoseconds grace) = 0;
 
-  /** Runs a check's command beside the task. @returns its exit status @throws std::runtime_error when there is none */
+  /** Runs a check command in the task's context. @returns its exit code @throws std::runtime_error when it has none */
   virtual int execute(const mesos::Command& command, Clock::time_point deadline) = 0;
 };

@@ -1,6 +1,6 @@
-// mesos-containerizer: what the agent starts to make a container of the Mesos containerizer, and keeps beside it to note
-// how it ends. The library's own takes 20 times as long to load as a plain process needs, and every task pays for it; it
-// still makes the containers that are more than a process with a user, a folder and an environment.
+// mesos-containerizer: launches a container of the Mesos containerizer, and stays to record its exit status.
+// Loading libmesos takes 20 times as long as starting a plain process, so this program handles containers that need only
+// a user, a working directory and an environment. It delegates all others to mesos-containerizer-library.
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/wait.h>
@@ -25,8 +25,8 @@ const std::string HOST_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin
 int statusFile = -1;
 volatile sig_atomic_t container = 0;
 
-/** As waitpid(2) has it, which the agent reads when the container is gone. Only async-signal-safe. */
-[[noreturn]] void end(int status) {
+/** Records the waitpid(2) status for the agent, and exits. Must be async-signal-safe. */
+[[noreturn]] void exitWith(int status) {
   char digits[12], *start = digits + sizeof digits;
   unsigned rest = unsigned(status);
   do *--start = char('0' + rest % 10);
@@ -37,15 +37,15 @@ volatile sig_atomic_t container = 0;
 
 [[noreturn]] void fail(const std::string& reason) {
   std::cerr << reason << std::endl;
-  end(W_EXITCODE(EXIT_FAILURE, 0));
+  exitWith(W_EXITCODE(EXIT_FAILURE, 0));
 }
 
 void forward(int signal) {
-  if (!container) end(W_EXITCODE(0, signal));
+  if (!container) exitWith(W_EXITCODE(0, signal));
   kill(pid_t(container), signal);
 }
 
-/** The agent gives them as variables, which other users cannot read. Switches that are off are left out. */
+/** The agent passes flags as environment variables, which other users cannot read. False flags are omitted. */
 Flags launchFlags() {
   const std::string prefix = "MESOS_CONTAINERIZER_";
   Flags flags;
@@ -65,7 +65,7 @@ bool isPlain(const Flags& flags, const Json& info) {
          info.has("/command/value") && info.items("/task_environment").empty();
 }
 
-/** Waits until the agent has noted the container and put it into its control groups. */
+/** Waits until the agent has checkpointed the container and moved it into its cgroups. */
 void awaitAgent(const Flags& flags) {
   if (!flags.count("pipe_read")) return;
   close(std::stoi(flag(flags, "pipe_write")));
@@ -74,7 +74,7 @@ void awaitAgent(const Flags& flags) {
   ssize_t got;
   while ((got = read(pipe, &go, 1)) < 0 && errno == EINTR) {
   }
-  if (got != 1) fail("The agent has ended before it let this container start");
+  if (got != 1) fail("The agent exited before it allowed this container to start");
   close(pipe);
 }
 
@@ -90,14 +90,14 @@ Child childOf(const Json& info) {
   child.ownSession = false;
   const std::string program = info.text("/command/value");
   if (info.flag("/command/shell", true)) {
-    child.words = {"/bin/sh", "-c", program};
+    child.args = {"/bin/sh", "-c", program};
     return child;
   }
-  // A program's name may be that of a file in the sandbox.
+  // The program may be a file in the sandbox.
   const std::string fetched = child.directory + "/" + program;
-  child.words = {program[0] != '/' && access(fetched.c_str(), X_OK) == 0 ? fetched : program};
+  child.args = {program[0] != '/' && access(fetched.c_str(), X_OK) == 0 ? fetched : program};
   auto arguments = info.items("/command/arguments");
-  for (size_t i = 1; i < arguments.size(); i++) child.words.push_back(arguments[i].second.text());
+  for (size_t i = 1; i < arguments.size(); i++) child.args.push_back(arguments[i].second.text());
   return child;
 }
 
@@ -121,8 +121,8 @@ int main(int argc, char** argv) {
   } catch (const std::exception& error) {
     fail(error.what());
   }
-  // Whatever the container has left behind comes to this process.
+  // Also reap the container's orphans, which are reparented to this process.
   int status = 0;
   for (pid_t ended = 0; ended != container;) ended = waitpid(-1, &status, 0);
-  end(status);
+  exitWith(status);
 }

@@ -12,7 +12,7 @@
 #include "pod.hpp"
 #include "text.hpp"
 
-/** Named by a label: the agent would take the name of an executor's network for one of CNI, and refuse it. */
+/** A label names the network: the agent would treat an executor's network name as a CNI network and reject it. */
 static mesos::Network dockerNetworkOf(const mesos::ExecutorInfo& executor) {
   for (auto network : executor.container().network_infos())
     for (auto& label : network.labels().labels())
@@ -32,20 +32,20 @@ int main(int argc, char** argv) {
   Loop loop;
   std::unique_ptr<ExecutorApi> agent;
   std::unique_ptr<Pod> pod;
-  bool isTold = false;
+  bool allAcknowledged = false;
 
   auto exitWhenDone = [&] {
-    if (isTold && (!pod || pod->hasEnded())) _exit(0);
+    if (allAcknowledged && (!pod || pod->hasEnded())) _exit(0);
   };
   ExecutorApi::Handlers handlers;
   handlers.acknowledged = [&] {
-    isTold = true;
+    allAcknowledged = true;
     exitWhenDone();
   };
   handlers.shutDown = [&] {
     if (!pod || pod->hasEnded()) _exit(0);
     pod->killAll();
-    // Nobody may be there to be told any more.
+    // The agent may be gone, in which case no acknowledgement arrives.
     loop.after(std::chrono::minutes(1), [] { _exit(0); });
   };
   handlers.event = [&](const mesos::Event& event) {
@@ -53,7 +53,7 @@ int main(int argc, char** argv) {
       Pod::Options options;
       options.sandbox = sandbox;
       options.programs = std::filesystem::read_symlink("/proc/self/exe").parent_path();
-      // Not "mesos-…": the agent would take them for containers of its own that nobody knows any more.
+      // The agent would treat containers named "mesos-…" as its own orphans.
       options.name = "pod-" + std::filesystem::path(sandbox).filename().string();
       options.grace = parseDuration(variable("MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD"), std::chrono::seconds(5));
       options.network = dockerNetworkOf(event.subscribed().executor_info());
@@ -61,7 +61,7 @@ int main(int argc, char** argv) {
       for (auto& capability : event.subscribed().framework_info().capabilities())
         options.announceKilling |= capability.type() == mesos::Framework::Capability::TASK_KILLING_STATE;
       options.report = [&](const mesos::Status& status) {
-        isTold = false;
+        allAcknowledged = false;
         agent->report(status);
       };
       startGuard(options.name);
@@ -71,7 +71,7 @@ int main(int argc, char** argv) {
     if (event.type() == mesos::Event::LAUNCH_GROUP) pod->launch(event.launch_group().task_group());
     if (event.type() == mesos::Event::KILL) pod->kill(event.kill().task_id().value(), event.kill().kill_policy());
     if (event.type() == mesos::Event::SHUTDOWN) handlers.shutDown();
-    if (event.type() == mesos::Event::ERROR) std::cerr << "The agent: " << event.error().message() << std::endl;
+    if (event.type() == mesos::Event::ERROR) std::cerr << "Error from the agent: " << event.error().message() << std::endl;
   };
   agent = std::make_unique<ExecutorApi>(loop, handlers);
   agent->subscribe();

@@ -10,25 +10,25 @@
 
 using namespace std::chrono_literals;
 
-/** The last output may still be on its way when a container has ended; nobody waits longer for it. */
-static constexpr auto OUTPUT_LIMIT = 5s;
+/** How long to wait for remaining output after the container exits. */
+static constexpr auto OUTPUT_TIMEOUT = 5s;
 
 DockerContainer::DockerContainer(const mesos::Task& task, DockerSettings settings, SandboxLog& output,
                                  SandboxLog& errors)
     : task(task), settings(std::move(settings)), engine(this->settings.socket), output(output), errors(errors) {}
 
-/** What `--env-file` can hold: a line, and not too long a one. */
+/** Whether `--env-file` can hold the variable, which must be a single line of limited length. */
 static bool fitsLine(const std::string& name, const std::string& value) {
   return name.find_first_of(" \t\r\n\v\f#") == name.npos && value.find_first_of("\r\n") == value.npos &&
          value.size() < 60000;
 }
 
-void DockerContainer::create(const Words& secretMounts) {
-  Words words = {settings.program, "-H", "unix://" + settings.socket};
-  if (!settings.config.empty()) words.insert(words.end(), {"--config", settings.config});
-  words.push_back("create");
-  words.insert(words.end(), secretMounts.begin(), secretMounts.end());
-  // Variables go by a file in memory, or as Docker's own: arguments are there for every user of the machine to read.
+void DockerContainer::create(const Strings& secretMounts) {
+  Strings args = {settings.program, "-H", "unix://" + settings.socket};
+  if (!settings.config.empty()) args.insert(args.end(), {"--config", settings.config});
+  args.push_back("create");
+  args.insert(args.end(), secretMounts.begin(), secretMounts.end());
+  // Every user can read command lines, so pass variables in an in-memory file or in the Docker CLI's environment.
   Variables inherited = ownEnvironment();
   int file = memfd_create("environment", MFD_CLOEXEC);
   for (auto& [name, value] : containerEnvironment(task, settings)) {
@@ -37,43 +37,43 @@ void DockerContainer::create(const Words& secretMounts) {
       (void)!write(file, (entry + "\n").data(), entry.size() + 1);
     } else {
       inherited[name] = value;
-      words.push_back("--env=" + name);
+      args.push_back("--env=" + name);
     }
   }
-  words.push_back("--env-file=/proc/" + std::to_string(getpid()) + "/fd/" + std::to_string(file));
-  for (auto& word : createWords(task, settings)) words.push_back(word);
+  args.push_back("--env-file=/proc/" + std::to_string(getpid()) + "/fd/" + std::to_string(file));
+  for (auto& arg : createArgs(task, settings)) args.push_back(arg);
   auto onStart = [this](pid_t pid) {
     std::lock_guard lock(mutex);
     creating = pid;
     if (stopped) kill(pid, SIGTERM);
   };
-  Outcome outcome = runChild({words, inherited}, onStart);
+  ChildResult result = runChild({args, inherited}, onStart);
   close(file);
   std::lock_guard lock(mutex);
   creating = 0;
   if (stopped) throw TaskError("Killed before its container was started");
-  id = trimmed(outcome.output);
-  if (!succeeded(outcome.status) || id.empty())
-    throw TaskError("Failed to create the Docker container: " + trimmed(outcome.errors));
+  id = trimmed(result.output);
+  if (!succeeded(result.status) || id.empty())
+    throw TaskError("Failed to create the Docker container: " + trimmed(result.errors));
 }
 
-Running DockerContainer::start() {
+StartResult DockerContainer::start() {
   SecretFiles secrets;
   create(secrets.write(task.command()));
-  auto made = engine.inspect(id);
-  hasTerminal = made && Json(*made).flag("/Config/Tty");
-  // Before the start, so that nothing of its output is missed.
+  auto created = engine.inspect(id);
+  hasTerminal = created && Json(*created).flag("/Config/Tty");
+  // Attach first, so that no output is missed.
   followOutput();
-  auto answer = engine.ask("POST", "/containers/" + id + "/start");
-  if (answer.status() != 204) {
-    // One that did not start would keep its volumes from others.
-    engine.ask("DELETE", "/containers/" + id + "?force=1&v=1");
-    throw TaskError("Failed to start the Docker container: " + problemOf(answer));
+  auto response = engine.request("POST", "/containers/" + id + "/start");
+  if (response.status() != 204) {
+    // A container that failed to start would still hold its volumes.
+    engine.request("DELETE", "/containers/" + id + "?force=1&v=1");
+    throw TaskError("Failed to start the Docker container: " + errorMessageOf(response));
   }
-  Running running;
-  if (auto about = engine.inspect(id)) {
-    running.data = "[" + *about + "]";
-    const Json container(*about);
+  StartResult running;
+  if (auto info = engine.inspect(id)) {
+    running.data = "[" + *info + "]";
+    const Json container(*info);
     running.pid = pid_t(container.number("/State/Pid"));
     running.addresses = addressesOf(container);
   }
@@ -88,28 +88,28 @@ void DockerContainer::followOutput() {
   });
 }
 
-/** Takes Docker's framing apart: which of the two outputs, three zeros, four bytes of length, and so much text. */
+/** Demultiplexes Docker's stream. A frame is the stream number, three zeros, a 4-byte length, and the payload. */
 void DockerContainer::copy(http::Connection& stream) {
-  char part[16384];
-  unsigned char head[8] = {1};
-  size_t left = 0, headSize = 0;
-  while (size_t got = stream.read(part, sizeof part)) {
+  char chunk[16384];
+  unsigned char header[8] = {1};
+  size_t left = 0, headerSize = 0;
+  while (size_t got = stream.read(chunk, sizeof chunk)) {
     if (hasTerminal) {
-      output.write(part, got);
+      output.write(chunk, got);
       continue;
     }
     for (size_t at = 0; at < got;) {
       if (left == 0) {
-        head[headSize++] = static_cast<unsigned char>(part[at++]);
-        if (headSize < sizeof head) continue;
-        left = size_t(head[4]) << 24 | size_t(head[5]) << 16 | size_t(head[6]) << 8 | head[7];
-        headSize = 0;
+        header[headerSize++] = static_cast<unsigned char>(chunk[at++]);
+        if (headerSize < sizeof header) continue;
+        left = size_t(header[4]) << 24 | size_t(header[5]) << 16 | size_t(header[6]) << 8 | header[7];
+        headerSize = 0;
         continue;
       }
-      size_t now = std::min(left, got - at);
-      (head[0] == 2 ? errors : output).write(part + at, now);
-      at += now;
-      left -= now;
+      size_t count = std::min(left, got - at);
+      (header[0] == 2 ? errors : output).write(chunk + at, count);
+      at += count;
+      left -= count;
     }
   }
 }
@@ -124,18 +124,18 @@ static std::string memoryDiagnosis(const Json& container, int status) {
   return "";
 }
 
-Ending DockerContainer::wait() {
+ExitResult DockerContainer::wait() {
   for (;;) {
-    auto answer = engine.ask("POST", "/containers/" + id + "/wait");
-    if (answer.status() == 404) return {false, "The container was removed"};
-    if (answer.status() == 200) {
-      int status = int(Json(answer.body).number("/StatusCode", -1));
-      copying.wait_for(OUTPUT_LIMIT);
+    auto response = engine.request("POST", "/containers/" + id + "/wait");
+    if (response.status() == 404) return {false, "The container was removed"};
+    if (response.status() == 200) {
+      int status = int(Json(response.body).number("/StatusCode", -1));
+      copying.wait_for(OUTPUT_TIMEOUT);
       const Json container(engine.inspect(id).value_or(""));
       return {status == 0, settings.subject + " exited with status " + std::to_string(status),
               container.flag("/State/OOMKilled"), memoryDiagnosis(container, status)};
     }
-    // Docker restarts; a container may outlive that.
+    // Docker is restarting, and the container may survive that.
     std::this_thread::sleep_for(1s);
     if (copying.wait_for(0s) == std::future_status::ready) followOutput();
   }
@@ -149,15 +149,15 @@ void DockerContainer::stop(Nanoseconds grace) {
     if (id.empty()) return;
   }
   auto wait = std::chrono::ceil<std::chrono::seconds>(grace).count();
-  while (engine.ask("POST", "/containers/" + id + "/stop?t=" + std::to_string(wait)).status() == 0)
+  while (engine.request("POST", "/containers/" + id + "/stop?t=" + std::to_string(wait)).status() == 0)
     std::this_thread::sleep_for(1s);
 }
 
 int DockerContainer::execute(const mesos::Command& command, Clock::time_point deadline) {
-  Words words = command.shell() ? Words{"/bin/sh", "-c", command.value()} : Words{command.value()};
+  Strings args = command.shell() ? Strings{"/bin/sh", "-c", command.value()} : Strings{command.value()};
   if (!command.shell() && command.arguments_size() > 1)
-    words.insert(words.end(), command.arguments().begin() + 1, command.arguments().end());
-  Words environment;
-  for (auto& [name, value] : variablesInside(command)) environment.push_back(name + "=" + value);
-  return engine.execute(id, words, environment, deadline);
+    args.insert(args.end(), command.arguments().begin() + 1, command.arguments().end());
+  Strings environment;
+  for (auto& [name, value] : containerVariablesOf(command)) environment.push_back(name + "=" + value);
+  return engine.execute(id, args, environment, deadline);
 }

@@ -10,18 +10,18 @@
 
 class DockerContainer : public Runnable {
  public:
-  /** @param output, errors take what the task prints */
+  /** @param output, errors receive the task's stdout and stderr */
   DockerContainer(const mesos::Task& task, DockerSettings settings, SandboxLog& output, SandboxLog& errors);
 
-  Running start() override;
-  Ending wait() override;
+  StartResult start() override;
+  ExitResult wait() override;
   void stop(Nanoseconds grace) override;
   int execute(const mesos::Command& command, Clock::time_point deadline) override;
 
  private:
-  /** `docker create` makes the container, so that every parameter of an app means what it means there. */
-  void create(const Words& secretMounts);
-  /** Copies what the container prints, from now on. */
+  /** Uses the Docker CLI, so that an app's parameters mean exactly what they mean to `docker create`. */
+  void create(const Strings& secretMounts);
+  /** Starts copying the container's output to the sandbox. */
   void followOutput();
   void copy(http::Connection& stream);
 
@@ -33,7 +33,7 @@ class DockerContainer : public Runnable {
   std::string id;
   bool hasTerminal = false;
   std::future<void> copying;
-  std::mutex mutex;  // of the two below, which `stop` needs while `start` still runs
+  std::mutex mutex;  // guards the two fields below, because `stop` can run during `start`
   bool stopped = false;
   pid_t creating = 0;
 };

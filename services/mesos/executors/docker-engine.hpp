@@ -1,4 +1,4 @@
-// Docker's HTTP API, as far as executors need it.
+// The subset of the Docker Engine API that executors need.
 #pragma once
 #include <optional>
 #include <string>
@@ -13,29 +13,29 @@ class DockerEngine {
  public:
   explicit DockerEngine(std::string socket) : socket(std::move(socket)) {}
 
-  /** @returns an answer with status 0 when Docker does not answer in time */
-  http::Message ask(const std::string& method, const std::string& path, const std::string& body = "",
+  /** @returns a response with status 0 when Docker does not respond before the deadline */
+  http::Message request(const std::string& method, const std::string& path, const std::string& body = "",
                     Clock::time_point deadline = NEVER) const;
 
-  /** What the daemon tells about a container, as JSON; nothing when it does not answer or knows no such container. */
+  /** The container's JSON; empty when Docker does not respond or the container does not exist. */
   std::optional<std::string> inspect(const std::string& container) const;
 
-  /** Follows a container's output from now on; null when that is impossible. */
+  /** Attaches to a container's output; null on failure. */
   std::unique_ptr<http::Connection> attach(const std::string& container) const;
 
   /**
    * Runs a command in a container.
    * @param words program and arguments @param environment as "NAME=value"
-   * @returns its exit status @throws std::runtime_error when it cannot run or takes too long; it is killed then
+   * @returns its exit code @throws std::runtime_error when it cannot start, or times out and is killed
    */
-  int execute(const std::string& container, const std::vector<std::string>& words,
+  int execute(const std::string& container, const std::vector<std::string>& args,
               const std::vector<std::string>& environment, Clock::time_point deadline) const;
 
   const std::string socket;
 };
 
-/** All addresses that a container has, from what `inspect` has told. */
+/** A container's IP addresses, from the result of `inspect`. */
 std::vector<std::string> addressesOf(const Json& container);
 
-/** The daemon's own words for why it refused. */
-std::string problemOf(const http::Message& answer);
+/** The error message in a Docker response. */
+std::string errorMessageOf(const http::Message& response);

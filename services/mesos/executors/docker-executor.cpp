@@ -6,7 +6,7 @@
 #include "text.hpp"
 
 int main(int argc, char** argv) {
-  // The agent gives the task's variables to this process too: a PATH that fits an image may lack the docker command.
+  // This process inherits the task's variables, and a PATH meant for the image may not include the Docker CLI.
   setenv("PATH", (variable("PATH") + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin").c_str(), 1);
   const Flags flags = readFlags(argc, argv);
   DockerSettings settings;

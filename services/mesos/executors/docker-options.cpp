@@ -8,7 +8,7 @@
 #include "secret-files.hpp"
 #include "text.hpp"
 
-std::string below(const std::string& folder, const std::string& path) {
+std::string pathUnder(const std::string& folder, const std::string& path) {
   if (path.empty() || path[0] == '/' || ("/" + path + "/").find("/../") != path.npos)
     throw TaskError("Volume path '" + path + "' must be a path inside the sandbox");
   return folder + "/" + path;
@@ -21,8 +21,8 @@ constexpr double MAX_CPUS = 4096, MAX_MEMORY_MB = 1e9;
 
 class Options {
  public:
-  Words words;
-  void add(const std::string& name, const std::string& value) { words.push_back("--" + name + "=" + value); }
+  Strings args;
+  void add(const std::string& name, const std::string& value) { args.push_back("--" + name + "=" + value); }
 };
 
 double amountOf(const mesos::Task& task, const std::string& name) {
@@ -32,7 +32,7 @@ double amountOf(const mesos::Task& task, const std::string& name) {
   return sum;
 }
 
-/** What the task may use at most; negative when it does not say, infinite when there is no limit. */
+/** The task's limit for a resource: negative when unset, infinite when unlimited. */
 double limitOf(const mesos::Task& task, const std::string& name) {
   auto found = task.limits().find(name);
   return found == task.limits().end() ? -1 : found->second.value();
@@ -42,7 +42,7 @@ std::string megabytes(double amount) {
   return std::to_string(int64_t(std::clamp(amount, MIN_MEMORY_MB, MAX_MEMORY_MB) * (1 << 20)));
 }
 
-/** Shares are 1024 a CPU. With a memory limit of the task what it has asked for becomes the reservation. */
+/** One CPU is 1024 shares. If the task has a memory limit, its request becomes the memory reservation. */
 void addLimits(Options& options, const mesos::Task& task, bool hardCpuLimit) {
   double cpus = std::min(amountOf(task, "cpus"), MAX_CPUS), memory = amountOf(task, "mem");
   options.add("cpu-shares", std::to_string(std::max(2, int(cpus * 1024))));
@@ -57,11 +57,11 @@ void addLimits(Options& options, const mesos::Task& task, bool hardCpuLimit) {
     options.add("memory", megabytes(std::max(memory, memoryLimit)));
 }
 
-/** A field of a comma separated list, as --mount reads it. */
+/** Formats one CSV field of --mount. */
 std::string field(const std::string& name, const std::string& value) {
   std::string text = name + "=" + value, quoted = "\"";
   if (text.find_first_of(",\"\n") == text.npos) return text;
-  for (char letter : text) quoted += letter == '"' ? "\"\"" : std::string(1, letter);
+  for (char character : text) quoted += character == '"' ? "\"\"" : std::string(1, character);
   return quoted + "\"";
 }
 
@@ -70,7 +70,7 @@ void addVolume(Options& options, const mesos::Volume& volume, const std::string&
   auto& source = volume.source();
   bool readOnly = volume.mode() == mesos::Volume::RO;
   const std::string& target = volume.container_path();
-  std::string inside = startsWith(target, "/") ? target : below(settings.mapped, target);
+  std::string inside = startsWith(target, "/") ? target : pathUnder(settings.mapped, target);
   if (source.has_docker_volume() ||
       (volume.has_host_path() && !startsWith(volume.host_path(), "/") && !oldDriver.empty())) {
     auto& named = source.docker_volume();
@@ -91,7 +91,7 @@ void addVolume(Options& options, const mesos::Volume& volume, const std::string&
                                                  : volume.host_path();
   if (path.empty() && !startsWith(target, "/")) path = target;
   if (path.empty()) return options.add("volume", inside);
-  std::string outside = startsWith(path, "/") && !source.has_sandbox_path() ? path : below(settings.sandbox, path);
+  std::string outside = startsWith(path, "/") && !source.has_sandbox_path() ? path : pathUnder(settings.sandbox, path);
   if ((outside + inside).find(':') != outside.npos)
     throw TaskError("Volume path '" + outside + "' must not contain ':'");
   options.add("volume", outside + ":" + inside + (readOnly ? ":ro" : ":rw"));
@@ -131,11 +131,11 @@ void addPorts(Options& options, const mesos::Task& task, const std::string& netw
 }
 
 bool hasParameter(const mesos::Docker& docker, std::initializer_list<const char*> names) {
-  auto isOne = [&](auto& parameter) { return std::find(names.begin(), names.end(), parameter.key()) != names.end(); };
-  return std::any_of(docker.parameters().begin(), docker.parameters().end(), isOne);
+  auto matches = [&](auto& parameter) { return std::find(names.begin(), names.end(), parameter.key()) != names.end(); };
+  return std::any_of(docker.parameters().begin(), docker.parameters().end(), matches);
 }
 
-/** The agent's name servers for the network, unless the task brings its own. */
+/** Adds the agent's default DNS settings for the network, unless the task sets its own. */
 void addDns(Options& options, const mesos::Docker& docker, const std::string& network, const std::string& defaultDns) {
   if (hasParameter(docker, {"dns", "dns-search", "dns-opt", "dns-option"})) return;
   std::string mode = network == "host" ? "HOST" : network == "bridge" ? "BRIDGE" : "USER";
@@ -152,7 +152,7 @@ void addDns(Options& options, const mesos::Docker& docker, const std::string& ne
 
 }  // namespace
 
-Words createWords(const mesos::Task& task, const DockerSettings& settings) {
+Strings createArgs(const mesos::Task& task, const DockerSettings& settings) {
   auto& container = task.container();
   auto& docker = container.docker();
   auto& command = task.command();
@@ -163,33 +163,33 @@ Words createWords(const mesos::Task& task, const DockerSettings& settings) {
   std::string network = settings.network.empty() ? networkOf(container) : settings.network;
   Options options;
   addLimits(options, task, settings.hardCpuLimit);
-  if (docker.privileged()) options.words.push_back("--privileged");
+  if (docker.privileged()) options.args.push_back("--privileged");
   options.add("mount", "type=bind," + field("source", settings.sandbox) + "," + field("target", settings.mapped));
   for (auto& volume : container.volumes()) addVolume(options, volume, docker.volume_driver(), settings);
   if (!hasParameter(docker, {"net", "network"})) options.add("network", network);
   addDns(options, docker, network, settings.defaultDns);
-  // A network that is another container's comes with its name.
+  // A container that joins another's network also shares its hostname.
   if (container.has_hostname() && !startsWith(network, "container:")) options.add("hostname", container.hostname());
   addPorts(options, task, network);
   if (container.linux_info().has_shm_size())
     options.add("shm-size", std::to_string(container.linux_info().shm_size()) + "m");
   if (shell) options.add("entrypoint", "/bin/sh");
   for (auto& parameter : docker.parameters()) options.add(parameter.key(), parameter.value());
-  // Last, so that no parameter takes the container away from the agent and from those who look for it.
+  // These come last so that no parameter overrides the name and labels by which the agent and tools find the container.
   options.add("name", settings.name);
   options.add("label", "mesos.task=" + task.task_id().value());
   if (!settings.pod.empty()) options.add("label", "mesos.pod=" + settings.pod);
 
-  Words words = std::move(options.words);
-  words.push_back(docker.image());
+  Strings args = std::move(options.args);
+  args.push_back(docker.image());
   if (shell) {
-    words.insert(words.end(), {"-c", command.value()});
-    return words;
+    args.insert(args.end(), {"-c", command.value()});
+    return args;
   }
-  // Without a shell all of it goes to the image's own entry point.
-  if (command.has_value()) words.push_back(command.value());
-  words.insert(words.end(), command.arguments().begin(), command.arguments().end());
-  return words;
+  // Without a shell, the command and its arguments go to the image's entrypoint.
+  if (command.has_value()) args.push_back(command.value());
+  args.insert(args.end(), command.arguments().begin(), command.arguments().end());
+  return args;
 }
 
 Variables variablesOf(const mesos::Command& command) {
@@ -204,7 +204,7 @@ Variables variablesOf(const mesos::Command& command) {
   return result;
 }
 
-Variables variablesInside(const mesos::Command& command) {
+Variables containerVariablesOf(const mesos::Command& command) {
   Variables result = variablesOf(command);
   for (auto& [name, path] : secretPaths(command)) result[name] = path;
   return result;
@@ -212,7 +212,7 @@ Variables variablesInside(const mesos::Command& command) {
 
 Variables containerEnvironment(const mesos::Task& task, const DockerSettings& settings) {
   Variables result = settings.environment;
-  for (auto& [name, value] : variablesInside(task.command())) result[name] = value;
+  for (auto& [name, value] : containerVariablesOf(task.command())) result[name] = value;
   result["MESOS_SANDBOX"] = settings.mapped;
   result["MESOS_CONTAINER_NAME"] = settings.name;
   if (task.resources_size() > 0) result["MESOS_ALLOCATION_ROLE"] = task.resources(0).allocation_info().role();

@@ -1,4 +1,4 @@
-// What `docker create` is told for a task.
+// Translates a task into arguments of `docker create`.
 #pragma once
 #include "child.hpp"
 #include "mesos.pb.h"
@@ -6,32 +6,32 @@
 struct DockerSettings {
   std::string program = "docker";
   std::string socket = "/var/run/docker.sock";
-  std::string config = {};                    // folder with registries' credentials; empty: the user's own
-  std::string name;                           // of the container
-  std::string pod = {};                       // what its label `mesos.pod` says, if it belongs to one
-  std::string network = {};                   // in place of what the task says, with its ports
-  std::string subject = "Container";          // of messages about its end
-  std::string sandbox;                        // on this machine
-  std::string mapped = "/mnt/mesos/sandbox";  // the same inside the container
-  Variables environment;                      // from the agent, beside the task's own
+  std::string config = {};                    // the folder with registry credentials; empty: the user's default
+  std::string name;                           // the container's name
+  std::string pod = {};                       // the label `mesos.pod`, if the task belongs to a pod
+  std::string network = {};                   // overrides the task's network
+  std::string subject = "Container";          // the first word of exit messages
+  std::string sandbox;                        // the sandbox's path on the host
+  std::string mapped = "/mnt/mesos/sandbox";  // the sandbox's path in the container
+  Variables environment;                      // the agent's variables, in addition to the task's
   bool hardCpuLimit = false;
   std::string defaultDns;  // the agent's flag default_container_dns, JSON
 };
 
 /**
  * The options, image and arguments that follow `docker create`, without the environment.
- * @throws TaskError for what Docker could not do, or would do wrong in silence
+ * @throws TaskError for settings that Docker would reject or silently misinterpret
  */
-Words createWords(const mesos::Task& task, const DockerSettings& settings);
+Strings createArgs(const mesos::Task& task, const DockerSettings& settings);
 
-/** The container's variables: the agent's, the task's, then what tells it about its place. */
+/** The container's variables, in increasing precedence: the agent's, the task's, and the MESOS_* metadata. */
 Variables containerEnvironment(const mesos::Task& task, const DockerSettings& settings);
 
-/** Plain variables and secrets that came with their values. @throws TaskError for a secret without one */
+/** Plain variables and resolved secrets. @throws TaskError for an unresolved secret */
 Variables variablesOf(const mesos::Command& command);
 
-/** The same as a container gets them: secrets that are files by their paths. */
-Variables variablesInside(const mesos::Command& command);
+/** Like `variablesOf`, but a secret file's variable holds its path. */
+Variables containerVariablesOf(const mesos::Command& command);
 
-/** A volume's path below a folder. @throws TaskError when it leads out of there */
-std::string below(const std::string& folder, const std::string& path);
+/** Joins a volume path to a folder. @throws TaskError when the path escapes the folder */
+std::string pathUnder(const std::string& folder, const std::string& path);

@@ -9,11 +9,11 @@ import { docker, testNetwork } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import type { ContainerInspectInfo } from "dockerode";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { TestExecutors, type Wish } from "./test/test-executors";
+import { type TaskOptions, TestExecutors } from "./test/test-executors";
 
 const IMAGE = "debian:bookworm-slim";
 const NAME = "executors-docker";
-const SOON = { delay_seconds: 0, interval_seconds: 0.2, grace_period_seconds: 20 };
+const FAST_CHECKS = { delay_seconds: 0, interval_seconds: 0.2, grace_period_seconds: 20 };
 
 let executors: TestExecutors;
 let scratch: string;
@@ -34,21 +34,21 @@ function inDocker(
   value: string,
   { parameters = [], ...settings }: Partial<Docker> = {},
   container: Partial<ContainerInfo> = {},
-  task: Wish = {},
-): Wish {
+  task: TaskOptions = {},
+): TaskOptions {
   const kill_policy = { grace_period: { nanoseconds: 0 } };
   const label = { key: "label", value: `drover.test=${NAME}` };
   const info = { image: IMAGE, network: "HOST" as const, parameters: [label, ...parameters], ...settings };
   return { command: { value }, container: { type: "DOCKER", docker: info, ...container }, kill_policy, ...task };
 }
 
-/** What Docker told of a task's container when it started. */
+/** The `docker inspect` result from a task's start. */
 async function inspection(id: string): Promise<ContainerInspectInfo> {
   const { data = "" } = await executors.reached(id, "TASK_RUNNING");
   return JSON.parse(Buffer.from(data, "base64").toString())[0];
 }
 
-test("options of an app reach its container", async () => {
+test("applies an app's options to its container", async () => {
   const volume = await docker("volume", "create", "--label", `drover.test=${NAME}`);
   const hostPort = executors.agent.taskPort;
   const source = { type: "DOCKER_VOLUME" as const, docker_volume: { driver: "local", name: volume } };
@@ -116,14 +116,16 @@ test("options of an app reach its container", async () => {
 });
 
 test("a killed container gets its grace period and is TASK_KILLED even when it exits 0", async () => {
-  await executors.launch("polite", inDocker("trap 'sleep 1; exit 0' TERM; echo up; sleep 1000 & wait"));
-  await executors.reached("polite", "TASK_RUNNING");
-  await waitFor("its trap", () => executors.read("polite", "stdout") === "up\n");
-  await executors.kill("polite", 600);
-  expect(await executors.reached("polite", "TASK_KILLED")).toMatchObject({ message: "Container exited with status 0" });
+  await executors.launch("graceful", inDocker("trap 'sleep 1; exit 0' TERM; echo up; sleep 1000 & wait"));
+  await executors.reached("graceful", "TASK_RUNNING");
+  await waitFor("its trap", () => executors.read("graceful", "stdout") === "up\n");
+  await executors.kill("graceful", 600);
+  expect(await executors.reached("graceful", "TASK_KILLED")).toMatchObject({
+    message: "Container exited with status 0",
+  });
 });
 
-test("an out-of-memory kill is named with the limit, also for a child of the shell", async () => {
+test("an out-of-memory kill is reported with the limit, also for a child of the shell", async () => {
   const allocate = `perl -e 'push @a, "x" x 1e6 while 1'`;
   await executors.launch("greedy", inDocker(`${allocate}; exit $?`));
   const { message } = await executors.reached("greedy", "TASK_FAILED");
@@ -131,32 +133,32 @@ test("an out-of-memory kill is named with the limit, also for a child of the she
 });
 
 test("a container that ignores SIGTERM is killed after its grace period or its time limit", async () => {
-  const stubborn = "trap '' TERM; echo up; while :; do sleep 0.1; done";
-  await executors.launch("stubborn", inDocker(stubborn));
-  await executors.launch("late", inDocker(stubborn, {}, {}, { max_completion_time: { nanoseconds: 1e9 } }));
-  await executors.reached("stubborn", "TASK_RUNNING");
-  await waitFor("its trap", () => executors.read("stubborn", "stdout") === "up\n");
-  await executors.kill("stubborn", 2);
-  const killed = await executors.reached("stubborn", "TASK_KILLED");
+  const ignoreTerm = "trap '' TERM; echo up; while :; do sleep 0.1; done";
+  await executors.launch("ignores-term", inDocker(ignoreTerm));
+  await executors.launch("late", inDocker(ignoreTerm, {}, {}, { max_completion_time: { nanoseconds: 1e9 } }));
+  await executors.reached("ignores-term", "TASK_RUNNING");
+  await waitFor("its trap", () => executors.read("ignores-term", "stdout") === "up\n");
+  await executors.kill("ignores-term", 2);
+  const killed = await executors.reached("ignores-term", "TASK_KILLED");
   expect(killed.message).toBe("Container exited with status 137");
-  expect(executors.statesOf("stubborn")).toEqual(["TASK_STARTING", "TASK_RUNNING", "TASK_KILLING", "TASK_KILLED"]);
+  expect(executors.statesOf("ignores-term")).toEqual(["TASK_STARTING", "TASK_RUNNING", "TASK_KILLING", "TASK_KILLED"]);
   expect(await executors.reached("late", "TASK_FAILED")).toMatchObject({
     reason: "REASON_MAX_COMPLETION_TIME_REACHED",
   });
 });
 
-test("health checks of all kinds in the task's own network, and checks that only tell", async () => {
-  const health = (check: TaskInfo["health_check"]) => ({ health_check: { ...check, ...SOON } });
+test("runs HTTP, TCP and command health checks, and general checks, in the task's network", async () => {
+  const health = (check: TaskInfo["health_check"]) => ({ health_check: { ...check, ...FAST_CHECKS } });
   const web = `perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => 8080, Listen => 5, ReuseAddr => 1);
     while ($c = $s->accept) { $l = <$c>; while (<$c> =~ /\\S/) {}
       print $c $l =~ m{ / } ? "HTTP/1.1 302 Found\\r\\nLocation: /in\\r\\n\\r\\n" : $l =~ m{ /in } ? "HTTP/1.1 204 No\\r\\n\\r\\n" : "HTTP/1.1 500 Oops\\r\\n\\r\\n"; close $c }'`;
-  const own = { network: "BRIDGE" as const };
+  const bridge = { network: "BRIDGE" as const };
   const check = { type: "HTTP" as const, http: { port: 8080, path: "/" }, delay_seconds: 0, interval_seconds: 0.2 };
   await executors.launch(
     "http",
-    inDocker(web, own, {}, { ...health({ type: "HTTP", http: { port: 8080, path: "/" } }), check }),
+    inDocker(web, bridge, {}, { ...health({ type: "HTTP", http: { port: 8080, path: "/" } }), check }),
   );
-  await executors.launch("tcp", inDocker(web, own, {}, health({ type: "TCP", tcp: { port: 8080 } })));
+  await executors.launch("tcp", inDocker(web, bridge, {}, health({ type: "TCP", tcp: { port: 8080 } })));
   const command = { value: "test -e /tmp/up" };
   await executors.launch(
     "command",
@@ -168,20 +170,20 @@ test("health checks of all kinds in the task's own network, and checks that only
       reason: "REASON_TASK_HEALTH_CHECK_STATUS_UPDATED",
     });
   }
-  const told = ({ reason }: { reason?: string }) => reason === "REASON_TASK_CHECK_STATUS_UPDATED";
-  expect(await executors.status("http", told)).toMatchObject({
+  const isCheckUpdate = ({ reason }: { reason?: string }) => reason === "REASON_TASK_CHECK_STATUS_UPDATED";
+  expect(await executors.status("http", isCheckUpdate)).toMatchObject({
     check_status: { type: "HTTP", http: { status_code: 204 } },
   });
-  const sick = { type: "HTTP" as const, http: { port: 8080, path: "/broken" }, consecutive_failures: 2 };
+  const failing = { type: "HTTP" as const, http: { port: 8080, path: "/broken" }, consecutive_failures: 2 };
   await executors.launch(
-    "sick",
-    inDocker(web, own, {}, { health_check: { ...sick, ...SOON, grace_period_seconds: 0 } }),
+    "unhealthy",
+    inDocker(web, bridge, {}, { health_check: { ...failing, ...FAST_CHECKS, grace_period_seconds: 0 } }),
   );
-  expect(await executors.reached("sick", "TASK_KILLED")).toMatchObject({ healthy: false });
+  expect(await executors.reached("unhealthy", "TASK_KILLED")).toMatchObject({ healthy: false });
   for (const id of ["http", "tcp", "command"]) await executors.kill(id, 0);
 });
 
-test("a health check by HTTPS takes any certificate, and https alone", async () => {
+test("an HTTPS health check accepts any certificate, and an HTTP check of that port fails", async () => {
   const files = ["key", "certificate"].map((name) => join(scratch, name));
   const [key = "", certificate = ""] = files;
   const request = [
@@ -212,11 +214,11 @@ test("a health check by HTTPS takes any certificate, and https alone", async () 
   try {
     await executors.launch(
       "https",
-      inDocker("exec sleep 1000", {}, {}, { health_check: { ...check("https"), ...SOON } }),
+      inDocker("exec sleep 1000", {}, {}, { health_check: { ...check("https"), ...FAST_CHECKS } }),
     );
     await executors.launch(
       "plain",
-      inDocker("exec sleep 1000", {}, {}, { health_check: { ...check("http"), ...SOON, ...grace } }),
+      inDocker("exec sleep 1000", {}, {}, { health_check: { ...check("http"), ...FAST_CHECKS, ...grace } }),
     );
     await executors.status("https", ({ healthy }) => healthy === true);
     await executors.reached("plain", "TASK_KILLED");
@@ -226,7 +228,7 @@ test("a health check by HTTPS takes any certificate, and https alone", async () 
   }
 });
 
-test("what cannot run fails with the reason", async () => {
+test("an invalid task fails with the reason", async () => {
   await executors.launch("parameter", inDocker("true", { parameters: [{ key: "no-such-option", value: "x" }] }));
   await executors.launch(
     "port",
@@ -247,36 +249,36 @@ test("what cannot run fails with the reason", async () => {
     expect((await executors.reached(id, "TASK_FAILED")).message).toContain(reason);
 });
 
-test("output is kept within its bounds", async () => {
+test("rotates output at the size limit", async () => {
   const variables = [{ name: "CONTAINER_LOGGER_MAX_STDOUT_SIZE", value: "100KB" }];
   const command = { value: "seq 100000; echo last", environment: { variables } };
-  await executors.launch("talker", inDocker("", {}, {}, { command }));
-  await executors.reached("talker", "TASK_FINISHED");
-  const sizes = ["stdout", "stdout.1"].map((name) => statSync(join(executors.sandbox("talker"), name)).size);
+  await executors.launch("verbose", inDocker("", {}, {}, { command }));
+  await executors.reached("verbose", "TASK_FINISHED");
+  const sizes = ["stdout", "stdout.1"].map((name) => statSync(join(executors.sandbox("verbose"), name)).size);
   for (const size of sizes) expect(size).toBeLessThanOrEqual(100 << 10);
-  const text = executors.read("talker", "stdout.1") + executors.read("talker", "stdout");
+  const text = executors.read("verbose", "stdout.1") + executors.read("verbose", "stdout");
   expect(text.endsWith("\n99999\n100000\nlast\n")).toBe(true);
 });
 
-test("a task runs on while its agent is killed and started again; its output has no gap, its end is told", async () => {
+test("a task survives an agent restart without losing output or its terminal status", async () => {
   const script = "i=0; while [ ! -e $MESOS_SANDBOX/stop ]; do i=$((i+1)); echo $i; sleep 0.05; done";
-  await executors.launch("keeper", inDocker(script));
+  await executors.launch("counter", inDocker(script));
   await executors.launch("short", inDocker("while [ ! -e $MESOS_SANDBOX/stop ]; do sleep 0.05; done"));
-  await executors.reached("keeper", "TASK_RUNNING");
+  await executors.reached("counter", "TASK_RUNNING");
   await executors.reached("short", "TASK_RUNNING");
   await executors.killAgent();
   execFileSync("touch", [join(executors.sandbox("short"), "stop")]);
   executors.agent.start();
   await executors.reached("short", "TASK_FINISHED");
-  execFileSync("touch", [join(executors.sandbox("keeper"), "stop")]);
-  expect(await executors.reached("keeper", "TASK_FINISHED")).toMatchObject({
+  execFileSync("touch", [join(executors.sandbox("counter"), "stop")]);
+  expect(await executors.reached("counter", "TASK_FINISHED")).toMatchObject({
     message: "Container exited with status 0",
   });
-  const numbers = executors.read("keeper", "stdout").trimEnd().split("\n").map(Number);
+  const numbers = executors.read("counter", "stdout").trimEnd().split("\n").map(Number);
   expect(numbers).toEqual(numbers.map((_, index) => index + 1));
 });
 
-test("a secret named …_FILE is a file for any user of the container, and nowhere else", async () => {
+test("a secret named …_FILE is readable by any user in the container, and hidden from the host", async () => {
   const secret = { type: "VALUE" as const, value: { data: btoa("correct\nhorse") } };
   const parameters = Object.entries({ user: "nobody", "read-only": "true" }).map(([key, value]) => ({ key, value }));
   const withSecret = (name: string) => {
@@ -287,17 +289,17 @@ test("a secret named …_FILE is a file for any user of the container, and nowhe
     return inDocker("", { parameters }, {}, { command });
   };
   await executors.launch("secret", withSecret("KEY_FILE"));
-  const shown = await inspection("secret");
-  expect(JSON.stringify(shown)).not.toContain("horse");
-  const sources = shown.Mounts.filter(({ Destination }) => Destination === "/run/secrets/KEY_FILE");
+  const inspected = await inspection("secret");
+  expect(JSON.stringify(inspected)).not.toContain("horse");
+  const sources = inspected.Mounts.filter(({ Destination }) => Destination === "/run/secrets/KEY_FILE");
   expect(sources.map(({ Source }) => existsSync(Source))).toEqual([false]);
-  expect(await docker("exec", shown.Id, "sh", "-c", 'cat "$KEY_FILE"')).toBe("correct\nhorse");
+  expect(await docker("exec", inspected.Id, "sh", "-c", 'cat "$KEY_FILE"')).toBe("correct\nhorse");
 
-  await executors.launch("astray", withSecret("../KEY_FILE"));
-  expect((await executors.reached("astray", "TASK_FAILED")).message).toContain("only letters, digits");
+  await executors.launch("bad-name", withSecret("../KEY_FILE"));
+  expect((await executors.reached("bad-name", "TASK_FAILED")).message).toContain("only letters, digits");
 });
 
-test("a container on a user's network, whose port a check finds open", async () => {
+test("a TCP check reaches a container on a user-defined network", async () => {
   const { name } = await testNetwork();
   const listen =
     "exec perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => 80, Listen => 5); 1 while $s->accept'";

@@ -12,9 +12,9 @@
 namespace files = std::filesystem;
 
 static void copy(const std::string& source, const std::string& target) {
-  std::error_code problem;
-  if (!files::copy_file(source, target, files::copy_options::overwrite_existing, problem))
-    throw std::runtime_error(problem.message());
+  std::error_code error;
+  if (!files::copy_file(source, target, files::copy_options::overwrite_existing, error))
+    throw std::runtime_error(error.message());
 }
 
 void download(const std::string& source, const std::string& home, const std::string& target, Nanoseconds stall) {
@@ -27,10 +27,10 @@ void download(const std::string& source, const std::string& home, const std::str
   std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(target.c_str(), "we"), std::fclose);
   if (!file) throw std::runtime_error(target + " cannot be written");
   std::unique_ptr<CURL, void (*)(CURL*)> transfer(curl_easy_init(), curl_easy_cleanup);
-  char problem[CURL_ERROR_SIZE] = "";
+  char error[CURL_ERROR_SIZE] = "";
   curl_easy_setopt(transfer.get(), CURLOPT_URL, source.c_str());
   curl_easy_setopt(transfer.get(), CURLOPT_WRITEDATA, file.get());
-  curl_easy_setopt(transfer.get(), CURLOPT_ERRORBUFFER, problem);
+  curl_easy_setopt(transfer.get(), CURLOPT_ERRORBUFFER, error);
   curl_easy_setopt(transfer.get(), CURLOPT_FAILONERROR, 1L);
   curl_easy_setopt(transfer.get(), CURLOPT_FOLLOWLOCATION, 1L);
   curl_easy_setopt(transfer.get(), CURLOPT_MAXREDIRS, 10L);
@@ -42,5 +42,5 @@ void download(const std::string& source, const std::string& home, const std::str
   CURLcode result = curl_easy_perform(transfer.get());
   if (result == CURLE_OK && std::fflush(file.get()) == 0) return;
   files::remove(target);
-  throw std::runtime_error(*problem ? problem : result == CURLE_OK ? "the disk is full" : curl_easy_strerror(result));
+  throw std::runtime_error(*error ? error : result == CURLE_OK ? "the disk is full" : curl_easy_strerror(result));
 }

@@ -36,28 +36,28 @@ void ExecutorApi::subscribe() {
   auto& subscription = *call.mutable_subscribe();
   for (auto& task : unacknowledgedTasks) *subscription.add_unacknowledged_tasks() = task;
   for (auto& status : unacknowledged) *subscription.add_unacknowledged_updates()->mutable_status() = status;
-  loop.background([this, question = request(call)] { return follow(question); },
+  loop.background([this, httpRequest = request(call)] { return readEvents(httpRequest); },
                   [this](bool wasSubscribed) {
-                    if (wasSubscribed) lastSeen = Clock::now();
-                    bool comesBack = variable("MESOS_CHECKPOINT") == "1";
-                    auto patience = comesBack ? parseDuration(variable("MESOS_RECOVERY_TIMEOUT"), 15min) : 0ns;
-                    if (Clock::now() - lastSeen >= patience) return handlers.shutDown();
+                    if (wasSubscribed) lastConnected = Clock::now();
+                    bool isCheckpointing = variable("MESOS_CHECKPOINT") == "1";
+                    auto recoveryTimeout = isCheckpointing ? parseDuration(variable("MESOS_RECOVERY_TIMEOUT"), 15min) : 0ns;
+                    if (Clock::now() - lastConnected >= recoveryTimeout) return handlers.shutDown();
                     loop.after(500ms, [this] { subscribe(); });
                   });
 }
 
-bool ExecutorApi::follow(const http::Request& subscription) {
+bool ExecutorApi::readEvents(const http::Request& subscription) {
   auto socket = connect();
   if (!socket) return false;
   http::Connection connection(std::move(socket));
-  http::Message answer;
-  if (!connection.send(subscription) || !connection.readHead(answer)) return false;
-  if (answer.status() != 200) {
-    connection.readBody(answer);
-    std::cerr << "The agent refuses this executor: " << answer.first << ": " << answer.body << std::endl;
+  http::Message response;
+  if (!connection.send(subscription) || !connection.readHeaders(response)) return false;
+  if (response.status() != 200) {
+    connection.readBody(response);
+    std::cerr << "The agent rejected this executor: " << response.first << ": " << response.body << std::endl;
     return false;
   }
-  // Records: a length, a new line, and so many bytes.
+  // RecordIO: a length, a newline, and that many bytes.
   std::string records;
   for (std::string chunk; connection.readChunk(chunk) && !chunk.empty();) {
     records += chunk;
@@ -68,7 +68,7 @@ bool ExecutorApi::follow(const http::Request& subscription) {
       if (event.ParseFromArray(records.data() + end + 1, int(length)))
         loop.post([this, event] { handle(event); });
       else
-        std::cerr << "The agent has sent an event that cannot be read" << std::endl;
+        std::cerr << "Cannot parse an event from the agent" << std::endl;
       records.erase(0, end + 1 + length);
     }
   }
@@ -93,10 +93,10 @@ void ExecutorApi::report(const mesos::Status& status) {
   mesos::Call call;
   call.set_type(mesos::Call::UPDATE);
   *call.mutable_update()->mutable_status() = status;
-  sending.post([this, question = request(call)] {
-    auto answer = http::ask(connect(Clock::now() + 30s), question);
-    // Without an answer the agent is away: it gets the status with the next subscription.
-    if (answer.status() != 0 && answer.status() != 202)
-      std::cerr << "The agent refuses a status: " << answer.first << ": " << answer.body << std::endl;
+  sending.post([this, httpRequest = request(call)] {
+    auto response = http::roundTrip(connect(Clock::now() + 30s), httpRequest);
+    // No response means that the agent is down. It gets the status with the next subscription.
+    if (response.status() != 0 && response.status() != 202)
+      std::cerr << "The agent rejected a status update: " << response.first << ": " << response.body << std::endl;
   });
 }

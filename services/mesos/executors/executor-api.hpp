@@ -1,4 +1,4 @@
-// The agent's newer protocol, HTTP, which executors of task groups have to speak.
+// The agent's v1 HTTP executor API, which executors of task groups must use.
 #pragma once
 #include <functional>
 #include <list>
@@ -11,32 +11,32 @@ class ExecutorApi {
  public:
   struct Handlers {
     std::function<void(const mesos::Event&)> event;
-    /** The agent has been away for longer than it would look for its tasks. */
+    /** The agent has been down for longer than its recovery timeout. */
     std::function<void()> shutDown;
-    /** Every status has reached the agent. */
+    /** The agent has acknowledged every status update. */
     std::function<void()> acknowledged;
   };
 
-  /** Lives until the process ends: its threads use it. */
+  /** Must never be destroyed, because detached threads use it. */
   ExecutorApi(Loop& loop, Handlers handlers);
 
-  /** Subscribes, and again whenever the agent has been away. */
+  /** Subscribes, and resubscribes after every disconnection. */
   void subscribe();
 
-  /** Sends a status, and again after a restart of the agent, until the agent has it. */
+  /** Sends a status update, and resends it after agent restarts until it is acknowledged. */
   void report(const mesos::Status& status);
 
  private:
   http::Request request(const mesos::Call& call) const;
   std::unique_ptr<Socket> connect(Clock::time_point deadline = NEVER) const;
-  /** Hands over events until the agent has gone. @returns true when there was a subscription */
-  bool follow(const http::Request& subscription);
+  /** Dispatches events until the connection closes. @returns whether the subscription succeeded */
+  bool readEvents(const http::Request& subscription);
   void handle(const mesos::Event& event);
 
   Loop& loop;
-  Loop sending;  // On a thread of its own: statuses go one after the other, and may have to wait for the agent.
+  Loop sending;  // Has its own thread, because updates are sent in order and may block.
   const Handlers handlers;
-  Clock::time_point lastSeen = Clock::now();
+  Clock::time_point lastConnected = Clock::now();
   std::list<mesos::Task> unacknowledgedTasks;
   std::list<mesos::Status> unacknowledged;
 };

@@ -1,4 +1,4 @@
-// mesos-fetcher: brings a task's URIs into its sandbox; MESOS_FETCHER_INFO says what, and whether through the cache.
+// mesos-fetcher: downloads a task's URIs into its sandbox. MESOS_FETCHER_INFO lists them, each with its cache action.
 #include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -13,24 +13,24 @@
 
 namespace files = std::filesystem;
 
-/** The last part of a URI's path, less query and fragment. */
-static std::string nameIn(const std::string& uri) {
+/** The last segment of a URI's path, without query and fragment. */
+static std::string baseName(const std::string& uri) {
   std::string path = uri.substr(0, uri.find_first_of("?#"));
   return path.substr(path.rfind('/') + 1);
 }
 
 /**
- * Where a URI goes: its output_file or else its own name, never outside of the sandbox, not even by a link that an
- * archive has brought there before.
+ * The destination of a URI: its output_file, or else its base name. It must not escape the sandbox, even through a
+ * symlink from a previously extracted archive.
  */
 static files::path targetOf(const Json& item, const files::path& sandbox) {
-  std::string name = item.text("/uri/output_file", nameIn(item.text("/uri/value")));
+  std::string name = item.text("/uri/output_file", baseName(item.text("/uri/value")));
   files::path target = sandbox / name;
   auto inside = files::weakly_canonical(target).lexically_relative(files::canonical(sandbox));
   if (name.empty() || name[0] == '/' || !target.has_filename() || inside.empty() || inside == "." ||
       *inside.begin() == "..")
-    throw std::runtime_error("'" + name + "' is no file inside the sandbox: give an output_file");
-  // A link that leads nowhere yet would be followed too.
+    throw std::runtime_error("'" + name + "' is not a file inside the sandbox: set output_file");
+  // A write would follow even a dangling symlink.
   if (files::is_symlink(target)) files::remove(target);
   return target;
 }
@@ -58,8 +58,8 @@ static void fetch(const Json& item, const Json& info) {
   std::cout << "Fetched '" << source << "' to '" << (isArchive ? sandbox : target).string() << "'" << std::endl;
 }
 
-/** What was fetched belongs to the task's user. */
-static void own(const files::path& sandbox, const std::string& user) {
+/** Makes the task's user the owner of the fetched files. */
+static void chownRecursively(const files::path& sandbox, const std::string& user) {
   const passwd* entry = getpwnam(user.c_str());
   if (!entry) throw std::runtime_error("User '" + user + "' does not exist on this machine");
   (void)!lchown(sandbox.c_str(), entry->pw_uid, entry->pw_gid);
@@ -76,7 +76,7 @@ int main() try {
       throw std::runtime_error("Failed to fetch '" + item.text("/uri/value") + "': " + error.what());
     }
   }
-  if (info.has("/user") && getuid() == 0) own(info.text("/sandbox_directory"), info.text("/user"));
+  if (info.has("/user") && getuid() == 0) chownRecursively(info.text("/sandbox_directory"), info.text("/user"));
 } catch (const std::exception& error) {
   std::cerr << error.what() << std::endl;
   return 1;

@@ -5,20 +5,20 @@
 Flags readFlags(int argc, char** argv) {
   Flags flags;
   for (int i = 1; i < argc; i++) {
-    std::string word = argv[i];
-    if (!startsWith(word, "--")) continue;
-    size_t equals = word.find('=');
-    if (equals != word.npos)
-      flags[word.substr(2, equals - 2)] = word.substr(equals + 1);
-    else if (startsWith(word, "--no-"))
-      flags[word.substr(5)] = "false";
+    std::string arg = argv[i];
+    if (!startsWith(arg, "--")) continue;
+    size_t equals = arg.find('=');
+    if (equals != arg.npos)
+      flags[arg.substr(2, equals - 2)] = arg.substr(equals + 1);
+    else if (startsWith(arg, "--no-"))
+      flags[arg.substr(5)] = "false";
     else
-      flags[word.substr(2)] = "true";
+      flags[arg.substr(2)] = "true";
   }
   return flags;
 }
 
-std::string flag(const Flags& flags, const std::string& name, const std::string& otherwise) {
+std::string flag(const Flags& flags, const std::string& name, const std::string& fallback) {
   auto found = flags.find(name);
-  return found == flags.end() ? otherwise : found->second;
+  return found == flags.end() ? fallback : found->second;
 }

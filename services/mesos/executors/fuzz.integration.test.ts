@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { isTerminal } from "@drover/lib/mesos/types";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { TestExecutors, type Wish } from "./test/test-executors";
+import { type TaskOptions, TestExecutors } from "./test/test-executors";
 
 const NAME = "executors-fuzz";
 const IMAGE = "debian:bookworm-slim";
@@ -17,7 +17,7 @@ beforeAll(async () => {
 }, 90_000);
 afterAll(() => executors?.remove());
 
-/** The same numbers for the same seed, from 0 up to `below`. */
+/** A seeded generator of integers from 0 to `below` - 1. */
 function random(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {
@@ -26,7 +26,7 @@ function random(seed: number): (below: number) => number {
   };
 }
 
-/** Sends bytes over a connection of their own and waits until the other side has had enough of them, or a moment. */
+/** Sends bytes on a new connection, and waits until it closes or is idle for 200 ms. */
 function send(port: number, bytes: Buffer): Promise<void> {
   return new Promise((resolve) => {
     const socket = connect({ host: "127.0.0.1", port, timeout: 200 });
@@ -41,7 +41,7 @@ function send(port: number, bytes: Buffer): Promise<void> {
   });
 }
 
-test("an executor that is sent nonsense, or orders by somebody else than its agent, goes on with its task", async () => {
+test("an executor ignores malformed messages and messages that are not from its agent", async () => {
   await executors.launch("steady", { command: { value: "exec sleep 1000" } });
   await executors.reached("steady", "TASK_RUNNING");
   const address = readFileSync(join(executors.metaFolder("steady"), "pids/libprocess.pid"), "utf8");
@@ -65,14 +65,14 @@ test("an executor that is sent nonsense, or orders by somebody else than its age
   await executors.reached("steady", "TASK_KILLED");
 });
 
-test("tasks with odd values end with a status of their executor, never with its death", async () => {
+test("tasks with unusual values get a terminal status without crashing their executor", async () => {
   const next = random(11);
   const pick = <T>(...values: T[]): T => values[next(values.length)] as T;
   const text = () =>
     pick("", "-", "--help", "a b", "\n", "x".repeat(5000), "../..", "/", "a:b:c", '",=', "é\u0000", "$(id)");
   const number = () => pick(0, 1e-9, 0.1, 1e18);
   const times = () => ({ delay_seconds: number(), interval_seconds: pick(0.1, 1e18), timeout_seconds: number() });
-  const odd = (inDocker: boolean): Wish => ({
+  const odd = (inDocker: boolean): TaskOptions => ({
     command: {
       shell: pick(true, false),
       value: pick("true", "exit 1", text()),
@@ -119,7 +119,7 @@ test("tasks with odd values end with a status of their executor, never with its 
   expect((await executors.agent.get("/health")).status).toBe(200);
 }, 120_000);
 
-test("an agent that is sent nonsense, as any task can, stays the same process and runs the next task", async () => {
+test("an agent survives malformed requests and runs the next task", async () => {
   const next = random(13);
   const pick = <T>(...values: T[]): T => values[next(values.length)] as T;
   const id = () => pick<unknown>({}, { value: "" }, { value: "../.." }, { value: "x".repeat(5000) }, 7, null, []);

@@ -24,9 +24,9 @@ std::string Message::header(const std::string& name) const {
 }
 
 bool Connection::fill() {
-  char part[16384];
-  size_t got = socket->read(part, sizeof part);
-  buffer.append(part, got);
+  char block[16384];
+  size_t got = socket->read(block, sizeof block);
+  buffer.append(block, got);
   return got > 0;
 }
 
@@ -62,14 +62,14 @@ bool Connection::send(const Request& request) {
   return send(text + "Content-Length: " + std::to_string(request.body.size()) + "\r\n\r\n" + request.body);
 }
 
-bool Connection::readHead(Message& message) {
+bool Connection::readHeaders(Message& message) {
   if (!readLine(message.first)) return false;
   for (std::string line; readLine(line);) {
     if (line.empty()) return true;
     size_t colon = line.find(':');
     if (colon == line.npos || message.headers.size() >= MAX_HEADERS) return false;
     std::string name = line.substr(0, colon);
-    std::transform(name.begin(), name.end(), name.begin(), [](unsigned char letter) { return std::tolower(letter); });
+    std::transform(name.begin(), name.end(), name.begin(), [](unsigned char character) { return std::tolower(character); });
     size_t from = line.find_first_not_of(' ', colon + 1);
     message.headers[name] = from == line.npos ? "" : line.substr(from);
   }
@@ -90,7 +90,7 @@ bool Connection::readBody(Message& message) {
   }
   if (message.headers.count("content-length"))
     return readExactly(std::strtoull(message.header("content-length").c_str(), nullptr, 10), message.body);
-  // An answer without a length ends with its connection; a request without one has no body.
+  // A response without a length ends when the connection closes. A request without one has no body.
   if (message.status() == 0 || message.status() == 204 || message.status() == 304) return true;
   while (buffer.size() < MAX_BODY && fill()) {
   }
@@ -98,13 +98,13 @@ bool Connection::readBody(Message& message) {
   return true;
 }
 
-Message ask(std::unique_ptr<Socket> socket, const Request& request) {
+Message roundTrip(std::unique_ptr<Socket> socket, const Request& request) {
   if (!socket) return {};
   Connection connection(std::move(socket));
-  Message answer;
+  Message response;
   Request once = request;
   once.headers["Connection"] = "close";
-  return connection.send(once) && connection.readHead(answer) && connection.readBody(answer) ? answer : Message();
+  return connection.send(once) && connection.readHeaders(response) && connection.readBody(response) ? response : Message();
 }
 
 }  // namespace http

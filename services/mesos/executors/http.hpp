@@ -1,4 +1,4 @@
-// As much HTTP as executors need: whole messages, and streams of chunks.
+// The subset of HTTP that executors need: complete messages and chunked streams.
 #pragma once
 #include <map>
 #include <memory>
@@ -13,9 +13,9 @@ struct Message {
   std::map<std::string, std::string> headers;  // names in lower case
   std::string body;
 
-  /** Of an answer; 0 when there was none. */
+  /** A response's status code; 0 when there was no response. */
   int status() const;
-  /** Of a request. */
+  /** A request's path. */
   std::string path() const;
   std::string header(const std::string& name) const;
 };
@@ -33,14 +33,14 @@ class Connection {
   bool send(const Request& request);
   bool send(const std::string& text) { return socket->write(text.data(), text.size()); }
 
-  /** Reads up to the body. @returns false when the connection ended before, or when it is no HTTP */
-  bool readHead(Message& message);
-  /** @returns false when the body is cut off or larger than 64 MB */
+  /** Reads the first line and the headers. @returns false when the connection closes early or the data is not HTTP */
+  bool readHeaders(Message& message);
+  /** @returns false when the body is truncated or larger than 64 MB */
   bool readBody(Message& message);
-  /** The next part of a body in chunks, empty after the last. @returns false when the connection ended before */
+  /** Reads the next chunk, which is empty at the end of the body. @returns false when the connection closes early */
   bool readChunk(std::string& chunk);
 
-  /** What comes next, past HTTP: as much as is there, at most `size`. @returns 0 at the end */
+  /** Reads up to `size` raw bytes, for upgraded connections. @returns 0 at the end of the stream */
   size_t read(char* to, size_t size);
 
  private:
@@ -52,7 +52,7 @@ class Connection {
   std::string buffer;
 };
 
-/** Asks over a connection of its own. @returns the whole answer; its status is 0 when there is none */
-Message ask(std::unique_ptr<Socket> socket, const Request& request);
+/** Sends one request and closes the connection. @returns the response, with status 0 on failure */
+Message roundTrip(std::unique_ptr<Socket> socket, const Request& request);
 
 }  // namespace http

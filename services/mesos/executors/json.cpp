@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-// The one place that knows the library: it takes the compiler longer than all the rest.
+// Only this file includes the full library, which takes longer to compile than everything else.
 using nlohmann::json;
 
 Json::Json(const std::string& text) : value(std::make_shared<const json>(json::parse(text, nullptr, false))) {}
@@ -20,19 +20,19 @@ const json* Json::at(const std::string& path) const {
   return found;
 }
 
-std::string Json::text(const std::string& path, const std::string& otherwise) const {
+std::string Json::text(const std::string& path, const std::string& fallback) const {
   auto found = at(path);
-  return found && found->is_string() ? found->get<std::string>() : otherwise;
+  return found && found->is_string() ? found->get<std::string>() : fallback;
 }
 
-int64_t Json::number(const std::string& path, int64_t otherwise) const {
+int64_t Json::number(const std::string& path, int64_t fallback) const {
   auto found = at(path);
-  return found && found->is_number() ? found->get<int64_t>() : otherwise;
+  return found && found->is_number() ? found->get<int64_t>() : fallback;
 }
 
-bool Json::flag(const std::string& path, bool otherwise) const {
+bool Json::flag(const std::string& path, bool fallback) const {
   auto found = at(path);
-  return found && found->is_boolean() ? found->get<bool>() : otherwise;
+  return found && found->is_boolean() ? found->get<bool>() : fallback;
 }
 
 bool Json::has(const std::string& path) const { return at(path) != nullptr; }
@@ -41,9 +41,9 @@ std::vector<std::pair<std::string, Json>> Json::items(const std::string& path) c
   std::vector<std::pair<std::string, Json>> result;
   auto found = at(path);
   if (!found || !found->is_structured()) return result;
-  // Parts live as long as the whole.
-  for (auto& [name, part] : found->items())
-    result.emplace_back(found->is_object() ? name : "", Json(std::shared_ptr<const json>(value, &part)));
+  // Each child shares ownership of the whole document.
+  for (auto& [name, child] : found->items())
+    result.emplace_back(found->is_object() ? name : "", Json(std::shared_ptr<const json>(value, &child)));
   return result;
 }
 

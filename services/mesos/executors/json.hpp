@@ -1,4 +1,4 @@
-// JSON of others, read without fear: what is not there, or of another kind, is the default.
+// A lenient JSON reader: a missing value, or one of the wrong type, yields the default.
 #pragma once
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
@@ -8,18 +8,18 @@
 
 class Json {
  public:
-  /** A text that is no JSON has nothing in it. */
+  /** Invalid JSON yields an empty document. */
   explicit Json(const std::string& text);
 
-  // Paths lead down by names and indices: "/State/Pid"; the empty one is the value itself.
-  std::string text(const std::string& path = "", const std::string& otherwise = "") const;
-  int64_t number(const std::string& path, int64_t otherwise = 0) const;
-  bool flag(const std::string& path, bool otherwise = false) const;
+  // A path is a list of keys, such as "/State/Pid". The empty path is the value itself.
+  std::string text(const std::string& path = "", const std::string& fallback = "") const;
+  int64_t number(const std::string& path, int64_t fallback = 0) const;
+  bool flag(const std::string& path, bool fallback = false) const;
   bool has(const std::string& path) const;
-  /** What is in an object, with its names, or in a list, without. */
+  /** An object's members with their keys, or an array's elements with empty keys. */
   std::vector<std::pair<std::string, Json>> items(const std::string& path = "") const;
 
-  /** A text as JSON has it, with quotes. What is no UTF-8 is replaced. */
+  /** Encodes a JSON string, replacing invalid UTF-8. */
   static std::string quoted(const std::string& text);
   static std::string list(const std::vector<std::string>& texts);
 

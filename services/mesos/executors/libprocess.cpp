@@ -10,12 +10,12 @@
 #include "status.hpp"
 #include "text.hpp"
 
-// Nobody but the agent on this machine has anything to say to an executor.
+// Only the local agent talks to an executor.
 static const char* ADDRESS = "127.0.0.1";
 
 static const std::string PREFIX = "mesos.internal.";
 
-/** Tasks reach an executor's port, too. Its name, which is in the path of each message, is known to the agent only. */
+/** Tasks can reach the executor's port too. Every message's path must contain this name, which only the agent knows. */
 static std::string secretName() {
   std::string name = "executor";
   for (unsigned char byte : newUuid()) name += "-" + std::to_string(byte);
@@ -27,16 +27,16 @@ LibprocessAgent::LibprocessAgent(Loop& loop, Handlers handlers)
 
 void LibprocessAgent::registerExecutor() {
   int listening = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in here = {};
-  socklen_t size = sizeof here;
-  here.sin_family = AF_INET;
-  inet_pton(AF_INET, ADDRESS, &here.sin_addr);
-  auto address = reinterpret_cast<sockaddr*>(&here);
+  sockaddr_in local = {};
+  socklen_t size = sizeof local;
+  local.sin_family = AF_INET;
+  inet_pton(AF_INET, ADDRESS, &local.sin_addr);
+  auto address = reinterpret_cast<sockaddr*>(&local);
   if (bind(listening, address, size) || listen(listening, 16) || getsockname(listening, address, &size))
-    throw std::runtime_error("no port of 127.0.0.1 can be listened on");
-  self = secretName() + "@" + ADDRESS + ":" + std::to_string(ntohs(here.sin_port));
+    throw std::runtime_error("cannot listen on 127.0.0.1");
+  self = secretName() + "@" + ADDRESS + ":" + std::to_string(ntohs(local.sin_port));
   std::thread([this, listening] { accept(listening); }).detach();
-  if (!connect()) throw std::runtime_error("no agent answers at MESOS_SLAVE_PID '" + agent + "'");
+  if (!connect()) throw std::runtime_error("cannot connect to the agent at MESOS_SLAVE_PID '" + agent + "'");
   mesos::RegisterExecutorMessage message;
   message.mutable_framework_id()->set_value(variable("MESOS_FRAMEWORK_ID"));
   message.mutable_executor_id()->set_value(variable("MESOS_EXECUTOR_ID"));
@@ -55,7 +55,7 @@ void LibprocessAgent::serve(int fd) {
   const std::string own = "/" + self.substr(0, self.find('@')) + "/";
   for (;;) {
     http::Message request;
-    if (!connection.readHead(request) || request.path().rfind(own, 0) != 0 || !connection.readBody(request)) return;
+    if (!connection.readHeaders(request) || request.path().rfind(own, 0) != 0 || !connection.readBody(request)) return;
     loop.post([this, request] { handle(request); });
     connection.send("HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n");
   }
@@ -65,37 +65,37 @@ bool LibprocessAgent::connect() {
   size_t at = agent.find('@'), colon = agent.rfind(':');
   if (at == agent.npos || colon == agent.npos || colon < at) return false;
   uint16_t port = uint16_t(std::strtoul(agent.c_str() + colon + 1, nullptr, 10));
-  // An agent may take messages only from the address that their sender's name has.
-  auto made = connectFromLoopback(agent.substr(at + 1, colon - at - 1), port, Clock::now() + std::chrono::seconds(10));
-  if (!made) return false;
-  // Only making it has a deadline: a task may have something to report after days.
-  link = std::make_shared<Socket>(dup(made->fd));
-  // Its answers say nothing, but the end of the connection is the end of the agent.
+  // The agent may require the source address to match the sender's libprocess PID.
+  auto connected = connectFromLoopback(agent.substr(at + 1, colon - at - 1), port, Clock::now() + std::chrono::seconds(10));
+  if (!connected) return false;
+  // Drop the connect deadline: a task may report a status days later.
+  link = std::make_shared<Socket>(dup(connected->fd));
+  // Responses carry no information, but a closed connection means that the agent has exited.
   std::thread([this, watched = link] {
     char ignored[1024];
     Socket reading(dup(watched->fd));
     while (reading.read(ignored, sizeof ignored) > 0) {
     }
-    loop.post([this, watched] { onGone(watched); });
+    loop.post([this, watched] { onDisconnect(watched); });
   }).detach();
   return true;
 }
 
-void LibprocessAgent::onGone(const std::shared_ptr<Socket>& old) {
+void LibprocessAgent::onDisconnect(const std::shared_ptr<Socket>& old) {
   if (link != old) return;
   link = nullptr;
-  // Without checkpoints the agent will not look for its executors.
-  bool comesBack = variable("MESOS_CHECKPOINT") == "1";
-  auto patience =
-      comesBack ? parseDuration(variable("MESOS_RECOVERY_TIMEOUT"), std::chrono::minutes(15)) : Nanoseconds(0);
-  std::cerr << "The agent has gone" << (comesBack ? "; waiting for its return" : "") << std::endl;
-  loop.after(patience, [this, outage = ++outages] {
+  // Without checkpointing, the agent does not recover its executors.
+  bool isCheckpointing = variable("MESOS_CHECKPOINT") == "1";
+  auto recoveryTimeout =
+      isCheckpointing ? parseDuration(variable("MESOS_RECOVERY_TIMEOUT"), std::chrono::minutes(15)) : Nanoseconds(0);
+  std::cerr << "Disconnected from the agent" << (isCheckpointing ? "; waiting for it to restart" : "") << std::endl;
+  loop.after(recoveryTimeout, [this, outage = ++outages] {
     if (!link && outage == outages) handlers.shutDown();
   });
 }
 
-void LibprocessAgent::onReturn() {
-  // An agent that has never been away would end the task of an executor that registers again.
+void LibprocessAgent::reregister() {
+  // An agent that has not restarted would kill the task of an executor that reregisters.
   char next;
   if (link && recv(link->fd, &next, 1, MSG_PEEK | MSG_DONTWAIT) != 0) return;
   if (!connect()) return;
@@ -109,10 +109,10 @@ void LibprocessAgent::onReturn() {
 void LibprocessAgent::send(const std::string& name, const google::protobuf::MessageLite& message) {
   if (!link) return;
   std::string body = message.SerializeAsString();
-  std::string head = "POST /" + agent.substr(0, agent.find('@')) + "/" + PREFIX + name +
+  std::string headers = "POST /" + agent.substr(0, agent.find('@')) + "/" + PREFIX + name +
                      " HTTP/1.1\r\nHost: " + agent.substr(agent.find('@') + 1) + "\r\nLibprocess-From: " + self +
                      "\r\nConnection: Keep-Alive\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n";
-  std::string text = head + body;
+  std::string text = headers + body;
   link->write(text.data(), text.size());
 }
 
@@ -135,7 +135,7 @@ template <typename Message>
 static Message parsed(const http::Message& request) {
   Message message;
   if (!message.ParseFromString(request.body))
-    throw std::runtime_error("a message that cannot be read: " + request.first);
+    throw std::runtime_error("cannot parse the message " + request.first);
   return message;
 }
 
@@ -147,7 +147,7 @@ void LibprocessAgent::handle(const http::Message& request) {
   if (name == PREFIX + "ShutdownExecutorMessage") return handlers.shutDown();
   if (name == PREFIX + "ReconnectExecutorMessage") {
     if (!from.empty()) agent = from;
-    return onReturn();
+    return reregister();
   }
   if (name == PREFIX + "StatusUpdateAcknowledgementMessage") {
     auto message = parsed<mesos::StatusUpdateAcknowledgementMessage>(request);

@@ -1,5 +1,5 @@
-// The agent's older protocol: protobuf messages by POST, both ways. The Docker containerizer finds only those executors
-// again after a restart of the agent that speak it.
+// The agent's legacy protocol: protobuf messages POSTed in both directions. After an agent restart, the Docker
+// containerizer recovers only executors that use it.
 #pragma once
 #include <functional>
 #include <list>
@@ -15,19 +15,19 @@ class LibprocessAgent {
   struct Handlers {
     std::function<void(const mesos::RunTaskMessage&)> run;
     std::function<void(const mesos::KillTaskMessage&)> kill;
-    /** The agent says so, or it has been away for longer than it would look for its tasks. */
+    /** The agent requested a shutdown, or has been down for longer than its recovery timeout. */
     std::function<void()> shutDown;
-    /** Every status has reached the agent. */
+    /** The agent has acknowledged every status update. */
     std::function<void()> acknowledged;
   };
 
-  /** Lives until the process ends: its threads use it. */
+  /** Must never be destroyed, because detached threads use it. */
   LibprocessAgent(Loop& loop, Handlers handlers);
 
-  /** Introduces this executor to the agent that has started it. @throws std::runtime_error when that is not there */
+  /** Registers with the agent that started this executor. @throws std::runtime_error when the agent is unreachable */
   void registerExecutor();
 
-  /** Sends a status, and again after a restart of the agent, until the agent has it. */
+  /** Sends a status update, and resends it after agent restarts until it is acknowledged. */
   void report(const mesos::Status& status);
 
  private:
@@ -35,15 +35,15 @@ class LibprocessAgent {
   void serve(int fd);
   void handle(const http::Message& message);
   bool connect();
-  void onGone(const std::shared_ptr<Socket>& old);
-  void onReturn();
+  void onDisconnect(const std::shared_ptr<Socket>& old);
+  void reregister();
   void send(const std::string& name, const google::protobuf::MessageLite& message);
 
   Loop& loop;
   const Handlers handlers;
   std::string self;              // "<secret name>@127.0.0.1:33333"
   std::string agent;             // "slave(1)@10.0.0.1:5051"
-  std::shared_ptr<Socket> link;  // Null while the agent is away.
-  unsigned outages = 0;          // Each has its own time: one that is over does not shorten the next.
+  std::shared_ptr<Socket> link;  // Null while the agent is down.
+  unsigned outages = 0;          // Keeps the timer of an earlier outage from cutting a later one short.
   std::list<mesos::Update> unacknowledged;
 };

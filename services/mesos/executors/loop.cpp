@@ -26,7 +26,7 @@ void Loop::run() {
     try {
       action();
     } catch (const std::exception& error) {
-      // One bad message must not end the task.
+      // One bad message must not kill the task.
       std::cerr << "executor: " << error.what() << std::endl;
     }
     action = nullptr;

@@ -1,4 +1,4 @@
-// The one thread on which an executor decides.
+// An executor's event loop.
 #pragma once
 #include <chrono>
 #include <condition_variable>
@@ -12,9 +12,8 @@ using Clock = std::chrono::steady_clock;
 using Nanoseconds = std::chrono::nanoseconds;
 
 /**
- * Runs actions one after the other on the thread that calls `run`. All that changes a task's state happens there, so
- * nothing else needs a lock; what has to wait (Docker, a health check, the end of a process) does so on a thread of its
- * own and hands over its result.
+ * Runs actions in sequence on the thread that calls `run`. All task state changes there, so it needs no locks.
+ * Blocking work (Docker calls, health checks, waiting for a process) runs on background threads and posts its result.
  */
 class Loop {
  public:
@@ -22,10 +21,10 @@ class Loop {
 
   void post(Action action) { after(Nanoseconds(0), std::move(action)); }
 
-  /** Actions with the same time run in the order in which they came. */
+  /** Actions that are due at the same time run in insertion order. */
   void after(Nanoseconds delay, Action action);
 
-  /** Runs `work` on a thread of its own, then `then` with its result here. */
+  /** Runs `work` on a new thread, then calls `then` with its result on the loop's thread. */
   template <typename Work, typename Then>
   void background(Work work, Then then) {
     std::thread([this, work = std::move(work), then = std::move(then)]() mutable {
@@ -34,7 +33,7 @@ class Loop {
     }).detach();
   }
 
-  /** Never returns: an executor ends by _exit, when the agent has been told all. */
+  /** Never returns: an executor calls _exit once the agent has acknowledged its last update. */
   [[noreturn]] void run();
 
  private:
@@ -43,7 +42,7 @@ class Loop {
   std::multimap<Clock::time_point, Action> actions;
 };
 
-/** Runs work on a thread of its own. Unlike with std::async, nobody has to wait for its end. */
+/** Runs work on a new thread. Unlike with std::async, the future's destructor does not block. */
 inline std::future<void> inBackground(std::function<void()> work) {
   std::packaged_task<void()> task(std::move(work));
   auto done = task.get_future();

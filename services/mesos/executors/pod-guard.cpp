@@ -12,9 +12,9 @@
 
 using namespace std::chrono_literals;
 
-/** Of the control groups at the top of the machine's tree, one of each hierarchy that this process is in. */
-static Words topGroups() {
-  Words result;
+/** The `cgroup.procs` file of the root cgroup in each hierarchy that this process belongs to. */
+static Strings rootCgroups() {
+  Strings result;
   std::ifstream own("/proc/self/cgroup");
   for (std::string line; std::getline(own, line);) {
     // "4:cpu,cpuacct:/mesos/…", "1:name=systemd:/…"; version 2: "0::/…"
@@ -29,29 +29,29 @@ static Words topGroups() {
 
 void startGuard(const std::string& pod) {
   int ends[2];
-  if (pipe2(ends, O_CLOEXEC)) throw std::runtime_error("no pipe for the guard of the pod");
+  if (pipe2(ends, O_CLOEXEC)) throw std::runtime_error("cannot create a pipe for the pod's guard");
   Child child = {{std::filesystem::read_symlink("/proc/self/exe"), "--guard=" + pod}, ownEnvironment()};
   child.input = ends[0];
-  child.groups = topGroups();
+  child.cgroups = rootCgroups();
   awaitChild(startChild(child));
-  close(ends[0]);  // The other end stays open for as long as this process lives.
+  close(ends[0]);  // The write end stays open until this process exits.
 }
 
 void guard(const std::string& pod) {
-  // The agent ends an executor with all its descendants: only whose parent has gone is none of them.
+  // The agent kills an executor with all its descendants. Fork again so that the guard is not one of them.
   if (fork() != 0) return;
   char ignored;
   while (read(0, &ignored, 1) > 0) {
   }
   const DockerEngine engine(DOCKER_SOCKET);
   const std::string query = "/containers/json?all=1&filters=%7B%22label%22%3A%5B%22mesos.pod%3D" + pod + "%22%5D%7D";
-  // Docker may be away; a container may still be on its way when the executor ends.
-  for (int calm = 0, tries = 0; calm < 2 && tries < 600; tries++) {
-    auto answer = engine.ask("GET", query);
-    auto containers = Json(answer.body).items();
+  // Docker may be down, or still creating a container when the executor exits.
+  for (int emptyPolls = 0, tries = 0; emptyPolls < 2 && tries < 600; tries++) {
+    auto response = engine.request("GET", query);
+    auto containers = Json(response.body).items();
     for (auto& [index, container] : containers)
-      engine.ask("DELETE", "/containers/" + container.text("/Id") + "?force=1&v=1");
-    calm = answer.status() == 200 && containers.empty() ? calm + 1 : 0;
+      engine.request("DELETE", "/containers/" + container.text("/Id") + "?force=1&v=1");
+    emptyPolls = response.status() == 200 && containers.empty() ? emptyPolls + 1 : 0;
     std::this_thread::sleep_for(1s);
   }
 }

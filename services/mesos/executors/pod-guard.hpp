@@ -1,12 +1,12 @@
-// Removes a pod's Docker containers when its executor has ended, in whatever way.
+// Removes a pod's Docker containers when its executor exits or is killed.
 #pragma once
 #include <string>
 
 /**
- * Starts the guard of a pod: this program once more, outside of the executor's session and control groups, so that it
- * outlives what ends the executor.
+ * Starts a pod's guard: a second instance of this program. It runs outside the executor's session and cgroups, so it
+ * survives whatever kills the executor.
  */
 void startGuard(const std::string& pod);
 
-/** What it does: waits for the end of its input, and removes every container with the label `mesos.pod=<pod>`. */
+/** The guard's body: waits for EOF on stdin, then removes every container with the label `mesos.pod=<pod>`. */
 void guard(const std::string& pod);

@@ -6,27 +6,27 @@
 #include "docker-engine.hpp"
 #include "mesos.pb.h"
 
-/** A container that does nothing but hold a network, its address and its ports, for as long as the pod lives. */
+/** A pause container that holds the pod's network namespace, address and ports for the pod's lifetime. */
 class PodNetwork {
  public:
-  /** @param image a tar file with the holder's program @param pod of whom it is, as a label */
+  /** @param image a tar file with the pause program @param pod the value of the label `mesos.pod` */
   PodNetwork(const mesos::Network& network, std::string image, std::string pod);
 
-  /** Makes it when it is first needed. @returns the holder's process @throws TaskError when Docker refuses */
+  /** Starts the container on first use. @returns its pid @throws TaskError when Docker fails */
   pid_t join();
 
-  /** As other containers name it: "container:…". */
+  /** The `--network` value with which other containers join it. */
   std::string name() const { return "container:" + holder; }
 
-  std::vector<std::string> addresses() const { return found; }
+  std::vector<std::string> addresses() const { return ipAddresses; }
 
  private:
-  void provideImage() const;
+  void ensureImage() const;
 
   const mesos::Network network;
   const std::string image, pod, holder;
   const DockerEngine engine;
   std::mutex mutex;
   pid_t pid = 0;
-  std::vector<std::string> found;
+  std::vector<std::string> ipAddresses;
 };

@@ -9,20 +9,20 @@
 
 namespace files = std::filesystem;
 
-PodTask::PodTask(const mesos::Task& task, Place place, SandboxLog& output, SandboxLog& errors)
-    : task(task), place(std::move(place)), output(output), errors(errors) {}
+PodTask::PodTask(const mesos::Task& task, Context context, SandboxLog& output, SandboxLog& errors)
+    : task(task), context(std::move(context)), output(output), errors(errors) {}
 
-Running PodTask::start() {
-  makeFolders();
+StartResult PodTask::start() {
+  createFolders();
   fetch();
-  if (place.network) place.network->join();
+  if (context.network) context.network->join();
   {
     std::lock_guard lock(mutex);
     if (stopped) throw TaskError("Killed before it was started");
-    inside = task.container().mesos().has_image() ? container() : process();
+    runnable = task.container().mesos().has_image() ? container() : process();
   }
-  Running running = inside->start();
-  if (place.network) running.addresses = place.network->addresses();
+  StartResult running = runnable->start();
+  if (context.network) running.addresses = context.network->addresses();
   return running;
 }
 
@@ -30,14 +30,14 @@ void PodTask::stop(Nanoseconds grace) {
   {
     std::lock_guard lock(mutex);
     stopped = true;
-    if (!inside) return;
+    if (!runnable) return;
   }
-  inside->stop(grace);
+  runnable->stop(grace);
 }
 
 static bool isDockerVolume(const mesos::Volume& volume) { return volume.source().has_docker_volume(); }
 
-/** Where on this machine a volume is. */
+/** A volume's path on the host. */
 std::string PodTask::sourceOf(const mesos::Volume& volume) const {
   auto& source = volume.source();
   std::string path = source.has_sandbox_path() ? source.sandbox_path().path()
@@ -45,76 +45,76 @@ std::string PodTask::sourceOf(const mesos::Volume& volume) const {
                                                : volume.host_path();
   if (!source.has_sandbox_path() && startsWith(path, "/")) return path;
   bool isShared = source.sandbox_path().type() == mesos::Volume::SandboxPath::PARENT;
-  return below(isShared ? place.sandbox : place.folder, path);
+  return pathUnder(isShared ? context.sandbox : context.folder, path);
 }
 
-void PodTask::makeFolders() const {
+void PodTask::createFolders() const {
   for (auto& volume : task.container().volumes()) {
     if (!isDockerVolume(volume) && volume.source().has_sandbox_path()) files::create_directories(sourceOf(volume));
     if (!startsWith(volume.container_path(), "/"))
-      files::create_directories(below(place.folder, volume.container_path()));
+      files::create_directories(pathUnder(context.folder, volume.container_path()));
   }
 }
 
 void PodTask::fetch() const {
   if (task.command().uris_size() == 0) return;
-  auto truth = [](bool value) { return value ? "true" : "false"; };
+  auto boolean = [](bool value) { return value ? "true" : "false"; };
   std::string items;
   for (auto& uri : task.command().uris()) {
     items += std::string(items.empty() ? "" : ",") + R"({"action":"BYPASS_CACHE","uri":{"value":)" +
-             Json::quoted(uri.value()) + R"(,"executable":)" + truth(uri.executable()) + R"(,"extract":)" +
-             truth(uri.extract()) +
+             Json::quoted(uri.value()) + R"(,"executable":)" + boolean(uri.executable()) + R"(,"extract":)" +
+             boolean(uri.extract()) +
              (uri.has_output_file() ? R"(,"output_file":)" + Json::quoted(uri.output_file()) : "") + "}}";
   }
   std::string user = task.command().has_user() ? R"(,"user":)" + Json::quoted(task.command().user()) : "";
-  Child fetcher = {{place.programs + "/mesos-fetcher"}, ownEnvironment()};
+  Child fetcher = {{context.programs + "/mesos-fetcher"}, ownEnvironment()};
   fetcher.environment["MESOS_FETCHER_INFO"] =
-      R"({"sandbox_directory":)" + Json::quoted(place.folder) + user + R"(,"items":[)" + items + "]}";
-  Outcome outcome = runChild(fetcher);
-  if (!succeeded(outcome.status)) throw TaskError(trimmed(outcome.errors));
+      R"({"sandbox_directory":)" + Json::quoted(context.folder) + user + R"(,"items":[)" + items + "]}";
+  ChildResult result = runChild(fetcher);
+  if (!succeeded(result.status)) throw TaskError(trimmed(result.errors));
 }
 
 std::unique_ptr<Runnable> PodTask::container() {
-  // The same task as the Docker containerizer would get it.
-  mesos::Task wanted = task;
-  auto& box = *wanted.mutable_container();
+  // Convert the task to the form that the Docker containerizer would receive.
+  mesos::Task dockerTask = task;
+  auto& info = *dockerTask.mutable_container();
   auto& image = task.container().mesos().image();
-  box.mutable_docker()->set_image(image.docker().name());
+  info.mutable_docker()->set_image(image.docker().name());
   auto addParameter = [&](const char* key, const std::string& value) {
-    auto& parameter = *box.mutable_docker()->add_parameters();
+    auto& parameter = *info.mutable_docker()->add_parameters();
     parameter.set_key(key);
     parameter.set_value(value);
   };
   if (!image.cached()) addParameter("pull", "always");
   if (task.command().has_user()) addParameter("user", task.command().user());
-  for (auto& volume : *box.mutable_volumes()) {
+  for (auto& volume : *info.mutable_volumes()) {
     if (isDockerVolume(volume)) continue;
     std::string source = sourceOf(volume);
     volume.clear_source();
     volume.set_host_path(source);
   }
   DockerSettings settings;
-  settings.name = place.containerName;
-  settings.pod = place.pod;
-  settings.sandbox = place.folder;
-  // As upstream: credentials may come with the task's URIs.
-  if (files::exists(place.folder + "/.docker/config.json")) settings.config = place.folder + "/.docker";
-  settings.network = place.network ? place.network->name() : "host";
+  settings.name = context.containerName;
+  settings.pod = context.pod;
+  settings.sandbox = context.folder;
+  // As in upstream, registry credentials may be fetched with the task's URIs.
+  if (files::exists(context.folder + "/.docker/config.json")) settings.config = context.folder + "/.docker";
+  settings.network = context.network ? context.network->name() : "host";
   settings.subject = "Command";
-  return std::make_unique<DockerContainer>(wanted, settings, output, errors);
+  return std::make_unique<DockerContainer>(dockerTask, settings, output, errors);
 }
 
 std::unique_ptr<Runnable> PodTask::process() {
   Child child = {{}, ownEnvironment()};
-  child.environment["MESOS_SANDBOX"] = place.folder;
-  child.directory = place.folder;
+  child.environment["MESOS_SANDBOX"] = context.folder;
+  child.directory = context.folder;
   child.user = task.command().user();
-  child.networkOf = place.network ? place.network->join() : 0;
+  child.networkOf = context.network ? context.network->join() : 0;
   for (auto& volume : task.container().volumes()) {
     const std::string& target = volume.container_path();
     if (isDockerVolume(volume)) throw TaskError("Volume " + target + ": Docker volumes need a container with an image");
-    std::string seen = startsWith(target, "/") ? target : below(place.folder, target);
-    child.mounts.push_back({sourceOf(volume), seen, volume.mode() == mesos::Volume::RO});
+    std::string mountPoint = startsWith(target, "/") ? target : pathUnder(context.folder, target);
+    child.mounts.push_back({sourceOf(volume), mountPoint, volume.mode() == mesos::Volume::RO});
   }
   return std::make_unique<ProcessContainer>(task, child, output, errors);
 }

@@ -1,4 +1,4 @@
-// A task of a pod: a Docker container when it has an image, else a process of the machine.
+// A task of a pod: a Docker container if it has an image, otherwise a host process.
 #pragma once
 #include <memory>
 #include <mutex>
@@ -9,37 +9,37 @@
 
 class PodTask : public Runnable {
  public:
-  struct Place {
+  struct Context {
     std::string sandbox;        // shared by the pod's tasks
-    std::string folder;         // the task's own below it
-    std::string pod;            // name of the pod
-    std::string containerName;  // of its Docker container
-    std::string programs;       // folder of the fetcher
-    PodNetwork* network;        // null: the machine's
+    std::string folder;         // the task's subfolder of the sandbox
+    std::string pod;            // the pod's name
+    std::string containerName;  // the task's Docker container
+    std::string programs;       // the folder that contains the fetcher
+    PodNetwork* network;        // null: the host network
   };
 
-  /** @param output, errors take what it prints */
-  PodTask(const mesos::Task& task, Place place, SandboxLog& output, SandboxLog& errors);
+  /** @param output, errors receive the task's stdout and stderr */
+  PodTask(const mesos::Task& task, Context context, SandboxLog& output, SandboxLog& errors);
 
-  Running start() override;
-  Ending wait() override { return inside->wait(); }
+  StartResult start() override;
+  ExitResult wait() override { return runnable->wait(); }
   void stop(Nanoseconds grace) override;
   int execute(const mesos::Command& command, Clock::time_point deadline) override {
-    return inside->execute(command, deadline);
+    return runnable->execute(command, deadline);
   }
 
  private:
   std::string sourceOf(const mesos::Volume& volume) const;
-  void makeFolders() const;
+  void createFolders() const;
   void fetch() const;
   std::unique_ptr<Runnable> container();
   std::unique_ptr<Runnable> process();
 
   const mesos::Task task;
-  const Place place;
+  const Context context;
   SandboxLog& output;
   SandboxLog& errors;
-  std::mutex mutex;  // of the two below, which `stop` needs while `start` still prepares
+  std::mutex mutex;  // guards the two fields below, because `stop` can run during `start`
   bool stopped = false;
-  std::unique_ptr<Runnable> inside;
+  std::unique_ptr<Runnable> runnable;
 };

@@ -10,7 +10,7 @@
 #include "pod-task.hpp"
 #include "status.hpp"
 
-/** The network that a pod's tasks ask for together, without a name when that is the machine's own. */
+/** The network that the pod's tasks request. Its name is empty for the host network. */
 static mesos::Network networkOf(const mesos::Event::TaskGroup& group) {
   for (auto& task : group.tasks())
     for (auto& network : task.container().network_infos())
@@ -20,9 +20,9 @@ static mesos::Network networkOf(const mesos::Event::TaskGroup& group) {
 
 void Pod::launch(const mesos::Event::TaskGroup& group) {
   groups++;
-  auto wanted = options.network.name().empty() ? networkOf(group) : options.network;
-  if (!network && !wanted.name().empty())
-    network = std::make_unique<PodNetwork>(wanted, options.programs + "/pod-network.tar", options.name);
+  auto requested = options.network.name().empty() ? networkOf(group) : options.network;
+  if (!network && !requested.name().empty())
+    network = std::make_unique<PodNetwork>(requested, options.programs + "/pod-network.tar", options.name);
   for (auto& task : group.tasks()) launch(task, groups);
 }
 
@@ -34,16 +34,16 @@ static std::unique_ptr<SandboxLog> openLog(const std::string& path, uint64_t max
 void Pod::launch(const mesos::Task& task, int group) {
   auto report = [this, group](const mesos::Status& status) { onStatus(group, status); };
   try {
-    PodTask::Place place = {options.sandbox,  options.sandbox + "/tasks/" + task.task_id().value(),
-                            options.name,     options.name + "-" + std::to_string(members.size()),
-                            options.programs, network.get()};
-    std::filesystem::create_directories(place.folder);
+    PodTask::Context context = {options.sandbox,  options.sandbox + "/tasks/" + task.task_id().value(),
+                                options.name,     options.name + "-" + std::to_string(members.size()),
+                                options.programs, network.get()};
+    std::filesystem::create_directories(context.folder);
     auto variables = variablesOf(task.command());
-    auto output = openLog(place.folder + "/stdout", maxLogBytes(variables, "STDOUT"));
-    auto errors = openLog(place.folder + "/stderr", maxLogBytes(variables, "STDERR"));
-    auto runnable = std::make_unique<PodTask>(task, place, *output, *errors);
-    TaskRun::Options how = {options.announceKilling, options.grace, report};
-    auto run = std::make_unique<TaskRun>(loop, task, std::move(runnable), how);
+    auto output = openLog(context.folder + "/stdout", maxLogBytes(variables, "STDOUT"));
+    auto errors = openLog(context.folder + "/stderr", maxLogBytes(variables, "STDERR"));
+    auto runnable = std::make_unique<PodTask>(task, context, *output, *errors);
+    TaskRun::Options runOptions = {options.announceKilling, options.grace, report};
+    auto run = std::make_unique<TaskRun>(loop, task, std::move(runnable), runOptions);
     members.push_back({group, std::move(output), std::move(errors), std::move(run)});
     members.back().run->start();
   } catch (const std::exception& error) {

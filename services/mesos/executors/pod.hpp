@@ -1,4 +1,4 @@
-// The tasks of a pod, which live and die together.
+// The tasks of a pod, which start and fail together.
 #pragma once
 #include <functional>
 #include <list>
@@ -11,19 +11,19 @@
 class Pod {
  public:
   struct Options {
-    std::string sandbox;     // of the executor: each task has a folder below it
-    std::string programs;    // folder of the fetcher
-    std::string name;        // what the names of its Docker containers begin with
-    mesos::Network network;  // without a name: as its first task says
+    std::string sandbox;     // the executor's sandbox, with a subfolder for each task
+    std::string programs;    // the folder that contains the fetcher
+    std::string name;        // the prefix of the pod's Docker container names
+    mesos::Network network;  // without a name: the first network that a task requests
     Nanoseconds grace;
     bool announceKilling;
     std::function<void(const mesos::Status&)> report;
   };
 
-  /** Lives until the process ends: its threads use it. */
+  /** Must never be destroyed, because detached threads use it. */
   Pod(Loop& loop, Options options) : loop(loop), options(std::move(options)) {}
 
-  /** Starts the tasks of a group: when one of them ends other than well, the rest of them is killed. */
+  /** Starts the tasks of a group. When one fails or is killed, the others are killed. */
   void launch(const mesos::Event::TaskGroup& group);
   void kill(const std::string& taskId, const mesos::KillPolicy& policy);
   void killAll();

@@ -31,13 +31,13 @@ function shared(container_path: string): Volume {
   };
 }
 
-/** Of the containers that this executors's pod has. */
+/** The ids of a pod's containers. */
 function containersOf(executorId: string): Promise<string> {
   const pod = `pod-${executors.sandbox(executorId).split("/").at(-1)}`;
   return docker("ps", "--all", "--quiet", "--filter", `label=mesos.pod=${pod}`);
 }
 
-test("a container and a command share a folder; each ends by itself when it ends well", async () => {
+test("a container and a command share a volume and finish independently", async () => {
   const reader = { command: { value: "until [ -s /data/file ]; do sleep 0.1; done; cat /data/file" } };
   await executors.launchPod("sharing", {
     reader: { ...reader, container: withImage({ volumes: [shared("/data")] }) },
@@ -46,38 +46,38 @@ test("a container and a command share a folder; each ends by itself when it ends
   expect(await executors.reached("reader", "TASK_FINISHED")).toMatchObject({ message: "Command exited with status 0" });
   await executors.reached("writer", "TASK_FINISHED");
   expect(executors.read("sharing", "tasks/reader/stdout")).toBe("hello\n");
-  await waitFor("the pod's containers to go", async () => (await containersOf("sharing")) === "");
+  await waitFor("the pod's containers to be removed", async () => (await containersOf("sharing")) === "");
 });
 
-test("on a Docker network its tasks share an address and ports, and one that fails takes the others along", async () => {
+test("tasks on a Docker network share an address and ports, and one failure kills the others", async () => {
   const port = executors.agent.taskPort;
   const network_infos = [{ name: NETWORK, port_mappings: [{ host_port: port, container_port: 80 }] }];
   const server = `perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => 80, Listen => 5, ReuseAddr => 1) or die;
     while ($c = $s->accept) { <$c>; print $c "HTTP/1.0 200 OK\\r\\n\\r\\nhello"; close $c }'`;
-  const soon = { delay_seconds: 0, interval_seconds: 0.2, grace_period_seconds: 20 };
+  const fastChecks = { delay_seconds: 0, interval_seconds: 0.2, grace_period_seconds: 20 };
   await executors.launchPod(
     "web",
     {
       server: { command: { value: server }, container: withImage({ network_infos }) },
-      beside: {
+      sidecar: {
         command: { value: "until [ -e stop ]; do sleep 0.1; done; exit 7" },
-        health_check: { type: "HTTP", http: { port: 80, path: "/" }, ...soon },
+        health_check: { type: "HTTP", http: { port: 80, path: "/" }, ...fastChecks },
       },
     },
     [port],
   );
-  const healthy = await executors.status("beside", (status) => status.healthy === true);
+  const healthy = await executors.status("sidecar", (status) => status.healthy === true);
   const address = healthy.container_status?.network_infos?.[0]?.ip_addresses?.[0]?.ip_address;
   const { container_status } = await executors.reached("server", "TASK_RUNNING");
   expect(container_status?.network_infos?.[0]?.ip_addresses?.[0]?.ip_address).toBe(address);
   expect(await (await fetch(`http://127.0.0.1:${port}/`)).text()).toBe("hello");
   expect(await (await fetch(`http://${address}/`)).text()).toBe("hello");
-  execFileSync("touch", [`${executors.sandbox("web")}/tasks/beside/stop`]);
-  expect(await executors.reached("beside", "TASK_FAILED")).toMatchObject({ message: "Command exited with status 7" });
+  execFileSync("touch", [`${executors.sandbox("web")}/tasks/sidecar/stop`]);
+  expect(await executors.reached("sidecar", "TASK_FAILED")).toMatchObject({ message: "Command exited with status 7" });
   await executors.reached("server", "TASK_KILLED");
 });
 
-test("a pod outlives its agent, and nothing outlives its executor", async () => {
+test("a pod survives an agent restart, and its containers are removed when its executor dies", async () => {
   await executors.launchPod("survivor", {
     inside: { command: { value: "exec sleep 1000" }, container: withImage() },
     short: { command: { value: "until [ -e stop ]; do sleep 0.1; done" } },
@@ -92,5 +92,5 @@ test("a pod outlives its agent, and nothing outlives its executor", async () => 
   const [executor] = (await executors.agent.json<{ status: { executor_pid: number } }[]>("/containers")) ?? [];
   process.kill(executor?.status.executor_pid ?? 0, "SIGKILL");
   await executors.status("inside", ({ state }) => state === "TASK_FAILED" || state === "TASK_LOST");
-  await waitFor("the container to go", async () => (await containersOf("survivor")) === "", 20_000);
+  await waitFor("the container to be removed", async () => (await containersOf("survivor")) === "", 20_000);
 });

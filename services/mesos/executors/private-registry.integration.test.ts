@@ -7,10 +7,10 @@ import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { freePort } from "@drover/lib/test/port";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { TestExecutors, type Wish } from "./test/test-executors";
+import { type TaskOptions, TestExecutors } from "./test/test-executors";
 
 const NAME = "executors-registry";
-/** Of the user `user` with the password `secret`, as htpasswd writes it. */
+/** The htpasswd entry for `user:secret`. */
 const ENTRY = "user:$2b$04$NZg7keD0DLVTwnItxEDw8eY7Cw/7TbdkYroKKVJy6RrBrNMfpqbre";
 
 let executors: TestExecutors;
@@ -25,7 +25,7 @@ beforeAll(async () => {
   const folder = join(__dirname, "../../../offline/docker-plugin/test/registry");
   await docker("build", "--quiet", "--network", "host", "--tag", tag, folder);
   writeFileSync(join(scratch, "users"), ENTRY);
-  // The engine speaks HTTP to registries on the loopback network.
+  // Docker allows plain HTTP to registries on loopback.
   const address = `127.0.0.1:${await freePort()}`;
   const settings = [
     "REGISTRY_AUTH=htpasswd",
@@ -52,7 +52,7 @@ beforeAll(async () => {
   writeFileSync(join(scratch, ".docker/config.json"), JSON.stringify({ auths }));
   execFileSync("tar", ["-C", scratch, "-czf", join(scratch, "docker.tar.gz"), ".docker"]);
   image = `${address}/team/private:1`;
-  // The smallest image there is: its program only waits.
+  // The pause image is the smallest one available.
   const program = join(await mesosPrograms(), "libexec/pod-network.tar");
   await docker("import", "--change", 'ENTRYPOINT ["/hold"]', program, image);
   await docker("--config", join(scratch, ".docker"), "push", "--quiet", image);
@@ -65,30 +65,30 @@ afterAll(async () => {
   rmSync(scratch, { recursive: true });
 });
 
-function app(uris: string[], force_pull_image = true): Wish {
+function app(uris: string[], force_pull_image = true): TaskOptions {
   const parameters = [{ key: "label", value: `drover.test=${NAME}` }];
   const command = { shell: false, uris: uris.map((value) => ({ value })) };
   return { command, container: { type: "DOCKER", docker: { image, force_pull_image, parameters } } };
 }
 
-function podTask(uris: string[], cached = false): Wish {
+function podTask(uris: string[], cached = false): TaskOptions {
   const mesos = { image: { type: "DOCKER" as const, docker: { name: image }, cached } };
   return { command: { shell: false, uris: uris.map((value) => ({ value })) }, container: { type: "MESOS", mesos } };
 }
 
 test("a private image needs credentials, which come with a task's URIs", async () => {
-  const refusal = /no basic auth|denied|unauthorized/;
-  await executors.launch("stranger", app([]));
-  await executors.launchPod("strangers", { unknown: podTask([]) });
-  for (const id of ["stranger", "unknown"])
-    expect((await executors.reached(id, "TASK_FAILED")).message).toMatch(refusal);
+  const denied = /no basic auth|denied|unauthorized/;
+  await executors.launch("anonymous", app([]));
+  await executors.launchPod("anonymous-pod", { unknown: podTask([]) });
+  for (const id of ["anonymous", "unknown"])
+    expect((await executors.reached(id, "TASK_FAILED")).message).toMatch(denied);
   const archive = [join(scratch, "docker.tar.gz")];
   await executors.launch("known", app(archive));
-  await executors.launchPod("friends", { friend: podTask(archive) });
-  for (const id of ["known", "friend"]) await executors.reached(id, "TASK_RUNNING");
+  await executors.launchPod("authorized-pod", { authorized: podTask(archive) });
+  for (const id of ["known", "authorized"]) await executors.reached(id, "TASK_RUNNING");
 });
 
-test("a registry that is away keeps no task from starting whose image is there, unless it forces a pull", async () => {
+test("a cached image starts while the registry is down, unless a pull is forced", async () => {
   await docker("rm", "--force", registry);
   await executors.launch("again", app([], false));
   await executors.launchPod("others", { another: podTask([], true) });

@@ -15,38 +15,38 @@
 ProcessContainer::ProcessContainer(const mesos::Task& task, Child child, SandboxLog& output, SandboxLog& errors)
     : task(task), common(std::move(child)), output(output), errors(errors) {}
 
-/** Shell: `/bin/sh -c value`; else the value is executed, and the first argument is only its own name for itself. */
+/** Runs `/bin/sh -c value` in shell mode. Otherwise it executes `value`, and the first argument is only argv[0]. */
 Child ProcessContainer::childFor(const mesos::Command& command) const {
   if (command.value().empty()) throw TaskError("A task without an image needs a command");
   Child child = common;
   if (command.shell()) {
-    child.words = {"/bin/sh", "-c", command.value()};
+    child.args = {"/bin/sh", "-c", command.value()};
   } else {
-    child.words = {command.value()};
+    child.args = {command.value()};
     if (command.arguments_size() > 1)
-      child.words.insert(child.words.end(), command.arguments().begin() + 1, command.arguments().end());
+      child.args.insert(child.args.end(), command.arguments().begin() + 1, command.arguments().end());
   }
   for (auto& [name, value] : variablesOf(command)) child.environment[name] = value;
   return child;
 }
 
-/** A process in a session of its own may outlive the task and keep the output open: nobody waits longer for it. */
-static constexpr auto OUTPUT_LIMIT = std::chrono::seconds(1);
+/** How long to wait for remaining output. A process in another session may outlive the task and keep the pipe open. */
+static constexpr auto OUTPUT_TIMEOUT = std::chrono::seconds(1);
 
-/** What comes through a pipe goes to a log, until all that hold the pipe have ended. */
+/** Copies a pipe to a log until all writers have closed it. */
 static std::future<void> copy(int from, SandboxLog& to) {
   return inBackground([from, &to] {
     Socket pipe(from);
-    char part[16384];
-    while (size_t got = pipe.read(part, sizeof part)) to.write(part, got);
+    char chunk[16384];
+    while (size_t got = pipe.read(chunk, sizeof chunk)) to.write(chunk, got);
   });
 }
 
-Running ProcessContainer::start() {
+StartResult ProcessContainer::start() {
   Child child = childFor(task.command());
   int out[2], err[2];
   if (pipe2(out, O_CLOEXEC) || pipe2(err, O_CLOEXEC))
-    throw TaskError("No pipe for the task's output: " + std::string(std::strerror(errno)));
+    throw TaskError("Failed to create a pipe for the task's output: " + std::string(std::strerror(errno)));
   child.output = out[1];
   child.errors = err[1];
   copying[0] = copy(out[0], output);
@@ -62,7 +62,7 @@ Running ProcessContainer::start() {
   }
   close(out[1]);
   close(err[1]);
-  Running running;
+  StartResult running;
   running.pid = common.networkOf;
   return running;
 }
@@ -85,10 +85,10 @@ static bool isGroupRunning(pid_t group) {
 
 static constexpr auto GROUP_POLL_INTERVAL = std::chrono::milliseconds(50);
 
-Ending ProcessContainer::wait() {
-  siginfo_t about = {};
-  // Seen but not yet taken away, so that the number stays the task's while others are told.
-  while (waitid(P_PID, id_t(pid), &about, WEXITED | WNOWAIT) < 0 && errno == EINTR) {
+ExitResult ProcessContainer::wait() {
+  siginfo_t info = {};
+  // Do not reap it yet, so that its pid cannot be reused while its group is still being signalled.
+  while (waitid(P_PID, id_t(pid), &info, WEXITED | WNOWAIT) < 0 && errno == EINTR) {
   }
   {
     std::unique_lock lock(mutex);
@@ -96,16 +96,16 @@ Ending ProcessContainer::wait() {
     while (stopped && !graceExpired && isGroupRunning(pid)) changed.wait_for(lock, GROUP_POLL_INTERVAL);
     ended = true;
     changed.notify_all();
-    // What it has left behind would hold its output open, and its place in the sandbox.
+    // Leftover processes would keep the output pipes and the sandbox in use.
     kill(-pid, SIGKILL);
   }
   int status = awaitChild(pid);
-  for (auto& done : copying) done.wait_for(OUTPUT_LIMIT);
+  for (auto& done : copying) done.wait_for(OUTPUT_TIMEOUT);
   if (WIFSIGNALED(status)) return {false, std::string("Command terminated with signal ") + strsignal(WTERMSIG(status))};
   return {status == 0, "Command exited with status " + std::to_string(WEXITSTATUS(status))};
 }
 
-/** So that its end tells a process that obeys from one that does not, even where there is no grace. */
+/** Even with no grace period, the exit status shows whether the process honoured SIGTERM. */
 static constexpr Nanoseconds MIN_GRACE = std::chrono::milliseconds(200);
 
 void ProcessContainer::stop(Nanoseconds grace) {
@@ -121,6 +121,6 @@ void ProcessContainer::stop(Nanoseconds grace) {
 int ProcessContainer::execute(const mesos::Command& command, Clock::time_point deadline) {
   int status = awaitChild(startChild(childFor(command)), deadline);
   if (WIFSIGNALED(status))
-    throw std::runtime_error(std::string("the command was ended by the signal ") + strsignal(WTERMSIG(status)));
+    throw std::runtime_error(std::string("the command was killed by signal ") + strsignal(WTERMSIG(status)));
   return WEXITSTATUS(status);
 }

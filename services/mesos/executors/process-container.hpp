@@ -1,4 +1,4 @@
-// A task as a plain process of this machine.
+// A task as a host process.
 #pragma once
 #include <condition_variable>
 #include <future>
@@ -10,11 +10,11 @@
 
 class ProcessContainer : public Runnable {
  public:
-  /** @param child all but words and output, which are the task's @param output, errors take what it prints */
+  /** @param child everything except the command and output @param output, errors receive stdout and stderr */
   ProcessContainer(const mesos::Task& task, Child child, SandboxLog& output, SandboxLog& errors);
 
-  Running start() override;
-  Ending wait() override;
+  StartResult start() override;
+  ExitResult wait() override;
   void stop(Nanoseconds grace) override;
   int execute(const mesos::Command& command, Clock::time_point deadline) override;
 

@@ -25,20 +25,20 @@ uint64_t maxLogBytes(const Variables& environment, const std::string& stream) {
 
 SandboxLog::SandboxLog(int file, std::string path, uint64_t maxBytes)
     : file(file), path(std::move(path)), maxBytes(maxBytes) {
-  struct stat about = {};
-  fstat(file, &about);
-  size = uint64_t(about.st_size);
-  if (!S_ISREG(about.st_mode)) this->maxBytes = UINT64_MAX;
+  struct stat info = {};
+  fstat(file, &info);
+  size = uint64_t(info.st_size);
+  if (!S_ISREG(info.st_mode)) this->maxBytes = UINT64_MAX;
 }
 
 void SandboxLog::rotate() {
-  struct stat about = {};
-  fstat(file, &about);
+  struct stat info = {};
+  fstat(file, &info);
   rename(path.c_str(), (path + ".1").c_str());
-  // The task can write into its sandbox: whatever it puts there must not be followed by a program that is root.
+  // The task can write to its sandbox. O_EXCL keeps this process, which may be root, from following a planted symlink.
   int next = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0644);
   if (next < 0) return;
-  (void)!fchown(next, about.st_uid, about.st_gid);
+  (void)!fchown(next, info.st_uid, info.st_gid);
   dup2(next, file);
   close(next);
   size = 0;
@@ -48,7 +48,7 @@ void SandboxLog::write(const char* text, size_t length) {
   if (size > 0 && length > maxBytes - std::min(maxBytes, size)) rotate();
   while (length > 0) {
     ssize_t written = ::write(file, text, length);
-    // A full disk must not stop the task: what does not fit is lost.
+    // A full disk must not stop the task, so drop the output.
     if (written <= 0) return;
     text += written, length -= size_t(written), size += uint64_t(written);
   }

@@ -1,17 +1,17 @@
-// A task's output in its sandbox, which must never fill the disk.
+// Size-limited task logs.
 #pragma once
 #include <cstdint>
 #include <string>
 
 #include "child.hpp"
 
-/** One of the files `stdout` and `stderr` of a sandbox. A full one becomes `stdout.1`, in place of an older one. */
+/** A sandbox's `stdout` or `stderr`. A full file is rotated to `<name>.1`, replacing the previous one. */
 class SandboxLog {
  public:
   /**
-   * @param file open at `path`, for as long as this lives; after a change it is the new one, so that what else writes
-   * to it goes on there. Anything but a plain file is left alone: the agent's own logger is behind it.
-   * @param maxBytes of one file, so that both together take at most twice that
+   * @param file a descriptor that is open at `path` for this object's lifetime. Rotation redirects it to the new file, so
+   * other writers follow. Only regular files are rotated: anything else leads to the agent's own logger.
+   * @param maxBytes the limit of each of the two files
    */
   SandboxLog(int file, std::string path, uint64_t maxBytes);
 
@@ -25,5 +25,5 @@ class SandboxLog {
   uint64_t maxBytes, size;
 };
 
-/** What a task may set, as with upstream's logger: CONTAINER_LOGGER_MAX_STDOUT_SIZE and …_STDERR_SIZE, as "10MB". */
+/** Reads upstream's CONTAINER_LOGGER_MAX_STDOUT_SIZE or CONTAINER_LOGGER_MAX_STDERR_SIZE, such as "10MB". */
 uint64_t maxLogBytes(const Variables& environment, const std::string& stream);

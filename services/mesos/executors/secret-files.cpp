@@ -19,18 +19,18 @@ Variables secretPaths(const mesos::Command& command) {
   return paths;
 }
 
-Words SecretFiles::write(const mesos::Command& command) {
+Strings SecretFiles::write(const mesos::Command& command) {
   const Variables paths = secretPaths(command), values = variablesOf(command);
   if (paths.empty()) return {};
-  char made[] = "/dev/shm/mesos-secrets-XXXXXX";
-  if (!mkdtemp(made)) throw TaskError(std::string("Failed to make a folder for secrets in /dev/shm: ") + strerror(errno));
-  folder = made;
-  Words options;
+  char pattern[] = "/dev/shm/mesos-secrets-XXXXXX";
+  if (!mkdtemp(pattern)) throw TaskError(std::string("Failed to create a folder for secrets in /dev/shm: ") + strerror(errno));
+  folder = pattern;
+  Strings options;
   for (auto& [name, path] : paths) {
-    if (!std::all_of(name.begin(), name.end(), [](unsigned char letter) { return isalnum(letter) || letter == '_'; }))
+    if (!std::all_of(name.begin(), name.end(), [](unsigned char character) { return isalnum(character) || character == '_'; }))
       throw TaskError("The name of the secret file '" + name + "' may have only letters, digits and '_'");
     const std::string file = folder + "/" + name;
-    // For whichever user the image has; on this machine the folder keeps others out.
+    // World-readable, because the image may run as any user. On the host, the folder's mode protects the file.
     if (!(std::ofstream(file) << values.at(name) << std::flush) || chmod(file.c_str(), 0444) != 0)
       throw TaskError("Failed to write " + file + ": " + strerror(errno));
     options.push_back("--mount=type=bind,readonly,source=" + file + ",target=" + path);

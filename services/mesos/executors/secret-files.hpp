@@ -1,21 +1,21 @@
-// Secrets that a container gets as files, since `docker inspect` shows its variables.
+// Passes secrets to a container as files, because `docker inspect` shows environment variables.
 #pragma once
 #include "child.hpp"
 #include "mesos.pb.h"
 
-/** The secret variables whose names end in _FILE, as Docker's official images have it, each with its path in the container. */
+/** The container paths of the secret variables whose names end in _FILE, the convention of Docker's official images. */
 Variables secretPaths(const mesos::Command& command);
 
-/** Their files, in this machine's memory. Needed until the container has started: its mounts keep them from then on. */
+/** Secret files on a tmpfs. They can be deleted once the container has started, because its mounts keep them alive. */
 class SecretFiles {
  public:
   SecretFiles() = default;
   SecretFiles(const SecretFiles&) = delete;
   ~SecretFiles();
 
-  /** Once. @returns the options of `docker create` that mount them @throws TaskError */
-  Words write(const mesos::Command& command);
+  /** Call once. @returns the `docker create` options that mount the files @throws TaskError */
+  Strings write(const mesos::Command& command);
 
  private:
-  std::string folder;  // empty where there is no secret
+  std::string folder;  // empty when there are no secrets
 };

@@ -11,14 +11,14 @@
 #include "text.hpp"
 
 void runSingleTask(const std::function<std::unique_ptr<Runnable>(const mesos::Task&)>& runnableFor) {
-  // Every thread would get 64 MB of addresses and some pages of its own.
+  // By default, each thread gets a malloc arena with 64 MB of address space and some resident pages.
   mallopt(M_ARENA_MAX, 1);
   signal(SIGPIPE, SIG_IGN);
   static Loop loop;
   static std::unique_ptr<LibprocessAgent> agent;
   static std::unique_ptr<TaskRun> run;
   const auto grace = parseDuration(variable("MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD"), std::chrono::seconds(5));
-  const auto patience = parseDuration(variable("MESOS_RECOVERY_TIMEOUT"), std::chrono::minutes(15));
+  const auto recoveryTimeout = parseDuration(variable("MESOS_RECOVERY_TIMEOUT"), std::chrono::minutes(15));
 
   LibprocessAgent::Handlers handlers;
   handlers.run = [&](const mesos::RunTaskMessage& message) {
@@ -28,8 +28,8 @@ void runSingleTask(const std::function<std::unique_ptr<Runnable>(const mesos::Ta
       announceKilling |= capability.type() == mesos::Framework::Capability::TASK_KILLING_STATE;
     auto report = [&](const mesos::Status& status) {
       agent->report(status);
-      // The agent may be away when the task ends; nobody is there for longer than it would look for its tasks.
-      if (run && run->hasEnded()) loop.after(patience, [] { _exit(0); });
+      // The agent may be down when the task exits. After its recovery timeout, no acknowledgement will come.
+      if (run && run->hasEnded()) loop.after(recoveryTimeout, [] { _exit(0); });
     };
     run = std::make_unique<TaskRun>(loop, message.task(), runnableFor(message.task()),
                                     TaskRun::Options{announceKilling, grace, report});

@@ -1,9 +1,9 @@
-// What the executors of a single task have in common.
+// The main function shared by the single-task executors.
 #pragma once
 #include <functional>
 #include <memory>
 
 #include "container.hpp"
 
-/** Registers with the agent, runs the one task that it is given, and exits when the agent knows how that ended. */
+/** Registers with the agent, runs one task, and exits when the agent has acknowledged its terminal status. */
 [[noreturn]] void runSingleTask(const std::function<std::unique_ptr<Runnable>(const mesos::Task&)>& runnableFor);

@@ -56,21 +56,21 @@ std::unique_ptr<Socket> connectUnix(const std::string& path, Clock::time_point d
   path.copy(address.sun_path, path.size());
   int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (fd < 0) return nullptr;
-  // Connects before it may no longer wait: a busy server's queue would refuse it at once.
+  // Connect while the socket still blocks: a non-blocking connect fails at once if the server's backlog is full.
   bool connected = connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
   auto result = std::make_unique<Socket>(fd, deadline);
   return connected ? std::move(result) : nullptr;
 }
 
 namespace {
-/** A connection that is still being made. */
+/** A non-blocking connect in progress. */
 class Connecting : public Socket {
  public:
   using Socket::Socket;
   bool finish() const {
-    int problem = 0;
-    socklen_t size = sizeof problem;
-    return ready(POLLOUT) && getsockopt(fd, SOL_SOCKET, SO_ERROR, &problem, &size) == 0 && problem == 0;
+    int error = 0;
+    socklen_t size = sizeof error;
+    return ready(POLLOUT) && getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) == 0 && error == 0;
   }
 };
 
@@ -86,14 +86,14 @@ std::unique_ptr<Socket> connectTo(const Address& address, int family, Clock::tim
 }  // namespace
 
 std::unique_ptr<Socket> connectTcp(const std::string& address, uint16_t port, Clock::time_point deadline) {
-  sockaddr_in four = {};
-  four.sin_family = AF_INET;
-  four.sin_port = htons(port);
-  if (inet_pton(AF_INET, address.c_str(), &four.sin_addr) == 1) return connectTo(four, AF_INET, deadline);
-  sockaddr_in6 six = {};
-  six.sin6_family = AF_INET6;
-  six.sin6_port = htons(port);
-  if (inet_pton(AF_INET6, address.c_str(), &six.sin6_addr) == 1) return connectTo(six, AF_INET6, deadline);
+  sockaddr_in ipv4 = {};
+  ipv4.sin_family = AF_INET;
+  ipv4.sin_port = htons(port);
+  if (inet_pton(AF_INET, address.c_str(), &ipv4.sin_addr) == 1) return connectTo(ipv4, AF_INET, deadline);
+  sockaddr_in6 ipv6 = {};
+  ipv6.sin6_family = AF_INET6;
+  ipv6.sin6_port = htons(port);
+  if (inet_pton(AF_INET6, address.c_str(), &ipv6.sin6_addr) == 1) return connectTo(ipv6, AF_INET6, deadline);
   return nullptr;
 }
 

@@ -1,14 +1,13 @@
-// The statuses of a task.
+// Task status updates.
 #pragma once
 #include <string>
 
 #include "mesos.pb.h"
 
-/** A status of this executor, complete but for what only its sender knows. */
+/** Creates a status update with its ids, source, timestamp and UUID. */
 mesos::Status newStatus(const mesos::Task& task, mesos::State state);
 
-/** 16 random bytes in the form of a UUID of version 4. The agent aborts on any other. */
+/** A random version 4 UUID as 16 bytes. The agent aborts on a malformed one. */
 std::string newUuid();
 
-/** True when no other status follows. */
 bool isTerminal(mesos::State state);

@@ -10,14 +10,14 @@ TaskRun::TaskRun(Loop& loop, const mesos::Task& task, std::unique_ptr<Runnable> 
 }
 
 void TaskRun::start() {
-  struct Outcome {
-    Running running;
-    std::string problem;
+  struct LaunchResult {
+    StartResult running;
+    std::string error;
   };
   options.report(status(mesos::STARTING));
-  auto launch = [this]() -> Outcome {
+  auto launch = [this]() -> LaunchResult {
     try {
-      // Refused before anything runs.
+      // Reject invalid checks before anything runs.
       if (task.has_health_check()) probeOf(task.health_check());
       if (task.has_check()) probeOf(task.check());
       return {runnable->start(), ""};
@@ -25,15 +25,15 @@ void TaskRun::start() {
       return {{}, *error.what() ? error.what() : "The task could not be started"};
     }
   };
-  loop.background(launch, [this](const Outcome& outcome) {
-    if (outcome.problem.empty())
-      enter(outcome.running);
+  loop.background(launch, [this](const LaunchResult& result) {
+    if (result.error.empty())
+      onStarted(result.running);
     else
-      finish({false, outcome.problem});
+      finish({false, result.error});
   });
 }
 
-void TaskRun::enter(const Running& running) {
+void TaskRun::onStarted(const StartResult& running) {
   started = true;
   if (!running.addresses.empty()) {
     auto& network = *container.add_network_infos();
@@ -44,33 +44,33 @@ void TaskRun::enter(const Running& running) {
       entry.set_ip_address(address);
     }
   }
-  loop.background([this] { return runnable->wait(); }, [this](const Ending& ending) { finish(ending); });
-  if (cause != Cause::none) return stop();
+  loop.background([this] { return runnable->wait(); }, [this](const ExitResult& exitResult) { finish(exitResult); });
+  if (stopReason != StopReason::none) return stop();
   auto update = status(mesos::RUNNING);
   if (!running.data.empty()) update.set_data(running.data);
   options.report(update);
   startChecks(running.pid);
   if (task.has_max_completion_time())
-    loop.after(nanoseconds(task.max_completion_time().nanoseconds()), [this] { end(Cause::overdue, Nanoseconds(0)); });
+    loop.after(nanoseconds(task.max_completion_time().nanoseconds()), [this] { requestStop(StopReason::timedOut, Nanoseconds(0)); });
 }
 
 void TaskRun::startChecks(pid_t networkOf) {
   if (task.has_health_check()) {
     auto& check = task.health_check();
     Probe probe = probeOf(check);
-    health = std::make_unique<HealthRule>(check, Clock::now());
-    healthChecks = std::make_unique<Repeated>(
+    health = std::make_unique<HealthTracker>(check, Clock::now());
+    healthChecks = std::make_unique<PeriodicCheck>(
         loop, *runnable, networkOf, probe,
-        Repeated::Times{check.delay_seconds(), check.interval_seconds(), check.timeout_seconds()},
-        [this, probe](Repeated::Answer answer) { onHealth(health->note(isHealthy(probe, answer), Clock::now())); });
+        PeriodicCheck::Timing{check.delay_seconds(), check.interval_seconds(), check.timeout_seconds()},
+        [this, probe](PeriodicCheck::Result probeResult) { onHealth(health->record(isHealthy(probe, probeResult), Clock::now())); });
   }
   if (task.has_check()) {
     auto& check = task.check();
-    checks = std::make_unique<Repeated>(
+    checks = std::make_unique<PeriodicCheck>(
         loop, *runnable, networkOf, probeOf(check),
-        Repeated::Times{check.delay_seconds(), check.interval_seconds(), check.timeout_seconds()},
-        [this](Repeated::Answer answer) {
-          auto result = checkStatus(task.check(), answer);
+        PeriodicCheck::Timing{check.delay_seconds(), check.interval_seconds(), check.timeout_seconds()},
+        [this](PeriodicCheck::Result probeResult) {
+          auto result = checkStatus(task.check(), probeResult);
           if (result.SerializeAsString() == checkResult->SerializeAsString()) return;
           checkResult = result;
           auto update = status(mesos::RUNNING);
@@ -80,22 +80,22 @@ void TaskRun::startChecks(pid_t networkOf) {
   }
 }
 
-void TaskRun::onHealth(HealthRule::Verdict verdict) {
-  if (verdict == HealthRule::Verdict::nothingNew) return;
-  healthy = verdict == HealthRule::Verdict::healthy;
+void TaskRun::onHealth(HealthTracker::Verdict verdict) {
+  if (verdict == HealthTracker::Verdict::unchanged) return;
+  healthy = verdict == HealthTracker::Verdict::healthy;
   auto update = status(mesos::RUNNING);
   update.set_reason(mesos::Status::TASK_HEALTH_CHECK_STATUS_UPDATED);
   options.report(update);
-  if (verdict == HealthRule::Verdict::lethal) end(Cause::unhealthy, grace);
+  if (verdict == HealthTracker::Verdict::fatal) requestStop(StopReason::unhealthy, grace);
 }
 
 void TaskRun::kill(const mesos::KillPolicy& policy) {
-  end(Cause::killed, policy.has_grace_period() ? nanoseconds(policy.grace_period().nanoseconds()) : grace);
+  requestStop(StopReason::killed, policy.has_grace_period() ? nanoseconds(policy.grace_period().nanoseconds()) : grace);
 }
 
-void TaskRun::end(Cause why, Nanoseconds newGrace) {
+void TaskRun::requestStop(StopReason reason, Nanoseconds newGrace) {
   if (ended) return;
-  if (cause == Cause::none) cause = why;
+  if (stopReason == StopReason::none) stopReason = reason;
   grace = newGrace;
   stop();
 }
@@ -103,30 +103,30 @@ void TaskRun::end(Cause why, Nanoseconds newGrace) {
 void TaskRun::stop() {
   healthChecks.reset();
   checks.reset();
-  if (started && !announced && options.announceKilling && cause != Cause::overdue) {
+  if (started && !announced && options.announceKilling && stopReason != StopReason::timedOut) {
     announced = true;
     options.report(status(mesos::KILLING));
   }
-  loop.background([this, limit = grace] { return runnable->stop(limit), 0; }, [](int) {});
+  loop.background([this, gracePeriod = grace] { return runnable->stop(gracePeriod), 0; }, [](int) {});
 }
 
-void TaskRun::finish(const Ending& ending) {
+void TaskRun::finish(const ExitResult& exitResult) {
   healthChecks.reset();
   checks.reset();
   ended = true;
-  // The cause outranks the exit status: a task that exits 0 on SIGTERM has not finished its work.
+  // The stop reason outranks the exit status: a task that exits 0 on SIGTERM has not finished its work.
   auto state = mesos::FAILED;
-  if (cause == Cause::killed || cause == Cause::unhealthy)
+  if (stopReason == StopReason::killed || stopReason == StopReason::unhealthy)
     state = mesos::KILLED;
-  else if (cause == Cause::none && ending.succeeded)
+  else if (stopReason == StopReason::none && exitResult.succeeded)
     state = mesos::FINISHED;
   auto update = status(state);
-  bool failedByItself = cause == Cause::none && !ending.succeeded;
-  update.set_message(readable(failedByItself ? ending.message + ending.diagnosis : ending.message));
-  if (cause == Cause::unhealthy) update.set_healthy(false);
-  if (cause == Cause::overdue)
+  bool failedByItself = stopReason == StopReason::none && !exitResult.succeeded;
+  update.set_message(validUtf8(failedByItself ? exitResult.message + exitResult.diagnosis : exitResult.message));
+  if (stopReason == StopReason::unhealthy) update.set_healthy(false);
+  if (stopReason == StopReason::timedOut)
     update.set_reason(mesos::Status::MAX_COMPLETION_TIME_REACHED);
-  else if (ending.outOfMemory && state == mesos::FAILED)
+  else if (exitResult.outOfMemory && state == mesos::FAILED)
     update.set_reason(mesos::Status::CONTAINER_LIMITATION_MEMORY);
   options.report(update);
 }

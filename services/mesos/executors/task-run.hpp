@@ -1,4 +1,4 @@
-// One task, from its launch to its last status.
+// The life cycle of one task, from its launch to its terminal status.
 #pragma once
 #include <functional>
 #include <memory>
@@ -11,20 +11,20 @@
 class TaskRun {
  public:
   struct Options {
-    /** True when the framework knows TASK_KILLING. */
+    /** Whether the framework supports TASK_KILLING. */
     bool announceKilling;
-    /** Between SIGTERM and SIGKILL when neither the task nor its killer say. */
+    /** The default time between SIGTERM and SIGKILL. The task or the kill request may override it. */
     Nanoseconds grace;
-    /** Takes each status; the last one is terminal. */
+    /** Receives each status update; the last one is terminal. */
     std::function<void(const mesos::Status&)> report;
   };
 
-  /** Lives until the process ends: its threads use it. */
+  /** Must never be destroyed, because detached threads use it. */
   TaskRun(Loop& loop, const mesos::Task& task, std::unique_ptr<Runnable> runnable, Options options);
 
   void start();
 
-  /** Ends the task; its last status follows. @param policy may be empty */
+  /** Kills the task. Its terminal status is reported later. @param policy may be empty */
   void kill(const mesos::KillPolicy& policy = {});
 
   bool hasEnded() const { return ended; }
@@ -32,26 +32,26 @@ class TaskRun {
   const mesos::Task task;
 
  private:
-  enum class Cause { none, killed, unhealthy, overdue };
+  enum class StopReason { none, killed, unhealthy, timedOut };
 
-  void enter(const Running& running);
+  void onStarted(const StartResult& running);
   void startChecks(pid_t networkOf);
-  void onHealth(HealthRule::Verdict verdict);
-  void end(Cause why, Nanoseconds grace);
+  void onHealth(HealthTracker::Verdict verdict);
+  void requestStop(StopReason reason, Nanoseconds grace);
   void stop();
-  void finish(const Ending& ending);
-  /** A status with all that is known about the running task. */
+  void finish(const ExitResult& exitResult);
+  /** A status update with the task's current health, check result and addresses. */
   mesos::Status status(mesos::State state) const;
 
   Loop& loop;
   const std::unique_ptr<Runnable> runnable;
   const Options options;
-  std::unique_ptr<Repeated> healthChecks, checks;
-  std::unique_ptr<HealthRule> health;
+  std::unique_ptr<PeriodicCheck> healthChecks, checks;
+  std::unique_ptr<HealthTracker> health;
   std::optional<mesos::CheckStatus> checkResult;
   std::optional<bool> healthy;
   mesos::Status::ContainerStatus container;
-  Cause cause = Cause::none;
+  StopReason stopReason = StopReason::none;
   Nanoseconds grace;
   bool started = false, announced = false, ended = false;
 };

@@ -1,23 +1,22 @@
-// Small things about text and numbers that come from elsewhere.
+// Helpers for strings, durations and environment variables.
 #pragma once
 #include <string>
 
 #include "loop.hpp"
 
-/** An environment variable, or `otherwise`. */
-std::string variable(const char* name, const std::string& otherwise = "");
+/** An environment variable, or `fallback` when it is unset. */
+std::string variable(const char* name, const std::string& fallback = "");
 
-/** Mesos's way to write times: "5secs", "1.5mins", "500ms". @returns `otherwise` for anything else */
-Nanoseconds parseDuration(const std::string& text, Nanoseconds otherwise);
+/** Parses a Mesos duration such as "5secs", "1.5mins" or "500ms". @returns `fallback` when it is invalid */
+Nanoseconds parseDuration(const std::string& text, Nanoseconds fallback);
 
-/** Times that a framework gave, within 0 and ten years: so that they can be added to any other. */
+/** Clamps a framework's duration to between 0 and ten years, so that adding it to a time cannot overflow. */
 Nanoseconds seconds(double amount);
 Nanoseconds nanoseconds(int64_t amount);
 
-/** Replaces what is not UTF-8: one such message would make the master's whole state unreadable for its clients. */
-std::string readable(const std::string& text);
+/** Replaces invalid UTF-8. One invalid message would make the master's whole state unparsable for its clients. */
+std::string validUtf8(const std::string& text);
 
-/** Without white space at both ends. */
 std::string trimmed(const std::string& text);
 
 bool startsWith(const std::string& text, const std::string& start);

@@ -17,20 +17,20 @@ class TlsSocket : public Socket {
     SSL_CTX_free(context);
   }
 
-  bool greet() {
-    return again([this] { return SSL_connect(session); }) > 0;
+  bool handshake() {
+    return retry([this] { return SSL_connect(session); }) > 0;
   }
   size_t read(char* to, size_t size) override {
-    return size_t(std::max(0, again([=] { return SSL_read(session, to, int(size)); })));
+    return size_t(std::max(0, retry([=] { return SSL_read(session, to, int(size)); })));
   }
   bool write(const char* from, size_t size) override {
-    return size == 0 || again([=] { return SSL_write(session, from, int(size)); }) > 0;
+    return size == 0 || retry([=] { return SSL_write(session, from, int(size)); }) > 0;
   }
 
  private:
-  /** Any step may have to wait for the other side first. */
+  /** Repeats an OpenSSL call while it needs the socket to become readable or writable. */
   template <typename Step>
-  int again(Step step) {
+  int retry(Step step) {
     for (;;) {
       ERR_clear_error();
       int result = step();
@@ -48,5 +48,5 @@ class TlsSocket : public Socket {
 
 std::unique_ptr<Socket> startTls(std::unique_ptr<Socket> plain, Clock::time_point deadline) {
   auto socket = std::make_unique<TlsSocket>(std::move(plain), deadline);
-  return socket->greet() ? std::move(socket) : nullptr;
+  return socket->handshake() ? std::move(socket) : nullptr;
 }

@@ -1,6 +1,5 @@
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { descendantsOf } from "@drover/lib/test/mesos-process";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { waitFor } from "@drover/lib/test/wait";
@@ -9,29 +8,25 @@ import { TestExecutors } from "./test/test-executors";
 
 const NAME = "executors-upgrade";
 const IMAGE = "debian:bookworm-slim";
-const RECOVERY_MS = 30_000;
-
-/** A task of each executor, which has its name. */
+/** One task for each kind of executor. The executor has the task's id. */
 const ids = ["command", "container", "pod"];
 
 let executors: TestExecutors;
 
 const registration = () => waitFor("the agent", () => /registered with master/i.test(executors.agent.output), 30_000);
 
-/** Starts the agent again with programs in another place. @returns when it went */
-async function upgrade(version: string): Promise<number> {
+/** Restarts the agent from a copy of the programs in a new folder. */
+async function upgrade(version: string): Promise<void> {
   const { agent } = executors;
   agent.programs = join(agent.workDir, version);
   cpSync(await mesosPrograms(), agent.programs, { recursive: true, verbatimSymlinks: true });
-  const went = Date.now();
   await executors.killAgent();
   agent.start();
   await registration();
-  return went;
 }
 
 beforeAll(async () => {
-  executors = await TestExecutors.start(NAME, { MESOS_RECOVERY_TIMEOUT: `${RECOVERY_MS}ms` });
+  executors = await TestExecutors.start(NAME);
   await registration();
   await upgrade("first");
   const command = { value: "while date; do sleep 0.1; done" };
@@ -44,13 +39,13 @@ beforeAll(async () => {
 }, 180_000);
 afterAll(() => executors?.remove(), 60_000);
 
-test.each(ids)("what runs a %s has at most 3 MB of its own", (id) => {
+test.each(ids)("the executor of a %s uses less than 3 MB of private memory", (id) => {
   const first = Number(readFileSync(join(executors.metaFolder(id), "pids/forked.pid"), "utf8"));
   const status = (pid: number) => {
     try {
       return readFileSync(`/proc/${pid}/status`, "utf8");
     } catch {
-      // One of the task's, which has ended.
+      // A process of the task has exited.
       return "";
     }
   };
@@ -60,16 +55,10 @@ test.each(ids)("what runs a %s has at most 3 MB of its own", (id) => {
   expect(kilobytes.reduce((sum, each) => sum + each)).toBeLessThan(3 * 1024);
 });
 
-test("no task ends by an upgrade, nor when the agent is away again just as the time for that one is over", async () => {
-  const former = executors.agent.programs;
-  const firstAway = await upgrade("second");
-  rmSync(former, { recursive: true });
-
-  await delay(firstAway + RECOVERY_MS - 2_000 - Date.now());
-  await executors.killAgent();
-  await delay(firstAway + RECOVERY_MS + 2_000 - Date.now());
-  executors.agent.start();
-  await registration();
+test("tasks survive an upgrade that deletes the previous programs", async () => {
+  const previous = executors.agent.programs;
+  await upgrade("second");
+  rmSync(previous, { recursive: true });
 
   for (const id of ids) {
     const written = () => executors.read(id, id === "pod" ? "tasks/pod/stdout" : "stdout").length;

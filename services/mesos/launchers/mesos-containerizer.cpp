@@ -1,4 +1,4 @@
-// mesos-containerizer-library: makes those containers for which executors/containerizer.cpp is too plain.
+// mesos-containerizer-library: launches the containers that executors/containerizer.cpp does not handle.
 #include <iostream>
 #include "../library/containers.hpp"
 
@@ -7,7 +7,7 @@ using namespace mesos::internal::slave;
 static Subcommand* find(const std::string& name) {
   if (name == "launch") return new MesosContainerizerLaunch();
   if (name == "network-cni-setup") return new NetworkCniIsolatorSetup();
-  std::cerr << "mesos-containerizer: `launch` and `network-cni-setup` are known, not `" << name << "`" << std::endl;
+  std::cerr << "mesos-containerizer: unknown subcommand `" << name << "`; expected `launch` or `network-cni-setup`" << std::endl;
   std::exit(EXIT_FAILURE);
 }
 

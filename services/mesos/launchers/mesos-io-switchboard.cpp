@@ -1,4 +1,4 @@
-// mesos-io-switchboard: the agent starts one for each container whose input or output others may attach to.
+// mesos-io-switchboard: the agent starts one for each container whose input or output can be attached to.
 #include <semaphore.h>
 #include <csignal>
 #include <map>
@@ -7,7 +7,7 @@
 
 using mesos::internal::slave::IOSwitchboardServer;
 
-static const Duration forEver(-1);
+static const Duration forever(-1);
 static sem_t ended;
 
 int main(int argc, char** argv) {
@@ -24,13 +24,13 @@ int main(int argc, char** argv) {
                                             settings["SOCKET_ADDRESS"], settings["WAIT_FOR_CONNECTION"] == "true", heartbeat)
                     .orExit("mesos-io-switchboard")
                     .get();
-  // So the agent tells that the container has ended: nobody needs to attach to it any more.
+  // The agent sends SIGTERM when the container has exited: stop waiting for a client to attach.
   sem_init(&ended, 0, 0);
   std::signal(SIGTERM, [](int) { sem_post(&ended); });
   std::thread([server] {
     while (sem_wait(&ended)) {}
     server->unblock();
   }).detach();
-  server->run().await(forEver);
+  server->run().await(forever);
   std::_Exit(EXIT_SUCCESS);
 }

@@ -8,13 +8,13 @@ void fail(const std::string& message) {
   std::exit(EXIT_FAILURE);
 }
 
-/** "MAX_AGENT_PING_TIMEOUTS" as it is on the command line. */
+/** Converts "MAX_AGENT_PING_TIMEOUTS" to its command-line form. */
 static std::string flagName(std::string name) {
   std::transform(name.begin(), name.end(), name.begin(), tolower);
   return "--" + name;
 }
 
-/** Flags that name modules, with the part that is built in. */
+/** Flags that select modules, each with its built-in value. */
 static const std::vector<std::pair<std::string, std::string>> moduleFlags = {
     {"MODULES", ""},
     {"MODULES_DIR", ""},
@@ -34,7 +34,7 @@ static const std::vector<std::pair<std::string, std::string>> moduleFlags = {
     {"SECRET_RESOLVER", ""},
 };
 
-Settings::Settings(flags::FlagsBase& flags, int argc, char** argv, const std::vector<Refusal>& refusals) {
+Settings::Settings(flags::FlagsBase& flags, int argc, char** argv, const std::vector<UnsupportedFlag>& unsupportedFlags) {
   for (int i = 1; i < argc; i++) {
     if (!std::strcmp(argv[i], "--help")) std::cout << flags.usage({}) << std::endl, std::exit(EXIT_SUCCESS);
     if (!std::strcmp(argv[i], "--version")) std::cout << "mesos 1.11.0" << std::endl, std::exit(EXIT_SUCCESS);
@@ -43,22 +43,22 @@ Settings::Settings(flags::FlagsBase& flags, int argc, char** argv, const std::ve
   if (loaded.error.isSome()) fail(loaded.error.get().message + " (--help lists all flags)");
   for (auto& warning : loaded.value.get()) std::cerr << program_invocation_short_name << ": " << warning.message << std::endl;
 
-  texts = flags.buildEnvironment({});
-  // These may hold a password, so the library tells only the path where they were given as file://.
-  for (auto& [name, text] : texts) {
+  values = flags.buildEnvironment({});
+  // These may contain a password, so for a file:// value libmesos returns only the path.
+  for (auto& [name, text] : values) {
     if ((name == "ZK" || name == "MASTER") && text[0] == '/') std::ifstream(text) >> text;
   }
-  for (auto& [name, standard] : moduleFlags) refuse({name, standard, "modules are built for other packages of Mesos, and cannot be loaded"});
-  for (auto& refusal : refusals) refuse(refusal);
+  for (auto& [name, defaultValue] : moduleFlags) reject({name, defaultValue, "modules are built for other packages of Mesos, and cannot be loaded"});
+  for (auto& flag : unsupportedFlags) reject(flag);
 }
 
-void Settings::refuse(const Refusal& refusal) const {
-  auto found = texts.find(refusal.name);
-  if (found != texts.end() && found->second != refusal.standard)
-    fail(flagName(refusal.name) + "=" + found->second + " is not supported: " + refusal.instead);
+void Settings::reject(const UnsupportedFlag& flag) const {
+  auto found = values.find(flag.name);
+  if (found != values.end() && found->second != flag.defaultValue)
+    fail(flagName(flag.name) + "=" + found->second + " is not supported: " + flag.advice);
 }
 
 Option<std::string> Settings::find(const std::string& name) const {
-  auto found = texts.find(name);
-  return found == texts.end() ? Option<std::string>() : Option<std::string>(found->second);
+  auto found = values.find(name);
+  return found == values.end() ? Option<std::string>() : Option<std::string>(found->second);
 }

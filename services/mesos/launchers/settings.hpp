@@ -4,33 +4,33 @@
 #include <vector>
 #include "../library/flags.hpp"
 
-/** A flag that upstream has and that has no effect here, so that it may only be what it is when nobody sets it. */
-struct Refusal {
+/** An upstream flag that would have no effect, and may therefore only have its default value. */
+struct UnsupportedFlag {
   std::string name;
-  std::string standard;
-  std::string instead;
+  std::string defaultValue;
+  std::string advice;
 };
 
-/** What the flags say, defaults too: texts by the flags' names in capitals. */
+/** Flag values, including defaults, by upper-case flag name. */
 class Settings {
-  std::map<std::string, std::string> texts;
+  std::map<std::string, std::string> values;
 
-  /** Ends the process when the flag has another value than its standard one. */
-  void refuse(const Refusal&) const;
+  /** Exits with an error unless the flag has its default value. */
+  void reject(const UnsupportedFlag&) const;
 
  public:
   /**
-   * Reads MESOS_* and the command line into `flags`. Answers --help and --version, and ends the process, as it does
-   * with an error when a flag is unknown, malformed or refused.
+   * Loads MESOS_* and the command line into `flags`. Exits after --help or --version, and exits with an error for an
+   * unknown, malformed or unsupported flag.
    */
-  Settings(flags::FlagsBase& flags, int argc, char** argv, const std::vector<Refusal>& refusals);
+  Settings(flags::FlagsBase& flags, int argc, char** argv, const std::vector<UnsupportedFlag>& unsupportedFlags);
 
   Option<std::string> find(const std::string& name) const;
-  /** Of a flag that has a default. */
-  const std::string& operator[](const std::string& name) const { return texts.at(name); }
-  bool isOn(const std::string& name) const { return texts.at(name) == "true"; }
-  Duration duration(const std::string& name) const { return Duration::parse(texts.at(name)).orExit(name); }
+  /** Only for flags that have a default. */
+  const std::string& operator[](const std::string& name) const { return values.at(name); }
+  bool isOn(const std::string& name) const { return values.at(name) == "true"; }
+  Duration duration(const std::string& name) const { return Duration::parse(values.at(name)).orExit(name); }
 };
 
-/** Ends the process with an error for its user. */
+/** Prints an error and exits. */
 [[noreturn]] void fail(const std::string& message);

@@ -3,9 +3,9 @@
 #include "settings.hpp"
 
 /**
- * Starts logging and libprocess as the flags say, and has the rules on who may do what hold.
- * @param process the name of the master's or agent's own libprocess process: requests without a name go to it
- * @param program "mesos-master" or "mesos-agent", which the realms of HTTP authentication begin with
+ * Initializes logging, libprocess, firewall rules and authorization from the flags.
+ * @param process the id of the master's or agent's libprocess process, which receives requests that name no process
+ * @param program "mesos-master" or "mesos-agent": the prefix of the HTTP authentication realms
  * @returns the authorizer when there are ACLs
  */
 Option<mesos::Authorizer*> start(const Settings&, int argc, char** argv, const std::string& process,

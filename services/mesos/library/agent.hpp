@@ -1,10 +1,10 @@
-// The parts of an agent.
+// Declarations of the libmesos classes that make up an agent.
 #pragma once
 #include <list>
 #include "common.hpp"
 
 namespace JSON {
-struct Object { int64_t room[6]; };
+struct Object { int64_t padding[6]; };
 }
 namespace flags {
 template <typename T> Try<T> parse(const std::string&);
@@ -41,8 +41,8 @@ class QoSController {
 
 namespace internal {
 /**
- * What `GET /containerizer/debug` asks for operations that hang. Upstream has it in a header, so the library only
- * refers to it and its process has to be made here.
+ * Tracks pending operations for `GET /containerizer/debug`. Upstream defines it in a header, so libmesos only refers to
+ * it and the launcher must define it.
  */
 class PendingFutureTrackerProcess : public virtual process::ProcessBase {
   std::list<std::string> pending;
@@ -57,26 +57,26 @@ struct PendingFutureTracker {
 namespace slave {
 class CSIServer;
 class Flags : public virtual logging::Flags {
-  int64_t room[4096];
+  int64_t padding[4096];
 
  public:
   Flags();
   ~Flags();
 };
 class Fetcher {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   explicit Fetcher(const Flags&);
 };
 class GarbageCollector {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   explicit GarbageCollector(const std::string& workDir);
 };
 class TaskStatusUpdateManager {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   explicit TaskStatusUpdateManager(const Flags&);
@@ -85,7 +85,7 @@ class VolumeGidManager {
  public:
   static Try<VolumeGidManager*> create(const Flags&);
 };
-struct NvidiaComponents { int64_t room[16]; };
+struct NvidiaComponents { int64_t padding[16]; };
 
 class Containerizer {
  public:
@@ -97,20 +97,20 @@ class MesosContainerizer : public Containerizer {
                                          const Option<NvidiaComponents>&, VolumeGidManager*, PendingFutureTracker*, CSIServer*);
 };
 class DockerContainerizer : public Containerizer {
-  int64_t room[64];
+  int64_t padding[64];
 
  public:
   DockerContainerizer(const Flags&, Fetcher*, const process::Owned<mesos::slave::ContainerLogger>&, process::Shared<Docker>,
                       const Option<NvidiaComponents>&);
 };
-/** Gives each task to the first containerizer that takes it. */
+/** Passes each task to the first containerizer that supports it. */
 class ComposingContainerizer : public Containerizer {
  public:
   static Try<ComposingContainerizer*> create(const std::vector<Containerizer*>&);
 };
 
 class Slave : public virtual process::ProcessBase {
-  int64_t room[8192];
+  int64_t padding[8192];
 
  public:
   Slave(const std::string& id, const Flags&, master::detector::MasterDetector*, Containerizer*, Files*, GarbageCollector*,

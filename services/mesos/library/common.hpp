@@ -1,4 +1,4 @@
-// What master and agent both need: who may do what, where the leader is, files over HTTP.
+// Declarations shared by the master and agent: authorization, leader detection and file serving.
 #pragma once
 #include "flags.hpp"
 #include "process.hpp"
@@ -12,7 +12,7 @@ struct TextFormat {
 
 namespace mesos {
 /** A google::protobuf::Message. */
-struct ACLs { ACLs(); int64_t room[256]; };
+struct ACLs { ACLs(); int64_t padding[256]; };
 
 class Authorizer {
  public:
@@ -25,7 +25,7 @@ namespace authorization {
 }
 
 namespace master { namespace detector {
-/** Finds the leading master: by ZooKeeper, or the one that it is told. */
+/** Finds the leading master through ZooKeeper or at a fixed address. */
 class MasterDetector {
  public:
   static Try<MasterDetector*> create(const Option<std::string>& url, const Option<std::string>& module,
@@ -36,7 +36,7 @@ class MasterDetector {
 namespace internal {
 /** `GET /version` */
 class VersionProcess : public virtual process::ProcessBase {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   VersionProcess();
@@ -44,7 +44,7 @@ class VersionProcess : public virtual process::ProcessBase {
 
 /** `/files/…`: logs and sandboxes. */
 class Files {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   Files(const Option<std::string>& realm, const Option<Authorizer*>&);

@@ -1,11 +1,11 @@
-// What the Mesos containerizer starts in processes of their own.
+// Declarations for the helper processes of the Mesos containerizer.
 #pragma once
 #include "flags.hpp"
 #include "process.hpp"
 
-/** A word after `mesos-containerizer`. */
+/** A subcommand of `mesos-containerizer`. */
 class Subcommand {
-  int64_t room[27];
+  int64_t padding[27];
 
  public:
   virtual ~Subcommand() {}
@@ -28,7 +28,7 @@ class MesosContainerizerLaunch : public Subcommand {
   flags::FlagsBase* getFlags() override;
 };
 
-/** Gives a container its place in a network of the Container Network Interface. */
+/** Sets up a container in a Container Network Interface (CNI) network. */
 class NetworkCniIsolatorSetup : public Subcommand {
   struct Flags : public virtual flags::FlagsBase {
     Flags();
@@ -41,7 +41,7 @@ class NetworkCniIsolatorSetup : public Subcommand {
   flags::FlagsBase* getFlags() override;
 };
 
-/** Carries a container's input and output, also for those who attach to it over HTTP. */
+/** Relays a container's input and output, also to clients that attach over HTTP. */
 class IOSwitchboardServer {
  public:
   struct Flags : public virtual flags::FlagsBase {
@@ -52,9 +52,9 @@ class IOSwitchboardServer {
   static Try<process::Owned<IOSwitchboardServer>> create(bool tty, int stdinTo, int stdoutFrom, int stdoutTo, int stderrFrom,
                                                          int stderrTo, const std::string& socket, bool waitForConnection,
                                                          Option<Duration> heartbeatInterval);
-  /** Ready when all output has been carried. */
+  /** Completes when all output has been relayed. */
   process::Future<Nothing> run();
-  /** Waits no longer for someone to attach. */
+  /** Stops waiting for a client to attach. */
   process::Future<Nothing> unblock();
 };
 } } }  // namespace mesos::internal::slave

@@ -1,4 +1,4 @@
-// The flags of master and agent: the library knows all of them, with their texts and defaults.
+// Declarations for flag parsing. libmesos defines all flags, with their help texts and defaults.
 #pragma once
 #include <map>
 #include <vector>
@@ -10,20 +10,20 @@ using Warnings = std::vector<Error>;
 class FlagsBase {
  public:
   virtual ~FlagsBase();
-  /** Reads variables that begin with `prefix`, and the command line, which wins. */
+  /** Loads the environment variables that start with `prefix`, then the command line, which takes precedence. */
   Try<Warnings> load(const Option<std::string>& prefix, int argc, const char* const* argv, bool unknowns, bool duplicates);
-  /** All flags that have a value, defaults too, by their names in capitals. */
+  /** All flags that have a value, including defaults, by upper-case name. */
   std::map<std::string, std::string> buildEnvironment(const Option<std::string>& prefix) const;
   std::string usage(const Option<std::string>& message) const;
 
  private:
-  int64_t room[128];
+  int64_t padding[128];
 };
 }  // namespace flags
 
 namespace mesos { namespace internal { namespace logging {
 class Flags : public virtual flags::FlagsBase {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   Flags();

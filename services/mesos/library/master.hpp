@@ -1,4 +1,4 @@
-// The parts of a master.
+// Declarations of the libmesos classes that make up a master.
 #pragma once
 #include <set>
 #include "common.hpp"
@@ -23,9 +23,9 @@ class Allocator {
 }  // namespace allocator
 
 namespace log {
-/** The log that the masters of a cluster keep together. */
+/** The masters' replicated log. */
 class Log {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   Log(int quorum, const std::string& path, const std::string& servers, const Duration& timeout, const std::string& znode,
@@ -38,13 +38,13 @@ class Log {
 namespace state {
 class Storage {};
 class LogStorage : public Storage {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   LogStorage(log::Log*, size_t diffsBetweenSnapshots);
 };
 class InMemoryStorage : public Storage {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   InMemoryStorage();
@@ -58,10 +58,10 @@ class State {
 };
 }  // namespace state
 
-/** How a master is reached. */
+/** A master's id and address. */
 struct MasterInfo {
   MasterInfo(const MasterInfo&);
-  int64_t room[64];
+  int64_t padding[64];
 };
 
 namespace master {
@@ -75,7 +75,7 @@ class MasterContender {
   static Try<MasterContender*> create(const Option<std::string>& url, const Option<std::string>& module,
                                       const Option<Duration>& sessionTimeout);
 };
-/** Of a master without others. */
+/** The contender of a single master. */
 class StandaloneMasterContender : public MasterContender {
   bool initialized = false;
   void* promise = nullptr;
@@ -88,7 +88,7 @@ class StandaloneMasterContender : public MasterContender {
 }  // namespace contender
 namespace detector {
 class StandaloneMasterDetector : public MasterDetector {
-  int64_t room[32];
+  int64_t padding[32];
 
  public:
   StandaloneMasterDetector();
@@ -99,7 +99,7 @@ class StandaloneMasterDetector : public MasterDetector {
 
 namespace internal { namespace master {
 class Flags : public virtual logging::Flags {
-  int64_t room[4096];
+  int64_t padding[4096];
 
  public:
   Flags();
@@ -107,7 +107,7 @@ class Flags : public virtual logging::Flags {
 };
 
 class Registrar {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   Registrar(const Flags&, state::State*, const Option<std::string>& realm);
@@ -117,7 +117,7 @@ namespace allocator {
 class DRFSorter;
 template <typename RoleSorter, typename FrameworkSorter> class HierarchicalAllocatorProcess;
 template <typename Process> class MesosAllocator : public mesos::allocator::Allocator {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   MesosAllocator();
@@ -126,7 +126,7 @@ using HierarchicalDRFAllocator = MesosAllocator<HierarchicalAllocatorProcess<DRF
 }  // namespace allocator
 
 class Master : public virtual process::ProcessBase {
-  int64_t room[8192];
+  int64_t padding[8192];
 
  public:
   Master(mesos::allocator::Allocator*, Registrar*, Files*, mesos::master::contender::MasterContender*,

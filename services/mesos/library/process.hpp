@@ -1,4 +1,4 @@
-// libprocess: actors ("processes") with an address, which hear of messages, HTTP requests and each other's ends.
+// Declarations for libprocess: addressable actors ("processes") that receive messages, HTTP requests and exit events.
 #pragma once
 #include <functional>
 #include <memory>
@@ -6,7 +6,7 @@
 #include "values.hpp"
 
 template <typename Key, typename Value, typename Hash, typename Equal> class hashmap {
-  int64_t room[16];
+  int64_t padding[16];
 
  public:
   ~hashmap() {}
@@ -14,7 +14,7 @@ template <typename Key, typename Value, typename Hash, typename Equal> class has
 
 namespace process {
 class UPID {
-  int64_t room[128];
+  int64_t padding[128];
 
  public:
   ~UPID() {}
@@ -42,7 +42,7 @@ class ProcessBase {
   virtual void lost(const UPID&);
 
  private:
-  int64_t room[128];
+  int64_t padding[128];
 };
 
 template <typename T> class Owned {
@@ -63,7 +63,7 @@ template <typename T> class Shared {
 
 /** At most so many permits in that time. */
 class RateLimiter {
-  int64_t room[16];
+  int64_t padding[16];
 
  public:
   RateLimiter(int permits, const Duration&);
@@ -73,7 +73,7 @@ template <typename T> class Future {
   std::shared_ptr<void> data;
 
  public:
-  /** Waits until it is ready, or has failed; for ever when the time is negative. */
+  /** Waits until it is ready or has failed. A negative timeout waits forever. */
   bool await(const Duration&) const;
 };
 
@@ -89,12 +89,12 @@ template <typename Address> class Socket {
 
 namespace http {
 struct Request {
-  int64_t before[18];
+  int64_t padding[18];
   std::string path;
 };
 struct Response {
   Response(const Response&);
-  int64_t room[64];
+  int64_t padding[64];
 };
 struct Forbidden : Response {
   explicit Forbidden(std::string body);
@@ -111,13 +111,13 @@ namespace firewall {
 class FirewallRule {
  public:
   virtual ~FirewallRule() {}
-  /** The answer to a request that is not let through. */
+  /** Returns a response to block the request, or none to allow it. */
   virtual Option<http::Response> apply(const network::internal::Socket<network::inet::Address>&, const http::Request&) = 0;
 };
 void install(std::vector<Owned<FirewallRule>>&&);
 }  // namespace firewall
 
-/** Listens as LIBPROCESS_* say. Realms are for the authentication at the endpoints of libprocess itself. */
+/** Listens on the address in LIBPROCESS_*. The realms apply to the endpoints of libprocess itself. */
 bool initialize(const Option<std::string>& delegate, const Option<std::string>& readWriteRealm,
                 const Option<std::string>& readOnlyRealm);
 UPID spawn(ProcessBase*, bool manage);

@@ -1,10 +1,9 @@
-/* What libmesos.so was linked with on Ubuntu 16.04 and newer machines no longer have: one file under the names that it
-   asks for (see build.sh), with the symbol versions of shim.map. Functions that are not here are looked for only when
-   they are called, and then end the process with "undefined symbol". None of them is: OpenSSL belongs to TLS between
-   masters and agents and to --jwt_secret_key, which the launchers refuse; Subversion's to logs that keep differences
-   instead of the whole registry, which a master never writes; Python's to the scheduler module that the library also is. */
+/* Replaces the Ubuntu 16.04 libraries that libmesos.so links to and newer systems lack. build.sh installs it under each
+   of their names, with the symbol versions in shim.map. Missing functions are resolved lazily, so calling one would abort
+   with "undefined symbol". None is called: OpenSSL serves libprocess TLS and --jwt_secret_key, which the launchers reject;
+   Subversion serves registry diffs, which the master never writes; Python serves the library's scheduler module. */
 
-/* The fetcher's cache asks for sizes: each function of the old version of libcurl jumps to the one of today's. */
+/* The fetcher cache uses libcurl to query sizes. Each old symbol version jumps to the current function. */
 #define CURL(name)                                                       \
   __asm__(".globl old_" #name "\n.type old_" #name ",@function\n"        \
           ".symver old_" #name "," #name "@CURL_OPENSSL_3\n"             \
@@ -18,7 +17,7 @@ CURL(curl_easy_getinfo)
 CURL(curl_easy_strerror)
 CURL(curl_easy_cleanup)
 
-/* Their addresses are taken when the library is loaded. */
+/* These must exist, because their addresses are taken when the library is loaded. */
 void GENERAL_NAME_free(void) { __builtin_trap(); }
 void X509_NAME_free(void) { __builtin_trap(); }
 void RSA_free(void) { __builtin_trap(); }

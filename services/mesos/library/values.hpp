@@ -1,4 +1,4 @@
-// Values as libmesos.so lays them out in memory.
+// Value types with the same memory layout as in libmesos.so.
 #pragma once
 #include <cstdint>
 #include <cstdlib>
@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-/** A value or none. What it holds lives as long as the process. */
+/** An optional value. The value's destructor is never called. */
 template <typename T> class Option {
   int isNone = 1;
   union { T value; };
@@ -15,7 +15,7 @@ template <typename T> class Option {
  public:
   Option() {}
   Option(const T& some) : isNone(0), value(some) {}
-  /** Some value that T's own constructor makes. */
+  /** Holds a default-constructed value. */
   explicit Option(std::in_place_t) : isNone(0), value() {}
   Option(const Option& other) : isNone(other.isNone) {
     if (!isNone) new (&value) T(other.value);
@@ -34,7 +34,7 @@ template <typename T, typename E = Error> struct Try {
   Option<T> value;
   Option<E> error;
 
-  /** The value; on an error ends the process, which says `what` was tried and why it failed. */
+  /** Returns the value, or prints `what` with the error and exits. */
   T orExit(const std::string& what) const {
     if (value.isSome()) return value.get();
     std::cerr << what << ": " << error.get().message << std::endl;

@@ -6,13 +6,13 @@ import { waitFor } from "@drover/lib/test/wait";
 const resources = (cpus: number, mem: number) =>
   Object.entries({ cpus, mem }).map(([name, value]) => ({ name, type: "SCALAR" as const, scalar: { value } }));
 
-/** A framework that runs shell commands, each as a task of its own. */
+/** A framework that runs each shell command as a task. */
 export class Commands {
   private readonly updates: TaskStatus[] = [];
   private offers: Offer[] = [];
   private readonly detector;
   private readonly driver: SchedulerDriver;
-  /** Why the master will not have it. */
+  /** Why the master rejected the framework. */
   refusal: string | undefined;
 
   /** @param master `zk://…` or `host:port` */
@@ -63,8 +63,8 @@ export class Commands {
 
   /** Waits until a task has had a state. */
   state(id: string, state: string): Promise<TaskStatus> {
-    const isIt = (update: TaskStatus) => update.task_id.value === id && update.state === state;
-    return waitFor(`${id} to be ${state}`, () => this.updates.find(isIt), 30_000);
+    const matches = (update: TaskStatus) => update.task_id.value === id && update.state === state;
+    return waitFor(`${id} to be ${state}`, () => this.updates.find(matches), 30_000);
   }
 
   async kill(id: string): Promise<void> {
@@ -72,7 +72,7 @@ export class Commands {
     await this.driver.kill(id);
   }
 
-  /** Ends the framework with its tasks. */
+  /** Tears down the framework and its tasks. */
   async end(): Promise<void> {
     if (this.driver.isSubscribed) await this.driver.teardown();
     this.driver.stop();

@@ -19,13 +19,13 @@ import { TestFramework } from "@drover/lib/test/test-framework";
 import { waitFor } from "@drover/lib/test/wait";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 
-/** A task less what the framework adds. */
-export type Wish = Partial<Omit<TaskInfo, "task_id" | "agent_id">> & { ports?: number[] };
+/** A task without the ids that the framework adds. */
+export type TaskOptions = Partial<Omit<TaskInfo, "task_id" | "agent_id">> & { ports?: number[] };
 
 /** One agent with its executors, and a framework that launches tests' tasks there. */
 export class TestExecutors {
   private readonly used = new Set<string>();
-  /** Offers among earlier events are void. */
+  /** Offers before this index in the events are no longer valid. */
   private firstEvent = 0;
 
   private constructor(
@@ -37,7 +37,7 @@ export class TestExecutors {
     private readonly framework: TestFramework,
   ) {}
 
-  /** @param name of the tests: containers with the label `drover.test=<name>` are removed in the end */
+  /** @param name containers with the label `drover.test=<name>` are removed at the end */
   static async start(name: string, flags: Record<string, string> = {}): Promise<TestExecutors> {
     const directory = mkdtempSync(join(tmpdir(), `${name}-`));
     const [zookeeper, programs] = await Promise.all([startZookeeper(name), mesosPrograms()]);
@@ -50,15 +50,15 @@ export class TestExecutors {
     return new TestExecutors(name, zookeeper, master, agent, directory, framework);
   }
 
-  launch(id: string, { ports = [], ...task }: Wish): Promise<void> {
+  launch(id: string, { ports = [], ...task }: TaskOptions): Promise<void> {
     return this.withOffer((offer) => {
       const resources = [...share(offer, 0.1, 32), ...portsOf(offer, ports)];
       return { type: "LAUNCH", launch: { task_infos: [{ ...named(id, offer), resources, ...task }] } };
     });
   }
 
-  /** Launches a task group: its tasks by their ids. */
-  launchPod(executorId: string, tasks: Record<string, Wish>, ports: number[] = []): Promise<void> {
+  /** Launches a task group. `tasks` is keyed by task id. */
+  launchPod(executorId: string, tasks: Record<string, TaskOptions>, ports: number[] = []): Promise<void> {
     return this.withOffer((offer) => ({
       type: "LAUNCH_GROUP",
       launch_group: {
@@ -84,18 +84,18 @@ export class TestExecutors {
     return this.framework.driver.kill(id, agentId, { grace_period: { nanoseconds: graceSeconds * 1e9 } });
   }
 
-  /** Its executors and their tasks go on; `agent.start()` brings it back. */
+  /** Kills the agent, but not its executors and tasks. `agent.start()` restarts it. */
   async killAgent(): Promise<void> {
     await this.agent.end("SIGKILL");
-    // Until the master has noticed, it makes offers that nobody can use.
-    await waitFor("the master to miss the agent", async () => {
+    // The master sends unusable offers until it notices.
+    await waitFor("the master to mark the agent inactive", async () => {
       const { slaves } = (await (await fetch(`${this.master.url}/slaves`)).json()) as { slaves: { active: boolean }[] };
       return slaves.every(({ active }) => !active);
     });
     this.firstEvent = this.framework.events.length;
   }
 
-  /** What was said of a task, without repeats. */
+  /** A task's status updates, without duplicates. */
   statusesOf(id: string): TaskStatus[] {
     const all = this.framework.events.flatMap((event) => (event.type === "UPDATE" ? [event.update.status] : []));
     const own = all.filter(({ task_id }) => task_id.value === id);
@@ -106,14 +106,15 @@ export class TestExecutors {
     return this.statusesOf(id).map(({ state }) => state);
   }
 
-  /** Waits for a task's first status that is so. @throws Error with what its executor said when it ends otherwise */
-  async status(id: string, isSo: (status: TaskStatus) => boolean): Promise<TaskStatus> {
+  /** Waits for a task's first matching status. @throws Error with the executor's stderr when the task terminates first */
+  async status(id: string, predicate: (status: TaskStatus) => boolean): Promise<TaskStatus> {
     const find = () => {
       const statuses = this.statusesOf(id);
-      return statuses.find(isSo) ?? statuses.find(({ state }) => isTerminal(state));
+      return statuses.find(predicate) ?? statuses.find(({ state }) => isTerminal(state));
     };
     const found = await waitFor(`a status of ${id}`, find, 60_000);
-    if (!isSo(found)) throw new Error(`${id} has ended otherwise: ${JSON.stringify(found)}\n${this.complaints(found)}`);
+    if (!predicate(found))
+      throw new Error(`${id} terminated unexpectedly: ${JSON.stringify(found)}\n${this.errorOutput(found)}`);
     return found;
   }
 
@@ -121,12 +122,12 @@ export class TestExecutors {
     return this.status(id, (status) => status.state === state);
   }
 
-  /** The folder of an executor on this computer; that of a single task has the task's id. */
+  /** An executor's sandbox. A single task's executor has the task's id. */
   sandbox(executorId: string): string {
     return this.folder(this.agent.workDir, executorId);
   }
 
-  /** What the agent has noted of an executor for its own restart. */
+  /** The agent's checkpoint folder for an executor. */
   metaFolder(executorId: string): string {
     return this.folder(join(this.agent.workDir, "meta"), executorId);
   }
@@ -153,7 +154,7 @@ export class TestExecutors {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  private complaints({ executor_id }: TaskStatus): string {
+  private errorOutput({ executor_id }: TaskStatus): string {
     try {
       return this.read(executor_id?.value ?? "", "stderr");
     } catch {
@@ -161,7 +162,7 @@ export class TestExecutors {
     }
   }
 
-  /** Uses an offer of nearly the whole agent: what was taken from the one before comes back by itself. */
+  /** Accepts an offer of nearly the whole agent. Unused resources are offered again immediately. */
   private async withOffer(operationFor: (offer: Offer) => Operation): Promise<void> {
     const isNew = ({ id, resources }: Offer) =>
       !this.used.has(id.value) && resources.some(({ name, scalar }) => name === "cpus" && (scalar?.value ?? 0) >= 1);
