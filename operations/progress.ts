@@ -2,26 +2,25 @@ import { credentials } from "@grpc/grpc-js";
 import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
 
-/** Tells the user what a resource waits for, or, `lasting`, what the user has to know when all is over. */
-export type Progress = (text: string, lasting?: "warning") => void;
+/** Reports what a resource is waiting for. A "warning" stays in the output after the update. */
+export type Progress = (text: string, warning?: "warning") => void;
 
 /**
- * Status lines shown beside a resource while it is being made, and warnings that stay; the same text again is not said
- * twice in a row.
- * @param engine the address that Pulumi starts a provider with
+ * Logs a resource's progress to the Pulumi engine, skipping consecutive duplicates.
+ * @param engine the engine address that Pulumi passes to the provider
  */
 export function progressTo(engine: string, urn: string): Progress {
   const client = new EngineClient(engine, credentials.createInsecure());
-  let said = "";
-  return (text, lasting) => {
-    if (text === said) return;
-    said = text;
+  let previous = "";
+  return (text, warning) => {
+    if (text === previous) return;
+    previous = text;
     const request = new LogRequest();
-    request.setSeverity(lasting ? LogSeverity.WARNING : LogSeverity.INFO);
+    request.setSeverity(warning ? LogSeverity.WARNING : LogSeverity.INFO);
     request.setUrn(urn);
     request.setMessage(text);
-    request.setEphemeral(!lasting);
-    // A lost status line harms nobody; an engine that is gone ends this process anyway.
+    request.setEphemeral(!warning);
+    // Ignore errors: a lost status line is harmless, and this process exits with the engine.
     client.log(request, () => {});
   };
 }

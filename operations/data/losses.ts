@@ -29,7 +29,7 @@ function coreHosts(resources: readonly RecordedResource[]): Set<string> {
 
 /** What a resource holds, if it is a disk whose deletion loses data. */
 function contentOf(resource: RecordedResource, core: ReadonlySet<string>): DataLoss | undefined {
-  // Every cloud is asked, since the update may be what changes the cloud.
+  // Check every cloud, because this update may be switching clouds.
   const [content] = Object.values(disksByCloud).flatMap(
     (cloud) => cloud.contentOf(resource, nameOf(resource), core) ?? [],
   );
@@ -45,7 +45,7 @@ function contentOf(resource: RecordedResource, core: ReadonlySet<string>): DataL
 function replacingInputs({ inputs = {}, outputs = {} }: RecordedResource, { fixed, size }: PlannedDisk): string[] {
   const recorded = (key: string) => inputs[key] ?? outputs[key];
   const changed = Object.entries(fixed).flatMap(([key, planned]) => {
-    // A missing list is empty. Any other missing value is no sign of a change.
+    // A missing list counts as empty. Any other missing value counts as unchanged.
     const before = recorded(key) ?? (Array.isArray(planned) ? [] : planned);
     return String(before) === String(planned) ? [] : key;
   });
@@ -59,7 +59,7 @@ export function recordedWorkloads(resources: readonly RecordedResource[]): { urn
     .map(({ urn, inputs }) => ({ urn, definition: (inputs?.definition ?? {}) as Tree }));
 }
 
-/** One entry for each name. */
+/** Removes duplicates by name. */
 export function distinct(losses: readonly DataLoss[]): DataLoss[] {
   return [...new Map(losses.map((loss) => [loss.name, loss])).values()];
 }
@@ -97,7 +97,7 @@ export function describeLoss({ name, what }: DataLoss): string {
   return `  ${name}: ${what}`;
 }
 
-/** Why an update does not start. */
+/** The error message for an update that would delete data without permission. */
 export function dataLossMessage(stack: string, losses: readonly DataLoss[]): string {
   const names = losses.map(({ name }) => name);
   return [

@@ -1,4 +1,4 @@
-/** A Docker volume, a cloud's disk or an existing server that is to hold data. */
+/** A Docker volume, cloud disk or existing server that will hold data. */
 export interface PlannedDisk {
   /** The type and the name of its Pulumi resource. */
   type: string;
@@ -9,7 +9,7 @@ export interface PlannedDisk {
   size?: { input: string; gb: number };
 }
 
-/** Everything that holds data after an update, and what else it declares. It comes from the environment alone. */
+/** The storage and workloads that will exist after an update, derived from the environment alone. */
 export interface DataPlan {
   disks: PlannedDisk[];
   sharedVolumes: string[];

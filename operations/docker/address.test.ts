@@ -2,15 +2,15 @@ import { describe, expect, it } from "vitest";
 import { type Address, parseAddress } from "./address";
 import { sshArguments } from "./ssh-connection";
 
-describe("the engine's address", () => {
-  it("is the provider's, else DOCKER_HOST's, else the default socket's", () => {
+describe("parseAddress", () => {
+  it("prefers the provider's host, then DOCKER_HOST, then the default socket", () => {
     const env = { DOCKER_HOST: "unix:///run/other.sock" };
     expect(parseAddress("unix:///run/mine.sock", env)).toMatchObject({ kind: "unix", path: "/run/mine.sock" });
     expect(parseAddress(undefined, env)).toMatchObject({ path: "/run/other.sock" });
     expect(parseAddress(undefined, {})).toMatchObject({ path: "/var/run/docker.sock" });
   });
 
-  it("over ssh has a user and a port where they are given", () => {
+  it("parses the optional user and port of an ssh address", () => {
     expect(parseAddress("ssh://root@core-1.example:2222", {})).toMatchObject({
       kind: "ssh",
       user: "root",
@@ -28,12 +28,12 @@ describe("the engine's address", () => {
     "tcp://a:2375",
     "unix://relative",
     "a",
-  ])("%s is refused", (host) => {
+  ])("rejects %s", (host) => {
     expect(() => parseAddress(host, {})).toThrow(host);
   });
 });
 
-it("the caller's ssh options come first, and nothing after -- is taken for an option", () => {
+it("sshArguments puts the caller's options first, and the host after --", () => {
   const address = parseAddress("ssh://root@core:22", {}) as Address & { kind: "ssh" };
   const args = sshArguments(address, ["-i", "key"], 15);
   expect(args.slice(0, 2)).toEqual(["-i", "key"]);

@@ -4,13 +4,12 @@ import type { Duplex } from "node:stream";
 import type { Address } from "./address";
 import { SshConnection, sshArguments } from "./ssh-connection";
 
-/** Each connection over ssh costs an ssh process on both ends; a local socket costs nothing. */
+/** Each ssh connection needs a process on both ends; local sockets are cheap. */
 const MAX_CONNECTIONS = { ssh: 4, unix: 32 };
 
-/** How long ssh may take to connect and log in before it gives up, in seconds. */
 const SSH_CONNECT_SECONDS = 15;
 
-/** The pool of connections to one Docker engine; they are opened when needed, kept and used again. */
+/** A keep-alive connection pool for one Docker engine. */
 export function createAgent(address: Address, sshOpts: readonly string[]): Agent {
   const agent = new Agent({
     keepAlive: true,

@@ -1,6 +1,6 @@
 /**
- * A number of CPUs in the words of the official plugin, which are odd: `1.0`, `0.5`, `0.25`, but `10.`.
- * Any other words in a program would replace the container at every update.
+ * Formats a CPU count exactly as the official plugin does: `1.0`, `0.5`, `0.25`, but `10.`.
+ * Any other spelling in a program would replace the container on every update.
  */
 export function cpusText(cpus: number): string {
   const text = cpus.toFixed(9);

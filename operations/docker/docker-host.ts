@@ -1,27 +1,28 @@
+import { setTimeout as delay } from "node:timers/promises";
 import type Docker from "dockerode";
 import { parseAddress } from "./address";
 import { createAgent } from "./agent";
 import { SshError } from "./ssh-connection";
 import { classify, HostUnreachable } from "./unreachable";
 
-/** The newest API this plugin was written for. Older engines are spoken to in their own version. */
+/** The newest supported API version. Older engines are addressed in their own version. */
 const NEWEST_API = "1.48";
 
-/** How long to wait for an engine's first answer, in milliseconds: briefly to learn whether it is there, patiently to make something on it. */
+/** Timeouts for an engine's first response: short to check whether it exists, long to create something on it. */
 export const CONNECT_TIMEOUT_MS = { short: 6_000, long: 15_000 };
 export type ConnectTimeout = keyof typeof CONNECT_TIMEOUT_MS;
 
-/** How long a machine that did not answer counts as unreachable for brief callers, in milliseconds. */
-const FAILURE_REMEMBERED_MS = 10_000;
-const RETRY_PAUSE_MS = 500;
+/** How long a failed connection is cached for callers with the short timeout. */
+const FAILURE_CACHE_MS = 10_000;
+const RETRY_INTERVAL_MS = 500;
 
-/** A Docker engine that answered, and the version of the API that both sides speak. */
+/** A connected Docker client and the negotiated API version. */
 export interface Connection {
   docker: Docker;
   apiVersion: string;
 }
 
-/** One Docker engine, local or behind ssh. Connections are made when they are first needed. */
+/** A local or ssh Docker engine. Connections are opened on first use. */
 export class DockerHost {
   /** The address as it was given, for messages. */
   readonly name: string;
@@ -40,8 +41,8 @@ export class DockerHost {
   }
 
   /**
-   * Runs `work` with a connection. When the connection breaks meanwhile, `work` runs once more on a fresh one, so it must be safe to repeat.
-   * Throws HostUnreachable when the engine does not answer within the limit.
+   * Runs `work` with a connection. If the connection breaks, `work` runs once more on a new one, so it must be idempotent.
+   * @throws HostUnreachable when the engine does not respond within the timeout
    */
   async use<T>(timeout: ConnectTimeout, signal: AbortSignal, work: (connection: Connection) => Promise<T>): Promise<T> {
     const connection = await this.connect(timeout, signal);
@@ -54,7 +55,7 @@ export class DockerHost {
     }
   }
 
-  /** Ends every connection. */
+  /** Closes all connections. */
   close(): void {
     this.connection = undefined;
     this.agent.destroy();
@@ -70,38 +71,42 @@ export class DockerHost {
         return await pending;
       } catch (error) {
         if (this.connection === pending) this.close();
-        // A patient caller asks again when it waited for an attempt that a brief caller had begun.
-        if (!(error instanceof HostUnreachable) || timeout === "short" || error.limitMs >= CONNECT_TIMEOUT_MS[timeout])
+        // A caller with the long timeout retries if it shared an attempt that had the short one.
+        if (
+          !(error instanceof HostUnreachable) ||
+          timeout === "short" ||
+          error.timeoutMs >= CONNECT_TIMEOUT_MS[timeout]
+        )
           throw error;
       }
     }
   }
 
   /**
-   * Asks until the engine answers or the limit is over: a machine that has just booted refuses at first. Silence is always
-   * waited for patiently, since a machine that is only busy must not count as gone.
+   * Retries until the timeout, because a machine that has just booted refuses connections. An unresponsive machine
+   * always gets the long timeout, so that a busy one does not count as deleted.
    */
-  private async attempt(limitMs: number, signal: AbortSignal): Promise<Connection> {
+  private async attempt(timeoutMs: number, signal: AbortSignal): Promise<Connection> {
     const started = Date.now();
     let cause: Error | undefined;
     for (;;) {
       try {
-        const connection = await withLimit(this.negotiate(), started + CONNECT_TIMEOUT_MS.long - Date.now(), signal);
+        const connection = await withDeadline(this.negotiate(), started + CONNECT_TIMEOUT_MS.long - Date.now(), signal);
         this.failure = undefined;
         return connection;
       } catch (error) {
         signal.throwIfAborted();
-        // An attempt that the limit cut short says nothing; the one before it may have.
-        if (!(error instanceof LimitOver) || cause === undefined) cause = error as Error;
-        const isSilent = cause instanceof LimitOver || cause.message.includes("timed out");
-        const waitMs = isSilent ? CONNECT_TIMEOUT_MS.long : limitMs;
+        // An attempt that timed out has no useful error, so keep the previous one.
+        if (!(error instanceof ConnectTimeoutError) || cause === undefined) cause = error as Error;
+        const isUnresponsive = cause instanceof ConnectTimeoutError || cause.message.includes("timed out");
+        const waitMs = isUnresponsive ? CONNECT_TIMEOUT_MS.long : timeoutMs;
         const failure = classify(cause, this.name, this.remote, waitMs);
         const isWrongKey = /host key verification failed/i.test(cause.message);
-        if (!this.remote || isWrongKey || Date.now() + RETRY_PAUSE_MS >= started + waitMs) {
-          this.failure = { error: failure, until: Date.now() + FAILURE_REMEMBERED_MS };
+        if (!this.remote || isWrongKey || Date.now() + RETRY_INTERVAL_MS >= started + waitMs) {
+          this.failure = { error: failure, until: Date.now() + FAILURE_CACHE_MS };
           throw failure;
         }
-        await new Promise((resolve) => setTimeout(resolve, RETRY_PAUSE_MS));
+        await delay(RETRY_INTERVAL_MS);
       }
     }
   }
@@ -123,25 +128,25 @@ export function compareApiVersions(a: string, b: string): number {
   return majorA - majorB || minorA - minorB;
 }
 
-class LimitOver extends Error {}
+class ConnectTimeoutError extends Error {}
 
-async function withLimit<T>(work: Promise<T>, ms: number, signal: AbortSignal): Promise<T> {
+async function withDeadline<T>(work: Promise<T>, ms: number, signal: AbortSignal): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   let abort = () => {};
-  const limit = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new LimitOver("no answer within the limit")), ms);
+  const expiry = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new ConnectTimeoutError("no response before the timeout")), ms);
     abort = () => reject(signal.reason);
     signal.addEventListener("abort", abort);
   });
   try {
-    return await Promise.race([work, limit]);
+    return await Promise.race([work, expiry]);
   } finally {
     clearTimeout(timer);
     signal.removeEventListener("abort", abort);
   }
 }
 
-/** True for an error of the connection, as against an answer of the engine, which has a status code. */
+/** Distinguishes transport errors from engine responses, which have a status code. */
 function isBrokenConnection(error: unknown): boolean {
   if (!(error instanceof Error) || "statusCode" in error) return false;
   const code = (error as NodeJS.ErrnoException).code ?? "";

@@ -1,14 +1,14 @@
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 
-/** A line of the engine's answer to a build, a pull or a push. */
+/** One line of the engine's progress stream for a build, pull or push. */
 interface Message {
   error?: string;
 }
 
 /**
- * Reads the engine's account of a long piece of work to its end, one JSON message a line.
- * The answer's status says only that the work began; a failure comes as a message, and is thrown.
+ * Reads a JSON-lines progress stream to its end.
+ * @throws Error for an error message in the stream; the HTTP status only shows that the operation started
  */
 export async function followProgress<T extends Message>(
   stream: NodeJS.ReadableStream,

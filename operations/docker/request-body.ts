@@ -1,6 +1,6 @@
 /**
- * Arguments for dockerode's create calls. It would put all of the body into the URL as well, where it is cut off
- * when it is long and seen when it is secret; with these two keys each part goes where it belongs.
+ * Arguments for dockerode's create calls. By default it also copies the body into the URL, which truncates long bodies
+ * and exposes secrets. These two keys keep the body and the query apart.
  */
 export function requestBody<T extends object>(body: T, query: Record<string, string> = {}): T {
   return { _body: body, _query: query } as unknown as T;

@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { Duplex } from "node:stream";
 import type { Address } from "./address";
 
-/** The connection to a machine broke or was never made. `stderr` is what ssh had to say. */
+/** The ssh connection failed or was interrupted. */
 export class SshError extends Error {
   constructor(
     message: string,
@@ -14,8 +14,8 @@ export class SshError extends Error {
 }
 
 /**
- * The arguments of the ssh process. ssh takes the first value it sees of an option, so the caller's come first and ours are defaults:
- * never ask at a terminal, give up after `connectSeconds`, notice within 15 s that a machine is gone.
+ * ssh uses the first value of each option, so the caller's options come first and override the defaults. The defaults
+ * disable prompts, time out after `connectSeconds`, and detect a dead machine within 15 s.
  */
 export function sshArguments(
   address: Address & { kind: "ssh" },
@@ -34,12 +34,12 @@ export function sshArguments(
   ];
 }
 
-/** The longest piece of ssh's stderr that is kept for a message, in characters. */
+/** How many trailing characters of ssh's stderr are kept for error messages. */
 const STDERR_LIMIT = 2000;
 
 /**
- * A byte stream to a machine's Docker engine through one ssh process: stdin and stdout of `docker system dial-stdio`.
- * It has those methods of a socket that Node's http agent calls.
+ * A byte stream to a remote Docker engine, over the stdin and stdout of `ssh … docker system dial-stdio`.
+ * It implements the socket methods that Node's http agent calls.
  */
 export class SshConnection extends Duplex {
   private readonly child: ChildProcessWithoutNullStreams;
@@ -58,15 +58,15 @@ export class SshConnection extends Duplex {
     this.child.stderr.on("data", (chunk: Buffer) => {
       this.stderr = (this.stderr + chunk.toString()).slice(-STDERR_LIMIT);
     });
-    // A write to a process that has ended says EPIPE; its exit tells more and follows at once.
+    // Ignore EPIPE: the close event follows at once and has the real cause.
     this.child.stdin.on("error", () => {});
     this.child.on("error", (error) => this.destroy(new SshError(`cannot start ssh: ${error.message}`, null, "")));
-    this.child.on("close", (code) => this.ended(code));
+    this.child.on("close", (code) => this.onExit(code));
   }
 
-  private ended(code: number | null): void {
-    const said = this.stderr.trim();
-    this.destroy(new SshError(said === "" ? `ssh ended with exit code ${code}` : said, code, said));
+  private onExit(code: number | null): void {
+    const stderr = this.stderr.trim();
+    this.destroy(new SshError(stderr === "" ? `ssh exited with code ${code}` : stderr, code, stderr));
   }
 
   override _read(): void {
@@ -107,7 +107,7 @@ export class SshConnection extends Duplex {
     return this;
   }
 
-  /** Emits `timeout` after `ms` without traffic; 0 switches it off. */
+  /** Emits `timeout` after `ms` without traffic; 0 disables it. */
   setTimeout(ms: number, listener?: () => void): this {
     this.timeout = ms;
     if (listener !== undefined) this.once("timeout", listener);

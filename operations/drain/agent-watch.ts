@@ -1,17 +1,15 @@
-import { setTimeout as delay } from "node:timers/promises";
 import type { Dial } from "@drover/lib/http/tunnel";
 import type { Member } from "../ready/checks";
 import type { MesosOperator } from "./mesos-operator";
 import { type AgentTask, tasksOn } from "./tasks";
 
-/** A restart of an agent takes a second or two; one that answers nothing for so long has nothing left to drain. */
-const silenceLimitMs = 15_000;
-const pollMs = 1_000;
+/** An agent restarts in a second or two. One that is unresponsive for this long has nothing left to drain. */
+const deadAfterMs = 15_000;
 
-/** Asks a slave's agent, and tells one that is dead from one that cannot be asked. */
+/** Queries a slave's agent, and distinguishes a dead agent from a connection problem on our side. */
 export class AgentWatch {
-  /** Since when the agent has answered nothing; undefined while it does. */
-  private silentSinceMs: number | undefined;
+  /** Undefined while the agent responds. */
+  private unresponsiveSinceMs: number | undefined;
 
   constructor(
     private readonly dial: Dial,
@@ -19,36 +17,27 @@ export class AgentWatch {
     private readonly slave: Member,
   ) {}
 
-  /** What the agent runs; undefined when it does not answer. */
+  /** The agent's tasks; undefined when it does not respond. */
   async tasks(): Promise<AgentTask[] | undefined> {
     try {
       const tasks = await tasksOn(this.dial, this.slave);
-      this.silentSinceMs = undefined;
+      this.unresponsiveSinceMs = undefined;
       return tasks;
     } catch {
-      this.silentSinceMs ??= Date.now();
+      this.unresponsiveSinceMs ??= Date.now();
       return undefined;
     }
   }
 
-  /** By what {@link tasks} has met so far. @throws Error when no master answers either */
+  /** Decides from the earlier calls of {@link tasks}. @throws Error when no master responds either */
   async isDead(): Promise<boolean> {
-    if (this.silentSinceMs === undefined || Date.now() - this.silentSinceMs < silenceLimitMs) return false;
-    // The silence may be that of our own tunnel: it counts only if it lasts when a master has answered through that.
+    if (this.unresponsiveSinceMs === undefined || Date.now() - this.unresponsiveSinceMs < deadAfterMs) return false;
+    // Our own tunnel may be down. The agent is dead only if it stays unresponsive after a master has responded.
     await this.mesos.agentOf(this.slave).catch((error: Error) => {
       throw new Error(
-        `${this.slave.hostname} was not removed or drained, since neither its agent nor a master answers: ${error.message}. See whether this computer reaches the cluster (\`drover status\`), and try again`,
+        `cannot drain or remove ${this.slave.hostname}: neither its agent nor a Mesos master responds (${error.message}). Check the connection with \`drover status\`, then retry`,
       );
     });
     return (await this.tasks()) === undefined;
-  }
-
-  /** Asks until the agent answers, or counts as dead. */
-  async isAlive(): Promise<boolean> {
-    while (!(await this.tasks())) {
-      if (await this.isDead()) return false;
-      await delay(pollMs);
-    }
-    return true;
   }
 }

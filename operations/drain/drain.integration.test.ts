@@ -34,11 +34,11 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(cluster.mesos.logs());
 });
 
-let tunnelBackMs = 0;
+let tunnelDownUntilMs = 0;
 
-/** The ports that the machines of a cluster have, at those of this computer. */
+/** Maps the cluster's addresses and ports to the local test processes. */
 async function dial(address: string, port: number) {
-  if (Date.now() < tunnelBackMs) throw new Error("the tunnel is down");
+  if (Date.now() < tunnelDownUntilMs) throw new Error("the tunnel is down");
   const agent = cluster.mesos.agents[address === one.address ? 0 : 1];
   return connect(
     port === mesosMasterPort ? Number(new URL(cluster.mesos.masterUrl).port) : (agent?.port ?? 0),
@@ -59,7 +59,7 @@ async function volumesOn(slave: typeof one) {
 
 const dbVolume = { id: expect.stringMatching(/^db#data#/), app: "/db", path: "data" };
 
-async function drainIt(slave: typeof one, timeoutSeconds: number, onLine = (_line: string) => {}) {
+async function drainSlave(slave: typeof one, timeoutSeconds: number, onLine = (_line: string) => {}) {
   const lines: string[] = [];
   const drained = await drain({ cluster: workplace(), core, slave, timeoutSeconds }, (line) => {
     lines.push(line);
@@ -68,7 +68,7 @@ async function drainIt(slave: typeof one, timeoutSeconds: number, onLine = (_lin
   return { drained, lines: lines.join("\n") };
 }
 
-/** Where the tasks of an app run, once there are so many. */
+/** Waits for an app to have `count` running tasks, and returns their hosts. */
 async function hostsOf(app: string, count: number): Promise<string[]> {
   const tasks = await waitFor(
     `${count} tasks of ${app}`,
@@ -81,7 +81,7 @@ async function hostsOf(app: string, count: number): Promise<string[]> {
   return tasks.map(({ host }) => host).sort();
 }
 
-test("in an upgrade a slave stays, and takes tasks again, when its app fails on the other", async () => {
+test("an upgrade keeps and reactivates a slave whose app fails on the other slave", async () => {
   const idOf = async (slave: typeof one) => (await mesos.agentOf(slave))?.id ?? "";
   await mesos.deactivate(await idOf(two));
   const cmd = `[ "$HOST" = ${one.address} ] && sleep 1000`;
@@ -89,19 +89,19 @@ test("in an upgrade a slave stays, and takes tasks again, when its app fails on 
   await marathon.call("POST", "/v2/apps", { id: "/picky", cmd, ...small, healthChecks });
   await marathon.waitForDeployments();
   const before = await marathon.running("/picky");
-  await expect(assertNotLastActiveSlave(mesos, one, [two])).rejects.toThrow("`drover undrain slave-002` first");
+  await expect(assertNotLastActiveSlave(mesos, one, [two])).rejects.toThrow("drover undrain slave-002");
   await mesos.reactivate(await idOf(two));
   await assertNotLastActiveSlave(mesos, one, [two]);
 
   const upgrade = drain({ cluster: workplace(), core, slave: one, timeoutSeconds: 4, isUpgrade: true }, () => {});
-  await expect(upgrade).rejects.toThrow(/slave-001 was left as it is.*: picky has failed on 127.0.0.2/);
+  await expect(upgrade).rejects.toThrow(/cannot replace slave-001.*: picky has failed on 127.0.0.2/);
   expect((await marathon.running("/picky")).map(({ id }) => id)).toContain(before[0]?.id);
   expect((await mesos.activeAgents()).size).toBe(2);
   await marathon.call("DELETE", "/v2/apps/picky?force=true");
   await marathon.waitForDeployments();
 }, 60_000);
 
-test("an app is healthy elsewhere before it ends here; what does not end by itself is ended when the time is over", async () => {
+test("apps move without losing capacity, and other tasks are killed after the timeout", async () => {
   const check = { protocol: "HTTP", path: "/", gracePeriodSeconds: 5, intervalSeconds: 1, maxConsecutiveFailures: 3 };
   await marathon.call("POST", "/v2/apps", {
     id: "/web",
@@ -126,40 +126,40 @@ test("an app is healthy elsewhere before it ends here; what does not end by itse
     allocation_info: { role: "*" },
   }));
   await endless.launch(offer, task("endless", offer, resources));
-  // What it was offered besides is for others.
+  // Release the remaining offers to Marathon.
   await endless.driver.suppress();
   const offers = endless.events.flatMap((event) => (event.type === "OFFERS" ? event.offers.offers : []));
   await endless.driver.decline(offers.filter(({ id }) => id !== offer.id).map(({ id }) => id));
   await endless.status("endless", "TASK_RUNNING");
 
   let fewest = 2;
-  const look = setInterval(async () => {
+  const sampler = setInterval(async () => {
     const alive = (await marathon.running("/web")).filter(({ healthCheckResults: [result] }) => result?.alive);
     fewest = Math.min(fewest, alive.length);
   }, 100);
-  const { drained, lines } = await drainIt(one, 15).finally(() => clearInterval(look));
+  const { drained, lines } = await drainSlave(one, 15).finally(() => clearInterval(sampler));
 
   expect(drained?.isAlive).toBe(true);
   expect(fewest).toBe(2);
   expect(await hostsOf("/web", 2)).toEqual([two.address, two.address]);
   expect(await endless.status("endless", "TASK_KILLED")).toMatchObject({ reason: "REASON_AGENT_DRAINING" });
-  const said = [
-    "slave-001: gets no new tasks",
-    "slave-001: waits for web.*, endless",
-    "(?:.*\n)*slave-001: ends what is left after 15 s: endless",
+  const expectedLines = [
+    "slave-001: deactivated; it gets no new tasks",
+    "slave-001: waiting for web.*, endless",
+    "(?:.*\n)*slave-001: killing the remaining tasks after 15 s: endless",
     "(?:.*\n)*slave-001: drained",
   ];
-  expect(lines).toMatch(new RegExp(`^${said.join("\\n")}$`));
+  expect(lines).toMatch(new RegExp(`^${expectedLines.join("\\n")}$`));
 }, 60_000);
 
-test("a tunnel that is down for longer than an agent may be silent does not make the agent dead", async () => {
-  const { drained } = await drainIt(one, 60, (line) => {
-    if (line.includes("gets no new tasks")) tunnelBackMs = Date.now() + 18_000;
+test("a long tunnel outage does not make the agent count as dead", async () => {
+  const { drained } = await drainSlave(one, 60, (line) => {
+    if (line.includes("gets no new tasks")) tunnelDownUntilMs = Date.now() + 18_000;
   });
   expect(drained?.isAlive).toBe(true);
 }, 60_000);
 
-test("a volume keeps its slave; when that is gone all the same, its app begins anew on another", async () => {
+test("an app with a persistent volume moves only after its agent is marked gone", async () => {
   const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 16 } }];
   await marathon.call("POST", "/v2/apps", {
     id: "/db",
@@ -173,7 +173,7 @@ test("a volume keeps its slave; when that is gone all the same, its app begins a
   expect(await volumesOn(one)).toEqual([]);
   expect(await volumesOn(two)).toMatchObject([dbVolume]);
 
-  const { drained } = await drainIt(two, 20);
+  const { drained } = await drainSlave(two, 20);
   expect(await marathon.running("/db")).toEqual([]);
   await mesos.markGone(drained?.agentId ?? "");
   expect(await hostsOf("/db", 1)).toEqual([one.address]);
@@ -183,18 +183,18 @@ test("a volume keeps its slave; when that is gone all the same, its app begins a
 test("a dead slave is not waited for, and its volume is still listed", async () => {
   await cluster.mesos.agents[0]?.end("SIGKILL");
   expect((await mesos.agentOf(one))?.volumes).toHaveLength(1);
-  // Both at once: this master soon gives the agent up by itself.
-  const [{ drained, lines }, volumes] = await Promise.all([drainIt(one, 600), volumesOn(one)]);
+  // Run both at once, because this master soon marks the agent unreachable.
+  const [{ drained, lines }, volumes] = await Promise.all([drainSlave(one, 600), volumesOn(one)]);
   expect(volumes).toMatchObject([dbVolume]);
   expect(drained?.isAlive).toBe(false);
-  expect(lines).toContain("slave-001: does not answer");
+  expect(lines).toContain("slave-001: the agent is not responding");
 }, 40_000);
 
-test("when Mesos has given that slave up and lists it no more, its app with a volume is told all the same", async () => {
+test("an unreachable agent that Mesos no longer lists can still be marked gone", async () => {
   const { marathon: client } = workplace();
   const states = async () => (await client.tasks("/db")).map(({ state }) => state);
   await expect.poll(states, { timeout: 60_000 }).toEqual(["TASK_UNREACHABLE"]);
-  expect((await drainIt(one, 600)).drained).toBeUndefined();
+  expect((await drainSlave(one, 600)).drained).toBeUndefined();
   expect(await volumesOn(one)).toMatchObject([dbVolume]);
   await markUnreachableAgentsGone(client, mesos, one);
   await expect.poll(states).toEqual([]);

@@ -2,8 +2,8 @@ import type { Member } from "../ready/checks";
 import type { MesosOperator } from "./mesos-operator";
 
 /**
- * @param staying the other slaves that there are to be, without those that this update makes again
- * @throws Error when the slave is the last that takes tasks because one of those was drained by hand
+ * @param staying the other slaves that remain, excluding those that this update recreates
+ * @throws Error when the slave is the last active one because one of those was drained manually
  */
 export async function assertNotLastActiveSlave(mesos: MesosOperator, slave: Member, staying: readonly Member[]) {
   const active = await mesos.activeAgents();
@@ -11,7 +11,7 @@ export async function assertNotLastActiveSlave(mesos: MesosOperator, slave: Memb
   for (const other of staying) {
     if (!(await mesos.agentOf(other))?.isDeactivated) continue;
     throw new Error(
-      `${slave.hostname} was left as it is, since no other slave takes tasks: \`drover undrain ${other.hostname}\` first`,
+      `cannot remove ${slave.hostname}: it is the last active slave. It was not changed. First run \`drover undrain ${other.hostname}\``,
     );
   }
 }

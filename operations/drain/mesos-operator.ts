@@ -1,22 +1,22 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { type Dial, tunnelRequest } from "@drover/lib/http/tunnel";
 import type { Attribute, Resource } from "@drover/lib/mesos/types";
+import { poll, retry } from "@drover/lib/poll";
 import { mesosMasterPort } from "@drover/lib/ports";
 import { electedMaster, type Member } from "../ready/checks";
 
-/** An agent as the leading master has it. */
+/** An agent as the leading master reports it. */
 export interface Agent {
   id: string;
   address: string;
   attributes: Attribute[];
-  /** It gets no tasks until somebody reactivates it. */
+  /** A deactivated agent gets no new tasks. */
   isDeactivated: boolean;
   isDrained: boolean;
-  /** Ids of the persistent volumes on it, used by a task or not. Marathon's begin with the app's name. */
+  /** The ids of its persistent volumes, whether or not a task uses them. Marathon's ids start with the app's name. */
   volumes: string[];
 }
 
-interface AgentsAnswer {
+interface AgentsResponse {
   agents?: {
     agent_info: { id: { value: string }; hostname: string; attributes?: Attribute[] };
     active?: boolean;
@@ -24,14 +24,14 @@ interface AgentsAnswer {
     drain_info?: { state: string };
     total_resources?: Resource[];
   }[];
-  /** Known to a new leader from the registry only. */
+  /** Agents in the registry that have not yet reregistered with a new leader. */
   recovered_agents?: unknown[];
 }
 
 const volumesOf = ({ total_resources = [] }: { total_resources?: Resource[] }) =>
   total_resources.flatMap(({ disk }) => disk?.persistence?.id ?? []);
 
-function toAgent(listed: NonNullable<AgentsAnswer["agents"]>[number]): Agent {
+function toAgent(listed: NonNullable<AgentsResponse["agents"]>[number]): Agent {
   const { agent_info, deactivated = false, drain_info } = listed;
   return {
     id: agent_info.id.value,
@@ -43,39 +43,39 @@ function toAgent(listed: NonNullable<AgentsAnswer["agents"]>[number]): Agent {
   };
 }
 
-const answerLimitMs = 10_000;
+const requestTimeoutMs = 10_000;
 
-/** How long a new leader is waited for: a few times what an election takes. */
-const defaultLeaderLimitMs = 60_000;
+/** How long to wait for a new leader: several times the duration of an election. */
+const defaultLeaderTimeoutMs = 60_000;
 const pollMs = 1_000;
 
-/** An agent that is alive has found a new leader by then. */
-const returnLimitMs = 15_000;
+/** A live agent reregisters with a new leader within this time. */
+const reregisterTimeoutMs = 15_000;
 
-/** A call that Mesos understood and will not do. */
-export class MesosRefusal extends Error {
+/** A 4xx response, which a retry would not change. */
+export class MesosRejection extends Error {
   constructor(
     type: string,
     readonly status: number,
     text: string,
   ) {
-    super(`Mesos refuses ${type}: ${text}`);
+    super(`Mesos rejected ${type}: ${text}`);
   }
 }
 
-/** The operator API of Mesos, at whichever master leads. All that is asked here may be asked twice. */
+/** A client of the leading master's operator API. Calls are retried, so all of them must be idempotent. */
 export class MesosOperator {
-  /** Kept until it fails: masters tell who is elected only twice a second. */
+  /** Cached until a call fails, because masters rate-limit their metrics endpoint to two requests a second. */
   private leader: Member | undefined;
-  private missedSinceMs: number | undefined;
+  private recoveringSinceMs: number | undefined;
 
   constructor(
     private readonly dial: Dial,
     private readonly core: readonly Member[],
-    private readonly leaderLimitMs = defaultLeaderLimitMs,
+    private readonly leaderTimeoutMs = defaultLeaderTimeoutMs,
   ) {}
 
-  /** The agent of a slave; agents call themselves by their address. Undefined where Mesos has none, or has given it up. */
+  /** A slave's agent, whose hostname is the slave's address. Undefined when it is unregistered or unreachable. */
   async agentOf({ address }: Member): Promise<Agent | undefined> {
     const found = (await this.agents(address)).find(({ agent_info }) => agent_info.hostname === address);
     return found && toAgent(found);
@@ -86,7 +86,7 @@ export class MesosOperator {
     return (await this.agents()).map(toAgent);
   }
 
-  /** Ids of the agents that may be given tasks, by their slaves' addresses. */
+  /** The ids of the agents that accept new tasks, by address. */
   async activeAgents(): Promise<ReadonlyMap<string, string>> {
     const active = (await this.agents()).filter((agent) => agent.active && !agent.deactivated);
     return new Map(active.map(({ agent_info }) => [agent_info.hostname, agent_info.id.value]));
@@ -98,7 +98,7 @@ export class MesosOperator {
     return new Set(agents.map(({ agent_info }) => agent_info.hostname));
   }
 
-  /** How many agents may be given tasks. */
+  /** How many agents accept new tasks. */
   async countActive(): Promise<number> {
     const name = "master/slaves_active";
     const { get_metrics } = await this.call<{ get_metrics: { metrics: { name: string; value: number }[] } }>(
@@ -108,12 +108,12 @@ export class MesosOperator {
     return get_metrics.metrics.find((metric) => metric.name === name)?.value ?? 0;
   }
 
-  /** No more tasks for an agent; those that it has run on. */
+  /** Stops offering an agent's resources. Its running tasks continue. */
   async deactivate(id: string): Promise<void> {
     await this.call("DEACTIVATE_AGENT", { agent_id: { value: id } });
   }
 
-  /** Ends all tasks of an agent, which gets no others. */
+  /** Deactivates an agent and kills all its tasks. */
   async drain(id: string, graceSeconds: number): Promise<void> {
     await this.call("DRAIN_AGENT", { agent_id: { value: id }, max_grace_period: { seconds: graceSeconds } });
   }
@@ -122,42 +122,45 @@ export class MesosOperator {
     await this.call("REACTIVATE_AGENT", { agent_id: { value: id } });
   }
 
-  /** The agent never comes back: whatever it was given is lost, and frameworks learn that at once. */
+  /** Removes an agent permanently. Frameworks learn at once that its tasks and volumes are lost. */
   async markGone(id: string): Promise<void> {
     await this.call("MARK_AGENT_GONE", { agent_id: { value: id } });
   }
 
   /**
-   * After an election they are waited for, once: slaves would otherwise seem dead, and all go at once without a drain.
-   * @param wanted the address of the only one that is worth waiting for
+   * After an election, waits once for agents to reregister. They would otherwise look dead, and all be deleted undrained.
+   * @param wanted wait only for the agent with this address
    */
-  private async agents(wanted?: string): Promise<NonNullable<AgentsAnswer["agents"]>> {
-    for (;;) {
-      const { agents = [], recovered_agents } = (await this.call<{ get_agents: AgentsAnswer }>("GET_AGENTS"))
+  private async agents(wanted?: string): Promise<NonNullable<AgentsResponse["agents"]>> {
+    const list = async () => {
+      const { agents = [], recovered_agents } = (await this.call<{ get_agents: AgentsResponse }>("GET_AGENTS"))
         .get_agents;
-      const isThere = agents.some(({ agent_info }) => agent_info.hostname === wanted);
-      this.missedSinceMs = !isThere && recovered_agents?.length ? (this.missedSinceMs ?? Date.now()) : undefined;
-      if (this.missedSinceMs === undefined || Date.now() - this.missedSinceMs > returnLimitMs) return agents;
-      await delay(pollMs);
-    }
+      const isListed = agents.some(({ agent_info }) => agent_info.hostname === wanted);
+      this.recoveringSinceMs =
+        !isListed && recovered_agents?.length ? (this.recoveringSinceMs ?? Date.now()) : undefined;
+      return (
+        (this.recoveringSinceMs === undefined || Date.now() - this.recoveringSinceMs > reregisterTimeoutMs) && agents
+      );
+    };
+    return (await poll(list, { timeoutMs: Number.POSITIVE_INFINITY, intervalMs: pollMs })) ?? [];
   }
 
-  private async call<T>(type: string, fields?: object): Promise<T> {
+  private call<T>(type: string, fields?: object): Promise<T> {
     const body = JSON.stringify({ type, ...(fields && { [type.toLowerCase()]: fields }) });
-    const until = Date.now() + this.leaderLimitMs;
-    for (;;) {
+    const send = async () => {
       try {
         this.leader ??= await electedMaster(this.dial, this.core);
-        const question = { method: "POST", path: "/api/v1", body, limitMs: answerLimitMs };
-        const { status, body: text } = await tunnelRequest(this.dial, this.leader.address, mesosMasterPort, question);
+        const request = { method: "POST", path: "/api/v1", body, limitMs: requestTimeoutMs };
+        const { status, body: text } = await tunnelRequest(this.dial, this.leader.address, mesosMasterPort, request);
         if (status === 200) return (text === "" ? undefined : JSON.parse(text)) as T;
-        if (status >= 400 && status < 500) throw new MesosRefusal(type, status, text);
-        throw new Error(`the master answers ${status}`);
+        if (status >= 400 && status < 500) throw new MesosRejection(type, status, text);
+        throw new Error(`the Mesos master returned HTTP ${status}`);
       } catch (error) {
-        if (error instanceof MesosRefusal || Date.now() >= until) throw error;
-        this.leader = undefined;
-        await delay(pollMs);
+        if (!(error instanceof MesosRejection)) this.leader = undefined;
+        throw error;
       }
-    }
+    };
+    const retryIf = (error: Error) => !(error instanceof MesosRejection);
+    return retry(send, { timeoutMs: this.leaderTimeoutMs, intervalMs: pollMs, retryIf });
   }
 }

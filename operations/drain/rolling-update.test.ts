@@ -1,38 +1,38 @@
 import { beforeEach, expect, it, vi } from "vitest";
 import { RollingUpdate } from "./rolling-update";
 
-// Fake timers leave Node's promises of time alone.
+// Fake timers do not affect node:timers/promises.
 vi.mock("node:timers/promises", () => ({ setTimeout: (ms: number) => new Promise((done) => setTimeout(done, ms)) }));
 
 const slaves = [0, 1, 2, 3].map((n) => ({ hostname: `slave-00${n}`, address: `10.0.0.2${n}` }));
 const [zero, one, two, three] = slaves as [Slave, Slave, Slave, Slave];
 type Slave = (typeof slaves)[number];
 
-/** The active agents, as Mesos would have them: ids by address. */
+/** The active agents' ids, by address. */
 let agents: Map<string, string>;
-/** Who was let go, in that order. */
-let gone: string[];
+/** The slaves that got their turn, in order. */
+let replaced: string[];
 let withoutProxy: Slave[];
 beforeEach(() => {
   agents = new Map(slaves.map(({ hostname, address }) => [address, `${hostname} before`]));
-  gone = [];
+  replaced = [];
   withoutProxy = [];
   vi.useFakeTimers();
   return () => vi.useRealTimers();
 });
 
 const update = (maxUnavailable: number) => new RollingUpdate({ slaves, maxUnavailable, timeoutSeconds: 60 });
-const look = { agents: async () => new Map(agents), serves: async (slave: Slave) => !withoutProxy.includes(slave) };
-const comesBack = ({ hostname, address }: Slave) => agents.set(address, `${hostname} after`);
+const probes = { agents: async () => new Map(agents), serves: async (slave: Slave) => !withoutProxy.includes(slave) };
+const recover = ({ hostname, address }: Slave) => agents.set(address, `${hostname} after`);
 
-/** Has slaves ask for their turn, and gives what becomes of each. */
-function ask(rolling: RollingUpdate, ...asking: Slave[]): Promise<unknown>[] {
-  return asking.map((slave) =>
+/** Requests a turn for each slave. Each promise resolves to the error message, if any. */
+function requestTurns(rolling: RollingUpdate, ...requesting: Slave[]): Promise<unknown>[] {
+  return requesting.map((slave) =>
     rolling
-      .waitForTurn(slave, look, () => {})
+      .waitForTurn(slave, probes, () => {})
       .then(
         () => {
-          gone.push(slave.hostname);
+          replaced.push(slave.hostname);
           agents.delete(slave.address);
         },
         (error: Error) => error.message,
@@ -41,73 +41,73 @@ function ask(rolling: RollingUpdate, ...asking: Slave[]): Promise<unknown>[] {
 }
 const seconds = (count: number) => vi.advanceTimersByTimeAsync(count * 1000);
 
-it("the next slave goes when the one before has a new agent, however many ask at once", async () => {
-  ask(update(1), ...slaves);
+it("replaces the next slave only when the previous one has a new agent", async () => {
+  requestTurns(update(1), ...slaves);
   await seconds(10);
-  expect(gone).toEqual(["slave-000"]);
-  // Its machine is there again, but not its agent: then the old agent, which was only slow to go.
+  expect(replaced).toEqual(["slave-000"]);
+  // The old agent is still registered, which does not count as a recovery.
   agents.set(zero.address, "slave-000 before");
   await seconds(10);
-  expect(gone).toHaveLength(1);
-  comesBack(zero);
+  expect(replaced).toHaveLength(1);
+  recover(zero);
   await seconds(10);
-  expect(gone).toHaveLength(2);
+  expect(replaced).toHaveLength(2);
 });
 
-it("as many may be away as the environment says", async () => {
-  ask(update(2), ...slaves);
+it("replaces up to maxUnavailable slaves at once", async () => {
+  requestTurns(update(2), ...slaves);
   await seconds(10);
-  expect(gone).toEqual(["slave-000", "slave-001"]);
+  expect(replaced).toEqual(["slave-000", "slave-001"]);
 });
 
-it("a slave that an earlier update has broken keeps the others where they are, and goes itself at once", async () => {
+it("a slave that an earlier update broke blocks the others, and is replaced immediately", async () => {
   agents.delete(zero.address);
-  const [second] = ask(update(1), one);
+  const [second] = requestTurns(update(1), one);
   await seconds(70);
-  expect(await second).toMatch(/^slave-001 was left as it is, since after 60 s .* no agent .* on slave-000\./);
-  expect(gone).toEqual([]);
+  expect(await second).toMatch(/^cannot replace slave-001: after 60 s, .* no active agent .* on slave-000\./);
+  expect(replaced).toEqual([]);
 
   const rolling = update(1);
-  ask(rolling, one, zero);
+  requestTurns(rolling, one, zero);
   await seconds(5);
-  expect(gone).toEqual(["slave-000"]);
+  expect(replaced).toEqual(["slave-000"]);
 });
 
-it("a broken slave goes before those that ask with it, whatever its place", async () => {
+it("replaces a broken slave first, regardless of its position", async () => {
   agents.delete(three.address);
   const rolling = update(1);
-  ask(rolling, zero, three);
+  requestTurns(rolling, zero, three);
   await seconds(10);
-  expect(gone).toEqual(["slave-003"]);
-  comesBack(three);
+  expect(replaced).toEqual(["slave-003"]);
+  recover(three);
   await seconds(10);
-  expect(gone).toEqual(["slave-003", "slave-000"]);
+  expect(replaced).toEqual(["slave-003", "slave-000"]);
 });
 
-it("slaves that are new come after those that are made again, and are not waited for", async () => {
+it("does not wait for new slaves, which are created later", async () => {
   agents.delete(three.address);
-  ask(update(1), two);
+  requestTurns(update(1), two);
   await seconds(5);
-  expect(gone).toEqual(["slave-002"]);
+  expect(replaced).toEqual(["slave-002"]);
 });
 
-it("a slave is not back before its proxy answers", async () => {
-  ask(update(1), zero, one);
+it("a slave counts as unavailable until its proxy responds", async () => {
+  requestTurns(update(1), zero, one);
   await seconds(10);
   withoutProxy = [zero];
-  comesBack(zero);
+  recover(zero);
   await seconds(10);
-  expect(gone).toEqual(["slave-000"]);
+  expect(replaced).toEqual(["slave-000"]);
   withoutProxy = [];
   await seconds(10);
-  expect(gone).toHaveLength(2);
+  expect(replaced).toHaveLength(2);
 });
 
-it("nobody waits for the return of a slave that stays after all", async () => {
+it("waiting slaves fail at once when the update is aborted", async () => {
   const rolling = update(1);
-  const [, second] = ask(rolling, zero, one);
+  const [, second] = requestTurns(rolling, zero, one);
   await seconds(5);
   rolling.abortAt(zero);
   await seconds(5);
-  expect(await second).toBe("slave-001 was left as it is: the update ends at slave-000");
+  expect(await second).toBe("slave-001 was not changed, because the update failed at slave-000");
 });

@@ -1,15 +1,14 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { poll } from "@drover/lib/poll";
 import type { Environment } from "../../stacks/environment";
 import type { Progress } from "../progress";
 import type { Member } from "../ready/checks";
 
-/** How an update makes slaves again. */
+/** How an update replaces slaves. */
 export interface RollingPlan {
-  /** All that there are to be, in the order in which they go. */
+  /** All slaves of the new configuration, in replacement order. */
   slaves: Member[];
-  /** How many of them may be away at once. */
   maxUnavailable: number;
-  /** How long one may take from the beginning of its drain until it is back. */
+  /** How long one slave may take from the start of its drain until it is available again. */
   timeoutSeconds: number;
 }
 
@@ -23,98 +22,101 @@ export function rollingPlan(environment: Environment): RollingPlan {
   };
 }
 
-/** Ids of the agents that may be given tasks, by their slaves' addresses. */
+/** The ids of the agents that accept new tasks, by address. */
 export type ActiveAgents = ReadonlyMap<string, string>;
 
-/** What a slave that waits its turn asks about the others. */
+/** The health checks that a waiting slave runs on the others. */
 export interface SlaveProbes {
   agents(): Promise<ActiveAgents>;
-  /** Whether its proxy answers, without which tasks there reach no other app. */
+  /** Whether the slave's proxy responds. Without it, tasks on that slave cannot reach other apps. */
   serves(slave: Member): Promise<boolean>;
 }
 
 const pollMs = 2_000;
 
-/** Lets slaves go a few at a time: the next one when those before it are back. */
+/** Replaces at most `maxUnavailable` slaves at a time. */
 export class RollingUpdate {
-  /** The agents of slaves that were let go, by address: undefined for one that was away already. */
-  private readonly left = new Map<string, string | undefined>();
-  /** Agents whose slave's proxy has answered: it is not asked again. */
+  /** The old agent ids of slaves that have had their turn, by address; undefined if the slave was already down. */
+  private readonly oldAgents = new Map<string, string | undefined>();
+  /** Agents whose slave's proxy has responded. They are not probed again. */
   private readonly serving = new Set<string>();
   private failedAt: string | undefined;
 
   constructor(readonly plan: RollingPlan) {}
 
-  /** True for a slave that is to be there again; false for one that goes for good. */
+  /** Whether the slave is being replaced, as opposed to removed. */
   has({ hostname }: Member): boolean {
     return this.plan.slaves.some((slave) => slave.hostname === hostname);
   }
 
-  /** True for a slave that has had its turn. */
   hasHadTurn({ address }: Member): boolean {
-    return this.left.has(address);
+    return this.oldAgents.has(address);
   }
 
-  /** A slave stays after all, so the update fails: those that wait their turn stop at once. */
+  /** Fails the update at a slave that cannot be replaced. Waiting slaves stop at once. */
   abortAt({ hostname }: Member): void {
     this.failedAt ??= hostname;
   }
 
   /**
-   * Waits until a slave may go. One that is broken goes at once, and so before those that ask with it: they look twice.
-   * @throws Error when one before it has not come back, so that a broken change costs no more than `maxUnavailable`
+   * Waits until a slave may be replaced. Healthy slaves need two consecutive free polls, so that a broken one goes first.
+   * @throws Error when an earlier slave does not recover, so that a bad change breaks at most `maxUnavailable` slaves
    */
-  async waitForTurn(slave: Member, looks: SlaveProbes, tell: Progress): Promise<void> {
+  async waitForTurn(slave: Member, probes: SlaveProbes, progress: Progress): Promise<void> {
     const { maxUnavailable, timeoutSeconds } = this.plan;
     let awaited = "";
     let sinceMs = Date.now();
-    for (let freeLooks = 0; ; ) {
-      const agents = await this.look(looks);
-      if (this.failedAt) throw new Error(`${slave.hostname} was left as it is: the update ends at ${this.failedAt}`);
+    let freePolls = 0;
+    const tryTurn = async () => {
+      const agents = await this.probe(probes);
+      if (this.failedAt)
+        throw new Error(`${slave.hostname} was not changed, because the update failed at ${this.failedAt}`);
       const own = agents.get(slave.address);
-      const away = this.away(slave, agents);
-      freeLooks = away.length < maxUnavailable ? freeLooks + 1 : 0;
-      // Who is away already costs nothing by going.
-      if (own === undefined || freeLooks === 2) {
-        this.left.set(slave.address, own);
-        return;
+      const unavailable = this.unavailable(slave, agents);
+      freePolls = unavailable.length < maxUnavailable ? freePolls + 1 : 0;
+      // Replacing a slave that is already down costs no capacity.
+      if (own === undefined || freePolls === 2) {
+        this.oldAgents.set(slave.address, own);
+        return true;
       }
-      const names = freeLooks > 0 ? "" : away.map(({ hostname }) => hostname).join(", ");
+      const names = freePolls > 0 ? "" : unavailable.map(({ hostname }) => hostname).join(", ");
       if (names !== awaited) sinceMs = Date.now();
       awaited = names;
       if (Date.now() - sinceMs > timeoutSeconds * 1000) {
         throw new Error(
-          `${slave.hostname} was left as it is, since after ${timeoutSeconds} s there is still no agent in Mesos, or no proxy that answers, on ${names}. Take the change back, or mend it, and run the update again`,
+          `cannot replace ${slave.hostname}: after ${timeoutSeconds} s, there is still no active agent or no working proxy on ${names}. ${slave.hostname} was not changed. Revert or fix the change, then run the update again`,
         );
       }
-      if (names) tell(`${slave.hostname}: waits its turn, until ${names} can be given tasks again`);
-      await delay(pollMs);
-    }
+      if (names) progress(`${slave.hostname}: waiting for ${names} to accept tasks again`);
+      return false;
+    };
+    // The timeout restarts whenever the awaited slaves change.
+    await poll(tryTurn, { timeoutMs: Number.POSITIVE_INFINITY, intervalMs: pollMs });
   }
 
-  private async look(looks: SlaveProbes): Promise<ActiveAgents> {
-    const agents = await looks.agents();
+  private async probe(probes: SlaveProbes): Promise<ActiveAgents> {
+    const agents = await probes.agents();
     await Promise.all(
       this.plan.slaves.map(async (slave) => {
         const agent = agents.get(slave.address);
-        if (agent && !this.serving.has(agent) && (await looks.serves(slave))) this.serving.add(agent);
+        if (agent && !this.serving.has(agent) && (await probes.serves(slave))) this.serving.add(agent);
       }),
     );
     return agents;
   }
 
   /**
-   * Those that are missed: who was let go and does not work with a new agent, and who is before this one and does not work,
-   * because an earlier update has broken it. Who comes after may be new, and is made later.
+   * The slaves that count against `maxUnavailable`: replaced ones without a new, working agent, and earlier ones in the order
+   * that a previous update broke. Later slaves do not count, because they may be new and not created yet.
    */
-  private away(slave: Member, agents: ActiveAgents): Member[] {
+  private unavailable(slave: Member, agents: ActiveAgents): Member[] {
     const { slaves } = this.plan;
     const own = slaves.findIndex(({ hostname }) => hostname === slave.hostname);
     return slaves.filter(({ address }, i) => {
       if (i === own) return false;
       const agent = agents.get(address);
       const works = agent !== undefined && this.serving.has(agent);
-      return this.left.has(address) ? !works || agent === this.left.get(address) : i < own && !works;
+      return this.oldAgents.has(address) ? !works || agent === this.oldAgents.get(address) : i < own && !works;
     });
   }
 }

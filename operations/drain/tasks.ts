@@ -6,7 +6,7 @@ import { whyWaiting } from "@drover/lib/marathon/why-waiting";
 import { mesosAgentPort } from "@drover/lib/ports";
 import { type Member, withTimeout } from "../ready/checks";
 
-/** A task as its agent has it. */
+/** A task as its agent reports it. */
 export interface AgentTask {
   name: string;
   frameworkId: string;
@@ -17,13 +17,13 @@ interface MesosTask {
   framework_id: { value: string };
 }
 
-const answerLimitMs = 3_000;
+const requestTimeoutMs = 3_000;
 
-/** What an agent runs or is about to run, by its own account. @throws Error when it does not answer */
+/** An agent's running and pending tasks. @throws Error when it does not respond */
 export async function tasksOn(dial: Dial, { hostname, address }: Member): Promise<AgentTask[]> {
-  const question = { method: "POST", path: "/api/v1", body: '{"type":"GET_TASKS"}', limitMs: answerLimitMs };
-  const { status, body } = await withTimeout(hostname, tunnelRequest(dial, address, mesosAgentPort, question));
-  if (status !== 200) throw new Error(`the agent on ${hostname} answers ${status}`);
+  const request = { method: "POST", path: "/api/v1", body: '{"type":"GET_TASKS"}', limitMs: requestTimeoutMs };
+  const { status, body } = await withTimeout(hostname, tunnelRequest(dial, address, mesosAgentPort, request));
+  if (status !== 200) throw new Error(`the agent on ${hostname} returned HTTP ${status}`);
   const { get_tasks } = JSON.parse(body) as { get_tasks: Record<string, MesosTask[] | undefined> };
   return ["pending_tasks", "queued_tasks", "launched_tasks"]
     .flatMap((kind) => get_tasks[kind] ?? [])
@@ -31,22 +31,22 @@ export async function tasksOn(dial: Dial, { hostname, address }: Member): Promis
 }
 
 /**
- * Has Marathon move its tasks away from an agent: others are healthy elsewhere before these end, as far as their apps'
- * upgrade strategies allow. It does so for a few seconds, and must be asked again and again.
- * @returns the ids of the apps that still have tasks there; undefined where Marathon does not answer for the moment
+ * Asks Marathon to move its tasks off an agent. Replacements become healthy first, as far as each app's upgrade strategy
+ * allows. The request expires after a few seconds, so it must be repeated.
+ * @returns the ids of the apps that still have tasks on the agent; undefined when Marathon is temporarily unavailable
  */
 export async function moveApps(marathon: MarathonClient, agentId: string): Promise<string[] | undefined> {
   try {
     return (await marathon.call<{ apps: string[] }>("PUT", `/v2/leaving-agents/${encodeURIComponent(agentId)}`)).apps;
   } catch (error) {
-    // The original knows no such call: its tasks start elsewhere once they have ended here.
+    // Upstream Marathon lacks this route. It restarts tasks elsewhere after they are killed.
     if (error instanceof MarathonError && [404, 405].includes(error.status)) return [];
     if (isPassing(error)) return undefined;
     throw error;
   }
 }
 
-/** The names of apps, each with the reason why no slave has taken its new instances, where there is one. */
+/** The apps' names, each with the reasons why its new instances are not placed, if any. */
 export async function withReasons(marathon: MarathonClient, ids: readonly string[]): Promise<string[]> {
   const queue = await marathon.queue().catch(() => []);
   return Promise.all(
@@ -59,7 +59,7 @@ export async function withReasons(marathon: MarathonClient, ids: readonly string
   );
 }
 
-/** Those of the apps that other slaves have taken since a time, and do not get to work; not those that none has room for. */
+/** Describes the apps that failed or are unhealthy on other slaves since `sinceMs`. Unplaced apps do not count. */
 export async function failingElsewhere(
   marathon: MarathonClient,
   ids: readonly string[],

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from "node:timers/promises";
 import type { MarathonClient } from "@drover/lib/marathon/client";
+import { retry } from "@drover/lib/poll";
 import { type DataName, howToAllow } from "../../stacks/delete-data";
 import { mayDelete, type Operation } from "../operation";
 import type { Progress } from "../progress";
@@ -14,11 +14,11 @@ import {
   volumesOnSlave,
 } from "./volume-inventory";
 
-/** Where a guard gets its facts. */
+/** The services that know about persistent volumes. */
 export interface VolumeSources {
   mesos: MesosOperator;
   marathon: MarathonClient;
-  /** How long they may take to answer. The same update may be restarting them. */
+  /** How long they may take to respond. The same update may be restarting them. */
   timeoutSeconds: number;
   progress: Progress;
 }
@@ -40,21 +40,21 @@ async function findVolumes(
   { name, stack, action, select }: Subject,
 ): Promise<PersistentVolume[]> {
   const { mesos, marathon, timeoutSeconds, progress } = sources;
-  for (const deadline = Date.now() + timeoutSeconds * 1000; ; await delay(pollMs)) {
+  const read = async () => {
     try {
       return select(await readVolumeInventory(mesos, marathon));
     } catch (error) {
-      const { message } = error as Error;
-      if (Date.now() >= deadline) {
-        // Naming a slave would not help: its drain needs the same services.
-        const override = name.startsWith("pool:") ? `. ${howToAllow(stack, [name])}` : "";
-        throw new Error(
-          `cannot ${action}, because its persistent volumes are unknown: ${message}. It was not changed. Check the cluster with \`drover status ${stack}\` and retry${override}`,
-        );
-      }
-      progress(`checking the persistent volumes of ${name}: ${message}`);
+      progress(`checking the persistent volumes of ${name}: ${(error as Error).message}`);
+      throw error;
     }
-  }
+  };
+  return retry(read, { timeoutMs: timeoutSeconds * 1000, intervalMs: pollMs }).catch(({ message }: Error) => {
+    // Naming a slave would not help: its drain needs the same services.
+    const override = name.startsWith("pool:") ? `. ${howToAllow(stack, [name])}` : "";
+    throw new Error(
+      `cannot ${action}, because its persistent volumes are unknown: ${message}. It was not changed. Check the cluster with \`drover status ${stack}\` and retry${override}`,
+    );
+  });
 }
 
 function assertNoneLost({ name, stack, action }: Subject, volumes: readonly PersistentVolume[]): void {
@@ -64,7 +64,7 @@ function assertNoneLost({ name, stack, action }: Subject, volumes: readonly Pers
   );
 }
 
-/** Protects the persistent volumes of the slaves that one run deletes or recreates, whether or not they answer. */
+/** Protects the persistent volumes of the slaves that one run deletes or recreates, even unreachable ones. */
 export class SlaveVolumeGuard {
   /** For each app whose volume this run may delete: the ids of the volumes that the app had at that time. */
   private readonly abandoned = new Map<string | undefined, ReadonlySet<string | undefined>>();

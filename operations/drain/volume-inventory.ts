@@ -12,19 +12,19 @@ export interface PersistentVolume {
   app?: string;
   /** Where the app mounts it. */
   path?: string;
-  /** Of its slave; undefined when its location is unknown. */
+  /** Its slave's address; undefined when its location is unknown. */
   address?: string;
   agentId?: string;
   /** The slave's `machine` attribute. */
   machine?: string;
 }
 
-/** The cluster's persistent volumes, by Mesos and Marathon together. */
+/** The cluster's persistent volumes, merged from Mesos and Marathon. */
 export interface VolumeInventory {
   volumes: PersistentVolume[];
   /** Addresses of the agents that Mesos lists. It knows all volumes on those. */
   registered: ReadonlySet<string>;
-  /** Set when Marathon could not be asked. Only Marathon knows the volumes of unreachable agents. */
+  /** Set when Marathon is unavailable. Only Marathon knows the volumes of unreachable agents. */
   marathonError?: Error;
 }
 
@@ -84,7 +84,7 @@ async function mergeWithMarathon(
   return [...inMesos, ...more].filter(({ id = "" }) => !released?.includes(id));
 }
 
-/** Lists the persistent volumes without contacting any slave. @throws Error when Mesos cannot be asked */
+/** Lists the persistent volumes without contacting any slave. @throws Error when Mesos is unavailable */
 export async function readVolumeInventory(mesos: MesosOperator, marathon: MarathonClient): Promise<VolumeInventory> {
   const agents = await mesos.registeredAgents();
   const registered = new Set(agents.map(({ address }) => address));
@@ -96,12 +96,12 @@ export async function readVolumeInventory(mesos: MesosOperator, marathon: Marath
   }
 }
 
-/** The volumes that are, or may be, on a slave. @throws Error when neither Mesos nor Marathon can tell */
+/** The volumes that are, or may be, on a slave. @throws Error when neither Mesos nor Marathon knows */
 export function volumesOnSlave(inventory: VolumeInventory, slave: Pick<Member, "address">): PersistentVolume[] {
   const { volumes, registered, marathonError } = inventory;
   const isListed = registered.has(slave.address);
   if (!isListed && marathonError) {
-    throw new Error(`Mesos lists no agent there, and Marathon does not answer (${marathonError.message})`);
+    throw new Error(`Mesos lists no agent for the slave, and Marathon is not responding (${marathonError.message})`);
   }
   return volumes.filter(({ address }) => address === slave.address || (address === undefined && !isListed));
 }
@@ -109,9 +109,9 @@ export function volumesOnSlave(inventory: VolumeInventory, slave: Pick<Member, "
 /** Azure names a scale set's members by its prefix and six base-36 digits. */
 const memberName = /^(.+)-[0-9a-z]{6}$/i;
 
-/** The volumes that are, or may be, in a scale set. @throws Error when Marathon could not be asked */
+/** The volumes that are, or may be, in a scale set. @throws Error when Marathon is unavailable */
 export function volumesInPool({ volumes, marathonError }: VolumeInventory, pool: string): PersistentVolume[] {
-  if (marathonError) throw new Error(`Marathon does not answer (${marathonError.message})`);
+  if (marathonError) throw new Error(`Marathon is not responding (${marathonError.message})`);
   return volumes.filter(({ machine = "" }) => (memberName.exec(machine)?.[1] ?? pool) === pool);
 }
 

@@ -1,7 +1,7 @@
 /** A server as another one's pool list shows it. */
 export interface Peer {
   uuid: string;
-  /** Address, or "localhost" for the server that was asked. */
+  /** An address, or "localhost" for the queried server. */
   address: string;
   connected: boolean;
 }
@@ -12,7 +12,7 @@ export interface VolumeInfo {
   started: boolean;
   /** `address:/path`, in order. */
   bricks: string[];
-  /** Options that were ever set, with their values. */
+  /** The options that were explicitly set. */
   options: Record<string, string>;
 }
 
@@ -60,7 +60,7 @@ export function parseHeal(text: string): BrickHeal[] {
     });
 }
 
-/** Reads `gluster volume status <name> --xml`: addresses of the servers that can tell no port of their brick. */
+/** Reads `gluster volume status <name> --xml`: the addresses of the servers whose brick has no port. */
 export function parseBricksWithoutPort(xml: string): string[] {
   return xml.split("<node>").flatMap((node) => {
     const field = (name: string) => new RegExp(`<${name}>([^<]*)</${name}>`).exec(node)?.[1] ?? "";

@@ -1,25 +1,24 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { poll } from "@drover/lib/poll";
 import type { Progress } from "../progress";
 import type { Peer } from "./parse";
 import type { GlusterServer } from "./server";
 
-/** What one server knows of the pool, itself included. */
+/** One server's view of the pool, including itself. */
 export interface View {
   address: string;
   peers: readonly Peer[];
 }
 
-/** What makes one trusted pool of servers that may know each other, or not yet, or no longer. */
+/** The steps that join servers into one trusted pool. */
 export interface PoolPlan {
-  /** The server whose view counts: the one that knows most others. */
+  /** The authoritative server: the one with the most peers. */
   anchor: string;
-  /** Servers that it does not know yet. */
+  /** Servers that are not yet its peers. */
   probe: string[];
-  /** Servers that the pool knows under another UUID: they have lost their state and get it back. */
+  /** Servers that the pool knows under another UUID, because they lost their state. */
   restore: { address: string; uuid: string }[];
 }
 
-/** Compares the servers' views. Pure, so that every history of a pool can be tested. */
 export function planPool(views: readonly View[]): PoolPlan {
   const anchor = views.reduce((best, view) => (view.peers.length > best.peers.length ? view : best));
   const plan: PoolPlan = { anchor: anchor.address, probe: [], restore: [] };
@@ -33,7 +32,7 @@ export function planPool(views: readonly View[]): PoolPlan {
   return plan;
 }
 
-/** Who does not reach whom yet. Each server checks a command by its own view, so one that sees all is not enough. */
+/** The missing connections between servers. Each server validates commands against its own view, so all are needed. */
 export function missingLinks(views: readonly View[]): string[] {
   return views.flatMap(({ address, peers }) => {
     const all = new Set([...views, ...peers].map((each) => each.address));
@@ -44,7 +43,7 @@ export function missingLinks(views: readonly View[]): string[] {
 
 const stateFolder = "/var/lib/glusterd";
 
-/** The UUID and the peers are all that a server needs: the others tell it the volumes when it meets them again. */
+/** Restores a server's UUID and peers. It receives the volumes from its peers when it reconnects. */
 async function restore(server: GlusterServer, uuid: string, anchor: GlusterServer, pool: readonly Peer[]) {
   const version = await anchor.root(`sed -n 's/^operating-version=//p' ${stateFolder}/glusterd.info`);
   const peers = pool
@@ -60,11 +59,11 @@ systemctl start glusterd`);
 }
 
 /**
- * A server knows who probes it by the name of that address, and cannot find it when it starts while the name is not
- * resolved: as after a power cut, since the resolvers are on the same machines. So each address is made its own name,
- * and a peer that is known by another one already gets its address.
+ * glusterd records a probing peer under its reverse DNS name, and loses that peer if the name does not resolve at
+ * start-up. That happens after a power cut, because the DNS servers run on the same machines. So /etc/hosts maps each
+ * address to itself, and peers that were recorded by name are rewritten to their address.
  */
-function knowByAddress(server: GlusterServer, all: readonly GlusterServer[]): Promise<string> {
+function identifyPeersByAddress(server: GlusterServer, all: readonly GlusterServer[]): Promise<string> {
   const others = all.filter((each) => each !== server).map(({ address }) => address);
   return server.root(`for address in ${others.join(" ")}; do
   grep -qx "$address $address" /etc/hosts || echo "$address $address" >>/etc/hosts
@@ -81,19 +80,18 @@ done`);
 const pollMs = 300;
 
 /**
- * Makes the servers one trusted pool, all connected. A server that was made again without its state takes up the
- * identity that the pool knows it by.
- * @param until when to give up, in milliseconds since 1970
- * @returns the server to give commands to
+ * Joins the servers into one fully connected trusted pool. A recreated server without state gets its old UUID back.
+ * @param deadline in milliseconds since the epoch
+ * @returns the server to send commands to
  */
 export async function formPool(
   servers: readonly GlusterServer[],
-  until: number,
+  deadline: number,
   progress: Progress,
 ): Promise<GlusterServer> {
-  for (const server of servers) await knowByAddress(server, servers);
+  for (const server of servers) await identifyPeersByAddress(server, servers);
   const views = () =>
-    Promise.all(servers.map(async (server) => ({ address: server.address, peers: await server.pool(until) })));
+    Promise.all(servers.map(async (server) => ({ address: server.address, peers: await server.pool(deadline) })));
   const plan = planPool(await views());
   const at = (address: string) => {
     const server = servers.find((candidate) => candidate.address === address);
@@ -102,21 +100,20 @@ export async function formPool(
   };
   const anchor = at(plan.anchor);
   for (const address of plan.probe) {
-    progress(`${anchor.hostname} takes ${at(address).hostname} into the pool`);
+    progress(`adding ${at(address).hostname} to the pool from ${anchor.hostname}`);
     await anchor.gluster("peer", "probe", address);
   }
-  const pool = await anchor.pool(until);
+  const pool = await anchor.pool(deadline);
   for (const { address, uuid } of plan.restore) {
-    progress(`${at(address).hostname} was made again and gets its place in the pool back`);
+    progress(`restoring the pool membership of ${at(address).hostname}, which was recreated`);
     await restore(at(address), uuid, anchor, pool);
   }
-  for (;;) {
-    const missing = missingLinks(await views());
-    if (missing.length === 0) return anchor;
-    if (Date.now() > until) {
-      throw new Error(`GlusterFS servers are not connected: ${missing.join(", ")}`);
-    }
-    progress(`waiting for GlusterFS servers to connect: ${missing.join(", ")}`);
-    await delay(pollMs);
-  }
+  let missing = "";
+  const isConnected = async () => {
+    missing = missingLinks(await views()).join(", ");
+    if (missing) progress(`waiting for GlusterFS servers to connect: ${missing}`);
+    return !missing;
+  };
+  if (await poll(isConnected, { timeoutMs: deadline - Date.now(), intervalMs: pollMs })) return anchor;
+  throw new Error(`GlusterFS servers are not connected: ${missing}`);
 }

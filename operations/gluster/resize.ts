@@ -5,45 +5,45 @@ import type { GlusterServer } from "./server";
 import { prepareBrick, type WantedVolume } from "./volume";
 
 /**
- * Gives the volume more copies, which healing fills afterwards, or fewer, once all hold the same.
- * @param servers those that are to have a brick
- * @returns the volume as it is then
+ * Changes the replica count. It heals the volume first; new bricks are filled by a later heal.
+ * @param servers the servers that should have a brick
+ * @returns the resulting volume
  */
 export async function setBricks(
   anchor: GlusterServer,
   servers: readonly GlusterServer[],
   { name, brickFolder }: WantedVolume,
   info: VolumeInfo,
-  until: number,
+  deadline: number,
   progress: Progress,
 ): Promise<VolumeInfo> {
   const brickOf = ({ address }: GlusterServer) => `${address}:${brickFolder}`;
   const bricks = servers.map(brickOf);
-  const coming = servers.filter((server) => !info.bricks.includes(brickOf(server)));
-  const going = info.bricks.filter((brick) => !bricks.includes(brick));
-  if (coming.length === 0 && going.length === 0) return info;
-  if (coming.length > 0 && going.length > 0) {
+  const added = servers.filter((server) => !info.bricks.includes(brickOf(server)));
+  const removed = info.bricks.filter((brick) => !bricks.includes(brick));
+  if (added.length === 0 && removed.length === 0) return info;
+  if (added.length > 0 && removed.length > 0) {
     throw new Error(
-      `${name} has the bricks ${info.bricks.join(", ")}, which cannot become ${bricks.join(", ")} by itself: copy its files to a volume of another cluster (npm run backup, npm run restore)`,
+      `cannot change the bricks of ${name} from ${info.bricks.join(", ")} to ${bricks.join(", ")} in one step. Move the data to another cluster with \`drover backup\` and \`drover restore\``,
     );
   }
-  await startAndHeal(anchor, servers, name, info, until, progress);
-  await Promise.all(coming.map((server) => prepareBrick(server, brickFolder)));
-  progress(`${name} goes from ${info.bricks.length} to ${bricks.length} copies`);
-  const [command, changed] = going.length > 0 ? ["remove-brick", going] : ["add-brick", coming.map(brickOf)];
+  await startAndHeal(anchor, servers, name, info, deadline, progress);
+  await Promise.all(added.map((server) => prepareBrick(server, brickFolder)));
+  progress(`changing ${name} from ${info.bricks.length} to ${bricks.length} replicas`);
+  const [command, changed] = removed.length > 0 ? ["remove-brick", removed] : ["add-brick", added.map(brickOf)];
   await anchor.gluster("volume", command, name, "replica", String(bricks.length), ...changed, "force");
   const now = await anchor.volume(name);
-  if (!now) throw new Error(`gluster on ${anchor.hostname} has changed ${name} and does not know it`);
+  if (!now) throw new Error(`gluster on ${anchor.hostname} does not list ${name} after changing its bricks`);
   return now;
 }
 
-/** Takes all other servers out of the pool: once their machines are gone they would count against its quorum. */
-export async function detachOthers(anchor: GlusterServer, servers: readonly GlusterServer[], until: number) {
-  const pool = await anchor.pool(until);
+/** Detaches all other servers from the pool. Once deleted, they would count against its quorum. */
+export async function detachOthers(anchor: GlusterServer, servers: readonly GlusterServer[], deadline: number) {
+  const pool = await anchor.pool(deadline);
   if (pool.length === servers.length) return;
-  // By UUID, since the pool may know a server by a name.
+  // Compare UUIDs, because the pool may know a server by name.
   const uuids = await Promise.all(servers.map((server) => server.gluster("system::", "uuid", "get")));
   for (const { uuid, address } of pool) {
-    if (!uuids.some((told) => told.includes(uuid))) await anchor.gluster("peer", "detach", address);
+    if (!uuids.some((output) => output.includes(uuid))) await anchor.gluster("peer", "detach", address);
   }
 }

@@ -1,20 +1,20 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { poll, retry } from "@drover/lib/poll";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { shellCommand } from "../ssh/shell";
 import { type Peer, parsePool, parseVolumeInfo, type VolumeInfo } from "./parse";
 
-/** The gluster CLI gives up by itself after 120 s; a little more, so that its own words are seen. */
-const commandLimitMs = 130_000;
+/** Slightly longer than the gluster CLI's own 120 s timeout, so that its error message is reported. */
+const commandTimeoutMs = 130_000;
 
-/** How long a server may be busy with somebody else's command before ours is given up. */
-const busyLimitMs = 60_000;
+/** How long to retry while glusterd is busy with another command. */
+const busyTimeoutMs = 60_000;
 
 const pollMs = 500;
 
-/** What glusterd says while it works on another command: asking again is right. */
+/** Retryable errors from a glusterd that is busy with another command. */
 const busy = /another transaction is in progress|locking failed|please try again/i;
 
-/** One GlusterFS server: glusterd on a machine, spoken to over SSH. */
+/** A machine's glusterd, controlled over SSH. */
 export class GlusterServer {
   private constructor(private readonly connection: SshConnection) {}
 
@@ -35,46 +35,41 @@ export class GlusterServer {
     this.connection.close();
   }
 
-  /** Runs a script of the machine's shell as root. @throws Error with the script's own words */
+  /** Runs a shell script as root. @throws Error with the script's stderr */
   async root(script: string): Promise<string> {
     try {
-      return await this.connection.exec(shellCommand(["sudo", "sh", "-euc", script]), commandLimitMs);
+      return await this.connection.exec(shellCommand(["sudo", "sh", "-euc", script]), commandTimeoutMs);
     } catch (error) {
-      // The script itself would hide its words.
-      const words = /ended with code \d+: (.+)$/s.exec((error as Error).message)?.[1];
-      throw words ? new Error(`${this.hostname}: ${words}`) : error;
+      // Omit the script, which would bury the error message.
+      const stderr = /exited with code \d+: (.+)$/s.exec((error as Error).message)?.[1];
+      throw stderr ? new Error(`${this.hostname}: ${stderr}`) : error;
     }
   }
 
-  /** Runs a gluster command; one that finds glusterd busy is asked again. @throws Error with gluster's own words */
+  /** Runs a gluster command, and retries while glusterd is busy. @throws Error with gluster's output */
   async gluster(...args: string[]): Promise<string> {
     const command = `${shellCommand(["gluster", "--mode=script", ...args])} 2>&1 || { echo "failed with code $?"; }`;
-    const until = Date.now() + busyLimitMs;
-    for (;;) {
-      const output = await this.root(command);
-      const failed = /failed with code \d+\s*$/.test(output);
-      if (!failed) return output;
-      if (!busy.test(output) || Date.now() > until) {
-        throw new Error(`\`gluster ${args.join(" ")}\` on ${this.hostname}: ${output.trim()}`);
-      }
-      await delay(pollMs);
-    }
+    let output = "";
+    const hasFailed = () => /failed with code \d+\s*$/.test(output);
+    const isDone = async () => {
+      output = await this.root(command);
+      return !hasFailed() || !busy.test(output);
+    };
+    await poll(isDone, { timeoutMs: busyTimeoutMs, intervalMs: pollMs });
+    if (hasFailed()) throw new Error(`\`gluster ${args.join(" ")}\` on ${this.hostname}: ${output.trim()}`);
+    return output;
   }
 
-  /** The pool as this server sees it, itself included under its own address. Waits until glusterd answers. */
-  async pool(until: number): Promise<Peer[]> {
-    for (;;) {
-      try {
-        const peers = parsePool(await this.gluster("pool", "list"));
-        return peers.map((peer) => (peer.address === "localhost" ? { ...peer, address: this.address } : peer));
-      } catch (error) {
-        if (Date.now() > until) throw error;
-        await delay(pollMs);
-      }
-    }
+  /** This server's view of the pool, including itself under its own address. Waits until glusterd responds. */
+  async pool(deadline: number): Promise<Peer[]> {
+    const list = await retry(() => this.gluster("pool", "list"), {
+      timeoutMs: deadline - Date.now(),
+      intervalMs: pollMs,
+    });
+    return parsePool(list).map((peer) => (peer.address === "localhost" ? { ...peer, address: this.address } : peer));
   }
 
-  /** The volume as this server knows it; undefined when it has none of that name. */
+  /** The volume's info; undefined when it does not exist. */
   async volume(name: string): Promise<VolumeInfo | undefined> {
     try {
       return parseVolumeInfo(await this.gluster("volume", "info", name));
@@ -84,7 +79,7 @@ export class GlusterServer {
     }
   }
 
-  /** Runs a script with the volume mounted here for that long; `$mount` is where. */
+  /** Runs a script with the volume temporarily mounted at `$mount`. */
   onVolume(name: string, script: string): Promise<string> {
     return this.root(`mount=$(mktemp -d /run/drover-${name}.XXXXXX)
 trap 'umount "$mount" 2>/dev/null; rmdir "$mount"' EXIT

@@ -3,12 +3,12 @@ import { shellWord } from "../ssh/shell";
 import { parseQuotas, type VolumeInfo } from "./parse";
 import type { GlusterServer } from "./server";
 
-/** A volume as it is wanted. */
+/** A volume's desired state. */
 export interface WantedVolume {
   name: string;
-  /** Folder of the brick on each server; its file system must be a disk of its own. */
+  /** The brick's folder on each server. It must not be on the root disk. */
   brickFolder: string;
-  /** Options of the volume, by gluster's names. */
+  /** Volume options, under gluster's names. */
   options: Record<string, string>;
   /** Limits of folders in GB, by path from the volume's root; "/" limits the whole volume. */
   quotasGb: Record<string, number>;
@@ -16,18 +16,18 @@ export interface WantedVolume {
 
 const bytesPerGb = 1024 ** 3;
 
-/** Refuses a brick folder that would lie on the root disk or that holds somebody's files. */
+/** Rejects a brick folder that is on the root disk or already contains files. */
 export function prepareBrick(server: GlusterServer, folder: string): Promise<string> {
   return server.root(`disk=$(findmnt -n -o TARGET --target "$(dirname ${folder})" || true)
-[ "$disk" != / ] || { echo "${folder} would lie on the root disk: no data disk is mounted above it" >&2; exit 1; }
+[ "$disk" != / ] || { echo "${folder} would be on the root disk: no data disk is mounted above it" >&2; exit 1; }
 [ -z "$(find ${folder} -mindepth 1 -maxdepth 1 ! -name .glusterfs ! -name .trashcan 2>/dev/null | head -n 1)" ] || {
-  echo "${folder} holds files of a volume that the pool does not know: move them away, or remove them" >&2; exit 1; }
+  echo "${folder} contains files of an unknown volume: move or delete them" >&2; exit 1; }
 mkdir -p "$(dirname ${folder})"`);
 }
 
 /**
- * Makes the volume when the pool has none of its name. `force` because a creation that was cut off has marked its
- * bricks; what it would hide, a root disk or foreign files, is looked at before.
+ * Creates the volume unless it exists. `force` is needed because an interrupted creation leaves its bricks marked.
+ * {@link prepareBrick} runs the checks that `force` skips.
  */
 export async function createVolume(
   anchor: GlusterServer,
@@ -41,37 +41,34 @@ export async function createVolume(
   await Promise.all(servers.map((server) => prepareBrick(server, brickFolder)));
   const replicas = servers.length > 1 ? ["replica", String(servers.length)] : [];
   await anchor.gluster("volume", "create", name, ...replicas, ...bricks, "force");
-  const made = await anchor.volume(name);
-  if (!made) throw new Error(`gluster on ${anchor.hostname} has made ${name} and does not know it`);
-  return made;
+  const created = await anchor.volume(name);
+  if (!created) throw new Error(`gluster on ${anchor.hostname} does not list ${name} after creating it`);
+  return created;
 }
 
-/** Sets the options that are not as they are wanted, all at once, and takes back those that are wanted no longer. */
+/** Sets all differing options in one command, and resets those that were removed. */
 export async function setOptions(
   anchor: GlusterServer,
   { name, options }: WantedVolume,
   info: VolumeInfo,
   before: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const wrong = Object.entries(options).filter(([option, value]) => info.options[option] !== value);
-  if (wrong.length > 0) await anchor.gluster("volume", "set", name, ...wrong.flat());
+  const changed = Object.entries(options).filter(([option, value]) => info.options[option] !== value);
+  if (changed.length > 0) await anchor.gluster("volume", "set", name, ...changed.flat());
   for (const option of Object.keys(before)) {
     if (!(option in options)) await anchor.gluster("volume", "reset", name, option);
   }
 }
 
-/**
- * Heals whole folders instead of the names that changed: a brick that was made again lacks everything, not only what
- * changed while it was away.
- */
+/** Disables granular entry healing: a recreated brick lacks every entry, not only those that changed while it was down. */
 export async function healWholeFolders(anchor: GlusterServer, name: string, info: VolumeInfo): Promise<void> {
-  const off = info.options["cluster.granular-entry-heal"];
-  if (info.bricks.length > 1 && off !== "disable" && off !== "off") {
+  const granular = info.options["cluster.granular-entry-heal"];
+  if (info.bricks.length > 1 && granular !== "disable" && granular !== "off") {
     await anchor.gluster("volume", "heal", name, "granular-entry-heal", "disable");
   }
 }
 
-/** Sets the limits of folders, which are made where they are missing. */
+/** Sets folder quotas, and creates missing folders. */
 export async function setQuotas(
   anchor: GlusterServer,
   { name, quotasGb }: WantedVolume,
@@ -85,9 +82,9 @@ export async function setQuotas(
     return;
   }
   if (!enabled) {
-    progress("turning quotas on");
+    progress("enabling quotas");
     await anchor.gluster("volume", "quota", name, "enable");
-    // How old the sums may be that writers are held to, below and above 80 % of a limit.
+    // How many seconds usage totals may be cached, below and above 80% of a limit.
     await anchor.gluster("volume", "quota", name, "soft-timeout", "5");
     await anchor.gluster("volume", "quota", name, "hard-timeout", "1");
   }

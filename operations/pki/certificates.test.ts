@@ -5,7 +5,7 @@ import { connect, createServer } from "node:tls";
 import { expect, it } from "vitest";
 import { createCertificateAuthority, issueServerCertificate } from "./certificates";
 
-it("makes a certificate that TLS accepts for the domain and its names, and for nothing else", async () => {
+it("issues a certificate that is valid only for the domain and its subdomains", async () => {
   const authority = await createCertificateAuthority("a, strange=name");
   const server = await issueServerCertificate(authority, "drover.localhost");
   const certificate = new X509Certificate(server.serverCertificate);
@@ -28,13 +28,13 @@ it("makes a certificate that TLS accepts for the domain and its names, and for n
   listener.close();
 });
 
-it("gives a new certificate under the same authority when it is issued again", async () => {
+it("reissues a certificate with a new key under the same CA", async () => {
   const authority = await createCertificateAuthority("cluster");
   const [first, second] = await Promise.all(
     ["a.test", "b.test"].map((domain) => issueServerCertificate(authority, domain)),
   );
   const issuer = new X509Certificate(authority.caCertificate);
-  for (const { serverCertificate = "" } of [first, second].filter((made) => made !== undefined)) {
+  for (const { serverCertificate = "" } of [first, second].filter((issued) => issued !== undefined)) {
     expect(new X509Certificate(serverCertificate).checkIssued(issuer)).toBe(true);
   }
   expect(first?.serverKey).not.toBe(second?.serverKey);

@@ -2,14 +2,14 @@ import "reflect-metadata";
 import { webcrypto } from "node:crypto";
 import * as x509 from "@peculiar/x509";
 
-/** The cluster's certificate authority, PEM. */
+/** The cluster's certificate authority (CA), in PEM. */
 export interface CertificateAuthority {
   caCertificate: string;
   /** PKCS #8. */
   caKey: string;
 }
 
-/** The front door's certificate, PEM. */
+/** The load balancer's certificate, in PEM. */
 export interface ServerCertificate {
   serverCertificate: string;
   /** PKCS #8. */
@@ -19,12 +19,12 @@ export interface ServerCertificate {
 }
 
 const dayMs = 24 * 3600 * 1000;
-const authorityDays = 3650;
-/** The longest that browsers accept for a server certificate. */
+const caDays = 3650;
+/** The longest validity that browsers accept for a server certificate. */
 const serverDays = 397;
-/** Long, since the cluster stops at their end, and only an update renews them. */
+/** Long, because the cluster stops when these expire, and only an update renews them. */
 const memberDays = 1825;
-/** Clocks of a user's machine may be behind. */
+/** Allows for client clocks that are behind. */
 const backdateMs = 3600 * 1000;
 
 const curve = { name: "ECDSA", namedCurve: "P-256" } as const;
@@ -35,7 +35,7 @@ async function exportKey(key: webcrypto.CryptoKey): Promise<string> {
   return x509.PemConverter.encode(await webcrypto.subtle.exportKey("pkcs8", key), "PRIVATE KEY");
 }
 
-/** 20 random octets with the first bit clear: RFC 5280 wants positive serial numbers of at most 20 octets. */
+/** 20 random octets with the first bit clear: RFC 5280 requires positive serial numbers of at most 20 octets. */
 function serialNumber(): string {
   const octets = webcrypto.getRandomValues(new Uint8Array(20));
   octets[0] = ((octets[0] ?? 0) & 0x7f) | 1;
@@ -47,14 +47,13 @@ function nameValue(text: string): string {
   return text.replace(/[,+"\\<>;=#]/g, "\\$&");
 }
 
-/** Makes a certificate authority for one cluster. */
 export async function createCertificateAuthority(cluster: string): Promise<CertificateAuthority> {
   const keys = await webcrypto.subtle.generateKey(curve, true, ["sign", "verify"]);
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
     name: `CN=${nameValue(`Drover ${cluster}`)}`,
     notBefore: new Date(Date.now() - backdateMs),
-    notAfter: new Date(Date.now() + authorityDays * dayMs),
+    notAfter: new Date(Date.now() + caDays * dayMs),
     signingAlgorithm: signing,
     keys,
     extensions: [
@@ -66,7 +65,7 @@ export async function createCertificateAuthority(cluster: string): Promise<Certi
   return { caCertificate: certificate.toString("pem"), caKey: await exportKey(keys.privateKey) };
 }
 
-/** A certificate that the authority has signed, and its key: PEM. */
+/** A signed certificate and its key, in PEM. */
 export interface Issued {
   certificate: string;
   /** PKCS #8. */
@@ -74,17 +73,17 @@ export interface Issued {
   notAfter: Date;
 }
 
-/** Issues a certificate. It ends with the authority at the latest. */
+/** Issues a certificate that expires no later than the CA. */
 async function issue(
-  authority: CertificateAuthority,
+  ca: CertificateAuthority,
   commonName: string,
   usages: x509.ExtendedKeyUsage[],
   { days, names }: { days: number; names: string[] },
 ): Promise<Issued> {
-  const issuer = new x509.X509Certificate(authority.caCertificate);
-  const der = x509.PemConverter.decode(authority.caKey)[0];
+  const issuer = new x509.X509Certificate(ca.caCertificate);
+  const der = x509.PemConverter.decode(ca.caKey)[0];
   if (!der)
-    throw new Error("the state holds no usable key of the certificate authority; destroy the stack and make it again");
+    throw new Error("the state has no usable key for the certificate authority: destroy and recreate the stack");
   const signingKey = await webcrypto.subtle.importKey("pkcs8", der, curve, false, ["sign"]);
   const keys = await webcrypto.subtle.generateKey(curve, true, ["sign", "verify"]);
   const notAfter = new Date(Math.min(Date.now() + days * dayMs, issuer.notAfter.getTime()));
@@ -111,12 +110,9 @@ async function issue(
 }
 
 /** Issues a certificate for `domain` and every name directly below it. */
-export async function issueServerCertificate(
-  authority: CertificateAuthority,
-  domain: string,
-): Promise<ServerCertificate> {
+export async function issueServerCertificate(ca: CertificateAuthority, domain: string): Promise<ServerCertificate> {
   const usages = [x509.ExtendedKeyUsage.serverAuth];
-  const issued = await issue(authority, domain, usages, { days: serverDays, names: [domain, `*.${domain}`] });
+  const issued = await issue(ca, domain, usages, { days: serverDays, names: [domain, `*.${domain}`] });
   return {
     serverCertificate: issued.certificate,
     serverKey: issued.key,
@@ -125,10 +121,10 @@ export async function issueServerCertificate(
 }
 
 /**
- * Issues a certificate by which members of the cluster know each other.
- * @param name of the member: its host name where it has one
+ * Issues a certificate for mutual TLS between cluster members.
+ * @param name the member's name: its hostname, if it has one
  */
-export function issueMemberCertificate(authority: CertificateAuthority, name: string): Promise<Issued> {
+export function issueMemberCertificate(ca: CertificateAuthority, name: string): Promise<Issued> {
   const usages = [x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth];
-  return issue(authority, name, usages, { days: memberDays, names: [name] });
+  return issue(ca, name, usages, { days: memberDays, names: [name] });
 }

@@ -5,24 +5,24 @@ export interface CoreMember extends Member {
   id: number;
 }
 
-const told = ({ hostname, id, address }: CoreMember) => `${hostname} (id ${id}, ${address})`;
+const describe = ({ hostname, id, address }: CoreMember) => `${hostname} (id ${id}, ${address})`;
 
 /**
- * Why a running cluster cannot go from one set of core machines to another; undefined when it can.
- * @param before in the order of their ids, as is `after`
+ * Why a running cluster cannot change from one set of core machines to another; undefined when it can.
+ * @param before sorted by id, as is `after`
  */
 export function membershipProblem(before: readonly CoreMember[], after: readonly CoreMember[]): string | undefined {
   for (const [i, member] of before.entries()) {
     const other = after[i];
-    if (other && told(other) !== told(member)) {
-      return `${told(other)} would take the place of ${told(member)}. Only the core machines with the highest ids can come or go: the first ones hold the shared volume, and are how all others find the cluster meanwhile. Put drover:core back; \`drover replace ${member.hostname}\` makes that machine anew`;
+    if (other && describe(other) !== describe(member)) {
+      return `${describe(other)} would replace ${describe(member)}. Only the core machines with the highest ids can be added or removed: the first ones hold the shared volume, and other machines find the cluster through them during the change. Revert drover:core. To recreate that machine, run \`drover replace ${member.hostname}\``;
     }
   }
   return undefined;
 }
 
-/** Why a cluster that is there cannot have `drover:internalAuth` as it is wanted; undefined when it can. */
+/** Why an existing cluster cannot take a value of `drover:internalAuth`; undefined when it can. */
 export function authChangeProblem(before: boolean, wanted: boolean): string | undefined {
   if (before === wanted) return undefined;
-  return `this cluster was made ${before ? "with" : "without"} passwords inside, and that cannot change: Mesos lets no framework that has tasks get or lose its name. Set drover:internalAuth to ${before}, or make another cluster and move there with \`drover backup\` and \`drover restore\``;
+  return `this cluster was created ${before ? "with" : "without"} internal authentication, which cannot be changed: Mesos does not let a framework with tasks gain or lose its principal. Set drover:internalAuth to ${before}, or move to a new cluster with \`drover backup\` and \`drover restore\``;
 }

@@ -2,7 +2,7 @@ import type { SshTarget } from "../ssh/connection";
 
 /**
  * The SSH targets of the core machines, from the inputs that one run has seen. A delete receives only the state, whose
- * host keys are stale for machines that were recreated since. No guard decides by this: without a route it refuses.
+ * host keys are stale for machines that were recreated since. A guard that has no route fails safe.
  */
 export class CoreRoutes {
   private readonly newest = new Map<string, SshTarget>();
@@ -18,7 +18,7 @@ export class CoreRoutes {
   }
 
   /** The recorded machines, followed by the remaining ones of the state. */
-  with(ofState: readonly SshTarget[]): SshTarget[] {
-    return [...this.newest.values(), ...ofState.filter(({ hostname }) => !this.newest.has(hostname))];
+  with(fromState: readonly SshTarget[]): SshTarget[] {
+    return [...this.newest.values(), ...fromState.filter(({ hostname }) => !this.newest.has(hostname))];
   }
 }

@@ -5,33 +5,33 @@ import { quorumProblems } from "./health";
 import { waitUntilStable } from "./stability";
 import { copy, type Store, start, stop, stores } from "./stores";
 
-/** ZooKeeper and the masters of a cluster. */
+/** A cluster's ZooKeeper servers and Mesos masters. */
 export interface Ensemble {
   core: SshTarget[];
-  /** Where each has its folder. */
+  /** The parent of each service's data folder. */
   dataFolder: string;
   /** Docker's restart policy of their containers. */
   restart: string;
-  /** How long they may take to be healthy. */
+  /** How long they may take to become healthy. */
   timeoutSeconds: number;
 }
 
-/** Starts what a hand-over has stopped, and waits until all members are in step. */
-export async function startEnsemble(ensemble: Ensemble, tell: Progress): Promise<void> {
+/** Starts the members that a hand-over stopped, and waits until all are in sync. */
+export async function startEnsemble(ensemble: Ensemble, progress: Progress): Promise<void> {
   await start(ensemble.core, ensemble.restart);
-  await waitUntilStable(() => quorumProblems(ensemble), ensemble.timeoutSeconds * 1000, tell);
+  await waitUntilStable(() => quorumProblems(ensemble), ensemble.timeoutSeconds * 1000, progress);
 }
 
 /**
- * Stops all members, and gives one that has everything. First only a bare majority is left: whoever leads that has all
- * that was decided before, and nothing can be decided without it afterwards, whatever elections follow.
+ * Stops all members, and returns one that has all committed data. It first shrinks the service to a bare majority. The
+ * leader of that majority has every earlier commit, and no later commit can succeed without it, even after an election.
  */
-async function freeze(store: Store, { core, timeoutSeconds }: Ensemble, tell: Progress): Promise<SshTarget> {
+async function freeze(store: Store, { core, timeoutSeconds }: Ensemble, progress: Progress): Promise<SshTarget> {
   const majority = core.slice(0, Math.floor(core.length / 2) + 1);
   await stop(core.slice(majority.length), store);
   const link = new ClusterLink(majority);
   let address: string | undefined;
-  const look = async () => {
+  const findLeader = async () => {
     try {
       ({ address } = await store.leader(link.dial, majority));
       return [];
@@ -39,35 +39,37 @@ async function freeze(store: Store, { core, timeoutSeconds }: Ensemble, tell: Pr
       return [(error as Error).message];
     }
   };
-  await waitUntilStable(look, timeoutSeconds * 1000, tell).finally(() => link.close());
+  await waitUntilStable(findLeader, timeoutSeconds * 1000, progress).finally(() => link.close());
   await stop(majority, store);
   return majority.find((machine) => machine.address === address) as SshTarget;
 }
 
 /**
- * Leaves all former members stopped, and everything they knew on each of the next ones (docs/design/updates.md).
- * Until it has ended the former members may go on as if nothing had happened, and that is how it begins again.
+ * Stops all current members, and copies their data to each member of the next ensemble (docs/design/updates.md).
+ * Until it finishes, the current members can simply be restarted, which is how an interrupted hand-over resumes.
  */
-export async function handOver(former: Ensemble, next: readonly SshTarget[], tell: Progress): Promise<void> {
-  const size = former.core.length;
-  await startEnsemble(former, (wrong) => tell(`the core keeps its size until all of it is healthy: ${wrong}`)).catch(
-    (error: Error) => {
-      throw new Error(
-        `the core changes its size only while all of it is healthy, since a member that is missed could come back with another majority: ${error.message}. Mend that, or put drover:core back to ${size}, and run the update again`,
-      );
-    },
-  );
+export async function handOver(current: Ensemble, next: readonly SshTarget[], progress: Progress): Promise<void> {
+  const size = current.core.length;
+  await startEnsemble(current, (problems) =>
+    progress(`waiting for a healthy core before resizing it: ${problems}`),
+  ).catch((error: Error) => {
+    throw new Error(
+      `cannot resize an unhealthy core, because a missing member could return and form a second majority: ${error.message}. Fix that, or revert drover:core to ${size} machines, then run the update again`,
+    );
+  });
   try {
     for (const store of stores) {
-      tell(`stopping ${store.name}`);
-      const leader = await freeze(store, former, tell);
+      progress(`stopping ${store.name}`);
+      const leader = await freeze(store, current, progress);
       for (const machine of next.filter(({ hostname }) => hostname !== leader.hostname)) {
-        tell(`copying ${store.name}'s data from ${leader.hostname} to ${machine.hostname}`);
-        await copy(`${former.dataFolder}/${store.name}`, leader, machine);
+        progress(`copying ${store.name}'s data from ${leader.hostname} to ${machine.hostname}`);
+        await copy(`${current.dataFolder}/${store.name}`, leader, machine);
       }
     }
   } catch (error) {
-    await start(former.core, former.restart).catch((other: Error) => tell(other.message, "warning"));
-    throw new Error(`the core stays one of ${size}: ${(error as Error).message}. Run the update again`);
+    await start(current.core, current.restart).catch((other: Error) => progress(other.message, "warning"));
+    throw new Error(
+      `cannot resize the core: ${(error as Error).message}. Its size is still ${size}. Run the update again`,
+    );
   }
 }

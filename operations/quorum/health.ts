@@ -6,60 +6,64 @@ import { type Member, zooKeeperMode } from "../ready/checks";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
 
-const questionLimitMs = 3_000;
+const probeTimeoutMs = 3_000;
 
 /**
- * Why the master on a machine could not stand in for another one; undefined when its log has all that was decided and it
- * knows who leads. One that cannot use ZooKeeper still has its log.
+ * Why a master could not take over from another; undefined when its replicated log is recovered and it knows the leader.
+ * Both are checked, because a master that cannot reach ZooKeeper still has its log.
  */
 export async function masterProblem(dial: Dial, { hostname, address }: Member): Promise<string | undefined> {
-  const ask = (path: string) => get(dial, address, mesosMasterPort, path, questionLimitMs);
+  const request = (path: string) => get(dial, address, mesosMasterPort, path, probeTimeoutMs);
   try {
-    const metrics = JSON.parse((await ask("/metrics/snapshot")).body) as Record<string, number>;
+    const metrics = JSON.parse((await request("/metrics/snapshot")).body) as Record<string, number>;
     const isRecovered = metrics["registrar/log/recovered"] === 1;
-    if (!isRecovered) return `the Mesos master on ${hostname} has not caught up with the log`;
-    const { status } = await ask("/master/redirect");
-    return status === 307 ? undefined : `the Mesos master on ${hostname} has no leader: it answers ${status}`;
+    if (!isRecovered) return `the Mesos master on ${hostname} has not recovered its replicated log`;
+    const { status } = await request("/master/redirect");
+    return status === 307 ? undefined : `the Mesos master on ${hostname} has no leader: HTTP ${status}`;
   } catch (error) {
-    return `the Mesos master on ${hostname} does not answer: ${(error as Error).message}`;
+    return `the Mesos master on ${hostname} is not responding: ${(error as Error).message}`;
   }
 }
 
-/** Why the member of ZooKeeper on a machine has no vote; undefined when it has. */
+/** Why a ZooKeeper server is not in the quorum; undefined when it is. */
 export async function zooKeeperProblem(dial: Dial, member: Member): Promise<string | undefined> {
   return zooKeeperMode(dial, member).then(
     () => undefined,
-    (error: Error) => `ZooKeeper on ${member.hostname} does not serve: ${error.message}`,
+    (error: Error) => `ZooKeeper on ${member.hostname} is not serving: ${error.message}`,
   );
 }
 
 /**
- * What the shared volume lacks without a machine.
- * @param spared address of the machine; undefined when none is to go
+ * The shared volume's problems, ignoring one machine.
+ * @param excluded the address of the machine that will be removed, if any
  */
-export function volumeProblems(bricks: readonly BrickHeal[], spared: string | undefined): string[] {
-  const isSpared = ({ brick }: BrickHeal) => brick.split(":")[0] === spared;
-  const away = bricks.filter((brick) => !brick.connected && !isSpared(brick)).map(({ brick }) => brick);
-  // What a machine that is away has missed is healed once it is back; what one that is there has not passed on is lost.
-  const mustBeHealed = spared === undefined || bricks.some((brick) => isSpared(brick) && brick.connected);
+export function volumeProblems(bricks: readonly BrickHeal[], excluded: string | undefined): string[] {
+  const isExcluded = ({ brick }: BrickHeal) => brick.split(":")[0] === excluded;
+  const down = bricks.filter((brick) => !brick.connected && !isExcluded(brick)).map(({ brick }) => brick);
+  // A machine that is down heals when it returns. One that is up may hold the only copy of the pending entries.
+  const mustBeHealed = excluded === undefined || bricks.some((brick) => isExcluded(brick) && brick.connected);
   const pending = Math.max(0, ...bricks.map((brick) => brick.pending));
   const split = bricks.some(({ splitBrain }) => splitBrain > 0);
   return [
-    ...(bricks.length === 0 ? ["gluster tells nothing of the shared volume"] : []),
-    ...(away.length > 0 ? [`copies of the shared volume do not answer: ${away.join(", ")}`] : []),
+    ...(bricks.length === 0 ? ["gluster reports no bricks for the shared volume"] : []),
+    ...(down.length > 0 ? [`bricks of the shared volume are down: ${down.join(", ")}`] : []),
     ...(pending > 0 && mustBeHealed ? [`the shared volume has ${pending} entries to heal`] : []),
-    ...(split ? ["the shared volume has files of which no copy is right for sure"] : []),
+    ...(split ? ["the shared volume has files in split brain"] : []),
   ];
 }
 
-/** Asks the first server that answers. */
-async function lookAtVolume(ways: readonly SshTarget[], volume: string, spared: string | undefined): Promise<string[]> {
+/** Queries the first GlusterFS server that responds. */
+async function checkVolume(
+  targets: readonly SshTarget[],
+  volume: string,
+  excluded: string | undefined,
+): Promise<string[]> {
   const problems: string[] = [];
-  for (const way of ways) {
+  for (const target of targets) {
     let server: GlusterServer | undefined;
     try {
-      server = await GlusterServer.connect(way);
-      return volumeProblems(parseHeal(await server.gluster("volume", "heal", volume, "info", "summary")), spared);
+      server = await GlusterServer.connect(target);
+      return volumeProblems(parseHeal(await server.gluster("volume", "heal", volume, "info", "summary")), excluded);
     } catch (error) {
       problems.push((error as Error).message);
     } finally {
@@ -69,32 +73,32 @@ async function lookAtVolume(ways: readonly SshTarget[], volume: string, spared: 
   return problems;
 }
 
-/** What is looked at. */
+/** The machines and the volume to check. */
 export interface Quorum {
   core: readonly SshTarget[];
-  /** All core machines, where `core` has the way to only some of them. */
+  /** All core machines, if `core` has SSH targets for only some of them. */
   members?: readonly Member[];
-  /** Name of the shared volume, where it has several copies. */
+  /** The shared volume's name, if it is replicated. */
   volume?: string;
 }
 
 /**
- * One look at what keeps the cluster's data: ZooKeeper, the log of Mesos' masters, the shared volume.
- * @param spared name of the machine that is to go: whether it is well does not matter
- * @returns what is not as it must be; nothing when the others are healthy and in step
+ * Checks the cluster's replicated data once: ZooKeeper, the Mesos replicated log and the shared volume.
+ * @param excluded the hostname of a machine that will be removed, whose health is ignored
+ * @returns the problems; empty when the other machines are healthy and in sync
  */
-export async function quorumProblems({ core, members = core, volume }: Quorum, spared?: string): Promise<string[]> {
-  const others = members.filter(({ hostname }) => hostname !== spared);
-  if (others.length === 0) return [`${spared} is the only core machine: all that the cluster knows is on it`];
-  const ways = [...core].sort((a, b) => Number(a.hostname === spared) - Number(b.hostname === spared));
-  const link = new ClusterLink(ways);
+export async function quorumProblems({ core, members = core, volume }: Quorum, excluded?: string): Promise<string[]> {
+  const others = members.filter(({ hostname }) => hostname !== excluded);
+  if (others.length === 0) return [`${excluded} is the only core machine and holds all of the cluster's state`];
+  const targets = [...core].sort((a, b) => Number(a.hostname === excluded) - Number(b.hostname === excluded));
+  const link = new ClusterLink(targets);
   try {
-    const address = core.find(({ hostname }) => hostname === spared)?.address;
-    const looks = await Promise.all([
+    const address = core.find(({ hostname }) => hostname === excluded)?.address;
+    const results = await Promise.all([
       ...others.flatMap((member) => [zooKeeperProblem(link.dial, member), masterProblem(link.dial, member)]),
-      volume ? lookAtVolume(ways, volume, address) : [],
+      volume ? checkVolume(targets, volume, address) : [],
     ]);
-    return looks.flat().filter((problem) => problem !== undefined);
+    return results.flat().filter((problem) => problem !== undefined);
   } finally {
     link.close();
   }

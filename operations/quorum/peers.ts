@@ -1,13 +1,13 @@
-import { setTimeout as delay } from "node:timers/promises";
 import type { Dial } from "@drover/lib/http/tunnel";
+import { retry } from "@drover/lib/poll";
 import { mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
 import type { Member } from "../ready/checks";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
 import { masterProblem, zooKeeperProblem } from "./health";
 
-/** One member of ZooKeeper, or one master. */
-export interface Voter {
+/** One ZooKeeper server or Mesos master. */
+export interface QuorumMember {
   container: string;
   hostname: string;
 }
@@ -15,8 +15,8 @@ export interface Voter {
 const pollMs = 1_000;
 
 /** @throws Error when no machine can be reached, since every member would then seem to be down */
-async function withLink<T>(ways: readonly SshTarget[], work: (dial: Dial) => Promise<T>): Promise<T> {
-  const link = new ClusterLink(ways);
+async function withLink<T>(targets: readonly SshTarget[], work: (dial: Dial) => Promise<T>): Promise<T> {
+  const link = new ClusterLink(targets);
   try {
     await link.keyring();
     return await work(link.dial);
@@ -28,17 +28,17 @@ async function withLink<T>(ways: readonly SshTarget[], work: (dial: Dial) => Pro
 const problemOf = (container: string) => (container === "zookeeper" ? zooKeeperProblem : masterProblem);
 
 /**
- * One look at the other members of a voter's own service. Other services do not count: they lose no vote by it.
- * @param ways machines through which the members can be asked
- * @returns what they lack to do without it; nothing when it is out itself, and so costs nothing by going
+ * Checks the other members of the same service once. Other services do not count, because they lose no vote.
+ * @param targets the machines to tunnel through
+ * @returns their problems; empty when this member is already out of the quorum, so that stopping it costs nothing
  */
 export async function peerProblems(
-  { container, hostname }: Voter,
+  { container, hostname }: QuorumMember,
   members: readonly Member[],
-  ways: readonly SshTarget[],
+  targets: readonly SshTarget[],
 ): Promise<string[]> {
   try {
-    const problems = await withLink(ways, (dial) =>
+    const problems = await withLink(targets, (dial) =>
       Promise.all(members.map((member) => problemOf(container)(dial, member))),
     );
     const isOut = problems[members.findIndex((member) => member.hostname === hostname)] !== undefined;
@@ -49,30 +49,24 @@ export async function peerProblems(
 }
 
 /** Whether a member serves in a quorum. @throws Error when the cluster cannot be reached */
-export function isInQuorum(container: string, member: Member, ways: readonly SshTarget[]): Promise<boolean> {
-  return withLink(ways, async (dial) => (await problemOf(container)(dial, member)) === undefined);
+export function isInQuorum(container: string, member: Member, targets: readonly SshTarget[]): Promise<boolean> {
+  return withLink(targets, async (dial) => (await problemOf(container)(dial, member)) === undefined);
 }
 
 /**
  * Whether the service accepts connections on all of the other machines, with or without a leader.
- * @throws Error when the cluster cannot be reached within the limit
+ * @throws Error when the cluster cannot be reached before the timeout
  */
 export async function peersAreListening(
   container: string,
   others: readonly Member[],
-  ways: readonly SshTarget[],
-  limitMs: number,
+  targets: readonly SshTarget[],
+  timeoutMs: number,
 ): Promise<boolean> {
   const port = container === "zookeeper" ? zooKeeperPort : mesosMasterPort;
   const probe = async (dial: Dial) => {
     const results = await Promise.allSettled(others.map(async ({ address }) => (await dial(address, port)).destroy()));
     return results.every(({ status }) => status === "fulfilled");
   };
-  for (const deadline = Date.now() + limitMs; ; await delay(pollMs)) {
-    try {
-      return await withLink(ways, probe);
-    } catch (error) {
-      if (Date.now() >= deadline) throw error;
-    }
-  }
+  return retry(() => withLink(targets, probe), { timeoutMs: timeoutMs, intervalMs: pollMs });
 }

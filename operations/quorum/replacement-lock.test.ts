@@ -4,24 +4,24 @@ import { ReplacementLock } from "./replacement-lock";
 vi.mock("node:timers/promises", () => ({ setTimeout: () => new Promise(setImmediate) }));
 
 const healthy = async () => [];
-const tell = () => {};
+const report = () => {};
 
-it("of machines that all look healthy one goes, and the next only when that one was made again", async () => {
-  const order = new ReplacementLock();
-  const turns = await Promise.allSettled(["a", "b", "c"].map((name) => order.acquire(name, healthy, 0, tell)));
-  expect(turns.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "rejected"]);
-  order.release("c");
-  await expect(order.acquire("b", healthy, 0, tell)).rejects.toThrow("a is being made again");
-  order.release("a");
-  await order.acquire("b", healthy, 0, tell);
+it("admits one healthy machine, and the next only after that one is released", async () => {
+  const lock = new ReplacementLock();
+  const results = await Promise.allSettled(["a", "b", "c"].map((name) => lock.acquire(name, healthy, 0, report)));
+  expect(results.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "rejected"]);
+  lock.release("c");
+  await expect(lock.acquire("b", healthy, 0, report)).rejects.toThrow("a is being recreated");
+  lock.release("a");
+  await lock.acquire("b", healthy, 0, report);
 });
 
-it("a broken machine gets past one that has asked before it, and waits for it", async () => {
-  const order = new ReplacementLock();
-  let wrong = ["b does not serve"];
-  const waiting = order.acquire("a", async () => wrong, 10_000, tell);
-  await order.acquire("b", healthy, 0, tell);
-  wrong = [];
-  order.release("b");
+it("a broken machine overtakes an earlier request that is waiting for it", async () => {
+  const lock = new ReplacementLock();
+  let problems = ["b is not serving"];
+  const waiting = lock.acquire("a", async () => problems, 10_000, report);
+  await lock.acquire("b", healthy, 0, report);
+  problems = [];
+  lock.release("b");
   await waiting;
 });

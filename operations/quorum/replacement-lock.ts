@@ -1,25 +1,30 @@
 import { waitUntilStable } from "./stability";
 
-/** Lets core machines go one by one. */
+/** Lets only one core machine be replaced at a time. */
 export class ReplacementLock {
-  /** Was let go and is not made again yet. It may look healthy until the moment that it is removed. */
-  private away: string | undefined;
+  /** The machine that is being replaced. It may look healthy until the moment it is deleted. */
+  private holder: string | undefined;
 
   /**
-   * Waits until a machine may go. There is no queue: one that is broken must get past those that wait for it.
-   * @param look gives what the others lack
-   * @throws Error with what was wrong last
+   * Waits until a machine may be replaced. There is no queue, because a broken machine must overtake those waiting for it.
+   * @param check returns the other machines' problems
+   * @throws Error with the last problems after the timeout
    */
-  async acquire(hostname: string, look: () => Promise<string[]>, limitMs: number, tell: (wrong: string) => void) {
-    const lookAtAll = async () => (this.away ? [`${this.away} is being made again`] : look());
-    while (this.away !== hostname) {
-      await waitUntilStable(lookAtAll, limitMs, tell);
-      this.away ??= hostname;
+  async acquire(
+    hostname: string,
+    check: () => Promise<string[]>,
+    timeoutMs: number,
+    report: (problems: string) => void,
+  ) {
+    const checkAll = async () => (this.holder ? [`${this.holder} is being recreated`] : check());
+    while (this.holder !== hostname) {
+      await waitUntilStable(checkAll, timeoutMs, report);
+      this.holder ??= hostname;
     }
   }
 
-  /** From now on looks at this machine tell the truth again. */
+  /** Call once the machine is recreated, so that its health checks are meaningful again. */
   release(hostname: string): void {
-    if (this.away === hostname) this.away = undefined;
+    if (this.holder === hostname) this.holder = undefined;
   }
 }

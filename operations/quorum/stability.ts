@@ -1,29 +1,29 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { poll } from "@drover/lib/poll";
 
-/** So many looks in a row must find nothing: a member may answer once and be gone again. */
-const looksInRow = 3;
+/** A member may respond once and fail again, so one successful check is not enough. */
+const requiredSuccesses = 3;
 const pollMs = 1_500;
 
 /**
- * Looks until three looks in a row have found nothing wrong.
- * @param look gives what is wrong
- * @param limitMs 0: whatever is wrong now counts
- * @throws Error with what was wrong last when it is wrong still after the limit
+ * Polls until three consecutive checks find no problems.
+ * @param timeoutMs 0: fail at the first problem
+ * @throws Error with the problems of the first check that fails after the timeout
  */
 export async function waitUntilStable(
-  look: () => Promise<readonly string[]>,
-  limitMs: number,
-  tell: (wrong: string) => void = () => {},
+  check: () => Promise<readonly string[]>,
+  timeoutMs: number,
+  report: (problems: string) => void = () => {},
 ): Promise<void> {
-  const until = Date.now() + limitMs;
-  for (let good = 0; ; ) {
-    const wrong = await look();
-    good = wrong.length === 0 ? good + 1 : 0;
-    if (good === looksInRow) return;
-    if (wrong.length > 0) {
-      if (Date.now() >= until) throw new Error(wrong.join("; "));
-      tell(wrong.join("; "));
-    }
-    await delay(pollMs);
-  }
+  const deadline = Date.now() + timeoutMs;
+  let successes = 0;
+  const isStable = async () => {
+    const problems = await check();
+    if (problems.length === 0) return ++successes === requiredSuccesses;
+    successes = 0;
+    if (Date.now() >= deadline) throw new Error(problems.join("; "));
+    report(problems.join("; "));
+    return false;
+  };
+  // A run of successes may continue past the deadline.
+  await poll(isStable, { timeoutMs: Number.POSITIVE_INFINITY, intervalMs: pollMs });
 }

@@ -5,13 +5,13 @@ import { electedMaster, type Member, zooKeeperMode } from "../ready/checks";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { shellCommand } from "../ssh/shell";
 
-/** A service whose members decide by majority, and each keep a copy of what was decided. */
+/** A quorum-based service whose members each keep a copy of its data. */
 export interface Store {
-  /** Of its container, and of its folder on the data disk. */
+  /** The name of its container and of its folder on the data disk. */
   name: string;
-  /** How many members a container is set up for, by its variables, one a line. */
+  /** The ensemble size that a container is configured for, from its environment variables (one per line). */
   sizeIn(variables: string): number;
-  /** The one of these that leads, and has all that was decided. @throws Error while none does */
+  /** The leader, once it has all committed data. @throws Error while there is none */
   leader(dial: Dial, among: readonly Member[]): Promise<Member>;
 }
 
@@ -20,7 +20,7 @@ const masters: Store = {
   sizeIn: (variables) => 2 * Number(/^MESOS_QUORUM=(\d+)/m.exec(variables)?.[1]) - 1,
   async leader(dial, among) {
     const leader = await electedMaster(dial, among);
-    // It is elected before it has filled the gaps in its log, and answers operators only after that.
+    // A master is elected before it has filled the gaps in its log. It serves the operator API only afterwards.
     await new MesosOperator(dial, [leader]).activeAgents();
     return leader;
   },
@@ -31,22 +31,22 @@ const zooKeeper: Store = {
   sizeIn: (variables) => /^ZOO_SERVERS=(.+)/m.exec(variables)?.[1]?.split(" ").length ?? 0,
   async leader(dial, among) {
     for (const member of among) if ((await zooKeeperMode(dial, member)) !== "follower") return member;
-    throw new Error("no member of ZooKeeper leads");
+    throw new Error("ZooKeeper has no leader");
   },
 };
 
-/** In the order in which they stop: masters have no leader without ZooKeeper. */
+/** In stopping order: the masters have no leader without ZooKeeper. */
 export const stores = [masters, zooKeeper];
 
-const commandLimitMs = 10 * 60_000;
+const commandTimeoutMs = 10 * 60_000;
 
 async function asRoot(machine: SshTarget, script: string, input?: PassThrough, output?: PassThrough): Promise<string> {
   const connection = await SshConnection.connect(machine);
   const command = shellCommand(["sudo", "sh", "-euc", script]);
-  return connection.exec(command, commandLimitMs, input, output).finally(() => connection.close());
+  return connection.exec(command, commandTimeoutMs, input, output).finally(() => connection.close());
 }
 
-/** How many members the container on a machine is set up for; undefined when there is none. */
+/** The ensemble size that a machine's container is configured for; undefined when it has no such container. */
 export async function configuredSize(machine: SshTarget, { name, sizeIn }: Store): Promise<number | undefined> {
   const variables = await asRoot(
     machine,
@@ -56,7 +56,7 @@ export async function configuredSize(machine: SshTarget, { name, sizeIn }: Store
   return variables === "" ? undefined : sizeIn(variables);
 }
 
-/** Stops members so that no reboot brings them back. Ends only when nothing is under way any more. */
+/** Stops members and disables their restart policy. Even on failure, it first waits for all commands to finish. */
 export async function stop(machines: readonly SshTarget[], { name }: Store): Promise<void> {
   const script = `docker update --restart=no ${name}; docker stop ${name}`;
   const stopped = await Promise.allSettled(machines.map((machine) => asRoot(machine, script)));
@@ -65,14 +65,14 @@ export async function stop(machines: readonly SshTarget[], { name }: Store): Pro
 }
 
 /**
- * Starts the members that were stopped, on every machine that can be reached.
- * @param restart Docker's policy
- * @throws Error for a member that is set up for another core: it would be part of another majority, and stays stopped
+ * Starts the stopped members on every reachable machine.
+ * @param restart Docker's restart policy
+ * @throws Error for a member that is configured for another ensemble size. It stays stopped, to avoid a second majority.
  */
 export async function start(core: readonly SshTarget[], restart: string): Promise<void> {
   const startOne = async (machine: SshTarget, store: Store) => {
     if ((await configuredSize(machine, store)) !== core.length) {
-      throw new Error(`${store.name} on ${machine.hostname} is not set up as one of ${core.length} yet`);
+      throw new Error(`${store.name} on ${machine.hostname} is not yet configured for ${core.length} members`);
     }
     await asRoot(machine, `docker update --restart=${restart} ${store.name}; docker start ${store.name}`);
   };
@@ -81,17 +81,21 @@ export async function start(core: readonly SshTarget[], restart: string): Promis
   if (failed) throw failed.reason;
 }
 
-/** Gives a stopped member the folder of another one, whole or not at all. ZooKeeper writes its own `myid` again. */
+/** Replaces a stopped member's data folder with a complete copy of another's. ZooKeeper rewrites its own `myid`. */
 export async function copy(folder: string, from: SshTarget, to: SshTarget): Promise<void> {
   const archive = new PassThrough();
-  const [fresh, former] = [`${folder}.new`, `${folder}.old`];
+  const [fresh, previous] = [`${folder}.new`, `${folder}.old`];
   await Promise.all([
     asRoot(from, `tar -czS --numeric-owner --exclude=myid -C ${folder} .`, undefined, archive),
-    asRoot(to, `rm -rf ${fresh} ${former}; mkdir -p ${fresh} ${folder}; tar -xz --numeric-owner -C ${fresh}`, archive),
+    asRoot(
+      to,
+      `rm -rf ${fresh} ${previous}; mkdir -p ${fresh} ${folder}; tar -xz --numeric-owner -C ${fresh}`,
+      archive,
+    ),
   ]);
   await asRoot(
     to,
-    `find ${fresh} -exec sync {} +; mv ${folder} ${former}; mv ${fresh} ${folder}; sync ${folder}/..; rm -rf ${former}`,
+    `find ${fresh} -exec sync {} +; mv ${folder} ${previous}; mv ${fresh} ${folder}; sync ${folder}/..; rm -rf ${previous}`,
   );
 }
 

@@ -4,10 +4,10 @@ import { type AddressInfo, connect } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
 import { checkSlaveProxies, slavesRegistered } from "./checks";
 
-/** A machine's port 5050 or 80, which answers what it is told to. */
-async function serve(answer: () => { status: number; body?: unknown }): Promise<number> {
+/** A mock master or proxy. */
+async function serve(respond: () => { status: number; body?: unknown }): Promise<number> {
   const server = createServer((_request, response) => {
-    const { status, body = {} } = answer();
+    const { status, body = {} } = respond();
     response.writeHead(status).end(JSON.stringify(body));
   });
   server.listen(0, "127.0.0.1");
@@ -16,7 +16,7 @@ async function serve(answer: () => { status: number; body?: unknown }): Promise<
   return (server.address() as AddressInfo).port;
 }
 
-it("a slave that is registered and whose proxy is dead is named, also one that Azure named", async () => {
+it("reports a registered slave whose proxy is down, including a scale set member", async () => {
   const slaves = ["10.0.0.20", "10.0.0.21"].map((hostname) => ({ hostname, active: true }));
   const master = await serve(() => ({ status: 200, body: { slaves } }));
   const proxy = await serve(() => ({ status: 200 }));
@@ -27,7 +27,7 @@ it("a slave that is registered and whose proxy is dead is named, also one that A
   const leader = { hostname: "ops100", address: "10.0.0.10" };
   const found = await slavesRegistered(dial, leader, [{ hostname: "slave-000", address: "10.0.0.20" }], 2);
   expect(found.map(({ hostname }) => hostname)).toEqual(["slave-000", "10.0.0.21"]);
-  await expect(checkSlaveProxies(dial, found)).rejects.toThrow("the proxy on 10.0.0.21 does not serve: ");
+  await expect(checkSlaveProxies(dial, found)).rejects.toThrow("the proxy on 10.0.0.21 is not serving: ");
   ports["10.0.0.21"] = proxy;
   await checkSlaveProxies(dial, found);
 });

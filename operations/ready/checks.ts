@@ -1,73 +1,73 @@
-import { request } from "node:https";
 import type { Duplex } from "node:stream";
+import { sendRequest } from "@drover/lib/http/client";
 import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { type Dial, get } from "@drover/lib/http/tunnel";
 import { chronosPort, marathonPort, mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
 import * as dns from "dns-packet";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
 
-/** A machine as the checks see it. */
+/** A machine's name and private address. */
 export interface Member {
   hostname: string;
   address: string;
 }
 
-/** Thrown while something is not as it must be yet. */
+/** A failed readiness check, which the caller retries. */
 export class NotReadyError extends Error {
   constructor(
     message: string,
-    /** The machine it is about, when there is one. */
+    /** The affected machine, if any. */
     readonly hostname: string | undefined,
-    /** The service whose log tells more. */
+    /** The service whose log has the details. */
     readonly container: string,
   ) {
     super(message);
   }
 }
 
-/** Limit of one question in milliseconds: short, since it will be asked again. */
-const questionLimitMs = 3_000;
+/** Short, because probes are retried. */
+const probeTimeoutMs = 3_000;
 
-/** @throws Error that names `what` when the work takes longer than it may, by default than one question may */
-export function withTimeout<T>(what: string, work: Promise<T>, limitMs = questionLimitMs): Promise<T> {
+/** @throws Error that names `what` when the work exceeds the timeout */
+export function withTimeout<T>(what: string, work: Promise<T>, timeoutMs = probeTimeoutMs): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
-  const limit = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${what}: no answer in ${limitMs / 1000} s`)), limitMs);
+  const timeout = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error(`${what}: no response within ${timeoutMs / 1000} s`)), timeoutMs);
   });
-  return Promise.race([work, limit]).finally(() => clearTimeout(timer));
+  return Promise.race([work, timeout]).finally(() => clearTimeout(timer));
 }
 
-/** Everything a stream says after a question, until it ends or `enough` says so. */
-function ask(stream: Duplex, question: Buffer | string, enough: (got: Buffer) => boolean): Promise<Buffer> {
+/** Writes a request and reads until the stream ends or `isComplete` returns true. */
+function exchange(stream: Duplex, query: Buffer | string, isComplete: (received: Buffer) => boolean): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    let got = Buffer.alloc(0);
+    let received = Buffer.alloc(0);
     const done = () => {
       stream.destroy();
-      resolve(got);
+      resolve(received);
     };
     stream.on("data", (chunk: Buffer) => {
-      got = Buffer.concat([got, chunk]);
-      if (enough(got)) done();
+      received = Buffer.concat([received, chunk]);
+      if (isComplete(received)) done();
     });
     stream.on("end", done);
     stream.on("error", reject);
-    stream.write(question);
+    stream.write(query);
   });
 }
 
-/** What a member of ZooKeeper is: `leader`, `follower`, or `standalone`. @throws Error when it serves nobody */
+/** A ZooKeeper server's mode: `leader`, `follower` or `standalone`. @throws Error when it is not serving */
 export async function zooKeeperMode(dial: Dial, { hostname, address }: Member): Promise<string> {
   const stream = await withTimeout(hostname, dial(address, zooKeeperPort));
-  const answer = await withTimeout(
+  const response = await withTimeout(
     hostname,
-    ask(stream, "srvr", () => false),
+    exchange(stream, "srvr", () => false),
   );
-  const mode = /^Mode: (\w+)/m.exec(String(answer))?.[1];
-  if (!mode) throw new Error(String(answer).trim() || "no answer");
+  const mode = /^Mode: (\w+)/m.exec(String(response))?.[1];
+  if (!mode) throw new Error(String(response).trim() || "no response");
   return mode;
 }
 
-/** ZooKeeper: every member is up, and each follows a leader or leads. */
+/** Checks that every ZooKeeper server is a leader or a follower. */
 export async function zooKeeperQuorum(dial: Dial, core: readonly Member[]): Promise<void> {
   await Promise.all(
     core.map((member) =>
@@ -78,15 +78,15 @@ export async function zooKeeperQuorum(dial: Dial, core: readonly Member[]): Prom
   );
 }
 
-/** Mesos: one master is elected and has its registry. Gives the leader's address. */
+/** Finds the elected Mesos master that has recovered its registry. */
 export async function electedMaster(dial: Dial, core: readonly Member[]): Promise<Member> {
   const problems: string[] = [];
   for (const member of core) {
     try {
-      const { status, body } = await get(dial, member.address, mesosMasterPort, "/metrics/snapshot", questionLimitMs);
+      const { status, body } = await get(dial, member.address, mesosMasterPort, "/metrics/snapshot", probeTimeoutMs);
       const metrics = status === 200 ? (JSON.parse(body) as Record<string, number>) : {};
       if (metrics["master/elected"] === 1 && metrics["registrar/log/recovered"] === 1) return member;
-      problems.push(`${member.hostname} does not lead`);
+      problems.push(`${member.hostname} is not the leader`);
     } catch (error) {
       problems.push(`${member.hostname}: ${(error as Error).message}`);
     }
@@ -95,8 +95,8 @@ export async function electedMaster(dial: Dial, core: readonly Member[]): Promis
 }
 
 /**
- * Mesos: all wanted slaves are registered and active: those with a name, and as many as there are to be. Gives all that
- * are, with their address for a name where the program gave them none.
+ * Checks that all named slaves, and at least `wanted` in total, are registered.
+ * @returns all registered slaves. Those that the program did not name use their address as hostname.
  */
 export async function slavesRegistered(
   dial: Dial,
@@ -104,17 +104,17 @@ export async function slavesRegistered(
   slaves: readonly Member[],
   wanted: number,
 ): Promise<Member[]> {
-  const { status, body } = await get(dial, leader.address, mesosMasterPort, "/slaves", questionLimitMs);
+  const { status, body } = await get(dial, leader.address, mesosMasterPort, "/slaves", probeTimeoutMs);
   if (status !== 200)
-    throw new NotReadyError(`Mesos on ${leader.hostname} answers ${status}`, leader.hostname, "mesos-master");
-  const answer = JSON.parse(body) as { slaves: { hostname: string; active: boolean; deactivated?: boolean }[] };
-  // One that was drained for maintenance is there, and keeps nobody waiting.
-  const there = answer.slaves.filter(({ active, deactivated }) => active || deactivated);
-  const active = new Set(there.map(({ hostname }) => hostname));
-  // Agents call themselves by their address, which nothing needs to resolve.
+    throw new NotReadyError(`Mesos on ${leader.hostname} returned HTTP ${status}`, leader.hostname, "mesos-master");
+  const response = JSON.parse(body) as { slaves: { hostname: string; active: boolean; deactivated?: boolean }[] };
+  // A slave that was drained for maintenance counts as registered.
+  const registered = response.slaves.filter(({ active, deactivated }) => active || deactivated);
+  const active = new Set(registered.map(({ hostname }) => hostname));
+  // An agent's hostname is its address, so that nothing has to resolve it.
   const missing = slaves.filter(({ address }) => !active.has(address)).map(({ hostname }) => hostname);
   if (missing.length > 0) {
-    const shown = missing.slice(0, 5).join(", ") + (missing.length > 5 ? `, … ${missing.length} in all` : "");
+    const shown = missing.slice(0, 5).join(", ") + (missing.length > 5 ? `, … ${missing.length} in total` : "");
     throw new NotReadyError(`slaves not registered yet: ${shown}`, missing[0], "mesos-agent");
   }
   if (active.size < wanted) {
@@ -125,27 +125,27 @@ export async function slavesRegistered(
   return [...active].map((address) => ({ address, hostname: names.get(address) ?? address }));
 }
 
-/** HAProxy on every slave answers: without it, tasks there reach no other app. */
+/** Checks HAProxy on every slave. Without it, the slave's tasks cannot reach other apps. */
 export async function checkSlaveProxies(dial: Dial, slaves: readonly Member[]): Promise<void> {
   await Promise.all(
     slaves.map(async ({ hostname, address }) => {
-      const answer = await get(dial, address, 80, HEALTH_PATH, questionLimitMs).catch((error: Error) => error);
-      if (answer instanceof Error || answer.status !== 200) {
-        const why = answer instanceof Error ? answer.message : `it answers ${answer.status}`;
-        throw new NotReadyError(`the proxy on ${hostname} does not serve: ${why}`, hostname, "haproxy");
+      const response = await get(dial, address, 80, HEALTH_PATH, probeTimeoutMs).catch((error: Error) => error);
+      if (response instanceof Error || response.status !== 200) {
+        const reason = response instanceof Error ? response.message : `HTTP ${response.status}`;
+        throw new NotReadyError(`the proxy on ${hostname} is not serving: ${reason}`, hostname, "haproxy");
       }
     }),
   );
 }
 
-/** Marathon: every instance knows the leader. */
+/** Checks that every Marathon instance knows the leader. */
 export function marathonLeader(dial: Dial, core: readonly Member[]): Promise<void> {
-  return leaderKnown(dial, core, { name: "Marathon", container: "marathon", port: marathonPort, path: "/v2/leader" });
+  return checkLeader(dial, core, { name: "Marathon", container: "marathon", port: marathonPort, path: "/v2/leader" });
 }
 
-/** Chronos: every instance reaches the leader. */
+/** Checks that every Chronos instance reaches the leader. */
 export function chronosLeader(dial: Dial, core: readonly Member[]): Promise<void> {
-  return leaderKnown(dial, core, {
+  return checkLeader(dial, core, {
     name: "Chronos",
     container: "chronos",
     port: chronosPort,
@@ -153,46 +153,47 @@ export function chronosLeader(dial: Dial, core: readonly Member[]): Promise<void
   });
 }
 
-interface LeaderQuestion {
+interface LeaderEndpoint {
   name: string;
   container: string;
   port: number;
   path: string;
 }
 
-async function leaderKnown(
+async function checkLeader(
   dial: Dial,
   core: readonly Member[],
-  { name, container, port, path }: LeaderQuestion,
+  { name, container, port, path }: LeaderEndpoint,
 ): Promise<void> {
   await Promise.all(
     core.map(async ({ hostname, address }) => {
-      const answer = await get(dial, address, port, path, questionLimitMs).catch((error: Error) => error);
-      if (answer instanceof Error || answer.status !== 200) {
-        const why = answer instanceof Error ? answer.message : `it answers ${answer.status}`;
-        throw new NotReadyError(`${name} on ${hostname} has no leader: ${why}`, hostname, container);
+      const response = await get(dial, address, port, path, probeTimeoutMs).catch((error: Error) => error);
+      if (response instanceof Error || response.status !== 200) {
+        const reason = response instanceof Error ? response.message : `HTTP ${response.status}`;
+        throw new NotReadyError(`${name} on ${hostname} has no leader: ${reason}`, hostname, container);
       }
     }),
   );
 }
 
-/** DNS: every core machine's BIND resolves a name of the cluster's domain and one of Mesos's. */
+/** Checks that BIND on every core machine resolves one name in the cluster's domain and one in `.mesos`. */
 export async function checkDns(dial: Dial, core: readonly Member[], domain: string): Promise<void> {
   const names = [`marathon.${domain}`, "leader.mesos"];
   await Promise.all(
     core.map(async ({ hostname, address }) => {
       for (const name of names) {
         try {
-          const question = dns.streamEncode({
+          const query = dns.streamEncode({
             type: "query",
             id: 1,
             flags: dns.RECURSION_DESIRED,
             questions: [{ type: "A", name }],
           });
           const stream = await withTimeout(hostname, dial(address, 53));
-          const complete = (got: Buffer) => got.length >= 2 && got.length >= 2 + got.readUInt16BE(0);
-          const got = await withTimeout(hostname, ask(stream, question, complete));
-          if (!complete(got) || !dns.streamDecode(got).answers?.length) throw new Error("no address");
+          const complete = (received: Buffer) =>
+            received.length >= 2 && received.length >= 2 + received.readUInt16BE(0);
+          const received = await withTimeout(hostname, exchange(stream, query, complete));
+          if (!complete(received) || !dns.streamDecode(received).answers?.length) throw new Error("no address");
         } catch (error) {
           throw new NotReadyError(
             `DNS on ${hostname} does not resolve ${name}: ${(error as Error).message}`,
@@ -205,36 +206,24 @@ export async function checkDns(dial: Dial, core: readonly Member[], domain: stri
   );
 }
 
-/** The front door: TLS with the cluster's certificate, and a front proxy behind it that has masters and Marathons. */
-export async function checkLoadBalancer(door: FrontDoor): Promise<void> {
-  const where = `https://${door.address}:${door.httpsPort}`;
-  const status = await new Promise<number>((resolve, reject) => {
-    const asked = request(
-      {
-        host: `marathon.${door.domain}`,
-        port: door.httpsPort,
-        lookup: fixedLookup(door.address),
-        // Whoever names no host in TLS gets the cluster's own certificate.
-        servername: "",
-        path: HEALTH_PATH,
-        ca: door.caCertificate,
-        agent: false,
-      },
-      (response) => {
-        response.resume();
-        resolve(response.statusCode ?? 0);
-      },
-    );
-    asked.setTimeout(questionLimitMs, () => asked.destroy(new Error(`no answer in ${questionLimitMs / 1000} s`)));
-    asked.on("error", reject);
-    asked.end();
+/** Checks that the load balancer presents the cluster's certificate, and that an ingress proxy behind it is healthy. */
+export async function checkLoadBalancer({ address, httpsPort, domain, caCertificate }: FrontDoor): Promise<void> {
+  const notReady = (problem: string) =>
+    new NotReadyError(`the load balancer at https://${address}:${httpsPort} ${problem}`, undefined, "haproxy");
+  const { status } = await sendRequest(`https://marathon.${domain}:${httpsPort}${HEALTH_PATH}`, {
+    lookup: fixedLookup(address),
+    // Without SNI, the proxy presents the cluster's own certificate.
+    servername: "",
+    ca: caCertificate,
+    agent: false,
+    timeoutMs: probeTimeoutMs,
   }).catch((error: Error) => {
-    throw new NotReadyError(`the front door at ${where} does not answer: ${error.message}`, undefined, "haproxy");
+    throw notReady(`is not responding: ${error.message}`);
   });
-  if (status !== 200) throw new NotReadyError(`the front door at ${where} answers ${status}`, undefined, "haproxy");
+  if (status !== 200) throw notReady(`returned HTTP ${status}`);
 }
 
-/** Where the front door is. */
+/** The load balancer's endpoint. */
 export interface FrontDoor {
   address: string;
   httpsPort: number;

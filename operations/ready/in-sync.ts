@@ -8,8 +8,8 @@ async function masterInSync(dial: Dial, member: Member): Promise<void> {
 }
 
 /**
- * By container: what a member must show besides that it answers; each throws what is missing. These are no health
- * commands, since they may need a password, and fail whenever there is an election.
+ * Extra readiness checks, by container. They are not container health checks, because they may need a password and fail
+ * during every election.
  */
 export const inSync: Partial<Record<string, (dial: Dial, member: Member) => Promise<void>>> = {
   "mesos-master": masterInSync,

@@ -3,8 +3,8 @@ import { chronosPort, edgePort, marathonPort, mesosAgentPort, mesosMasterPort } 
 import type { SshConnection } from "../ssh/connection";
 
 /**
- * The passwords of who runs a cluster with `drover:internalAuth`. Core machines have them, so that whoever may log in there
- * has those that hold now, whatever an older state says.
+ * The operator credentials of a cluster with `drover:internalAuth`. They are stored on the core machines, so anyone with SSH
+ * access gets the current ones, even when the Pulumi state is older.
  */
 export interface Keyring {
   /** The first is in use. */
@@ -12,18 +12,18 @@ export interface Keyring {
   visitor: Credentials;
 }
 
-/** On each core machine. */
+/** The path on each core machine. */
 export const keyringFile = "/etc/drover/keyring.json";
 
-const readLimitMs = 30_000;
+const readTimeoutMs = 30_000;
 
-/** Undefined where services ask for no password. */
+/** Undefined without internal authentication. */
 export async function readKeyring(core: SshConnection): Promise<Keyring | undefined> {
-  const text = await core.exec(`[ ! -e ${keyringFile} ] || sudo cat ${keyringFile}`, readLimitMs);
+  const text = await core.exec(`[ ! -e ${keyringFile} ] || sudo cat ${keyringFile}`, readTimeoutMs);
   return text === "" ? undefined : (JSON.parse(text) as Keyring);
 }
 
-/** What is shown at a port: to what runs on slaves never the password of the core, and to apps none at all. */
+/** The credentials for a port. Services on slaves never receive the core's password, and apps receive none. */
 export function credentialsAt(port: number, keyring: Keyring | undefined): Credentials | undefined {
   if ([mesosMasterPort, marathonPort, chronosPort].includes(port)) return keyring?.core[0];
   return [mesosAgentPort, edgePort].includes(port) ? keyring?.visitor : undefined;

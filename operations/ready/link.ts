@@ -2,20 +2,20 @@ import type { Dial } from "@drover/lib/http/tunnel";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { credentialsAt, type Keyring, readKeyring } from "./keyring";
 
-/** Shorter than a step of a rotation, which a command that follows a log may outlast. */
-const keyringKeptMs = 30_000;
+/** Shorter than one rotation step, which a command that follows a log may outlast. */
+const keyringCacheMs = 30_000;
 
 /**
- * A way into the cluster's network: tunnels through whichever core machine can be reached, so that nothing needs to be
- * exposed and one machine that is down does not hide the others.
+ * Tunnels into the cluster's network through any reachable core machine. No service has to be exposed, and one failed
+ * machine does not hide the others.
  */
 export class ClusterLink {
   private current: Promise<SshConnection> | undefined;
-  private read: { keyring: Promise<Keyring | undefined>; until: number } | undefined;
+  private cached: { keyring: Promise<Keyring | undefined>; expiresMs: number } | undefined;
 
   constructor(private readonly machines: readonly SshTarget[]) {}
 
-  /** The one connection that tunnels run through; made when there is none. Throws the last machine's error. */
+  /** The shared connection, opened on first use. @throws the last machine's error when none is reachable */
   private connection(): Promise<SshConnection> {
     this.current ??= this.connect().catch((error) => {
       this.current = undefined;
@@ -25,7 +25,7 @@ export class ClusterLink {
   }
 
   private async connect(): Promise<SshConnection> {
-    let problem = new Error("there is no core machine to connect to");
+    let lastError = new Error("there is no core machine to connect to");
     for (const machine of this.machines) {
       try {
         const connection = await SshConnection.connect(machine);
@@ -34,10 +34,10 @@ export class ClusterLink {
         });
         return connection;
       } catch (error) {
-        problem = error as Error;
+        lastError = error as Error;
       }
     }
-    throw problem;
+    throw lastError;
   }
 
   /** Opens a TCP connection from inside the cluster. */
@@ -48,13 +48,13 @@ export class ClusterLink {
     },
   );
 
-  /** The passwords that services ask for; undefined where they ask for none. */
+  /** The services' credentials; undefined without internal authentication. */
   keyring(): Promise<Keyring | undefined> {
-    if (this.read && Date.now() < this.read.until) return this.read.keyring;
+    if (this.cached && Date.now() < this.cached.expiresMs) return this.cached.keyring;
     const keyring = this.connection().then(readKeyring);
-    this.read = { keyring, until: Date.now() + keyringKeptMs };
+    this.cached = { keyring, expiresMs: Date.now() + keyringCacheMs };
     keyring.catch(() => {
-      this.read = undefined;
+      this.cached = undefined;
     });
     return keyring;
   }

@@ -2,33 +2,33 @@ import { randomBytes, randomInt } from "node:crypto";
 import { type CertificateAuthority, createCertificateAuthority } from "../pki/certificates";
 import { generateKeyPair } from "../ssh/key-pair";
 
-/** The secrets by which a cluster is known and entered. */
+/** A cluster's CA, SSH key and password. */
 export interface Keys extends CertificateAuthority {
   sshPublicKey: string;
   sshPrivateKey: string;
   password: string;
 }
 
-/** All secrets that come with one rotation and go with the next. */
+/** All secrets that one rotation introduces and the next one retires. */
 export interface Generation extends Keys {
   generation: number;
   seed: string;
 }
 
 const passwordAlphabet = "abcdefghijkmnopqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
-/** 24 of 57 characters: 139 bits, beyond guessing, so that a plain digest of it may be kept by the front proxies. */
+/** 24 of 57 characters is 139 bits, so the ingress proxies can safely store a plain digest. */
 const passwordLength = 24;
 
-function makePassword(): string {
+function generatePassword(): string {
   return Array.from({ length: passwordLength }, () => passwordAlphabet[randomInt(passwordAlphabet.length)]).join("");
 }
 
 /** 256 bits, in hexadecimal. */
 export const generateSeed = () => randomBytes(32).toString("hex");
 
-/** New secrets, none of which follows from an older one. */
+/** Generates secrets that are independent of all earlier ones. */
 export async function createGeneration(cluster: string, generation: number): Promise<Generation> {
-  // Some clients look for an authority by its name alone, and two are trusted at once.
+  // Two CAs are trusted during a rotation, and some clients look them up by name only.
   const name = generation === 0 ? cluster : `${cluster}.${generation}`;
   const ssh = generateKeyPair(name);
   return {
@@ -36,12 +36,12 @@ export async function createGeneration(cluster: string, generation: number): Pro
     ...(await createCertificateAuthority(name)),
     sshPublicKey: ssh.public.trim(),
     sshPrivateKey: ssh.private,
-    password: makePassword(),
+    password: generatePassword(),
     seed: generateSeed(),
   };
 }
 
-/** The keys, and nothing else of what has them. */
+/** Picks only the fields of {@link Keys}. */
 export function keysOf({ caCertificate, caKey, sshPublicKey, sshPrivateKey, password }: Keys): Keys {
   return { caCertificate, caKey, sshPublicKey, sshPrivateKey, password };
 }

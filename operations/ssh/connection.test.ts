@@ -22,16 +22,18 @@ async function targetAt(server: Server): Promise<SshTarget> {
   };
 }
 
-it("a server that stops in the middle of a login keeps nobody waiting", async () => {
+it("fails at once when the server closes the connection during login", async () => {
   const target = await targetAt(createServer((socket) => socket.resume().end("SSH-2.0-stopping\r\n")));
-  await expect(SshConnection.connect(target)).rejects.toThrow("(ops100) failed: it has closed the connection");
+  await expect(SshConnection.connect(target)).rejects.toThrow("(ops100) failed: the server closed the connection");
 });
 
-it("nor does a tunnel that is neither made nor refused", async () => {
+it("times out a tunnel that is neither accepted nor refused", async () => {
   const server = new SshServer({ hostKeys: [generateKeyPair().private] }, (client) => {
     client.on("authentication", (login) => login.accept()).on("tcpip", () => {});
   });
   const connection = await SshConnection.connect(await targetAt(server));
   onTestFinished(() => connection.close());
-  await expect(connection.dial("10.0.0.2", 5050, 100)).rejects.toThrow("10.0.0.2:5050 does not answer ops100");
+  await expect(connection.dial("10.0.0.2", 5050, 100)).rejects.toThrow(
+    "connection from ops100 to 10.0.0.2:5050 timed out",
+  );
 });

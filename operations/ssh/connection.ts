@@ -14,16 +14,15 @@ export interface SshTarget {
   user: string;
   /** OpenSSH private key. */
   privateKey: string;
-  /** Under which name the host key is kept. */
+  /** The name under which the host key is pinned. */
   hostKeyAlias: string;
-  /** File of host keys, absolute or below the working directory. */
+  /** The known_hosts file, absolute or relative to the working directory. */
   knownHostsFile: string;
-  /** The machine that the connection jumps through, where there is no direct way. */
+  /** The jump host, if the machine is not directly reachable. */
   bastion?: SshTarget;
 }
 
-/** Limit of a connection attempt in milliseconds, where nobody gives another. */
-const connectLimitMs = 10_000;
+const connectTimeoutMs = 10_000;
 
 /** ssh2's defaults, in its order. */
 const hostKeyAlgorithms: readonly ServerHostKeyAlgorithm[] = [
@@ -46,7 +45,7 @@ function pinnedFirst({ knownHostsFile, hostKeyAlias }: SshTarget): ServerHostKey
   return [...hostKeyAlgorithms].sort((a, b) => Number(isPinned(b)) - Number(isPinned(a)));
 }
 
-/** One SSH connection; carries commands and tunnels. Close it when done. */
+/** An SSH connection for commands and tunnels. Close it when done. */
 export class SshConnection {
   private hasClosed = false;
 
@@ -59,18 +58,17 @@ export class SshConnection {
     });
   }
 
-  /** True once it has ended, for whatever reason: nothing can be done over it any more. */
   get isClosed(): boolean {
     return this.hasClosed;
   }
 
-  /** Connects, through the bastion where there is one. Throws an error that names the machine and what went wrong. */
-  static async connect(target: SshTarget, limitMs = connectLimitMs): Promise<SshConnection> {
-    if (!target.bastion) return SshConnection.over(target, limitMs);
-    const jump = await SshConnection.connect(target.bastion, limitMs);
+  /** Connects, through the bastion if there is one. @throws Error that names the machine and the cause */
+  static async connect(target: SshTarget, timeoutMs = connectTimeoutMs): Promise<SshConnection> {
+    if (!target.bastion) return SshConnection.over(target, timeoutMs);
+    const jump = await SshConnection.connect(target.bastion, timeoutMs);
     try {
-      const stream = await jump.dial(target.address, target.port ?? 22, limitMs);
-      const connection = await SshConnection.over(target, limitMs, stream);
+      const stream = await jump.dial(target.address, target.port ?? 22, timeoutMs);
+      const connection = await SshConnection.over(target, timeoutMs, stream);
       connection.onClose(() => jump.close());
       return connection;
     } catch (error) {
@@ -79,84 +77,84 @@ export class SshConnection {
     }
   }
 
-  /** Connects over a stream, or over a socket of its own. */
-  private static over(target: SshTarget, limitMs: number, stream?: Duplex): Promise<SshConnection> {
+  /** Connects over the given stream, or over a new socket. */
+  private static over(target: SshTarget, timeoutMs: number, stream?: Duplex): Promise<SshConnection> {
     const client = new Client();
     const where = `${target.user}@${target.address}:${target.port ?? 22} (${target.hostname})`;
-    let refused = false;
+    let isKeyRejected = false;
     const config: ConnectConfig = {
       sock: stream,
       host: target.address,
       port: target.port ?? 22,
       username: target.user,
       privateKey: target.privateKey,
-      readyTimeout: limitMs,
+      readyTimeout: timeoutMs,
       keepaliveInterval: 5_000,
       algorithms: { serverHostKey: pinnedFirst(target) },
       hostVerifier: (key: Buffer) => {
         const accepted = acceptHostKey(target.knownHostsFile, target.hostKeyAlias, key);
-        refused = !accepted;
+        isKeyRejected = !accepted;
         return accepted;
       },
     };
     return new Promise((resolve, reject) => {
       client.on("ready", () => resolve(new SshConnection(client, target)));
       client.on("error", (error) => {
-        const why = refused
-          ? `its host key is not the one in ${target.knownHostsFile}; if the machine was replaced by hand, remove the line of ${target.hostKeyAlias}`
+        const reason = isKeyRejected
+          ? `its host key is not the one in ${target.knownHostsFile}; if the machine was replaced manually, remove the line for ${target.hostKeyAlias}`
           : error.message;
-        reject(new Error(`SSH to ${where} failed: ${why}`));
+        reject(new Error(`SSH to ${where} failed: ${reason}`));
       });
-      // A server that stops in the middle of a login causes no error, and ssh2 forgets its limit.
-      client.on("close", () => reject(new Error(`SSH to ${where} failed: it has closed the connection`)));
-      // Or each small packet waits for the acknowledgement of the one before, which is 40 ms late.
+      // When the server closes during login, ssh2 emits no error and cancels its timeout.
+      client.on("close", () => reject(new Error(`SSH to ${where} failed: the server closed the connection`)));
+      // Without this, each small packet waits 40 ms for the delayed ACK of the previous one.
       client.connect(config).setNoDelay(true);
     });
   }
 
-  /** Calls back when the connection has ended, for whatever reason. */
+  /** Calls the listener when the connection closes for any reason. */
   onClose(listener: () => void): void {
     this.client.on("close", listener);
   }
 
   /**
    * Opens a TCP connection from the machine to an address that it can reach.
-   * @param limitMs the machine itself would try for minutes to reach one that is gone
+   * @param timeoutMs without it, the machine would try for minutes to reach a dead address
    */
-  dial(address: string, port: number, limitMs = connectLimitMs): Promise<Duplex> {
+  dial(address: string, port: number, timeoutMs = connectTimeoutMs): Promise<Duplex> {
     const { hostname } = this.target;
     return new Promise((resolve, reject) => {
-      let isLate = false;
+      let hasTimedOut = false;
       this.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
-        if (error) reject(new Error(`${address}:${port} refuses connections from ${hostname}`));
-        else if (isLate) stream.destroy();
+        if (error) reject(new Error(`connection from ${hostname} to ${address}:${port} was refused`));
+        else if (hasTimedOut) stream.destroy();
         else resolve(stream);
       });
       setTimeout(() => {
-        isLate = true;
-        reject(new Error(`${address}:${port} does not answer ${hostname} within ${limitMs / 1000} s`));
-      }, limitMs).unref();
+        hasTimedOut = true;
+        reject(new Error(`connection from ${hostname} to ${address}:${port} timed out after ${timeoutMs / 1000} s`));
+      }, timeoutMs).unref();
     });
   }
 
   /**
-   * Runs a command and gives its standard output, or sends it to `output` as it comes. Throws when the command exits
-   * non-zero or passes the limit.
+   * Runs a command and returns its stdout, or streams it to `output`.
+   * @throws Error on a non-zero exit code or a timeout
    */
   exec(
     command: string,
-    limitMs: number,
+    timeoutMs: number,
     input?: NodeJS.ReadableStream,
     output?: NodeJS.WritableStream,
   ): Promise<string> {
     return new Promise((resolve, reject) => {
       this.client.exec(command, (error, stream) => {
         if (error) return reject(error);
-        const failed = (why: string) => reject(new Error(`\`${command}\` on ${this.target.hostname} ${why}`));
+        const failed = (reason: string) => reject(new Error(`\`${command}\` on ${this.target.hostname} ${reason}`));
         const timer = setTimeout(() => {
           stream.close();
-          failed(`did not end within ${limitMs / 1000} s`);
-        }, limitMs);
+          failed(`timed out after ${timeoutMs / 1000} s`);
+        }, timeoutMs);
         let out = "";
         let err = "";
         if (output) stream.pipe(output);
@@ -171,7 +169,7 @@ export class SshConnection {
         stream.on("close", (code: number | null) => {
           clearTimeout(timer);
           if (code === 0) resolve(out);
-          else failed(`ended with code ${code}: ${err.trim()}`);
+          else failed(`exited with code ${code}: ${err.trim()}`);
         });
         if (input) input.pipe(stream);
       });

@@ -2,11 +2,11 @@ import { spawn } from "node:child_process";
 import type { Progress } from "../progress";
 import type { SshConnection } from "./connection";
 
-const copyLimitMs = 10 * 60_000;
+const copyTimeoutMs = 10 * 60_000;
 
 /**
- * Copies images from the Docker engine of this computer to a machine's, those that are not there yet.
- * @param docker how the user of the connection runs the Docker CLI there
+ * Copies images from the host's Docker engine to a machine, skipping those that it already has.
+ * @param docker the command that runs the Docker CLI on the machine
  */
 export async function copyImages(
   connection: SshConnection,
@@ -20,13 +20,13 @@ export async function copyImages(
   if (missing.length === 0) return;
   progress(`copying ${missing.join(", ")}`);
   const save = spawn("docker", ["save", ...missing], { stdio: ["ignore", "pipe", "pipe"] });
-  let complaint = "";
+  let stderr = "";
   save.stderr.on("data", (chunk: Buffer) => {
-    complaint += chunk;
+    stderr += chunk;
   });
   const saved = new Promise<void>((resolve, reject) => {
     save.on("error", reject);
-    save.on("close", (code) => (code === 0 ? resolve() : reject(new Error(`docker save failed: ${complaint.trim()}`))));
+    save.on("close", (code) => (code === 0 ? resolve() : reject(new Error(`docker save failed: ${stderr.trim()}`))));
   });
-  await Promise.all([saved, connection.exec(`${docker} load -q`, copyLimitMs, save.stdout)]);
+  await Promise.all([saved, connection.exec(`${docker} load -q`, copyTimeoutMs, save.stdout)]);
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { generateKeyPair } from "./key-pair";
 
-it("every key has all of its 32 bytes, also among so many that some begin with a zero", () => {
+it("generates 32-byte keys, including those that start with a zero byte", () => {
   const blobs = Array.from({ length: 2_000 }, () =>
     Buffer.from(generateKeyPair().public.split(" ")[1] ?? "", "base64"),
   );

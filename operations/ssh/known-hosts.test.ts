@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-it("keeps the first key of a machine and refuses another one later", () => {
+it("pins a machine's first key and rejects a different one", () => {
   const file = join(folder, "sub", "known_hosts");
   expect(acceptHostKey(file, "ops100.aaa", wireKey("one"))).toBe(true);
   expect(acceptHostKey(file, "ops100.aaa", wireKey("one"))).toBe(true);
@@ -26,7 +26,7 @@ it("keeps the first key of a machine and refuses another one later", () => {
   expect(statSync(file).mode & 0o777).toBe(0o600);
 });
 
-it("takes a new key for a machine that was made again, which has another alias", () => {
+it("accepts a new key for a recreated machine, which has a new alias", () => {
   const file = join(folder, "known_hosts");
   expect(acceptHostKey(file, "ops100.aaa", wireKey("one"))).toBe(true);
   expect(acceptHostKey(file, "ops100.bbb", wireKey("two"))).toBe(true);

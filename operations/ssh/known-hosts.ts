@@ -33,7 +33,7 @@ export function pinnedKeys(file: string, alias: string): HostKey[] {
 }
 
 function pin(file: string, alias: string, keys: readonly HostKey[]): void {
-  // An editor may have left the last line open.
+  // An editor may have removed the final newline.
   const separator = /[^\n]$/.test(contentOf(file)) ? "\n" : "";
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   const lines = keys.map(({ type, base64 }) => `${alias} ${type} ${base64}\n`);

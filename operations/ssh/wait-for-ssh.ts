@@ -1,17 +1,17 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { retry } from "@drover/lib/poll";
 import type { Progress } from "../progress";
 import { SshConnection, type SshTarget } from "./connection";
 
 const pollMs = 300;
 
-/** After so long a wait the user is told which log to read. */
+/** After this long, progress messages also say which log to read. */
 export const logHintAfterMs = 60_000;
 
 /**
- * A connection to a machine that may still be booting.
- * @param probe a command that must succeed on it, and what it label: "waiting for SSH and …"
- * @param bootLog the command that shows how the machine boots
- * @throws Error that names the machine, the last reason and the log, after the limit
+ * Connects to a machine that may still be booting.
+ * @param probe a command that must succeed, and a label that completes "waiting for SSH and …"
+ * @param bootLog the command that shows the machine's boot log
+ * @throws Error with the machine, the last cause and the log command, after the timeout
  */
 export async function waitForSsh(
   machine: SshTarget,
@@ -21,7 +21,7 @@ export async function waitForSsh(
   progress: Progress,
 ): Promise<SshConnection> {
   const started = Date.now();
-  for (;;) {
+  const connect = async () => {
     let connection: SshConnection | undefined;
     try {
       connection = await SshConnection.connect(machine);
@@ -30,18 +30,16 @@ export async function waitForSsh(
     } catch (error) {
       connection?.close();
       const { message } = error as Error;
-      // What the machine has said counts, not the command that made it speak.
-      const why = /ended with code \d+: (.+)$/s.exec(message)?.[1] ?? message;
-      const waitedMs = Date.now() - started;
-      if (waitedMs > timeoutSeconds * 1000) {
-        throw new Error(
-          `${machine.hostname} is not ready after ${timeoutSeconds} s: ${why}. Is it running? Its boot log: ${bootLog}`,
-        );
-      }
-      progress(
-        `waiting for SSH and ${probe.label}: ${why}${waitedMs > logHintAfterMs ? `. Its boot log: ${bootLog}` : ""}`,
-      );
-      await delay(pollMs);
+      // Report the probe's stderr without the command.
+      const reason = /exited with code \d+: (.+)$/s.exec(message)?.[1] ?? message;
+      const hint = Date.now() - started > logHintAfterMs ? `. Its boot log: ${bootLog}` : "";
+      progress(`waiting for SSH and ${probe.label}: ${reason}${hint}`);
+      throw new Error(reason);
     }
-  }
+  };
+  return retry(connect, { timeoutMs: timeoutSeconds * 1000, intervalMs: pollMs }).catch(({ message }: Error) => {
+    throw new Error(
+      `${machine.hostname} is not ready after ${timeoutSeconds} s: ${message}. Is it running? Its boot log: ${bootLog}`,
+    );
+  });
 }

@@ -9,7 +9,7 @@ export const dockerDisks: CloudDisks = {
     ...Object.keys(blockVolumes).map((name) => ({ type: blockVolume, name, fixed: {} })),
   ],
   contentOf({ type, inputs }, name, core) {
-    // Without a store it is only the declaration of another cloud's disk.
+    // Without a store, the resource only declares another cloud's disk.
     if (type === blockVolume && inputs?.store) return { volume: name };
     // Slaves have such a disk, too.
     const host = [...core].find((hostname) => name === `${hostname}-data`);
