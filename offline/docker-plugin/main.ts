@@ -1,15 +1,15 @@
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
 import { startPlugin } from "./server/start";
 
-/** Pulumi starts the plugin with the address of its engine and reads the port of the plugin's service from stdout. */
+/** Pulumi passes its engine's address as an argument, and reads the plugin's gRPC port from stdout. */
 async function main(engineAddress: string | undefined): Promise<void> {
   exitWithEngine();
   const plugin = await startPlugin(engineAddress);
-  const end = () => {
+  const shutDown = () => {
     plugin.stop();
     process.exit();
   };
-  process.once("SIGINT", end).once("SIGTERM", end);
+  process.once("SIGINT", shutDown).once("SIGTERM", shutDown);
   process.stdout.write(`${plugin.port}\n`);
 }
 

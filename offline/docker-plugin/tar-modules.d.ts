@@ -1,4 +1,4 @@
-/** The parts that are used of three packages which come without types. */
+/** Types for the parts that are used of three untyped packages. */
 
 declare module "tar-stream" {
   import type { Readable } from "node:stream";

@@ -1,7 +1,7 @@
 import { compareApiVersions } from "../../../operations/docker/docker-host";
 import type { ContainerInputs } from "../schema/container";
 
-/** Inputs that older engines would ignore without a word: the API and the engine in which each came. */
+/** Inputs that older engines silently ignore, with the API and engine versions that introduced them. */
 const FEATURES: [name: string, api: string, engine: string, used: (inputs: ContainerInputs) => boolean][] = [
   ["cgroupnsMode", "1.41", "20.10", ({ cgroupnsMode }) => cgroupnsMode !== undefined],
   ["platform", "1.41", "20.10", ({ platform }) => platform !== undefined],
@@ -25,12 +25,12 @@ const FEATURES: [name: string, api: string, engine: string, used: (inputs: Conta
   ],
 ];
 
-/** Throws when an input needs a newer engine than the one that speaks `apiVersion`. */
+/** @throws Error when an input needs a newer API than `apiVersion` */
 export function requireApi(inputs: ContainerInputs, apiVersion: string): void {
   for (const [name, api, engine, used] of FEATURES) {
     if (!used(inputs) || compareApiVersions(apiVersion, api) >= 0) continue;
     throw new Error(
-      `\`${name}\` needs Docker ${engine} (API ${api}) or later; this engine speaks API ${apiVersion}: leave it out or update the engine`,
+      `\`${name}\` needs Docker ${engine} (API ${api}) or later; this engine has API ${apiVersion}: remove the input or upgrade the engine`,
     );
   }
 }

@@ -2,7 +2,7 @@ import type { Failure } from "../schema/check";
 import type { ContainerInputs } from "../schema/container";
 import { checkUpload } from "./uploads";
 
-/** What is wrong with a container's inputs when they are looked at together. */
+/** Validates the rules that involve several inputs. */
 export function checkContainer(inputs: ContainerInputs): Failure[] {
   return [...checkLists(inputs), ...checkCombinations(inputs)];
 }
@@ -27,13 +27,13 @@ function checkCombinations(inputs: ContainerInputs): Failure[] {
     [
       (networksAdvanced ?? []).length > 0 && networkMode !== undefined && networkMode !== "bridge",
       "networksAdvanced",
-      `cannot be used with networkMode "${networkMode}": leave one of them out`,
+      `cannot be used with networkMode "${networkMode}": remove one of them`,
     ],
     [logs === true && attach !== true, "logs", "needs `attach: true`"],
     [
       wait === true && attach === true,
       "wait",
-      "cannot be used with `attach`: a container that ends does not become healthy",
+      "cannot be used with `attach`: a container that exits does not become healthy",
     ],
     [start === false && (attach === true || wait === true), "start", "must not be false with `attach` or `wait`"],
     [
@@ -49,7 +49,7 @@ function checkCombinations(inputs: ContainerInputs): Failure[] {
     [
       memorySwap !== undefined && memorySwap > 0 && (memory === undefined || memorySwap < memory),
       "memorySwap",
-      "is memory and swap together: set `memory`, and not more of it than `memorySwap`",
+      "is the total of memory and swap: set `memory` to at most `memorySwap`",
     ],
   ];
   return rules.flatMap(([broken, property, reason]) => (broken ? [{ property, reason }] : []));

@@ -7,7 +7,7 @@ import { resourceLimits } from "./resource-limits";
 
 const MB = 1024 * 1024;
 
-/** The inputs in the words of the engine's API. `labels` are added to those of the inputs. */
+/** Converts inputs to the engine's create request. `labels` are added to the inputs' labels. */
 export function createBody(inputs: ContainerInputs, labels: Record<string, string>): ContainerCreateOptions {
   return {
     Image: inputs.image,
@@ -29,7 +29,7 @@ export function createBody(inputs: ContainerInputs, labels: Record<string, strin
   };
 }
 
-/** Of API 1.41, not known to dockerode's types. */
+/** Added in API 1.41, and missing from dockerode's types. */
 interface CgroupNamespace {
   CgroupnsMode?: string | undefined;
 }
@@ -80,7 +80,7 @@ function hostConfig(inputs: ContainerInputs): HostConfig & CgroupNamespace {
     StorageOpt: inputs.storageOpts,
     Sysctls: inputs.sysctls,
     Ulimits: inputs.ulimits?.map(({ name, hard, soft }) => ({ Name: name, Hard: hard, Soft: soft })),
-    // With `attach` the logs and the exit code are read after the end, so the plugin removes the container itself.
+    // With `attach`, the logs and exit code are read after the exit, so the plugin removes the container itself.
     AutoRemove: inputs.rm === true && inputs.attach !== true,
   };
 }
@@ -132,7 +132,7 @@ function healthcheck(check: ContainerInputs["healthcheck"]): ContainerCreateOpti
     Timeout: nanoseconds(check.timeout),
     StartPeriod: nanoseconds(check.startPeriod),
     Retries: check.retries ?? 0,
-    // Engines before 25 do not know it.
+    // Engines before 25 do not support it.
     ...(startInterval === 0 ? {} : { StartInterval: startInterval }),
   };
 }

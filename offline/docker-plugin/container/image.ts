@@ -2,7 +2,7 @@ import type Docker from "dockerode";
 import { engineMessage, unlessMissing } from "../../../operations/docker/engine-errors";
 import { followProgress } from "../../../operations/docker/progress";
 
-/** The id of the image that a name or id stands for on this engine, or undefined when it is not there. */
+/** Resolves an image name or id; undefined when the engine does not have the image. */
 export async function imageId(docker: Docker, image: string): Promise<string | undefined> {
   return (await unlessMissing(docker.getImage(image).inspect()))?.Id;
 }
@@ -20,11 +20,12 @@ export async function ensureImage(
     throw new Error(`image ${image} is not on ${host}, and an id cannot be pulled: build or load it there first`);
   await pull(docker, image, platform, host);
   const pulled = await imageId(docker, image);
-  if (pulled === undefined) throw new Error(`image ${image} was pulled on ${host}, but is not there under that name`);
+  if (pulled === undefined)
+    throw new Error(`image ${image} was pulled on ${host}, but cannot be found under that name`);
   return pulled;
 }
 
-/** Pulls an image from its registry. `latest` where the name has neither tag nor digest. */
+/** Pulls an image. The tag defaults to `latest`. */
 export async function pull(docker: Docker, image: string, platform: string | undefined, host: string): Promise<void> {
   const name = /[:@][^/]*$/.test(image) ? image : `${image}:latest`;
   try {

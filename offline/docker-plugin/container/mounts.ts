@@ -2,7 +2,7 @@ import type { MountSettings } from "dockerode";
 import type { Mount, VolumeMount } from "../schema/container-parts";
 import { labelMap } from "../schema/labels";
 
-/** A mount in the words of the engine's API. */
+/** Converts a mount to the engine's format. */
 export function mountBody({
   type,
   source,
@@ -29,11 +29,11 @@ export function mountBody({
       Subpath: volumeOptions.subpath,
     },
   };
-  // dockerode's type wants every nested field, the engine has defaults for them.
+  // dockerode's type requires every nested field, but the engine has defaults.
   return mount as MountSettings;
 }
 
-/** Volumes and host folders in the form `source:target[:options]`; those from other containers are not among them. */
+/** Volumes and host folders as `source:target[:options]`, excluding those from other containers. */
 export function volumeBinds(volumes: readonly VolumeMount[]): string[] {
   return volumes.flatMap(({ hostPath, volumeName, containerPath, readOnly, selinuxRelabel }) => {
     if (containerPath === undefined) return [];

@@ -4,7 +4,7 @@ import type { NetworkAttachment } from "../schema/container-parts";
 
 type Endpoint = EndpointsConfig[string];
 
-/** Takes a container that was not started yet out of the default network, and connects it to its own in the order given. */
+/** Moves a container that has not started yet from the default network to its own networks, in the given order. */
 export async function joinNetworks(
   docker: Docker,
   container: string,
@@ -27,7 +27,7 @@ function endpoint(attachment: NetworkAttachment): Endpoint {
     DriverOpts: driverOpts && Object.fromEntries(driverOpts.map(splitOption)),
     GwPriority: gwPriority,
   };
-  // dockerode's type is that of an answer and wants every field.
+  // dockerode's type describes a response, and so requires every field.
   return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as unknown as Endpoint;
 }
 

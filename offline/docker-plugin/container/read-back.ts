@@ -10,7 +10,7 @@ type Fields = ReadBack<ContainerInfo, ContainerState>;
 
 const megabytes = (bytes = 0) => (bytes > 0 ? Math.floor(bytes / MB) : bytes);
 
-/** Read only where the program gave something. */
+/** Reads a field back only if the program set it. */
 const ifGiven =
   (name: keyof ContainerInputs, read: Fields[string]): Fields[string] =>
   (info, known) =>
@@ -19,8 +19,8 @@ const ifGiven =
 const isGiven = (value: unknown) => (typeof value === "object" ? Object.keys(value ?? {}).length > 0 : Boolean(value));
 
 /**
- * What the official plugin reads back of a container, field by field and in its words. A program that says the same in
- * other words changes its containers at every update. All other fields stay in the state as the program gave them.
+ * The container fields that the official plugin reads back, in its format. A program that spells a value differently
+ * shows a change on every update. All other fields keep the program's values.
  */
 export const containerReadBack: Fields = {
   bridge: ({ NetworkSettings }) => NetworkSettings.Bridge,
@@ -54,17 +54,17 @@ export const containerReadBack: Fields = {
   maxRetryCount: ({ HostConfig }) => HostConfig.RestartPolicy?.MaximumRetryCount,
   memory: ({ HostConfig }) => megabytes(HostConfig.Memory),
   memoryReservation: ({ HostConfig }) => megabytes(HostConfig.MemoryReservation),
-  // The engine's own choice is twice the memory, and -1 where it cannot limit swap.
+  // The engine's default is twice the memory, or -1 when it cannot limit swap.
   memorySwap: ({ HostConfig }) => megabytes(HostConfig.MemorySwap),
-  // One that must run and does not is seen by the next update, which starts it.
+  // A stopped container then shows a diff, and the next update starts it.
   mustRun: ({ State }, { mustRun = true }) => mustRun && State.Running,
   name: ({ Name }) => Name.replace(/^\//, ""),
   networkDatas: ({ NetworkSettings }) => parts.networkDatas(NetworkSettings.Networks),
   networkMode: ({ HostConfig: { NetworkMode } }, { networkMode, networksAdvanced = [] }) =>
-    // Earlier versions of the stand-in made containers in the mode of their first network.
+    // Earlier versions of this plugin used a container's first network as its network mode.
     networksAdvanced.some(({ name }) => name === NetworkMode) ? networkMode : NetworkMode,
   pidMode: ifGiven("pidMode", ({ HostConfig }) => HostConfig.PidMode),
-  // `linux`, without the architecture that a program may have asked for.
+  // `linux`, without the architecture that the program may have set.
   platform: ({ Platform }) => Platform,
   ports: ifGiven("ports", ({ State, NetworkSettings }, { ports, mustRun }) =>
     State.Running || mustRun !== false ? parts.ports(NetworkSettings.Ports) : ports,

@@ -3,11 +3,11 @@ import type { ContainerInputs } from "../schema/container";
 import { formatDuration } from "../schema/duration";
 import type { ContainerInfo } from "./state";
 
-/** Lists and objects out of the engine's answer, in the form in which inputs have them. The engine leaves out or nulls what is empty. */
+// Converts lists and objects in the engine's response to the format of inputs. The engine omits or nulls empty values.
 
 type Devices = NonNullable<ContainerInputs["devices"]>;
 
-/** Without the path in the container where the program gave none. */
+/** Omits `containerPath` where the program did not set it. */
 export function devices(found: HostConfig["Devices"], given: Devices): object[] | undefined {
   const named = new Set(given.filter(({ containerPath }) => containerPath).map(({ hostPath }) => hostPath));
   return found?.map((device: { PathOnHost: string; PathInContainer: string; CgroupPermissions: string }) => ({
@@ -17,7 +17,7 @@ export function devices(found: HostConfig["Devices"], given: Devices): object[] 
   }));
 }
 
-/** All five times in full: `1m0s`, never `60s`. */
+/** Durations are normalized: `1m0s`, never `60s`. */
 export function healthcheck(check: HealthConfig): object {
   return {
     tests: check.Test,
@@ -46,7 +46,7 @@ export function networkDatas(networks: ContainerInfo["NetworkSettings"]["Network
   }));
 }
 
-/** In the order of the ports inside, whatever order the program has. */
+/** Sorted by internal port, regardless of the program's order. */
 export function ports(found: ContainerInfo["NetworkSettings"]["Ports"]): object[] {
   const published = Object.entries(found ?? {}).flatMap(([key, bindings]) => {
     const [internal, protocol] = key.split("/");

@@ -16,7 +16,7 @@ export type ResourceLimits = Pick<
   | "RestartPolicy"
 >;
 
-/** Resource limits and restart policy in the words of the engine's API, in bytes. */
+/** Converts resource limits and the restart policy to the engine's format, with sizes in bytes. */
 export function resourceLimits(inputs: ContainerInputs): ResourceLimits {
   const withCpus = inputs.cpus !== undefined;
   return {
@@ -26,9 +26,9 @@ export function resourceLimits(inputs: ContainerInputs): ResourceLimits {
     CpuShares: inputs.cpuShares,
     Memory: bytes(inputs.memory),
     MemoryReservation: bytes(inputs.memoryReservation),
-    // Left out, the engine keeps an old limit and refuses memory beyond it. -1 is no limit.
+    // If omitted, the engine keeps the old limit and rejects more memory than that. -1 means unlimited.
     MemorySwap: inputs.memorySwap === -1 ? -1 : bytes(inputs.memorySwap),
-    // A container that removes itself cannot have one, not even "no".
+    // An auto-removed container cannot have a restart policy, not even "no".
     RestartPolicy:
       inputs.rm === true ? undefined : { Name: inputs.restart ?? "no", MaximumRetryCount: inputs.maxRetryCount ?? 0 },
   };

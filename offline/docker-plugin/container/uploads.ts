@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { pack } from "tar-stream";
 import type { Upload } from "../schema/container-parts";
 
-/** An archive to be unpacked at / in the container, with the files of all uploads. */
+/** A tar archive of all uploads, to be extracted at / in the container. */
 export async function uploadArchive(uploads: readonly Upload[]): Promise<Buffer> {
   const archive = pack();
   const chunks: Buffer[] = [];
@@ -30,7 +30,7 @@ function fileMode({ permissions, executable }: Upload): number {
   return executable === true ? 0o744 : 0o644;
 }
 
-/** Only numbers name the same user on this machine and in the container. */
+/** Only numeric ids mean the same user on the host and in the container. */
 function numericId(id: string | undefined, property: string): number {
   if (id === undefined) return 0;
   if (!/^\d+$/.test(id))
@@ -48,7 +48,7 @@ async function content({ content, contentBase64, source, file }: Upload): Promis
   }
 }
 
-/** What is wrong with an upload beyond its types. */
+/** Validates an upload beyond its types. */
 export function checkUpload({ content, contentBase64, source, file, owner, group }: Upload): string | undefined {
   const given = [content, contentBase64, source].filter((value) => value !== undefined).length;
   if (given !== 1) return "needs exactly one of content, contentBase64 and source";

@@ -21,14 +21,14 @@ function nonEmptyLines(text: string): string[] {
   return text.split(/\r?\n/).filter((line) => line.trim() !== "");
 }
 
-// BuildKit's StatusResponse: field 1 are its steps (3: name, 5: when it started, 6: when it ended), field 3 pieces of output (4: bytes).
+// BuildKit's StatusResponse: field 1 has the steps (3: name, 5: start time, 6: end time), and field 3 the output (4: bytes).
 const STEP = 1;
 const STEP_NAME = 3;
 const STEP_ENDED = 6;
 const OUTPUT = 3;
 const OUTPUT_BYTES = 4;
 
-/** Names of steps that began, and what steps wrote. */
+/** The names of started steps, and their output. */
 function traceTexts(trace: Uint8Array): string[] {
   const texts: string[] = [];
   const reader = new BinaryReader(trace);

@@ -10,7 +10,7 @@ import { archive, type BuildContext } from "./context";
 /** How many lines of a failed build's log go into the error. */
 const LOG_LINES = 30;
 
-/** Builds the image and gives it its name. Throws with the end of the build's log when it fails. */
+/** Builds and tags the image. @throws Error with the tail of the build log */
 export async function buildImage(operation: Operation, inputs: ImageInputs, context: BuildContext): Promise<void> {
   const { docker } = operation.connection;
   const log: string[] = [];
@@ -27,14 +27,14 @@ export async function buildImage(operation: Operation, inputs: ImageInputs, cont
       if (last !== undefined) operation.log("status", last);
     });
   } catch (error) {
-    const end = log.length === 0 ? "" : `; the end of the build's log:\n${log.slice(-LOG_LINES).join("\n")}`;
+    const tail = log.length === 0 ? "" : `; the tail of the build log:\n${log.slice(-LOG_LINES).join("\n")}`;
     throw new Error(
-      `cannot build image ${inputs.imageName} on ${operation.host} from ${context.directory}: ${engineMessage(error)}${end}`,
+      `cannot build image ${inputs.imageName} on ${operation.host} from ${context.directory}: ${engineMessage(error)}${tail}`,
     );
   }
 }
 
-/** The build's parameters in the words of the engine's API. */
+/** Converts build inputs to the engine's parameters. */
 export function buildOptions(imageName: string, build: BuildInputs, context: BuildContext): ImageBuildOptions {
   return {
     t: imageName,

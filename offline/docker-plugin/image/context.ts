@@ -9,15 +9,15 @@ import type { BuildInputs } from "../schema/image";
 /** The files that a build sees. */
 export interface BuildContext {
   directory: string;
-  /** Paths relative to the directory, sorted; of folders only the empty ones. */
+  /** Sorted paths relative to the directory. Only empty folders are listed. */
   entries: string[];
   /** The Dockerfile's name in the archive. */
   dockerfile: string;
-  /** The Dockerfile's content when it lies outside of the directory. */
-  foreignDockerfile: Buffer | undefined;
+  /** The Dockerfile's content, if it is outside the directory. */
+  externalDockerfile: Buffer | undefined;
 }
 
-/** Reads which files belong to a build: all of the context but what .dockerignore names. Throws when context or Dockerfile is missing. */
+/** Lists the context's files, applying .dockerignore. @throws Error when the context or Dockerfile is missing */
 export async function readContext({ context = ".", dockerfile }: BuildInputs): Promise<BuildContext> {
   const directory = resolve(context);
   const path = dockerfile === undefined ? join(directory, "Dockerfile") : resolve(dockerfile);
@@ -25,15 +25,15 @@ export async function readContext({ context = ".", dockerfile }: BuildInputs): P
     throw new Error(`cannot read the Dockerfile ${path}: ${error.message}`);
   });
   const inside = relative(directory, path);
-  const foreign = inside.startsWith("..");
-  const keep = foreign ? [] : [inside];
+  const isExternal = inside.startsWith("..");
+  const keep = isExternal ? [] : [inside];
   const entries = await walk(directory, await ignoredBy(directory, path), new Set([...keep, ".dockerignore"]));
   const digest = createHash("sha256").update(content).digest("hex").slice(0, 12);
   return {
     directory,
     entries,
-    dockerfile: foreign ? `.dockerfile.${digest}` : inside,
-    foreignDockerfile: foreign ? content : undefined,
+    dockerfile: isExternal ? `.dockerfile.${digest}` : inside,
+    externalDockerfile: isExternal ? content : undefined,
   };
 }
 
@@ -43,7 +43,7 @@ interface IgnoreRules {
   hasExceptions: boolean;
 }
 
-/** The rules beside the Dockerfile (`Dockerfile.dockerignore`), else those of the context. */
+/** The rules in `Dockerfile.dockerignore`, or else in the context's `.dockerignore`. */
 async function ignoredBy(directory: string, dockerfile: string): Promise<IgnoreRules> {
   const read = (path: string) => readFile(path, "utf8").catch(() => undefined);
   const text = (await read(`${dockerfile}.dockerignore`)) ?? (await read(join(directory, ".dockerignore"))) ?? "";
@@ -71,11 +71,11 @@ async function walk(directory: string, rules: IgnoreRules, keep: ReadonlySet<str
   return entries.sort();
 }
 
-/** Changes when a file's path, content, link target or executable bit changes; not with its age or owner. */
+/** Covers each file's path, content, link target and executable bits, but not its timestamps or owner. */
 export async function contextDigest(context: BuildContext): Promise<string> {
   const hash = createHash("sha256");
   field(hash, context.dockerfile);
-  field(hash, context.foreignDockerfile ?? "");
+  field(hash, context.externalDockerfile ?? "");
   for (const entry of context.entries) {
     const path = join(context.directory, entry);
     const stats = await lstat(path);
@@ -87,19 +87,19 @@ export async function contextDigest(context: BuildContext): Promise<string> {
   return hash.digest("hex");
 }
 
-/** Each field goes in with its length, so that no two lists of fields look the same. */
+/** Prefixes each field with its length, so that different field lists cannot collide. */
 function field(hash: Hash, content: string | Buffer): void {
   const bytes = Buffer.from(content as string);
   hash.update(`${bytes.length}:`).update(bytes);
 }
 
 /** The context as a tar stream. */
-export function archive({ directory, entries, dockerfile, foreignDockerfile }: BuildContext): Readable {
+export function archive({ directory, entries, dockerfile, externalDockerfile }: BuildContext): Readable {
   return pack(directory, {
     entries,
     finalize: false,
     finish: (tar) => {
-      if (foreignDockerfile !== undefined) tar.entry({ name: dockerfile, mode: 0o644 }, foreignDockerfile);
+      if (externalDockerfile !== undefined) tar.entry({ name: dockerfile, mode: 0o644 }, externalDockerfile);
       tar.finalize();
     },
   });

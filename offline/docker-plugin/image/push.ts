@@ -4,7 +4,7 @@ import { followProgress } from "../../../operations/docker/progress";
 import type { Operation } from "../resources/resource";
 import type { ImageInputs } from "../schema/image";
 
-/** Pushes the image to its registry. Throws with what to do when the registry does not take it. */
+/** Pushes the image to its registry. */
 export async function pushImage(operation: Operation, { imageName, registry }: ImageInputs): Promise<void> {
   const { docker } = operation.connection;
   const authconfig = {
@@ -18,7 +18,7 @@ export async function pushImage(operation: Operation, { imageName, registry }: I
     await followProgress(stream);
   } catch (error) {
     throw new Error(
-      `image ${imageName} was built on ${operation.host}, but its registry does not take it: ${engineMessage(error)}; check the name and \`registry\`, or set \`skipPush: true\` to keep the image on that host`,
+      `image ${imageName} was built on ${operation.host}, but cannot be pushed: ${engineMessage(error)}; check the name and \`registry\`, or set \`skipPush: true\` to keep the image on that host`,
     );
   }
 }

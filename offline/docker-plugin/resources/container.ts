@@ -8,18 +8,18 @@ import { ensureImage } from "../container/image";
 import { joinNetworks } from "../container/networks";
 import { containerReadBack } from "../container/read-back";
 import { resourceLimits } from "../container/resource-limits";
-import { isUp, readLogs, remove, waitUntilEnded, waitUntilHealthy, waitUntilRunning } from "../container/run";
+import { isUp, readLogs, remove, waitUntilExited, waitUntilHealthy, waitUntilRunning } from "../container/run";
 import type { ContainerState } from "../container/state";
 import { uploadArchive } from "../container/uploads";
 import { type ContainerInputs, containerInputs } from "../schema/container";
-import { nameTaken, ownershipLabels, standing } from "./ownership";
+import { nameTaken, ownershipLabels, ownershipOf } from "./ownership";
 import { readBack } from "./read-back";
-import { NotReady, type Operation, type ResourceType, type State } from "./resource";
+import { type Operation, ResourceInitError, type ResourceType, type State } from "./resource";
 
 export const container: ResourceType<ContainerInputs> = {
   inputs: containerInputs,
   autoNamed: true,
-  neverTwice: true,
+  alwaysDeleteBeforeReplace: true,
   computed: [
     "bridge",
     "command",
@@ -53,14 +53,14 @@ export const container: ResourceType<ContainerInputs> = {
     const labels = ownershipLabels(urn, inputs, containerInputs, image);
     const existing = await unlessMissing(docker.getContainer(inputs.name ?? "").inspect());
     if (existing !== undefined) {
-      const whose = standing(existing.Config.Labels, labels);
-      if (whose === "foreign") throw nameTaken("container", inputs.name ?? "", host, existing.Config.Labels);
-      if (whose === "same" && isUp(existing) && inputs.attach !== true) return adopt(operation, inputs, existing);
-      // From other inputs, or left behind half made by a run that was interrupted.
+      const ownership = ownershipOf(existing.Config.Labels, labels);
+      if (ownership === "foreign") throw nameTaken("container", inputs.name ?? "", host, existing.Config.Labels);
+      if (ownership === "same" && isUp(existing) && inputs.attach !== true) return adopt(operation, inputs, existing);
+      // It has other inputs, or an interrupted run left it incomplete.
       await remove(docker, existing.Id, inputs.removeVolumes !== false, signal);
     }
     try {
-      return await make(operation, inputs, labels);
+      return await createAndStart(operation, inputs, labels);
     } catch (error) {
       throw explainEngineError(`cannot create container "${inputs.name}"`, host, error);
     }
@@ -69,7 +69,7 @@ export const container: ResourceType<ContainerInputs> = {
   async read({ connection: { docker } }, id, known) {
     const info = await unlessMissing(docker.getContainer(id).inspect());
     if (info !== undefined) return stateOf(info, known);
-    // A one-shot container that was to remove itself has done so.
+    // A one-shot container with `rm` has removed itself, as expected.
     return known.rm === true && known.mustRun === false ? { id, outputs: known } : undefined;
   },
 
@@ -80,7 +80,7 @@ export const container: ResourceType<ContainerInputs> = {
     if (info === undefined) {
       if (known.rm === true) return { ...known, ...news };
       throw new Error(
-        `container "${news.name}" is no longer on ${host}: run \`pulumi refresh\`, then \`pulumi up\` makes it again`,
+        `container "${news.name}" is no longer on ${host}: run \`pulumi refresh\`, then \`pulumi up\` to recreate it`,
       );
     }
     try {
@@ -93,7 +93,7 @@ export const container: ResourceType<ContainerInputs> = {
     } catch (error) {
       throw explainEngineError(`cannot update container "${news.name}"`, host, error);
     }
-    return (await settle(operation, container, news)).outputs;
+    return (await awaitState(operation, container, news)).outputs;
   },
 
   async delete({ connection: { docker }, host, signal }, id, { name, attach, destroyGraceSeconds, removeVolumes }) {
@@ -112,21 +112,25 @@ function stateOf(info: ContainerInspectInfo, known: ContainerState): State {
   return { id: info.Id, outputs: readBack(containerReadBack, containerInputs, info, known) };
 }
 
-/** The engine answers 304 to a stop of what is stopped. */
+/** The engine responds with 304 when the container is already stopped. */
 function ignoreStopped(error: { statusCode?: number }): void {
   if (error.statusCode !== 304) throw error;
 }
 
-/** An earlier run made this container and was interrupted before the engine could note it. */
+/** Adopts a container that an interrupted run created before Pulumi could record it. */
 async function adopt(operation: Operation, inputs: ContainerInputs, existing: ContainerInspectInfo): Promise<State> {
-  operation.log("info", `adopts container "${inputs.name}", which an earlier run made from the same inputs`);
+  operation.log("info", `adopting container "${inputs.name}", which an earlier run created from the same inputs`);
   const container = operation.connection.docker.getContainer(existing.Id);
   await container.update(resourceLimits(inputs));
-  return settle(operation, container, inputs);
+  return awaitState(operation, container, inputs);
 }
 
-/** Creates, fills and starts a container. What fails before it has started is removed again. */
-async function make(operation: Operation, inputs: ContainerInputs, labels: Record<string, string>): Promise<State> {
+/** Creates a container, uploads its files and starts it. It is removed again if it fails to start. */
+async function createAndStart(
+  operation: Operation,
+  inputs: ContainerInputs,
+  labels: Record<string, string>,
+): Promise<State> {
   const { docker, apiVersion } = operation.connection;
   requireApi(inputs, apiVersion);
   const query = { name: inputs.name ?? "", ...(inputs.platform === undefined ? {} : { platform: inputs.platform }) };
@@ -140,19 +144,19 @@ async function make(operation: Operation, inputs: ContainerInputs, labels: Recor
       await waitUntilRunning(container, inputs, operation.signal);
     }
   } catch (error) {
-    // When this fails as well, the next run finds the container by its labels and removes it.
+    // If this fails too, the next run finds the container by its labels and removes it.
     await remove(docker, container.id, true, new AbortController().signal).catch(() => {});
     throw error;
   }
-  return settle(operation, container, inputs);
+  return awaitState(operation, container, inputs);
 }
 
-/** Waits for what the inputs ask to be waited for: health (`wait`) or the end (`attach`). */
-async function settle(operation: Operation, container: Container, inputs: ContainerInputs): Promise<State> {
+/** Waits for the container to become healthy (`wait`) or to exit (`attach`), and reads its state. */
+async function awaitState(operation: Operation, container: Container, inputs: ContainerInputs): Promise<State> {
   const { connection, signal } = operation;
   if (inputs.start === false) return stateOf(await container.inspect(), inputs);
   if (inputs.attach === true) {
-    const info = await waitUntilEnded(container, signal);
+    const info = await waitUntilExited(container, signal);
     const logs = inputs.logs === true ? { containerLogs: await readLogs(container, info) } : {};
     if (inputs.rm === true) await remove(connection.docker, info.Id, inputs.removeVolumes !== false, signal);
     return stateOf(info, { ...inputs, ...logs });
@@ -161,7 +165,7 @@ async function settle(operation: Operation, container: Container, inputs: Contai
     try {
       await waitUntilHealthy(container, inputs, signal);
     } catch (error) {
-      throw new NotReady((error as Error).message, stateOf(await container.inspect(), inputs));
+      throw new ResourceInitError((error as Error).message, stateOf(await container.inspect(), inputs));
     }
   }
   return stateOf(await container.inspect(), inputs);

@@ -25,28 +25,28 @@ export const image: ResourceType<ImageInputs> = {
   },
 
   async create(operation, inputs) {
-    return { id: inputs.imageName, outputs: await make(operation, inputs) };
+    return { id: inputs.imageName, outputs: await buildAndPush(operation, inputs) };
   },
 
   async read({ connection: { docker } }, id, known) {
     const info = await unlessMissing(docker.getImage(known.imageName ?? id).inspect());
     if (info === undefined) return undefined;
     const { repoDigest } = known as { repoDigest?: string };
-    // Another image has the name now: it is built again, as if its files had changed.
+    // If the name now refers to another image, clear the digest to force a rebuild.
     const same = repoDigest === undefined || info.Id === repoDigest || (info.RepoDigests ?? []).includes(repoDigest);
     return { id, outputs: same ? known : { ...known, contextDigest: "" } };
   },
 
   async update(operation, _id, _olds, news) {
-    return make(operation, news);
+    return buildAndPush(operation, news);
   },
 
-  // As with the official plugin, the image stays: containers may have been made from it elsewhere.
+  // Like the official plugin, keep the image: other containers may use it.
   async delete() {},
 };
 
-/** Builds the image, pushes it unless that is switched off, and tells its digest. */
-async function make(operation: Operation, inputs: ImageInputs): Promise<Values> {
+/** Builds the image, pushes it unless `skipPush` is set, and returns the outputs. */
+async function buildAndPush(operation: Operation, inputs: ImageInputs): Promise<Values> {
   const { docker } = operation.connection;
   const { imageName, build } = inputs;
   const context = await readContext(build ?? {});
@@ -62,7 +62,7 @@ async function make(operation: Operation, inputs: ImageInputs): Promise<Values> 
   };
 }
 
-/** The digest of a pushed image, the id of one that is only here; and the platform it was built for. */
+/** The image's platform, and its repository digest if it was pushed or else its id. */
 async function builtImage(docker: Docker, imageName: string): Promise<{ repoDigest: string; platform: string }> {
   const { Id, RepoDigests, Os, Architecture } = await docker.getImage(imageName).inspect();
   const pushed = (RepoDigests ?? []).find((digest) => digest.startsWith(`${repository(imageName)}@`));

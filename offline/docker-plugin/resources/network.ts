@@ -1,16 +1,16 @@
+import { retry } from "@drover/lib/poll";
 import type { NetworkInspectInfo } from "dockerode";
 import { explainEngineError, isEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
 import { requestBody } from "../../../operations/docker/request-body";
-import { poll } from "../../../operations/docker/wait";
 import { labelList, labelMap } from "../schema/labels";
 import { type NetworkInputs, networkInputs } from "../schema/network";
 import { adoptable, type ReadBack, readBack } from "./read-back";
 import type { Operation, ResourceType, State } from "./resource";
 
-/** How long the delete of a network waits for containers to leave it, in milliseconds. */
-const LEAVE_LIMIT_MS = 30_000;
+/** How long a delete waits for containers to detach. */
+const DETACH_TIMEOUT_MS = 30_000;
 
-/** What the official plugin reads back of a network: all there is. */
+/** The official plugin reads back every field of a network. */
 export const networkReadBack: ReadBack<NetworkInspectInfo, object> = {
   attachable: ({ Attachable }) => Attachable,
   driver: ({ Driver }) => Driver,
@@ -72,26 +72,21 @@ export const network: ResourceType<NetworkInputs> = {
   },
 
   async delete({ connection: { docker }, host, signal }, id, { name }) {
-    let refusal: unknown;
-    const removed = await poll(LEAVE_LIMIT_MS, 500, signal, async () => {
-      try {
-        await unlessMissing(docker.getNetwork(id).remove());
-        return true;
-      } catch (error) {
-        // Containers that are being removed at this moment still count as attached.
-        if (!isEngineError(error) || !/has active endpoints/.test(error.message)) throw error;
-        refusal = error;
-        return undefined;
-      }
-    });
-    if (removed) return;
-    const { Containers = {} } = await docker.getNetwork(id).inspect();
-    const names = Object.values(Containers).map(({ Name }) => Name);
-    throw explainEngineError(`cannot remove network "${name}", which still has ${names.join(", ")}`, host, refusal);
+    // Containers that are being removed still count as attached.
+    const retryIf = (error: unknown) => isEngineError(error) && /has active endpoints/.test(error.message);
+    try {
+      const options = { timeoutMs: DETACH_TIMEOUT_MS, intervalMs: 500, signal, retryIf };
+      await retry(() => unlessMissing(docker.getNetwork(id).remove()), options);
+    } catch (error) {
+      if (!retryIf(error)) throw error;
+      const { Containers = {} } = await docker.getNetwork(id).inspect();
+      const names = Object.values(Containers).map(({ Name }) => Name);
+      throw explainEngineError(`cannot remove network "${name}", which still has ${names.join(", ")}`, host, error);
+    }
   },
 };
 
-/** The engine finds names by substring and allows duplicates of one name. */
+/** The engine's name filter matches substrings, and network names need not be unique. */
 async function findByName(
   docker: Operation["connection"]["docker"],
   name: string,
@@ -104,7 +99,7 @@ async function findByName(
 type IpamConfig = NonNullable<NetworkInputs["ipamConfigs"]>[number];
 
 function ipamConfig({ subnet, gateway, ipRange, auxAddress }: IpamConfig): Record<string, string> {
-  // The engine's API takes auxiliary addresses as a map, dockerode's types do not know that.
+  // The engine takes auxiliary addresses as a map, which dockerode's types do not allow.
   const config = { Subnet: subnet, Gateway: gateway, IPRange: ipRange, AuxiliaryAddresses: auxAddress };
   return Object.fromEntries(Object.entries(config).filter(([, value]) => value !== undefined)) as Record<
     string,

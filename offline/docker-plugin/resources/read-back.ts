@@ -3,10 +3,10 @@ import type { Properties } from "../schema/types";
 import { plain, type Values } from "../server/values";
 import type { ResourceType, State } from "./resource";
 
-/** How each field of a resource's state is read from the engine's answer; `known` is what the state had before. */
+/** How to read each state field from the engine's response. `known` is the previous state. */
 export type ReadBack<Info, Known> = Readonly<Record<string, (info: Info, known: Known) => unknown>>;
 
-/** The new state: what was known, with all that is read back put in. */
+/** Merges the values read back into the previous state. */
 export function readBack<Info, Known extends object>(
   fields: ReadBack<Info, Known>,
   table: Properties,
@@ -17,7 +17,7 @@ export function readBack<Info, Known extends object>(
   return { ...blank(table), ...plain({ ...known, ...Object.fromEntries(read) }) };
 }
 
-/** What a state says of inputs that were not given; where it says nothing at all, the official plugin sees a change. */
+/** State values for unset inputs. The official plugin sees a change if they are missing. */
 function blank(table: Properties): Values {
   const values = Object.entries(table).map(([name, { type, default: value }]) => [
     name,
@@ -27,9 +27,8 @@ function blank(table: Properties): Values {
 }
 
 /**
- * The state of a network or volume that is there before it is made. One with the same labels and in all else as asked
- * for was left by a run that was interrupted; anything else is not ours to touch.
- * @throws Error that says how to go on
+ * Adopts an existing network or volume. One that has labels and matches all inputs was left by an interrupted run.
+ * @throws Error for any other, which must not be touched
  */
 export function adoptable<Inputs extends object>(
   kind: string,
@@ -41,8 +40,8 @@ export function adoptable<Inputs extends object>(
   const changes = diff(found.outputs, inputs as Values, type.inputs, type.computed).map(({ name }) => name);
   if (changes.length === 0 && inputs.labels !== undefined && inputs.labels.length > 0) return found;
   const { name } = found.outputs;
-  const why = changes.length > 0 ? `has other ${changes.join(", ")}` : "has no labels that tell whose it is";
+  const reason = changes.length > 0 ? `has different ${changes.join(", ")}` : "has no labels that identify its owner";
   throw new Error(
-    `a ${kind} named "${String(name)}" exists on ${host} and ${why}: remove it when nothing in it is needed (docker ${kind} rm ${String(name)}), or give this one another name`,
+    `a ${kind} named "${String(name)}" exists on ${host} and ${reason}: remove it if it is no longer needed (docker ${kind} rm ${String(name)}), or rename this resource`,
   );
 }

@@ -14,12 +14,12 @@ const TYPES = new Map<string, ResourceType>(
   }) as [string, ResourceType][],
 );
 
-/** The resource type of a token such as `docker:index/container:Container`. Throws for one that only the official plugin has. */
+/** Looks up a token such as `docker:index/container:Container`. @throws Error for an unsupported type */
 export function resourceType(token: string): ResourceType {
   const type = TYPES.get(token);
   if (type !== undefined) return type;
   const known = [...TYPES.keys()];
   throw new Error(
-    `resource type ${token} is not supported by Drover's stand-in for the docker plugin, which has ${known.join(", ")}${suggest(token, known)}`,
+    `resource type ${token} is not supported by Drover's fallback Docker plugin, which has ${known.join(", ")}${suggest(token, known)}`,
   );
 }

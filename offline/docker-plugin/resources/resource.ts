@@ -10,44 +10,44 @@ export interface Operation {
   connection: Connection;
   /** The engine's address, for messages. */
   host: string;
-  /** Aborted when the run is cancelled or the operation's time is over. */
+  /** Aborted when the run is cancelled or the operation times out. */
   signal: AbortSignal;
-  /** Shows a message to the user beside the resource. */
+  /** Logs a message for this resource. */
   log(severity: Severity, message: string): void;
 }
 
-/** A resource as Pulumi's state has it: `outputs` are its inputs as the engine tells them, and what else is known of it. */
+/** A resource in Pulumi's state. `outputs` are its inputs as the engine reports them, plus computed values. */
 export interface State {
   id: string;
   outputs: Values;
 }
 
-/** One resource type. Inputs have been checked against the table when they arrive here. */
+/** One resource type. Its methods receive validated inputs. */
 export interface ResourceType<Inputs extends object = object> {
   inputs: Properties;
-  /** Inputs that no program gives, such as a digest of the files that other inputs name. */
+  /** Inputs that the plugin adds, such as a digest of the build context. */
   derived?: Properties;
-  /** `name` is made up when it is not given. */
+  /** Whether `name` is generated when it is omitted. */
   autoNamed: boolean;
-  /** A replacement is made only after the old one was deleted, even under another name. */
-  neverTwice?: boolean;
-  /** What the engine decides unless it is given: unknown until the resource is made, and no change when it is left out. */
+  /** Deletes the old resource before creating its replacement, even when their names differ. */
+  alwaysDeleteBeforeReplace?: boolean;
+  /** Properties that the engine chooses by default. They are unknown in previews, and omitting one is not a change. */
   computed: readonly string[];
-  /** What is wrong with inputs that the table finds right. Called only when all of them are known. */
+  /** Validation beyond the input table. Called only when all inputs are known. */
   check?(inputs: Inputs): Failure[];
-  /** Adds to the inputs the `derived` ones, which are compared with the next run's; or says what is wrong with what they are derived from. */
+  /** Adds the `derived` inputs, or returns the failures that prevent it. */
   complete?(inputs: Values): Promise<Values | Failure[]>;
   create(operation: Operation, inputs: Inputs): Promise<State>;
-  /** Undefined when the resource is gone. `known` are the outputs in Pulumi's state; there are none yet when it is imported. */
+  /** Returns undefined when the resource no longer exists. `known` are the outputs in the state, and empty for an import. */
   read(operation: Operation, id: string, known: Partial<Inputs>): Promise<State | undefined>;
-  /** Present when the table has inputs whose change is an update. Returns the outputs. */
+  /** Required if any input can change in place. Returns the outputs. */
   update?(operation: Operation, id: string, known: Partial<Inputs>, news: Inputs): Promise<Values>;
-  /** No error when the resource is gone already. */
+  /** Succeeds when the resource is already deleted. */
   delete(operation: Operation, id: string, known: Partial<Inputs>): Promise<void>;
 }
 
-/** The resource was made, but is not in the state that was asked for; the engine keeps it and tries again by an update. */
-export class NotReady extends Error {
+/** The resource was created but is not ready. Pulumi keeps it in the state, and retries with an update. */
+export class ResourceInitError extends Error {
   constructor(
     message: string,
     readonly state: State,
@@ -56,7 +56,7 @@ export class NotReady extends Error {
   }
 }
 
-/** Outputs of a preview: the inputs, and every computed property unknown that is not given. */
+/** A preview's outputs: the inputs, and an unknown for each unset computed property. */
 export function previewOutputs(inputs: Values, computed: readonly string[]): Values {
   return { ...Object.fromEntries(computed.map((name) => [name, UNKNOWN])), ...inputs };
 }

@@ -1,16 +1,16 @@
+import { retry } from "@drover/lib/poll";
 import type { VolumeInspectInfo } from "dockerode";
 import { explainEngineError, isEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
 import { requestBody } from "../../../operations/docker/request-body";
-import { poll } from "../../../operations/docker/wait";
 import { labelList, labelMap } from "../schema/labels";
 import { type VolumeInputs, volumeInputs } from "../schema/volume";
 import { adoptable, type ReadBack, readBack } from "./read-back";
 import type { ResourceType, State } from "./resource";
 
-/** How long the delete of a volume waits until no container uses it, in milliseconds. */
-const RELEASE_LIMIT_MS = 30_000;
+/** How long a delete waits for containers to release the volume. */
+const RELEASE_TIMEOUT_MS = 30_000;
 
-/** What the official plugin reads back of a volume: all there is. */
+/** The official plugin reads back every field of a volume. */
 export const volumeReadBack: ReadBack<VolumeInspectInfo, object> = {
   driver: ({ Driver }) => Driver,
   driverOpts: ({ Options }) => Options,
@@ -49,19 +49,12 @@ export const volume: ResourceType<VolumeInputs> = {
   },
 
   async delete({ connection: { docker }, host, signal }, id) {
-    let refusal: unknown;
-    const removed = await poll(RELEASE_LIMIT_MS, 500, signal, async () => {
-      try {
-        await unlessMissing(docker.getVolume(id).remove());
-        return true;
-      } catch (error) {
-        // A container that is being removed at this moment still holds its volumes.
-        if (!isEngineError(error) || error.statusCode !== 409) throw error;
-        refusal = error;
-        return undefined;
-      }
+    // A container that is being removed still holds its volumes.
+    const retryIf = (error: unknown) => isEngineError(error) && error.statusCode === 409;
+    const options = { timeoutMs: RELEASE_TIMEOUT_MS, intervalMs: 500, signal, retryIf };
+    await retry(() => unlessMissing(docker.getVolume(id).remove()), options).catch((error) => {
+      throw retryIf(error) ? explainEngineError(`cannot remove volume "${id}"`, host, error) : error;
     });
-    if (removed === undefined) throw explainEngineError(`cannot remove volume "${id}"`, host, refusal);
   },
 };
 

@@ -1,14 +1,14 @@
 import { createHash, randomBytes } from "node:crypto";
 
-/** What the engine asks for where the program gives no name; see `pulumi:autonaming` in the stack's configuration. */
+/** The engine's naming options, from `pulumi:autonaming` in the stack's configuration. */
 export interface AutoNaming {
   mode: "propose" | "enforce" | "disable";
   proposed: string;
 }
 
 /**
- * The name of an object whose `name` was not given: the resource's name and seven random hex digits, as the official plugin has it.
- * With a seed (the engine gives one per step) the name is the same each time. Undefined when automatic names are switched off.
+ * Generates a name as the official plugin does: the resource's name and seven random hex digits. The engine's seed makes
+ * it deterministic. Returns undefined when auto-naming is disabled.
  */
 export function autoName(resourceName: string, seed: Uint8Array, naming: AutoNaming | undefined): string | undefined {
   if (naming?.mode === "disable") return undefined;

@@ -10,16 +10,13 @@ import { volumeInputs } from "./volume";
 const failures = (inputs: Values) =>
   check({ image: "i", ...inputs }, containerInputs).map(({ property, reason }) => `${property}: ${reason}`);
 
-describe("a check", () => {
+describe("check", () => {
   it.each<[Values, string]>([
-    [{ volume: [] }, 'volume: there is no such input; did you mean "volumes"?'],
-    [{ networkAdvanced: [] }, 'networkAdvanced: there is no such input; did you mean "networksAdvanced"?'],
-    [{ kubernetesNamespace: "x" }, "kubernetesNamespace: there is no such input"],
-    [
-      { ports: [{ internal: 80 }, { internl: 80 }] },
-      'ports[1].internl: there is no such input; did you mean "internal"?',
-    ],
-    [{ ports: [{ external: 80 }] }, "ports[0].internal: is required and was not given"],
+    [{ volume: [] }, 'volume: unknown input; did you mean "volumes"?'],
+    [{ networkAdvanced: [] }, 'networkAdvanced: unknown input; did you mean "networksAdvanced"?'],
+    [{ kubernetesNamespace: "x" }, "kubernetesNamespace: unknown input"],
+    [{ ports: [{ internal: 80 }, { internl: 80 }] }, 'ports[1].internl: unknown input; did you mean "internal"?'],
+    [{ ports: [{ external: 80 }] }, "ports[0].internal: is required"],
     [{ memory: "64" }, "memory: must be a whole number, not another string"],
     [{ memory: 1.5 }, "memory: must be a whole number, not a fraction"],
     [{ envs: "A=1" }, "envs: must be a list, not another string"],
@@ -35,11 +32,11 @@ describe("a check", () => {
       { name: "-x" },
       "name: must be letters, digits, underscores, dots and hyphens, and must begin with a letter or digit",
     ],
-  ])("of %j says what is wrong", (inputs, expected) => {
+  ])("rejects %j", (inputs, expected) => {
     expect(failures(inputs)).toContain(expected);
   });
 
-  it("lets values pass that are not known yet", () => {
+  it("accepts unknown values", () => {
     expect(
       failures({ memory: UNKNOWN, envs: [UNKNOWN], ports: [{ internal: UNKNOWN }], healthcheck: UNKNOWN }),
     ).toEqual([]);
@@ -49,17 +46,17 @@ describe("a check", () => {
     expect(failures({ envs: [{ hush: "hush" }], hostname: ["hush"] }).join()).not.toMatch(/hush/);
   });
 
-  it("names inputs of the official plugin that the stand-in does not have", () => {
+  it("rejects official inputs that the fallback does not support", () => {
     const [failure] = check({ cluster: { scope: "single" } }, volumeInputs);
     expect(failure).toMatchObject({
       property: "cluster",
-      reason: expect.stringContaining("not supported by Drover's stand-in"),
+      reason: expect.stringContaining("not supported by Drover's fallback"),
     });
   });
 });
 
 describe("defaults", () => {
-  it("are filled in at every depth, and those at the top are remembered", () => {
+  it("are applied at every depth, and top-level ones are recorded", () => {
     const { values, defaulted } = applyDefaults(
       { image: "i", restart: "always", ports: [{ internal: 80 }] },
       containerInputs,
@@ -74,11 +71,11 @@ describe("defaults", () => {
   });
 });
 
-describe("a difference", () => {
+describe("diff", () => {
   const names = (olds: Values, news: Values) =>
     diff(olds, news, containerInputs).map(({ name, kind, replace }) => [name, kind, replace]);
 
-  it("is none between an empty list and no list, nor by the order of a set", () => {
+  it("treats an empty list as unset, and ignores the order of a set", () => {
     expect(names({ envs: [] }, {})).toEqual([]);
     expect(
       names(
@@ -98,11 +95,11 @@ describe("a difference", () => {
     ).toEqual([]);
   });
 
-  it("is one by the order of a command", () => {
+  it("detects a reordered command", () => {
     expect(names({ command: ["a", "b"] }, { command: ["b", "a"] })).toEqual([["command", "update", true]]);
   });
 
-  it("tells what is added and taken away, and what is changed in place", () => {
+  it("reports additions, deletions and in-place updates", () => {
     expect(names({ memory: 1, user: "a" }, { memory: 2, tty: true })).toEqual([
       ["memory", "update", false],
       ["tty", "add", true],
@@ -111,7 +108,7 @@ describe("a difference", () => {
   });
 });
 
-describe("names that are made up", () => {
+describe("generated names", () => {
   it("are the same for the same seed, and follow the stack's configuration", () => {
     const seed = new Uint8Array([1, 2, 3]);
     expect(autoName("web", seed, undefined)).toBe(autoName("web", seed, undefined));

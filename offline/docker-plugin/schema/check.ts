@@ -2,13 +2,13 @@ import { hasUnknown, type Path, UNKNOWN, type Value, type Values } from "../serv
 import { suggest } from "./suggestion";
 import type { Kind, Properties, Property } from "./types";
 
-/** One thing that is wrong with an input. `property` is its path, for example `ports[0].internal`. */
+/** An invalid input. `property` is its path, for example `ports[0].internal`. */
 export interface Failure {
   property: string;
   reason: string;
 }
 
-/** Every way in which `inputs` breaks the table. Unknown values pass; they are checked when they are known. */
+/** Validates inputs against a table. Unknown values pass, and are checked once they are known. */
 export function check(inputs: Values, table: Properties): Failure[] {
   return checkProperties(inputs, table, []);
 }
@@ -17,24 +17,24 @@ function checkProperties(values: Values, table: Properties, path: Path): Failure
   const failures: Failure[] = [];
   for (const name of Object.keys(values)) {
     if (Object.hasOwn(table, name)) continue;
-    failures.push(failure([...path, name], `there is no such input${suggest(name, Object.keys(table))}`));
+    failures.push(failure([...path, name], `unknown input${suggest(name, Object.keys(table))}`));
   }
   for (const [name, property] of Object.entries(table)) {
     const value = values[name];
     if (value !== undefined) failures.push(...checkProperty(value, property, [...path, name]));
-    else if (property.required) failures.push(failure([...path, name], "is required and was not given"));
+    else if (property.required) failures.push(failure([...path, name], "is required"));
   }
   return failures;
 }
 
 function checkProperty(value: Value, property: Property, path: Path): Failure[] {
   if (property.unsupported !== undefined) {
-    return [failure(path, `is not supported by Drover's stand-in for the docker plugin: ${property.unsupported}`)];
+    return [failure(path, `is not supported by Drover's fallback Docker plugin: ${property.unsupported}`)];
   }
   const failures = checkKind(value, property.type, path);
   if (failures.length > 0 || hasUnknown(value)) return failures;
-  const broken = property.rule?.(value);
-  return broken === undefined ? [] : [failure(path, broken)];
+  const violation = property.rule?.(value);
+  return violation === undefined ? [] : [failure(path, violation)];
 }
 
 function checkKind(value: Value, kind: Kind, path: Path): Failure[] {
@@ -59,9 +59,9 @@ function checkKind(value: Value, kind: Kind, path: Path): Failure[] {
   }
 }
 
-/** Names the type that was given, never the value: it may be a secret. */
-function checkThat(right: boolean, value: Value, wanted: string, path: Path): Failure[] {
-  return right ? [] : [failure(path, `must be ${wanted}, not ${describeType(value)}`)];
+/** Reports the type but never the value, which may be a secret. */
+function checkThat(isValid: boolean, value: Value, expected: string, path: Path): Failure[] {
+  return isValid ? [] : [failure(path, `must be ${expected}, not ${describeType(value)}`)];
 }
 
 function describeType(value: Value): string {
@@ -85,8 +85,8 @@ export function formatPath(path: Path): string {
 }
 
 /**
- * The inputs with the table's defaults filled in, also in nested objects, and the names of the properties that got one
- * at the top. As with the official plugin, what is off or empty by default is not written down.
+ * Applies the table's defaults at every depth, and lists the top-level properties that got one. As in the official
+ * plugin, false and empty defaults are not written.
  */
 export function applyDefaults(inputs: Values, table: Properties): { values: Values; defaulted: string[] } {
   const values = fillProperties(inputs, table);

@@ -14,7 +14,7 @@ import {
   type ValuesOf,
 } from "./types";
 
-/** The nested types of a container's inputs. */
+// The nested types of a container's inputs.
 
 export const deviceRate = object({ path: required(string), rate: required(integer, { rule: between(0) }) });
 
@@ -29,7 +29,7 @@ export const deviceRequest = object({
 export const device = object({
   containerPath: optional(string),
   hostPath: required(string, { rule: absolutePath }),
-  permissions: optional(string, { default: "rwm", rule: matching(/^[rwm]{1,3}$/, "letters out of r, w and m") }),
+  permissions: optional(string, { default: "rwm", rule: matching(/^[rwm]{1,3}$/, "a combination of r, w and m") }),
 });
 
 export const healthcheck = object({

@@ -4,11 +4,11 @@ import { absolutePath, between, capability, each, keyValue, matching, objectName
 import type { ValuesOf } from "./types";
 import { boolean, enumeration, integer, list, map, object, optional, required, set, string } from "./types";
 
-/** Changed in Pulumi's state only, or in place by the engine's container update. */
+/** Changes in place, or only in Pulumi's state. */
 const update = { change: "update" } as const;
 
-/** Stays as it is on a container that exists. A program that changes it needs `replaceOnChanges`. */
-const nothing = { change: "nothing" } as const;
+/** Has no effect on an existing container. A program that changes it needs `replaceOnChanges`. */
+const ignored = { change: "ignored" } as const;
 
 /** The inputs of a container. */
 export const containerInputs = {
@@ -46,11 +46,11 @@ export const containerInputs = {
   envs: optional(set(string), { rule: each(keyValue) }),
   gpus: optional(string, { rule: matching(/^(all|device=[^,]+(,[^,]+)*)$/, "all or device=<id>[,<id>…]") }),
   groupAdds: optional(set(string)),
-  healthcheck: optional(parts.healthcheck, nothing),
+  healthcheck: optional(parts.healthcheck, ignored),
   hostname: optional(string),
   hosts: optional(set(parts.host)),
   image: required(string, { rule: matching(/\S/, "an image's name or id, not empty") }),
-  init: optional(boolean, nothing),
+  init: optional(boolean, ignored),
   ipcMode: optional(string),
   labels: optional(labels),
   logDriver: optional(string),
@@ -86,7 +86,7 @@ export const containerInputs = {
   stopTimeout: optional(integer, { rule: between(0) }),
   storageOpts: optional(map),
   sysctls: optional(map),
-  tmpfs: optional(map, nothing),
+  tmpfs: optional(map, ignored),
   tty: optional(boolean, { default: false }),
   ulimits: optional(set(parts.ulimit)),
   uploads: optional(set(parts.upload)),

@@ -9,9 +9,9 @@ export interface PropertyChange {
 }
 
 /**
- * The top-level properties that an update from `state` to the inputs `news` changes, by the rules of the official
- * plugin: the state as it was read back is what counts, not what the program wrote last time. What the program leaves
- * out of `computed` was the engine's to decide. An unknown value counts as a change.
+ * The top-level properties that differ between `state` and the inputs `news`. As in the official plugin, the comparison
+ * is with the state that was read back, not with the previous inputs. An omitted `computed` property is not a change; an
+ * unknown value is.
  */
 export function diff(
   state: Values,
@@ -30,12 +30,12 @@ export function diff(
   return changes;
 }
 
-/** Equality of two values of one kind: sets ignore order, and nothing equals an empty text, list or map, 0 and false. */
+/** Compares two values. Sets ignore order, and undefined equals "", [], {}, 0 and false. */
 export function same(a: Value | undefined, b: Value | undefined, kind: Kind): boolean {
   return canonical(a, kind) === canonical(b, kind);
 }
 
-/** One string for all equal values; an unknown value equals nothing, not even another one. */
+/** A string that is identical for equal values. An unknown value equals nothing, not even another unknown. */
 export function canonical(value: Value | undefined, kind: Kind): string {
   if (value === UNKNOWN) return `unknown ${++unknowns}`;
   if (!value) return "";

@@ -1,16 +1,16 @@
-/** A duration as the engine's configuration writes it: `0s`, `500ms`, `1m30s`. */
+/** A Go duration: `0s`, `500ms`, `1m30s`. */
 export type Duration = string;
 
 const NANOSECONDS: Record<string, number> = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
 
-/** The duration in nanoseconds, or undefined when `text` is not one. */
+/** The duration in nanoseconds; undefined when `text` is invalid. */
 export function parseDuration(text: Duration): number | undefined {
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/gy)];
   if (parts.length === 0 || parts.map(([part]) => part).join("") !== text) return undefined;
   return parts.reduce((sum, [, count, unit]) => sum + Number(count) * (NANOSECONDS[unit ?? ""] ?? Number.NaN), 0);
 }
 
-/** Nanoseconds in the words in which the engine's own language prints them: `0s`, `500ms`, `1m0s`, `1h0m30s`. */
+/** Formats nanoseconds as Go does: `0s`, `500ms`, `1m0s`, `1h0m30s`. */
 export function formatDuration(nanoseconds: number): Duration {
   if (nanoseconds > 0 && nanoseconds < 1e9) {
     const unit = nanoseconds < 1e3 ? "ns" : nanoseconds < 1e6 ? "µs" : "ms";

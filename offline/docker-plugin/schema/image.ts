@@ -21,7 +21,9 @@ export const imageInputs = {
   buildOnPreview: optional(boolean, {
     ...update,
     rule: (value) =>
-      value ? "is not supported by Drover's stand-in: the image is built by the update; leave it out" : undefined,
+      value
+        ? "is not supported by Drover's fallback Docker plugin, which builds images only in updates; remove it"
+        : undefined,
   }),
   imageName: required(string, {
     ...update,

@@ -41,7 +41,7 @@ const line = (name: string, optional: boolean, type: string) => `${name}${option
 const program = ts.createProgram([join(SDK, "index.d.ts")], { skipLibCheck: true });
 const checker = program.getTypeChecker();
 
-/** The shape of an interface of the SDK; properties that the table calls unsupported are compared by name only. */
+/** The shape of an SDK interface. Unsupported properties are compared by name only. */
 function shapeOfInterface(file: string, name: string, table: Properties): Shape {
   const source = program.getSourceFile(join(SDK, `${file}.d.ts`));
   const declaration = source?.statements.find((node) => ts.isInterfaceDeclaration(node) && node.name.text === name);
@@ -61,7 +61,7 @@ function shapeOfType(type: ts.Type, table: Properties): Shape {
     .sort();
 }
 
-/** `pulumi.Input<T>` is a union of T, a promise and an output; T is what is left without those two. */
+/** Extracts T from `pulumi.Input<T>`, a union of T, a promise and an output. */
 function ofType(type: ts.Type, kind: Kind | undefined): string {
   const plain = (type.isUnion() ? type.types : [type]).filter(
     (part) =>
@@ -87,7 +87,7 @@ function isOutput(type: ts.Type): boolean {
   return type.getProperty("apply") !== undefined;
 }
 
-describe("each input has the name and type that @pulumi/docker gives it, and none is missing", () => {
+describe("the input tables match the names and types in @pulumi/docker", () => {
   it.each([
     ["container", "ContainerArgs", containerInputs],
     ["image", "ImageArgs", imageInputs],

@@ -2,7 +2,7 @@ import { boolean, list, optional, string, unsupported, type ValuesOf } from "./t
 
 const TLS = "it connects to a unix socket or over ssh:// only; set `host` to unix://<path> or ssh://<user>@<address>";
 
-/** The provider's own inputs: where the engine is. */
+/** The provider's inputs, which locate the engine. */
 export const providerInputs = {
   caMaterial: unsupported(TLS),
   certMaterial: unsupported(TLS),
@@ -12,7 +12,7 @@ export const providerInputs = {
   host: optional(string, { change: "update" }),
   keyMaterial: unsupported(TLS),
   registryAuth: unsupported(
-    "images come without credentials; `docker login` and pull on the host, or build the image there",
+    "it pulls without credentials; run `docker login` and pull on the host, or build the image there",
   ),
   sshOpts: optional(list(string), { change: "update" }),
 };

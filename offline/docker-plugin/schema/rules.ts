@@ -1,7 +1,7 @@
 import { type Duration, parseDuration } from "./duration";
 import type { Rule } from "./types";
 
-/** A whole number within bounds, both included. */
+/** An integer within inclusive bounds. */
 export function between(min: number, max = Number.MAX_SAFE_INTEGER): Rule<number> {
   return (value) => {
     if (value >= min && value <= max) return undefined;
@@ -9,17 +9,17 @@ export function between(min: number, max = Number.MAX_SAFE_INTEGER): Rule<number
   };
 }
 
-/** A string that matches the pattern; `form` says in words what is allowed. */
+/** A string that matches the pattern. `form` completes "must be …". */
 export function matching(pattern: RegExp, form: string): Rule<string> {
   return (value) => (pattern.test(value) ? undefined : `must be ${form}`);
 }
 
-/** A rule that every element of a list must keep. */
+/** Applies a rule to every element of a list. */
 export function each<T>(rule: Rule<T>): Rule<T[]> {
   return (values) => {
     for (const [index, value] of values.entries()) {
-      const broken = rule(value);
-      if (broken !== undefined) return `element ${index}: ${broken}`;
+      const violation = rule(value);
+      if (violation !== undefined) return `element ${index}: ${violation}`;
     }
     return undefined;
   };

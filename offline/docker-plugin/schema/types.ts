@@ -1,16 +1,15 @@
 /**
- * Tables of inputs. A resource type is one table: property name -> type, whether it is required, its default,
- * what a change of it does, and a rule its value must keep. Checking, diffing and the TypeScript types of the
- * inputs all come from the same table.
+ * Input tables. Each resource type has one, which gives every property's type, default, validation rule and effect of a
+ * change. Validation, diffing and the inputs' TypeScript types all derive from it.
  */
 
 /**
- * What a change of a property does: `replace` makes a new object, `update` changes the existing one (or only Pulumi's
- * state). `nothing` is called an update as well, but no engine can make it.
+ * The effect of changing a property: `replace` creates a new object, and `update` changes the existing one (or only
+ * Pulumi's state). `ignored` is reported as an update, but the engine cannot apply it.
  */
-export type Change = "replace" | "update" | "nothing";
+export type Change = "replace" | "update" | "ignored";
 
-/** A rule returns what is wrong with a value, or undefined when it is right. */
+/** Returns why a value is invalid, or undefined when it is valid. */
 export type Rule<T> = (value: T) => string | undefined;
 
 export type Kind =
@@ -19,7 +18,7 @@ export type Kind =
   | { kind: "boolean" }
   | { kind: "map" }
   | { kind: "enum"; values: readonly string[] }
-  /** `ordered: false` is a set: another order of the same elements is no change. */
+  /** `ordered: false` is a set, in which reordering is not a change. */
   | { kind: "list"; of: Kind; ordered: boolean }
   | { kind: "object"; properties: Properties };
 
@@ -32,7 +31,7 @@ export interface Property<T = unknown, Required extends boolean = boolean> {
   readonly change: Change;
   readonly default?: T;
   readonly rule?: Rule<T>;
-  /** Set when the official plugin has this input and the stand-in does not: the reason, shown when it is used. */
+  /** For an official input that this plugin does not support: the reason to show when it is set. */
   readonly unsupported?: string;
 }
 
@@ -75,17 +74,17 @@ interface Options<T> {
   rule?: Rule<T>;
 }
 
-/** A property that must be given. A change replaces unless said otherwise. */
+/** A required property. By default, a change replaces the resource. */
 export function required<T>(type: Type<T>, options: Options<T> = {}): Property<T, true> {
   return { type, required: true, change: "replace", ...options };
 }
 
-/** A property that may be left out. A change replaces unless said otherwise. */
+/** An optional property. By default, a change replaces the resource. */
 export function optional<T>(type: Type<T>, options: Options<T> = {}): Property<T, false> {
   return { type, required: false, change: "replace", ...options };
 }
 
-/** An input of the official plugin that is accepted by name, but refused with `reason` when it is set. */
+/** An official input that is rejected with `reason` when it is set. */
 export function unsupported(reason: string): Property<string, false> {
   return { type: string, required: false, change: "update", unsupported: reason };
 }

@@ -3,7 +3,7 @@ import { objectName } from "./rules";
 import { map, optional, string, unsupported, type ValuesOf } from "./types";
 
 export const volumeInputs = {
-  cluster: unsupported("cluster volumes need a swarm; leave `cluster` out"),
+  cluster: unsupported("cluster volumes need a swarm; remove `cluster`"),
   driver: optional(string),
   driverOpts: optional(map),
   labels: optional(labels),

@@ -5,7 +5,7 @@ import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
 /** A `status` is shown only while the operation runs. */
 export type Severity = "info" | "warning" | "status";
 
-/** Shows messages to the user through Pulumi's engine; stdout carries nothing but the port. */
+/** Logs through Pulumi's engine, because stdout is reserved for the port. */
 export class EngineLog {
   private client: EngineClient | undefined;
 
@@ -17,7 +17,7 @@ export class EngineLog {
     this.client = address ? new EngineClient(address, credentials.createInsecure()) : undefined;
   }
 
-  /** Shows the message beside the resource `urn`. A message that cannot be shown is not worth a failure. */
+  /** Logs a message for the resource `urn`. Errors are ignored. */
   write(severity: Severity, message: string, urn: string): void {
     const request = new LogRequest();
     request.setSeverity(severity === "warning" ? LogSeverity.WARNING : LogSeverity.INFO);

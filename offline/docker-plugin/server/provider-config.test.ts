@@ -6,7 +6,7 @@ const reasons = (config: Parameters<typeof checkConfig>[0], env: NodeJS.ProcessE
   checkConfig(config, env).map(({ property, reason }) => `${property}: ${reason}`);
 
 describe("a provider's inputs", () => {
-  it("may be what the SDK makes of them: lists as JSON text, and the plugin's version among them", () => {
+  it("are accepted as the SDK sends them: lists as JSON, plus the plugin's version", () => {
     const config = {
       version: "5.2.0",
       host: "ssh://root@a",
@@ -26,16 +26,16 @@ describe("a provider's inputs", () => {
   });
 
   it.each(["caMaterial", "certMaterial", "keyMaterial", "certPath", "context", "registryAuth"])(
-    "are refused with %s",
+    "are rejected with %s",
     (name) => {
       expect(reasons({ [name]: "[]" })).toEqual([
-        expect.stringMatching(`^${name}: is not supported by Drover's stand-in`),
+        expect.stringMatching(`^${name}: is not supported by Drover's fallback`),
       ]);
     },
   );
 
-  it("are refused when misspelt, of another type, or leading to a place that cannot be reached", () => {
-    expect(reasons({ hots: "x" })).toEqual(['hots: there is no such input; did you mean "host"?']);
+  it("are rejected when misspelt, of the wrong type, or naming an unsupported endpoint", () => {
+    expect(reasons({ hots: "x" })).toEqual(['hots: unknown input; did you mean "host"?']);
     expect(reasons({ sshOpts: "-i key" })).toEqual([expect.stringContaining("sshOpts: must be a list")]);
     expect(reasons({ host: "tcp://a:2375" })).toEqual([expect.stringContaining("tcp://a:2375")]);
     expect(reasons({}, { DOCKER_CONTEXT: "other" })).toEqual([expect.stringContaining("DOCKER_CONTEXT")]);

@@ -3,10 +3,10 @@ import { check, type Failure } from "../schema/check";
 import { type ProviderInputs, providerInputs } from "../schema/provider";
 import { UNKNOWN, type Value, type Values } from "./values";
 
-/** Keys that Pulumi itself puts among a provider's inputs. */
+/** Keys that Pulumi adds to a provider's inputs. */
 const ENGINE_KEYS = new Set(["version", "pluginDownloadURL", "__internal"]);
 
-/** Every way in which a provider's inputs are wrong, and the environment's where it would lead elsewhere. */
+/** Validates a provider's inputs, and the environment variables that apply when `host` is unset. */
 export function checkConfig(config: Values, env: NodeJS.ProcessEnv = process.env): Failure[] {
   const inputs = configInputs(config);
   const failures = check(inputs, providerInputs);
@@ -26,12 +26,12 @@ export function checkConfig(config: Values, env: NodeJS.ProcessEnv = process.env
   }
 }
 
-/** The inputs of a provider that {@link checkConfig} found right. */
+/** Parses inputs that have passed {@link checkConfig}. */
 export function parseConfig(config: Values): ProviderInputs {
   return configInputs(config) as ProviderInputs;
 }
 
-/** Pulumi sends whatever is not a string as JSON text. Empty means not set. */
+/** Pulumi sends non-string values as JSON. An empty string means unset. */
 function configInputs(config: Values): Values {
   const inputs: Values = {};
   for (const [name, value] of Object.entries(config)) {

@@ -7,14 +7,14 @@ import { applyDefaults, check, type Failure } from "../schema/check";
 import { diff, type PropertyChange } from "../schema/diff";
 import type { EngineLog, Severity } from "./engine-log";
 import { parseConfig } from "./provider-config";
-import { DEFAULTED, inputsAsRead, knownState, withoutDefaults, withoutMarks } from "./state";
+import { DEFAULTED, inputsAsRead, knownState, withoutDefaults, withoutMetadata } from "./state";
 import { hasUnknown, UNKNOWN, type Values } from "./values";
 
-/** How long an operation may take where the program sets no `customTimeouts`, in seconds. */
-const OPERATION_LIMIT_SECONDS = 20 * 60;
+/** The default when the program sets no `customTimeouts`. */
+const OPERATION_TIMEOUT_SECONDS = 20 * 60;
 
-/** A read asks a few questions; an engine that does not answer them hangs. */
-const READ_LIMIT_SECONDS = 60;
+/** A read makes only a few requests, so an engine that takes longer is hung. */
+const READ_TIMEOUT_SECONDS = 60;
 
 /** The resource that an operation is for. */
 export interface Subject {
@@ -28,14 +28,14 @@ export interface Difference {
   deleteBeforeReplace: boolean;
 }
 
-/** What the plugin does, in plain values; {@link ./rpc} puts it on the wire. */
+/** The provider's operations on plain values. {@link ./rpc} exposes them over gRPC. */
 export class Provider {
   private host: DockerHost | undefined;
   private readonly cancelled = new AbortController();
 
   constructor(private readonly log: EngineLog) {}
 
-  /** Never fails because the engine cannot be reached: the machine it is on may not be made yet. */
+  /** Does not connect, because the engine's machine may not exist yet. */
   configure(config: Values): void {
     const { host, sshOpts } = parseConfig(config);
     this.host = new DockerHost(host, sshOpts);
@@ -58,23 +58,23 @@ export class Provider {
     naming?: AutoNaming,
   ): Promise<{ inputs: Values; failures: Failure[] }> {
     const type = resourceType(subject.type);
-    // With `ignoreChanges`, the engine copies parts of the old inputs in, marks included.
+    // With `ignoreChanges`, the engine copies in parts of the old inputs, including `__defaults`.
     const news = withoutDefaults(program);
     const failures = check(news, type.inputs);
     if (failures.length > 0) return { inputs: news, failures };
     const { values, defaulted } = applyDefaults(news, type.inputs);
     if (type.autoNamed && values.name === undefined) {
-      const name = keptName(olds) ?? autoName(subject.name, seed, naming);
+      const name = generatedName(olds) ?? autoName(subject.name, seed, naming);
       if (name === undefined)
         return {
           inputs: values,
-          failures: [{ property: "name", reason: "must be given: automatic names are switched off" }],
+          failures: [{ property: "name", reason: "is required when auto-naming is disabled" }],
         };
       values.name = name;
       defaulted.push("name");
     }
-    const broken = hasUnknown(values) ? [] : (type.check?.(values) ?? []);
-    if (broken.length > 0) return { inputs: values, failures: broken };
+    const violations = hasUnknown(values) ? [] : (type.check?.(values) ?? []);
+    if (violations.length > 0) return { inputs: values, failures: violations };
     const inputs = (await type.complete?.(values)) ?? values;
     if (Array.isArray(inputs)) return { inputs: values, failures: inputs };
     return { inputs: { ...inputs, [DEFAULTED]: defaulted }, failures: [] };
@@ -84,22 +84,23 @@ export class Provider {
   diff(subject: Subject, state: Values, news: Values): Difference {
     const type = resourceType(subject.type);
     const changes = diff(knownState(state), news, { ...type.inputs, ...type.derived }, type.computed);
-    // Old and new cannot exist together under one given name.
-    const nameGiven = type.autoNamed && keptName(news) === undefined;
+    // The old and new resource cannot share an explicit name.
+    const nameGiven = type.autoNamed && generatedName(news) === undefined;
     return {
       changes,
-      deleteBeforeReplace: changes.some(({ replace }) => replace) && (type.neverTwice === true || nameGiven),
+      deleteBeforeReplace:
+        changes.some(({ replace }) => replace) && (type.alwaysDeleteBeforeReplace === true || nameGiven),
     };
   }
 
   async create(subject: Subject, inputs: Values, preview: boolean, timeoutSeconds: number): Promise<State> {
     const type = resourceType(subject.type);
-    const wanted = withoutMarks(inputs);
+    const wanted = withoutMetadata(inputs);
     if (preview) return { id: "", outputs: previewOutputs(wanted, type.computed) };
     return this.operate(subject, "long", timeoutSeconds, (operation) => type.create(operation, wanted));
   }
 
-  /** Undefined when the resource is gone, which it is as well when its whole machine cannot be reached any more. */
+  /** Returns undefined when the resource no longer exists or its machine is unreachable. */
   async read(
     subject: Subject,
     id: string,
@@ -108,13 +109,17 @@ export class Provider {
   ): Promise<(State & { inputs: Values }) | undefined> {
     const type = resourceType(subject.type);
     try {
-      const found = await this.operate(subject, "short", READ_LIMIT_SECONDS, (operation) =>
+      const found = await this.operate(subject, "short", READ_TIMEOUT_SECONDS, (operation) =>
         type.read(operation, id, knownState(state)),
       );
       return found && { ...found, inputs: inputsAsRead(inputs, found.outputs, type.inputs) };
     } catch (error) {
-      if (!isMachineGone(error)) throw error;
-      this.log.write("warning", `${error.message}. It counts as gone, and will be made again`, subject.urn);
+      if (!isMachineUnreachable(error)) throw error;
+      this.log.write(
+        "warning",
+        `${error.message}. The resource is treated as deleted, and will be recreated`,
+        subject.urn,
+      );
       return undefined;
     }
   }
@@ -128,7 +133,7 @@ export class Provider {
     timeoutSeconds: number,
   ): Promise<Values> {
     const type = resourceType(subject.type);
-    const [known, wanted] = [knownState(state), withoutMarks(news)];
+    const [known, wanted] = [knownState(state), withoutMetadata(news)];
     if (preview || type.update === undefined) return { ...computedOf(type, known), ...wanted };
     const update = type.update.bind(type);
     return this.operate(subject, "long", timeoutSeconds, (operation) => update(operation, id, known, wanted));
@@ -139,12 +144,12 @@ export class Provider {
     try {
       await this.operate(subject, "short", timeoutSeconds, (operation) => type.delete(operation, id, state));
     } catch (error) {
-      if (!isMachineGone(error)) throw error;
-      this.log.write("warning", `${error.message}. Nothing was removed there`, subject.urn);
+      if (!isMachineUnreachable(error)) throw error;
+      this.log.write("warning", `${error.message}. Nothing was removed on that machine`, subject.urn);
     }
   }
 
-  /** Runs `work` against the engine, within the limits of the operation. */
+  /** Runs `work` against the engine, with the operation's timeout and cancellation. */
   private async operate<T>(
     subject: Subject,
     connectTimeout: ConnectTimeout,
@@ -153,11 +158,11 @@ export class Provider {
   ): Promise<T> {
     const { host } = this;
     if (host === undefined) throw new Error("the provider was not configured before it was used");
-    const limit = timeoutSeconds > 0 ? timeoutSeconds : OPERATION_LIMIT_SECONDS;
+    const seconds = timeoutSeconds > 0 ? timeoutSeconds : OPERATION_TIMEOUT_SECONDS;
     const timeout = new AbortController();
     const timer = setTimeout(
-      () => timeout.abort(new Error(`not finished after ${limit} s (\`customTimeouts\` sets the limit)`)),
-      limit * 1000,
+      () => timeout.abort(new Error(`not finished after ${seconds} s (\`customTimeouts\` sets the timeout)`)),
+      seconds * 1000,
     );
     const signal = AbortSignal.any([this.cancelled.signal, timeout.signal]);
     const log = (severity: Severity, message: string) => this.log.write(severity, message, subject.urn);
@@ -174,7 +179,7 @@ export class Provider {
   }
 }
 
-/** The reason of the signal is thrown as it is, whatever wait it interrupted. */
+/** Rejects with the signal's own reason, whichever wait it interrupts. */
 async function raceAbort<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   let abort = () => {};
   const aborted = new Promise<never>((_, reject) => {
@@ -188,15 +193,15 @@ async function raceAbort<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   }
 }
 
-function isMachineGone(error: unknown): error is HostUnreachable {
+function isMachineUnreachable(error: unknown): error is HostUnreachable {
   return error instanceof HostUnreachable && error.remote;
 }
 
-/** The name in `inputs` when the plugin made it up. */
-function keptName(inputs: Values): string | undefined {
+/** The name in `inputs`, if the plugin generated it. */
+function generatedName(inputs: Values): string | undefined {
   const defaulted = inputs[DEFAULTED];
-  const madeUp = Array.isArray(defaulted) && defaulted.includes("name");
-  return madeUp && typeof inputs.name === "string" ? inputs.name : undefined;
+  const isGenerated = Array.isArray(defaulted) && defaulted.includes("name");
+  return isGenerated && typeof inputs.name === "string" ? inputs.name : undefined;
 }
 
 function computedOf(type: ResourceType, outputs: Values): Values {

@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
 import * as proto from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
-import { NotReady } from "../resources/resource";
+import { ResourceInitError } from "../resources/resource";
 import type { AutoNaming } from "../schema/auto-name";
 import type { Failure } from "../schema/check";
 import { canonical, type PropertyChange } from "../schema/diff";
@@ -15,7 +15,7 @@ import { outputSecrets, secretsAfterRead } from "./secrets";
 import { toStatus } from "./status";
 import { decode, encode, type Path, type Values } from "./values";
 
-/** The version of the official plugin that this one stands in for. */
+/** The version of the official plugin that this one replaces. */
 const VERSION = "5.2.0";
 
 const { DiffResponse, PropertyDiff } = proto;
@@ -53,7 +53,7 @@ export function implementation(provider: Provider, log: EngineLog): UntypedServi
       const { values, secrets } = decode(request.getNews());
       return checkResponse(values, secrets, checkConfig(values));
     }),
-    // Another address is another way to the same objects, never a reason to replace them all.
+    // A new address reaches the same objects, so it never replaces them.
     diffConfig: unary((request: proto.DiffRequest) => {
       const [olds, news] = [request.getOldInputs() ?? request.getOlds(), request.getNews()].map((struct) =>
         canonical(parseConfig(decode(struct).values) as Values, { kind: "object", properties: providerInputs }),
@@ -90,13 +90,13 @@ export function implementation(provider: Provider, log: EngineLog): UntypedServi
     }),
     create: unary(async (request: proto.CreateRequest) => {
       const { values, secrets } = decode(request.getProperties());
-      const made = await keepSecrets(
+      const created = await keepSecrets(
         secrets,
         provider.create(subject(request), values, request.getPreview(), request.getTimeout()),
       );
       const response = new proto.CreateResponse();
-      response.setId(made.id);
-      response.setProperties(encode(made.outputs, outputSecrets(secrets)));
+      response.setId(created.id);
+      response.setProperties(encode(created.outputs, outputSecrets(secrets)));
       return response;
     }),
     read: unary(async (request: proto.ReadRequest) => {
@@ -136,7 +136,7 @@ export function implementation(provider: Provider, log: EngineLog): UntypedServi
       return new Empty();
     }),
     invoke: unary((request: proto.InvokeRequest) => {
-      const message = `function ${request.getTok()} is not supported by Drover's stand-in for the docker plugin, which has resources only`;
+      const message = `function ${request.getTok()} is not supported by Drover's fallback Docker plugin, which has resources only`;
       throw Object.assign(new Error(message), { code: status.UNIMPLEMENTED });
     }),
   };
@@ -156,7 +156,7 @@ async function keepSecrets<T>(secrets: readonly Path[], work: Promise<T>): Promi
   try {
     return await work;
   } catch (error) {
-    throw error instanceof NotReady ? new Failed(error, outputSecrets(secrets)) : error;
+    throw error instanceof ResourceInitError ? new Failed(error, outputSecrets(secrets)) : error;
   }
 }
 

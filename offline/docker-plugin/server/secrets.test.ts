@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { outputSecrets, secretsAfterRead } from "./secrets";
 import { encode } from "./values";
 
-it("a list that lost elements by hand shows none of its secrets in the clear", () => {
+it("a list whose elements were removed out of band becomes secret as a whole", () => {
   const before = { labels: ["plain", "hush"], envs: ["hush", "plain"] };
   const after = { labels: ["hush"], envs: ["hush", "plain"] };
   const secrets = secretsAfterRead(

@@ -1,11 +1,11 @@
 import type { Path, Values } from "./values";
 
-/** A secret input is a secret output; and what a container writes may tell any secret that it was given. */
+/** Secret inputs are secret outputs. So is the container's log, which may reveal them. */
 export function outputSecrets(secrets: readonly Path[]): Path[] {
   return secrets.length === 0 ? [] : [...secrets, ["containerLogs"]];
 }
 
-/** The places of secrets in inputs that were read again: a list may have lost elements, so a property that changed is secret as a whole. */
+/** The secret paths after a refresh. A changed property becomes secret as a whole, because list indices may have shifted. */
 export function secretsAfterRead(secrets: readonly Path[], before: Values, after: object): Path[] {
   return secrets.map((path) => {
     const name = String(path[0]);

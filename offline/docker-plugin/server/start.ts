@@ -4,17 +4,16 @@ import { EngineLog } from "./engine-log";
 import { Provider } from "./provider";
 import { implementation } from "./rpc";
 
-/** Pulumi's engine sends and takes messages of up to this size, in bytes. */
+/** The Pulumi engine's maximum message size in bytes. */
 const MAX_MESSAGE = 400 * 1024 * 1024;
 
-/** A plugin that listens. */
 export interface RunningPlugin {
   port: number;
-  /** Interrupts what is under way and ends all connections. */
+  /** Cancels running operations and closes all connections. */
   stop(): void;
 }
 
-/** Serves the plugin on a free port of 127.0.0.1. Messages go to the engine at `engineAddress`, or nowhere without one. */
+/** Serves the plugin on a free port of 127.0.0.1. Log messages go to `engineAddress`, if it is given. */
 export async function startPlugin(engineAddress: string | undefined): Promise<RunningPlugin> {
   const log = new EngineLog(engineAddress);
   const provider = new Provider(log);

@@ -1,9 +1,9 @@
 import { same } from "../schema/diff";
-import { type Label, withoutOwn } from "../schema/labels";
+import { type Label, withoutPluginLabels } from "../schema/labels";
 import type { Properties } from "../schema/types";
 import type { Value, Values } from "./values";
 
-/** Inputs remember which of them the plugin filled in itself; a name that it made up is kept in the next run. */
+/** Lists the inputs that the plugin filled in, so that a generated name is reused in the next run. */
 export const DEFAULTED = "__defaults";
 
 /** Removes `__defaults` at every depth: the official plugin writes it into nested objects and maps too. */
@@ -14,18 +14,18 @@ export function withoutDefaults(values: Values): Values {
   return Object.fromEntries(kept.map(([name, value]) => [name, strip(value)]));
 }
 
-/** The plugins' own notes in a state or inputs: `__defaults`, and what the official plugin remembers of its format. */
-export function withoutMarks(values: Values): Values {
+/** Removes both plugins' metadata: `__defaults`, and the official plugin's schema version. */
+export function withoutMetadata(values: Values): Values {
   return Object.fromEntries(Object.entries(withoutDefaults(values)).filter(([name]) => !name.startsWith("__")));
 }
 
-/** A state as either plugin wrote it, without what only tells who that was. */
+/** A state from either plugin, without plugin-specific metadata and labels. */
 export function knownState(state: Values): Values {
-  const { labels, ...rest } = withoutMarks(state);
-  return labels === undefined ? rest : { ...rest, labels: withoutOwn(labels as Label[]) };
+  const { labels, ...rest } = withoutMetadata(state);
+  return labels === undefined ? rest : { ...rest, labels: withoutPluginLabels(labels as Label[]) };
 }
 
-/** The inputs that would make what was read back: the old ones, and where they differ what is there now. All there are for an import, which has no old ones. */
+/** The inputs after a refresh: the old ones, updated where the actual values differ. An import gets all actual values. */
 export function inputsAsRead(inputs: Values, outputs: Values, table: Properties): Values {
   const names = Object.keys(Object.keys(inputs).length === 0 ? table : inputs);
   const given = withoutDefaults(inputs);

@@ -2,14 +2,14 @@ import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { ErrorResourceInitFailed } from "@pulumi/pulumi/proto/provider_pb";
 import { Status } from "@pulumi/pulumi/proto/status_pb";
 import { Any } from "google-protobuf/google/protobuf/any_pb";
-import { NotReady } from "../resources/resource";
+import { ResourceInitError } from "../resources/resource";
 import { encode, type Path } from "./values";
 
-/** An error in the form in which gRPC sends it. A resource that was made but is not ready travels along, so that the engine keeps it. */
+/** Converts an error to a gRPC status. It includes the state of a resource that is not ready, so that Pulumi keeps it. */
 export function toStatus(error: unknown, secrets: readonly Path[]): Partial<ServiceError> {
   const message = error instanceof Error ? error.message : String(error);
   const metadata = new Metadata();
-  if (error instanceof NotReady) {
+  if (error instanceof ResourceInitError) {
     const details = new Any();
     details.pack(initFailed(error, secrets).serializeBinary(), "pulumirpc.ErrorResourceInitFailed");
     const rpcStatus = new Status();
@@ -21,7 +21,7 @@ export function toStatus(error: unknown, secrets: readonly Path[]): Partial<Serv
   return { code: status.UNKNOWN, details: message, message, metadata };
 }
 
-function initFailed(error: NotReady, secrets: readonly Path[]): ErrorResourceInitFailed {
+function initFailed(error: ResourceInitError, secrets: readonly Path[]): ErrorResourceInitFailed {
   const failed = new ErrorResourceInitFailed();
   failed.setId(error.state.id);
   failed.setProperties(encode(error.state.outputs, secrets));

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decode, encode, hasUnknown, type Path, UNKNOWN, type Value, type Values } from "./values";
 
-// No property of a resource is called __proto__, and objects of the wire library cannot have one.
+// No resource property is called __proto__, and protobuf's Struct cannot hold one.
 const key = fc.string({ minLength: 1 }).filter((name) => name !== "__proto__");
 const leaf = fc.oneof(fc.string(), fc.integer(), fc.boolean(), fc.constant(UNKNOWN as Value));
 const { value } = fc.letrec<{ value: Value }>((tie) => ({
@@ -20,7 +20,7 @@ function pathsOf(value: Value, path: Path = []): Path[] {
 }
 
 describe("values on the wire", () => {
-  it("come back as they were, with the same places secret", () => {
+  it("round-trip with the same secret paths", () => {
     fc.assert(
       fc.property(values, fc.infiniteStream(fc.boolean()), (values, coin) => {
         const secrets = pathsOf(values).filter(() => coin.next().value);
@@ -33,14 +33,14 @@ describe("values on the wire", () => {
     );
   });
 
-  it("never show a secret in the clear", () => {
+  it("wrap secrets", () => {
     const wire = encode({ envs: ["A=1", "PASSWORD=hush"] }, [["envs", 1]]).toJavaScript() as { envs: unknown[] };
     expect(wire.envs[0]).toBe("A=1");
     expect(wire.envs[1]).toMatchObject({ value: "PASSWORD=hush" });
     expect(Object.keys(wire.envs[1] as object)).toContain("4dabf18193072939515e22adb298388d");
   });
 
-  it("know an unknown value at any depth", () => {
+  it("are checked for unknowns at any depth", () => {
     expect(hasUnknown({ a: [{ b: UNKNOWN }] })).toBe(true);
     expect(hasUnknown({ a: [{ b: "" }] })).toBe(false);
   });

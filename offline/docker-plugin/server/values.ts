@@ -1,6 +1,6 @@
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
 
-/** A value that is not known until something else has been made; seen in previews only. */
+/** A value that depends on a resource that does not exist yet. It occurs only in previews. */
 export const UNKNOWN: unique symbol = Symbol("unknown");
 
 export type Value = string | number | boolean | typeof UNKNOWN | Value[] | { [key: string]: Value };
@@ -9,7 +9,7 @@ export type Values = { [key: string]: Value };
 /** Keys and indices from the top of a property map to one value in it. */
 export type Path = readonly (string | number)[];
 
-/** Properties without Pulumi's wrappers, and the paths at which a secret stood. */
+/** Unwrapped properties, and the paths of their secrets. */
 export interface Decoded {
   values: Values;
   secrets: Path[];
@@ -23,9 +23,9 @@ const UNKNOWN_ON_WIRE = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
 type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
 
-/** An answer of the engine as property values. Nulls count as absent. */
-export function plain(answer: object): Values {
-  return unwrap(answer as Json, [], []) as Values;
+/** Converts an engine response to property values. Nulls count as absent. */
+export function plain(response: object): Values {
+  return unwrap(response as Json, [], []) as Values;
 }
 
 /** Unwraps secrets and unknowns. Nulls count as absent. */
@@ -63,7 +63,7 @@ function unwrap(json: Json, path: Path, secrets: Path[]): Value | undefined {
   return values;
 }
 
-/** The inverse of {@link decode}: what stands at one of the `secrets` paths is wrapped again. */
+/** The inverse of {@link decode}: wraps the values at the `secrets` paths. */
 export function encode(values: object, secrets: readonly Path[]): Struct {
   const paths = new Set(secrets.map(key));
   return Struct.fromJavaScript(wrap(values as Values, [], paths) as Parameters<typeof Struct.fromJavaScript>[0]);

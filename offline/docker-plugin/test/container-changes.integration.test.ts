@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { engineLimits } from "../../../components/engine-limits";
 import { UNKNOWN } from "../server/values";
 import { docker, IMAGE, inspect, removeLeftovers, TEST_LABEL_OPTIONS, TEST_LABELS } from "./docker";
-import { type Inputs, type Made, TestPlugin } from "./plugin";
+import { type Created, type Inputs, TestPlugin } from "./plugin";
 import { sleeper, uniqueName } from "./sleeper";
 
 const CONTAINER = "docker:index/container:Container";
@@ -15,33 +15,33 @@ beforeAll(async () => {
 afterEach(removeLeftovers);
 afterAll(() => plugin.stop());
 
-const create = (inputs: Inputs): Promise<Made> => plugin.create(CONTAINER, "c", inputs);
+const create = (inputs: Inputs): Promise<Created> => plugin.create(CONTAINER, "c", inputs);
 
-describe("a change", () => {
-  it("is none when nothing but the order of a set changed", async () => {
+describe("an update", () => {
+  it("ignores a reordered set", async () => {
     const inputs = sleeper({ envs: ["A=1", "B=2"], labels: [...TEST_LABELS, { label: "x", value: "y" }] });
-    const made = await create(inputs);
-    const turned = { ...inputs, envs: ["B=2", "A=1"], labels: [{ label: "x", value: "y" }, ...TEST_LABELS] };
-    expect(await plugin.diff(made, turned)).toEqual({ updates: [], replaces: [], deleteBeforeReplace: false });
+    const created = await create(inputs);
+    const reordered = { ...inputs, envs: ["B=2", "A=1"], labels: [{ label: "x", value: "y" }, ...TEST_LABELS] };
+    expect(await plugin.diff(created, reordered)).toEqual({ updates: [], replaces: [], deleteBeforeReplace: false });
   });
 
-  it("of limits and restart is made in place", async () => {
+  it("changes limits and the restart policy in place", async () => {
     const inputs = sleeper(engineLimits(64, 1));
     const wanted = { ...inputs, ...engineLimits(256, 1), restart: "always" };
-    const made = await create(inputs);
-    expect(await plugin.diff(made, wanted)).toMatchObject({ updates: ["memory", "restart"], replaces: [] });
-    const updated = await plugin.update(made, wanted);
-    expect(await inspect(made.id, ".HostConfig.Memory")).toBe(256 * 1024 * 1024);
-    expect(await inspect(made.id, ".HostConfig.RestartPolicy.Name")).toBe("always");
+    const created = await create(inputs);
+    expect(await plugin.diff(created, wanted)).toMatchObject({ updates: ["memory", "restart"], replaces: [] });
+    const updated = await plugin.update(created, wanted);
+    expect(await inspect(created.id, ".HostConfig.Memory")).toBe(256 * 1024 * 1024);
+    expect(await inspect(created.id, ".HostConfig.RestartPolicy.Name")).toBe("always");
     expect((await plugin.diff(updated, wanted)).updates).toEqual([]);
     expect((await plugin.update(updated, inputs)).outputs.memory).toBe(64);
   });
 
-  it("of memory alone is refused beyond the engine's own limit of memory and swap, and seen at every update", async () => {
+  it("without memorySwap always shows a diff, and cannot raise memory above the default swap limit", async () => {
     const inputs = sleeper({ memory: 64 });
-    const made = await create(inputs);
-    expect((await plugin.diff(made, inputs)).updates).toEqual(["memorySwap"]);
-    await expect(plugin.update(made, { ...inputs, memory: 256 })).rejects.toThrow(/memoryswap/);
+    const created = await create(inputs);
+    expect((await plugin.diff(created, inputs)).updates).toEqual(["memorySwap"]);
+    await expect(plugin.update(created, { ...inputs, memory: 256 })).rejects.toThrow(/memoryswap/);
   });
 
   it("replaces a container only after the old one was deleted", async () => {
@@ -53,46 +53,49 @@ describe("a change", () => {
     });
   });
 
-  it("to an unknown value replaces in the preview", async () => {
-    const made = await create(sleeper());
-    expect((await plugin.diff(made, { ...made.inputs, image: UNKNOWN })).replaces).toEqual(["image"]);
+  it("previews an unknown value as a replacement", async () => {
+    const created = await create(sleeper());
+    expect((await plugin.diff(created, { ...created.inputs, image: UNKNOWN })).replaces).toEqual(["image"]);
   });
 });
 
 describe("a refresh", () => {
-  it("sees a container that was removed, and one that stopped although it must run; the next update starts that", async () => {
+  it("detects removed and stopped containers, and the next update starts the stopped one", async () => {
     const inputs = sleeper();
     const removed = await create(sleeper());
     const stopped = await create(inputs);
     await docker("rm", "-f", removed.id);
     await docker("kill", stopped.id);
     expect(await plugin.read(removed)).toBeUndefined();
-    const read = (await plugin.read(stopped)) as Made;
+    const read = (await plugin.read(stopped)) as Created;
     expect(await plugin.diff(read, inputs)).toMatchObject({ updates: ["mustRun"], replaces: [] });
     expect((await plugin.update(read, inputs)).outputs.mustRun).toBe(true);
     expect(await inspect(stopped.id, ".State.Running")).toBe(true);
   });
 
-  it("shows what was changed by hand, and nothing when nothing was", async () => {
+  it("shows manual changes, and only those", async () => {
     const inputs = sleeper({ ...engineLimits(64, 1), restart: "always" });
-    const made = await create(inputs);
-    const untouched = await plugin.read(made);
-    expect(untouched).toEqual(made);
-    await docker("update", "--memory", "32m", "--memory-swap", "-1", "--restart", "no", made.id);
-    const touched = await plugin.read(made);
+    const created = await create(inputs);
+    const untouched = await plugin.read(created);
+    expect(untouched).toEqual(created);
+    await docker("update", "--memory", "32m", "--memory-swap", "-1", "--restart", "no", created.id);
+    const touched = await plugin.read(created);
     expect(touched?.inputs).toMatchObject({ memory: 32, restart: "no" });
-    expect(await plugin.diff(touched as Made, inputs)).toMatchObject({ updates: ["memory", "restart"], replaces: [] });
+    expect(await plugin.diff(touched as Created, inputs)).toMatchObject({
+      updates: ["memory", "restart"],
+      replaces: [],
+    });
   });
 });
 
-describe("a create that is repeated", () => {
-  it("adopts the container that an interrupted run made from the same inputs", async () => {
+describe("a repeated create", () => {
+  it("adopts the container that an interrupted run created from the same inputs", async () => {
     const inputs = sleeper();
     const first = await create(inputs);
     expect((await create(inputs)).id).toBe(first.id);
   });
 
-  it("replaces one from other inputs, and one that never started", async () => {
+  it("replaces a container that has other inputs or is not running", async () => {
     const inputs = sleeper();
     const first = await create(inputs);
     const changed = await create({ ...inputs, hostname: "other" });
@@ -103,7 +106,7 @@ describe("a create that is repeated", () => {
     expect(again.id).not.toBe(changed.id);
   });
 
-  it("refuses to touch a container of someone else", async () => {
+  it("leaves another owner's container alone", async () => {
     const name = uniqueName();
     const foreign = await docker("run", "-d", ...TEST_LABEL_OPTIONS, "--name", name, IMAGE, "sleep", "infinity");
     await expect(create(sleeper({ name }))).rejects.toThrow(`docker container rm ${name}`);

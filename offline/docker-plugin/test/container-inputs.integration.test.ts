@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { UNKNOWN } from "../server/values";
 import { docker, inspect, removeLeftovers, TEST_LABELS } from "./docker";
-import { type Inputs, type Made, TestPlugin } from "./plugin";
+import { type Created, type Inputs, TestPlugin } from "./plugin";
 import { sleeper, uniqueName } from "./sleeper";
 
 const CONTAINER = "docker:index/container:Container";
@@ -15,11 +15,11 @@ beforeAll(async () => {
 afterEach(removeLeftovers);
 afterAll(() => plugin.stop());
 
-const create = (inputs: Inputs): Promise<Made> => plugin.create(CONTAINER, "c", inputs);
+const create = (inputs: Inputs): Promise<Created> => plugin.create(CONTAINER, "c", inputs);
 
 describe("a container's inputs reach the engine", () => {
-  it("as they were given", async () => {
-    const made = await create(
+  it("for common settings", async () => {
+    const created = await create(
       sleeper({
         capabilities: { adds: ["CAP_NET_ADMIN"], drops: ["CAP_MKNOD"] },
         cgroupnsMode: "host",
@@ -55,8 +55,8 @@ describe("a container's inputs reach the engine", () => {
         workingDir: "/tmp",
       }),
     );
-    const config = await inspect<Record<string, unknown>>(made.id, ".Config");
-    const hostConfig = await inspect<Record<string, unknown>>(made.id, ".HostConfig");
+    const config = await inspect<Record<string, unknown>>(created.id, ".Config");
+    const hostConfig = await inspect<Record<string, unknown>>(created.id, ".HostConfig");
     expect(config).toMatchObject({
       Hostname: "box",
       Domainname: "drover.test",
@@ -95,8 +95,8 @@ describe("a container's inputs reach the engine", () => {
     });
   });
 
-  it("as they were given, the rarer ones too", async () => {
-    const made = await create(
+  it("for rarely used settings", async () => {
+    const created = await create(
       sleeper({
         deviceCgroupRules: ["b 7:* rwm"],
         deviceReadBps: [{ path: "/dev/loop0", rate: 1048576 }],
@@ -123,8 +123,8 @@ describe("a container's inputs reach the engine", () => {
         ],
       }),
     );
-    expect(await inspect(made.id, ".Config")).toMatchObject({ OpenStdin: true, Tty: true });
-    expect(await inspect(made.id, ".HostConfig")).toMatchObject({
+    expect(await inspect(created.id, ".Config")).toMatchObject({ OpenStdin: true, Tty: true });
+    expect(await inspect(created.id, ".HostConfig")).toMatchObject({
       BlkioDeviceReadBps: [{ Path: "/dev/loop0", Rate: 1048576 }],
       CpusetCpus: "0",
       DeviceCgroupRules: ["b 7:* rwm"],
@@ -147,7 +147,7 @@ describe("a container's inputs reach the engine", () => {
     });
   });
 
-  it("with files copied in before the start, each with its mode and owner", async () => {
+  it("with files uploaded before the start, each with its mode and owner", async () => {
     const uploads = [
       { file: "/opt/new/text", content: "grüße", permissions: "0640", owner: "7", group: "8" },
       {
@@ -157,11 +157,11 @@ describe("a container's inputs reach the engine", () => {
       },
       { file: "/opt/new/copy", source: __filename },
     ];
-    const made = await create(sleeper({ uploads, command: ["sh", "-c", "/opt/new/run && exec sleep infinity"] }));
-    expect(await docker("logs", made.id)).toBe("ran");
-    expect(await docker("exec", made.id, "stat", "-c", "%a %u %g", "/opt/new/text")).toBe("640 7 8");
-    expect(await docker("exec", made.id, "cat", "/opt/new/text")).toBe("grüße");
-    expect(await docker("exec", made.id, "cat", "/opt/new/copy")).toContain("each with its mode and owner");
+    const created = await create(sleeper({ uploads, command: ["sh", "-c", "/opt/new/run && exec sleep infinity"] }));
+    expect(await docker("logs", created.id)).toBe("ran");
+    expect(await docker("exec", created.id, "stat", "-c", "%a %u %g", "/opt/new/text")).toBe("640 7 8");
+    expect(await docker("exec", created.id, "cat", "/opt/new/text")).toBe("grüße");
+    expect(await docker("exec", created.id, "cat", "/opt/new/copy")).toContain("each with its mode and owner");
   });
 
   it("in several networks, by name and by id, with addresses and aliases", async () => {
@@ -169,7 +169,7 @@ describe("a container's inputs reach the engine", () => {
       plugin.create(NETWORK, "front", { labels: TEST_LABELS, ipamConfigs: [{ subnet: "172.31.201.0/24" }] }),
       plugin.create(NETWORK, "back", { labels: TEST_LABELS, ipamConfigs: [{ subnet: "172.31.202.0/24" }] }),
     ]);
-    const made = await create(
+    const created = await create(
       sleeper({
         networksAdvanced: [
           { name: front.outputs.name, ipv4Address: "172.31.201.10", aliases: ["web"] },
@@ -177,7 +177,7 @@ describe("a container's inputs reach the engine", () => {
         ],
       }),
     );
-    const datas = made.outputs.networkDatas as { networkName: string; ipAddress: string }[];
+    const datas = created.outputs.networkDatas as { networkName: string; ipAddress: string }[];
     expect(datas.map(({ networkName, ipAddress }) => [networkName, ipAddress]).sort()).toEqual(
       [
         [front.outputs.name, "172.31.201.10"],
@@ -188,17 +188,17 @@ describe("a container's inputs reach the engine", () => {
     expect(await docker("exec", peer.id, "getent", "hosts", "web")).toContain("172.31.201.10");
   });
 
-  it("with published ports; the engine's choice is an output", async () => {
-    const made = await create(sleeper({ ports: [{ internal: 80, ip: "127.0.0.1" }] }));
-    const [port] = made.outputs.ports as { external: number; protocol: string }[];
+  it("with published ports, whose assigned numbers are outputs", async () => {
+    const created = await create(sleeper({ ports: [{ internal: 80, ip: "127.0.0.1" }] }));
+    const [port] = created.outputs.ports as { external: number; protocol: string }[];
     expect(port?.protocol).toBe("tcp");
-    expect(await docker("port", made.id, "80/tcp")).toBe(`127.0.0.1:${port?.external}`);
+    expect(await docker("port", created.id, "80/tcp")).toBe(`127.0.0.1:${port?.external}`);
   });
 });
 
-it("a preview makes nothing and knows what is given, but not what the engine decides", async () => {
+it("a preview creates nothing, and returns computed properties as unknown", async () => {
   const { name, ...inputs } = sleeper({ hostname: "box", image: UNKNOWN });
-  const made = await plugin.create(CONTAINER, "c", { ...inputs, name }, { preview: true });
-  expect(made).toMatchObject({ id: "", outputs: { name, hostname: "box", image: UNKNOWN, networkDatas: UNKNOWN } });
+  const created = await plugin.create(CONTAINER, "c", { ...inputs, name }, { preview: true });
+  expect(created).toMatchObject({ id: "", outputs: { name, hostname: "box", image: UNKNOWN, networkDatas: UNKNOWN } });
   expect(await docker("ps", "-aq", "--filter", `name=${String(name)}`)).toBe("");
 });

@@ -2,7 +2,7 @@ import { createServer } from "node:net";
 import Docker from "dockerode";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { docker, IMAGE, inspect, removeLeftovers, TEST_LABELS } from "./docker";
-import { type Inputs, type Made, TestPlugin } from "./plugin";
+import { type Created, type Inputs, TestPlugin } from "./plugin";
 import { sleeper } from "./sleeper";
 
 const CONTAINER = "docker:index/container:Container";
@@ -16,35 +16,35 @@ beforeAll(async () => {
 afterEach(removeLeftovers);
 afterAll(() => plugin.stop());
 
-const create = (inputs: Inputs): Promise<Made> => plugin.create(CONTAINER, "c", inputs);
+const create = (inputs: Inputs): Promise<Created> => plugin.create(CONTAINER, "c", inputs);
 
 describe("a one-shot container", () => {
   const oneShot = (script: string, inputs: Inputs = {}) =>
     sleeper({ command: ["sh", "-c", script], attach: true, logs: true, mustRun: false, ...inputs });
 
   it("is waited for; its exit code and log are outputs", async () => {
-    const made = await create(oneShot("echo out; echo err >&2; exit 3"));
-    expect(made.outputs.exitCode).toBe(3);
-    expect(String(made.outputs.containerLogs).trim().split("\n").sort()).toEqual(["err", "out"]);
-    expect((await plugin.read(made))?.outputs.containerLogs).toBe(made.outputs.containerLogs);
+    const created = await create(oneShot("echo out; echo err >&2; exit 3"));
+    expect(created.outputs.exitCode).toBe(3);
+    expect(String(created.outputs.containerLogs).trim().split("\n").sort()).toEqual(["err", "out"]);
+    expect((await plugin.read(created))?.outputs.containerLogs).toBe(created.outputs.containerLogs);
   });
 
   it("that was given a secret has a secret log", async () => {
     const inputs = oneShot("echo $WORD", { envs: ["WORD=hush"] });
-    const made = await plugin.create(CONTAINER, "c", inputs, { secrets: [["envs", 0]] });
-    expect(made.outputs.containerLogs).toBe("hush\n");
-    expect(made.secrets).toEqual(expect.arrayContaining([["envs", 0], ["containerLogs"]]));
+    const created = await plugin.create(CONTAINER, "c", inputs, { secrets: [["envs", 0]] });
+    expect(created.outputs.containerLogs).toBe("hush\n");
+    expect(created.secrets).toEqual(expect.arrayContaining([["envs", 0], ["containerLogs"]]));
   });
 
   it("with `rm` leaves nothing behind, and stays in the state", async () => {
-    const made = await create(oneShot("true", { rm: true }));
-    expect(await docker("ps", "-aq", "--filter", `id=${made.id}`)).toBe("");
-    expect((await plugin.read(made))?.outputs).toEqual(made.outputs);
+    const created = await create(oneShot("true", { rm: true }));
+    expect(await docker("ps", "-aq", "--filter", `id=${created.id}`)).toBe("");
+    expect((await plugin.read(created))?.outputs).toEqual(created.outputs);
   });
 });
 
-describe("a container that does not come up", () => {
-  it("fails with the end of its log when it must run and ends", async () => {
+describe("a container that fails to start", () => {
+  it("fails with the tail of its log when it exits despite mustRun", async () => {
     // Like the official plugin, this one only notices an exit that precedes its first inspection. Force that order.
     const start = Docker.Container.prototype.start as (this: Docker.Container) => Promise<unknown>;
     const spy = vi.spyOn(Docker.Container.prototype, "start").mockImplementation(async function (
@@ -59,7 +59,7 @@ describe("a container that does not come up", () => {
     expect(await docker("ps", "-aq", "--filter", `name=${String(inputs.name)}`)).toBe("");
   });
 
-  it("fails when it is not healthy in time, but stays, and is asked again by the next update", async () => {
+  it("fails when it is not healthy in time, but is kept and checked again by the next update", async () => {
     const healthcheck = { tests: ["CMD", "test", "-e", "/ready"], interval: "200ms" };
     const inputs = sleeper({ healthcheck, wait: true, waitTimeout: 1 });
     await expect(create(inputs)).rejects.toThrow(/not healthy after 1 s/);
@@ -85,16 +85,16 @@ describe("a container that does not come up", () => {
 });
 
 describe("a delete", () => {
-  it("stops the container within its grace and takes its anonymous volumes along", async () => {
+  it("stops the container within its grace period and removes its anonymous volumes", async () => {
     const trap = "trap 'echo bye > /data/last; exit' TERM; while :; do sleep 0.1; done";
     const volume = await plugin.create(VOLUME, "v", { labels: TEST_LABELS });
     const volumes = [{ volumeName: volume.id, containerPath: "/data" }, { containerPath: "/anonymous" }];
-    const made = await create(sleeper({ command: ["sh", "-c", trap], destroyGraceSeconds: 10, volumes }));
-    const mounts = await inspect<{ Name: string; Destination: string }[]>(made.id, ".Mounts");
+    const created = await create(sleeper({ command: ["sh", "-c", trap], destroyGraceSeconds: 10, volumes }));
+    const mounts = await inspect<{ Name: string; Destination: string }[]>(created.id, ".Mounts");
     const anonymous = mounts.find(({ Destination }) => Destination === "/anonymous")?.Name ?? "";
-    await plugin.delete(made);
+    await plugin.delete(created);
     await expect(docker("volume", "inspect", anonymous)).rejects.toThrow(/no such volume/i);
     expect(await docker("run", "--rm", "-v", `${volume.id}:/data`, IMAGE, "cat", "/data/last")).toBe("bye");
-    await plugin.delete(made);
+    await plugin.delete(created);
   });
 });

@@ -4,27 +4,27 @@ import { promisify } from "node:util";
 
 const run = promisify(execFile);
 
-/** One file's tests must not remove what those of another file use at the same time. */
+/** Keeps concurrent test files from removing each other's objects. */
 const RUN = randomBytes(6).toString("hex");
 
-/** Marks all that these tests make. */
+/** Labels for everything that these tests create. */
 export const TEST_LABELS = [
   { label: "drover.test", value: "docker-plugin" },
   { label: "drover.test.run", value: RUN },
 ];
 
-/** The same marks as options of `docker run`. */
+/** The same labels as options of `docker run`. */
 export const TEST_LABEL_OPTIONS = TEST_LABELS.flatMap(({ label, value }) => ["--label", `${label}=${value}`]);
 
-/** The image that every host of Drover has. */
+/** An image that every Drover host has. */
 export const IMAGE = "debian:bookworm-slim";
 
-/** Runs the docker command; returns what it prints. */
+/** Runs the Docker CLI and returns its stdout. */
 export async function docker(...args: string[]): Promise<string> {
   return (await run("docker", args, { maxBuffer: 16 * 1024 * 1024 })).stdout.trim();
 }
 
-/** A value out of `docker inspect`, by Go template. */
+/** Reads a value from `docker inspect` with a Go template. */
 export async function inspect<T>(id: string, template: string): Promise<T> {
   return JSON.parse(await docker("inspect", "--format", `{{json ${template}}}`, id)) as T;
 }

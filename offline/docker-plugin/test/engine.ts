@@ -3,7 +3,7 @@ import { EngineService } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { type LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 
-/** Stands where Pulumi's engine stands and keeps the warnings that the plugin sends it. */
+/** A mock Pulumi engine that records the plugin's warnings. */
 export class TestEngine {
   readonly warnings: string[] = [];
   private readonly server = new Server();

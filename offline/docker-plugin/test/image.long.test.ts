@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { docker, IMAGE, inspect, removeLeftovers, TEST_LABEL_OPTIONS } from "./docker";
-import { type Inputs, type Made, TestPlugin } from "./plugin";
+import { type Created, type Inputs, TestPlugin } from "./plugin";
 import { sleeper } from "./sleeper";
 
 const IMAGE_TYPE = "docker:index/image:Image";
@@ -25,7 +25,7 @@ afterEach(async () => {
 });
 afterAll(() => plugin.stop());
 
-const build = (name: string, inputs: Inputs): Promise<Made> =>
+const build = (name: string, inputs: Inputs): Promise<Created> =>
   plugin.create(IMAGE_TYPE, "i", { imageName: name, skipPush: true, buildOnPreview: false, ...inputs });
 
 const dockerfile = (...lines: string[]) =>
@@ -38,16 +38,16 @@ describe.each(["BuilderV1", "BuilderBuildKit"])("an image built by %s", (builder
     await writeFile(join(folder, ".dockerignore"), "*.log\n!keep.log\n");
     for (const name of ["a.txt", "b.log", "keep.log"]) await writeFile(join(folder, name), name);
     await symlink("a.txt", join(folder, "link"));
-    const made = await build(NAME, {
+    const created = await build(NAME, {
       build: { context: folder, builderVersion, args: { WORD: "hello" }, target: "first", network: "host" },
     });
-    expect(made.id).toBe(NAME);
-    expect(made.outputs.repoDigest).toBe(await inspect(NAME, ".Id"));
-    const seen = await docker("run", "--rm", NAME, "sh", "-c", "cat /word; cd /context; ls -A; readlink link");
-    expect(seen.split("\n")).toEqual(["hello", ".dockerignore", "Dockerfile", "a.txt", "keep.log", "link", "a.txt"]);
+    expect(created.id).toBe(NAME);
+    expect(created.outputs.repoDigest).toBe(await inspect(NAME, ".Id"));
+    const output = await docker("run", "--rm", NAME, "sh", "-c", "cat /word; cd /context; ls -A; readlink link");
+    expect(output.split("\n")).toEqual(["hello", ".dockerignore", "Dockerfile", "a.txt", "keep.log", "link", "a.txt"]);
   });
 
-  it("fails with the end of the build's log", async () => {
+  it("fails with the tail of the build log", async () => {
     await dockerfile(`RUN echo ${builderVersion} says no; false`);
     const failing = build(NAME, { build: { context: folder, builderVersion } });
     await expect(failing).rejects.toThrow(new RegExp(`cannot build image ${NAME}.*${builderVersion} says no`, "s"));
@@ -55,31 +55,31 @@ describe.each(["BuilderV1", "BuilderBuildKit"])("an image built by %s", (builder
 });
 
 describe("an image", () => {
-  it("is built again when a file of its context changes, and not when an ignored one does", async () => {
+  it("is rebuilt when a file of its context changes, and not when an ignored one does", async () => {
     await dockerfile("COPY . /context");
     await writeFile(join(folder, ".dockerignore"), "ignored");
     const inputs = { imageName: NAME, skipPush: true, build: { context: folder } };
-    const made = await plugin.create(IMAGE_TYPE, "i", inputs);
+    const created = await plugin.create(IMAGE_TYPE, "i", inputs);
     await writeFile(join(folder, "ignored"), "x");
-    expect((await plugin.diff(made, inputs)).updates).toEqual([]);
+    expect((await plugin.diff(created, inputs)).updates).toEqual([]);
     await writeFile(join(folder, "file"), "x");
-    expect(await plugin.diff(made, inputs)).toMatchObject({ updates: ["contextDigest"], replaces: [] });
-    const updated = await plugin.update(made, inputs);
-    expect(updated.outputs.repoDigest).not.toBe(made.outputs.repoDigest);
+    expect(await plugin.diff(created, inputs)).toMatchObject({ updates: ["contextDigest"], replaces: [] });
+    const updated = await plugin.update(created, inputs);
+    expect(updated.outputs.repoDigest).not.toBe(created.outputs.repoDigest);
   });
 
-  it("is gone when it was removed by hand, and built again when its name stands for another", async () => {
+  it("reads as deleted after a manual removal, and is rebuilt when its name refers to another image", async () => {
     await dockerfile("RUN touch /one");
     const inputs = { imageName: NAME, skipPush: true, build: { context: folder } };
-    const made = await plugin.create(IMAGE_TYPE, "i", inputs);
-    expect((await plugin.read(made))?.inputs).toEqual(made.inputs);
+    const created = await plugin.create(IMAGE_TYPE, "i", inputs);
+    expect((await plugin.read(created))?.inputs).toEqual(created.inputs);
     await docker("tag", IMAGE, NAME);
-    expect((await plugin.diff((await plugin.read(made)) as Made, inputs)).updates).toEqual(["contextDigest"]);
+    expect((await plugin.diff((await plugin.read(created)) as Created, inputs)).updates).toEqual(["contextDigest"]);
     await docker("rmi", NAME);
-    expect(await plugin.read(made)).toBeUndefined();
+    expect(await plugin.read(created)).toBeUndefined();
   });
 
-  it("names the Dockerfile that is not there before anything is done", async () => {
+  it("reports a missing Dockerfile before building", async () => {
     await expect(build(NAME, { build: { context: folder } })).rejects.toThrow(
       `cannot read the Dockerfile ${folder}/Dockerfile`,
     );
@@ -113,7 +113,7 @@ describe("with a registry", () => {
     await vi.waitUntil(
       () =>
         fetch(`http://${address}/v2/`, { signal: AbortSignal.timeout(2_000) }).then(
-          (answer) => answer.ok,
+          (response) => response.ok,
           () => false,
         ),
       { timeout: 60_000 },
@@ -135,11 +135,11 @@ describe("with a registry", () => {
   }, 120_000);
 });
 
-it("a registry that cannot be reached is an error that says how to do without", async () => {
+it("an unreachable registry fails with advice", async () => {
   const name = "127.0.0.1:1/built:v1";
   await dockerfile("LABEL a=b");
   await expect(build(name, { skipPush: false, build: { context: folder } })).rejects.toThrow(
-    /does not take it.*skipPush: true/s,
+    /cannot be pushed.*skipPush: true/s,
   );
   await docker("rmi", "-f", name);
   await expect(plugin.create(CONTAINER, "c", sleeper({ image: name }))).rejects.toThrow(

@@ -4,13 +4,12 @@ import { diff } from "../schema/diff";
 import type { Values } from "../server/values";
 import { removeLeftovers, TEST_LABELS } from "./docker";
 import official from "./official.json";
-import { type Made, TestPlugin } from "./plugin";
+import { type Created, TestPlugin } from "./plugin";
 import { program } from "./program";
 
 /**
- * official.json is what version 5.2.0 of the official plugin was seen to do with the resources of {@link program}: the
- * `states` that it wrote, without what is null there, and what it made of `changes` to a program, where null leaves an
- * input out.
+ * official.json records version 5.2.0 of the official plugin on the resources of {@link program}: the `states` that it
+ * wrote (without nulls), and its diffs for `changes` to the program, where null removes an input.
  */
 const states = official.states as unknown as Record<string, Values>;
 
@@ -24,16 +23,16 @@ beforeAll(async () => {
 afterEach(removeLeftovers);
 afterAll(() => plugin.stop());
 
-/** What this plugin makes of the official one's state when the program has changed. */
+/** This plugin's diff between the official plugin's state and a changed program. */
 async function diffOf(name: string, change: object): Promise<{ updates: string[]; replaces: string[] }> {
   const [type, inputs] = recorded[name] ?? ["", {}];
-  const made: Made = { type, name, id: String(states[name]?.id), inputs: {}, outputs: states[name] ?? {} };
+  const created: Created = { type, name, id: String(states[name]?.id), inputs: {}, outputs: states[name] ?? {} };
   const changed = Object.entries({ ...inputs, ...change }).filter(([, value]) => value !== null);
-  const { updates, replaces } = await plugin.diff(made, Object.fromEntries(changed));
+  const { updates, replaces } = await plugin.diff(created, Object.fromEntries(changed));
   return { updates: updates.sort(), replaces: replaces.sort() };
 }
 
-it("a state of the official plugin is taken over without a change", async () => {
+it("adopts the official plugin's state without changes", async () => {
   for (const name of Object.keys(recorded)) {
     expect(await diffOf(name, {}), name).toEqual({ updates: [], replaces: [] });
   }
@@ -55,26 +54,26 @@ it("adopts inputs with nested __defaults, which ignoreChanges copies from the of
 
 it("a change to the program updates or replaces the same as with the official plugin", async () => {
   for (const { resource, change, updates, replaces } of official.changes) {
-    const told = `${resource}: ${JSON.stringify(change)}`;
-    expect(await diffOf(resource, change), told).toEqual({ updates, replaces });
+    const label = `${resource}: ${JSON.stringify(change)}`;
+    expect(await diffOf(resource, change), label).toEqual({ updates, replaces });
   }
 });
 
-it("the same is read back of the same resources, at once and by a refresh, and nothing is left to do", async () => {
+it("create and refresh produce the official plugin's state, with no diff", async () => {
   const mine = `${prefix}-${process.pid}`;
   const theirs = JSON.parse(JSON.stringify(states).replaceAll(prefix, mine)) as typeof states;
   for (const [name, [type, inputs]] of Object.entries(program(mine, TEST_LABELS))) {
-    const made = await plugin.create(type, name, inputs);
-    expect(await plugin.read(made), name).toEqual(made);
-    expect(await plugin.diff(made, inputs), name).toMatchObject({ updates: [], replaces: [] });
+    const created = await plugin.create(type, name, inputs);
+    expect(await plugin.read(created), name).toEqual(created);
+    expect(await plugin.diff(created, inputs), name).toMatchObject({ updates: [], replaces: [] });
 
     const { inputs: table, computed } = resourceType(type);
-    // What the engine decides may differ from the engine that was recorded.
-    const ours = Object.entries(made.outputs).filter(([field]) => field in inputs || !computed.includes(field));
-    const expected: Values = { ...theirs[name], labels: made.outputs.labels ?? [] };
+    // Computed values may differ from those of the recorded engine.
+    const ours = Object.entries(created.outputs).filter(([field]) => field in inputs || !computed.includes(field));
+    const expected: Values = { ...theirs[name], labels: created.outputs.labels ?? [] };
     expect(diff(expected, Object.fromEntries(ours), table, computed), name).toEqual([]);
-    // The official plugin tells "off" and "none" from not said: without them it would see changes in this state.
-    const said = Object.entries(expected).filter(([, value]) => value === false || Array.isArray(value));
-    expect(Object.keys(made.outputs), name).toEqual(expect.arrayContaining(said.map(([field]) => field)));
+    // The official plugin distinguishes false and [] from unset, and would see changes without them.
+    const explicit = Object.entries(expected).filter(([, value]) => value === false || Array.isArray(value));
+    expect(Object.keys(created.outputs), name).toEqual(expect.arrayContaining(explicit.map(([field]) => field)));
   }
 }, 120_000);

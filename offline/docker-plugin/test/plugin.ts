@@ -5,17 +5,17 @@ import * as proto from "@pulumi/pulumi/proto/provider_pb";
 import { startPlugin } from "../server/start";
 import { decode, encode, type Path, type Values } from "../server/values";
 
-/** Inputs of a test: what a program would write. */
+/** Inputs as a program would write them. */
 export type Inputs = { [name: string]: unknown };
 
-/** A resource that the plugin has made. */
-export interface Made {
+/** A resource that the plugin has created. */
+export interface Created {
   type: string;
   name: string;
   id: string;
   inputs: Values;
   outputs: Values;
-  /** Where outputs of the create were secret. */
+  /** The secret paths in the create's outputs. */
   secrets?: Path[];
 }
 
@@ -41,10 +41,10 @@ export class TestPlugin {
     return plugin;
   }
 
-  /** The completed inputs; throws the failures where there are any. */
+  /** Returns the checked inputs. @throws Error with the failures */
   async check(type: string, name: string, inputs: Inputs, olds: Values = {}, secrets: Path[] = []): Promise<Values> {
     const request = new proto.CheckRequest();
-    this.about(request, type, name);
+    this.identify(request, type, name);
     request.setOlds(encode(olds, []));
     request.setNews(encode(inputs, secrets));
     const response = await this.call<proto.CheckRequest, proto.CheckResponse>("check", request);
@@ -53,17 +53,17 @@ export class TestPlugin {
     return decode(response.getInputs()).values;
   }
 
-  /** What a change of inputs does, property by property. */
+  /** The properties that new inputs would update or replace. */
   async diff(
-    made: Made,
+    created: Created,
     inputs: Inputs,
   ): Promise<{ updates: string[]; replaces: string[]; deleteBeforeReplace: boolean }> {
     const request = new proto.DiffRequest();
-    this.about(request, made.type, made.name);
-    request.setId(made.id);
-    request.setOlds(encode(made.outputs, []));
-    request.setOldInputs(encode(made.inputs, []));
-    request.setNews(encode(await this.check(made.type, made.name, inputs, made.inputs), []));
+    this.identify(request, created.type, created.name);
+    request.setId(created.id);
+    request.setOlds(encode(created.outputs, []));
+    request.setOldInputs(encode(created.inputs, []));
+    request.setNews(encode(await this.check(created.type, created.name, inputs, created.inputs), []));
     const response = await this.call<proto.DiffRequest, proto.DiffResponse>("diff", request);
     const replaces = response.getReplacesList();
     return {
@@ -73,16 +73,16 @@ export class TestPlugin {
     };
   }
 
-  /** Check and create, as for a resource that is new. */
+  /** Checks and creates a new resource. */
   async create(
     type: string,
     name: string,
     inputs: Inputs,
     options: { preview?: boolean; secrets?: Path[] } = {},
-  ): Promise<Made> {
+  ): Promise<Created> {
     const checked = await this.check(type, name, inputs);
     const request = new proto.CreateRequest();
-    this.about(request, type, name);
+    this.identify(request, type, name);
     request.setProperties(encode(checked, options.secrets ?? []));
     request.setPreview(options.preview ?? false);
     const response = await this.call<proto.CreateRequest, proto.CreateResponse>("create", request);
@@ -90,40 +90,40 @@ export class TestPlugin {
     return { type, name, id: response.getId(), inputs: checked, outputs, secrets };
   }
 
-  /** What is there now, or undefined when it is gone. */
-  async read(made: Made): Promise<Made | undefined> {
+  /** The refreshed resource; undefined when it no longer exists. */
+  async read(created: Created): Promise<Created | undefined> {
     const request = new proto.ReadRequest();
-    this.about(request, made.type, made.name);
-    request.setId(made.id);
-    request.setInputs(encode(made.inputs, []));
-    request.setProperties(encode(made.outputs, []));
+    this.identify(request, created.type, created.name);
+    request.setId(created.id);
+    request.setInputs(encode(created.inputs, []));
+    request.setProperties(encode(created.outputs, []));
     const response = await this.call<proto.ReadRequest, proto.ReadResponse>("read", request);
     if (response.getId() === "") return undefined;
     const [inputs, outputs] = [decode(response.getInputs()).values, decode(response.getProperties()).values];
-    return { ...made, id: response.getId(), inputs, outputs };
+    return { ...created, id: response.getId(), inputs, outputs };
   }
 
-  async update(made: Made, inputs: Inputs): Promise<Made> {
-    const checked = await this.check(made.type, made.name, inputs, made.inputs);
+  async update(created: Created, inputs: Inputs): Promise<Created> {
+    const checked = await this.check(created.type, created.name, inputs, created.inputs);
     const request = new proto.UpdateRequest();
-    this.about(request, made.type, made.name);
-    request.setId(made.id);
-    request.setOlds(encode(made.outputs, []));
-    request.setOldInputs(encode(made.inputs, []));
+    this.identify(request, created.type, created.name);
+    request.setId(created.id);
+    request.setOlds(encode(created.outputs, []));
+    request.setOldInputs(encode(created.inputs, []));
     request.setNews(encode(checked, []));
     const response = await this.call<proto.UpdateRequest, proto.UpdateResponse>("update", request);
-    return { ...made, inputs: checked, outputs: decode(response.getProperties()).values };
+    return { ...created, inputs: checked, outputs: decode(response.getProperties()).values };
   }
 
-  async delete(made: Made): Promise<void> {
+  async delete(created: Created): Promise<void> {
     const request = new proto.DeleteRequest();
-    this.about(request, made.type, made.name);
-    request.setId(made.id);
-    request.setProperties(encode(made.outputs, []));
+    this.identify(request, created.type, created.name);
+    request.setId(created.id);
+    request.setProperties(encode(created.outputs, []));
     await this.call("delete", request);
   }
 
-  /** Any other call, with its own messages. */
+  /** Calls any other RPC. */
   call<Request, Response>(method: keyof ResourceProviderClient, request: Request): Promise<Response> {
     const unary = this.client[method] as unknown as (
       request: Request,
@@ -132,7 +132,7 @@ export class TestPlugin {
     return promisify(unary.bind(this.client))(request);
   }
 
-  private about(
+  private identify(
     request: { setUrn(urn: string): void; setType(type: string): void; setName(name: string): void },
     type: string,
     name: string,

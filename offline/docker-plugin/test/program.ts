@@ -5,7 +5,7 @@ import type { Inputs } from "./plugin";
 
 const logs = { logDriver: "json-file", logOpts: { "max-size": "10m", "max-file": "3" } };
 
-/** One resource of each kind that a stack has, with inputs as its program writes them; in the order in which they are made. */
+/** One resource of each kind in a Drover stack, with realistic inputs, in creation order. */
 export function program(prefix: string, labels: Label[]): Record<string, [type: string, inputs: Inputs]> {
   const common = { image: IMAGE, labels, ...logs };
   return {

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { IMAGE, TEST_LABELS } from "./docker";
 import type { Inputs } from "./plugin";
 
-/** A container that sleeps, with a name of its own. */
+/** Inputs for a uniquely named container that sleeps. */
 export function sleeper(inputs: Inputs = {}): Inputs {
   return { image: IMAGE, name: uniqueName(), command: ["sleep", "infinity"], labels: TEST_LABELS, ...inputs };
 }

@@ -9,10 +9,10 @@ const run = promisify(execFile);
 
 const IMAGE = "drover-test/docker-plugin-ssh";
 
-/** Building the machine's image for the first time fetches packages, in milliseconds. */
-export const SSH_HOST_LIMIT_MS = 300_000;
+/** The first build of the image downloads packages. */
+export const SSH_HOST_TIMEOUT_MS = 300_000;
 
-/** A machine in a container: an ssh server, and a Docker command that reaches this machine's engine. */
+/** A container with an ssh server, and a Docker CLI that uses the host's engine. */
 export class SshHost {
   private constructor(
     readonly id: string,
@@ -44,7 +44,7 @@ export class SshHost {
     return host;
   }
 
-  /** The provider's inputs. With the key `other` the machine lets nobody in. */
+  /** The provider's inputs. The server rejects the key `other`. */
   config(key: "key" | "other" = "key"): { host: string; sshOpts: string } {
     const options = [
       "StrictHostKeyChecking=no",
@@ -56,14 +56,14 @@ export class SshHost {
     return { host: `ssh://root@127.0.0.1:${this.port}`, sshOpts: JSON.stringify(sshOpts) };
   }
 
-  /** The process ids of the connections' far ends. */
+  /** The pids of the connections' remote processes. */
   async connections(): Promise<string[]> {
     const script = 'grep -alz "^dial-stdio$" /proc/[0-9]*/cmdline | cut -d/ -f3';
     const lines = (await docker("exec", this.id, "sh", "-c", script)).split("\n");
     return lines.filter((line) => line !== "");
   }
 
-  /** Takes the machine away, as someone might by hand. */
+  /** Deletes the machine out of band. */
   async kill(): Promise<void> {
     await docker("rm", "-f", "-v", this.id);
   }

@@ -1,4 +1,4 @@
-# A machine with an ssh server and a Docker command that reaches the engine whose socket is mounted.
+# A machine with an ssh server, and a Docker CLI for the mounted socket.
 FROM debian:bookworm-slim
 RUN apt-get update \
   && apt-get install -y --no-install-recommends openssh-server docker.io \
