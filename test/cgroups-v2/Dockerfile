@@ -1,4 +1,4 @@
-# A computer as most users have it: systemd, control groups v2 only, AppArmor, Docker from the distribution.
+# A typical host: systemd, cgroup v2 only, AppArmor, and the distribution's Docker.
 FROM debian:bookworm-slim
 RUN apt-get update -qq \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \

@@ -1,5 +1,5 @@
 #!/bin/bash
-# What the virtual machine of run.sh does when it has booted.
+# Runs inside the virtual machine that run.sh boots.
 set -eux
 cd "$(dirname "$0")/../.."
 export HOME=/root
@@ -8,11 +8,11 @@ trap '[ $? = 0 ] || for machine in ops100 slave-000; do docker exec drover-ci-$m
 systemctl start dbus docker
 [ "$(stat -f -c %T /sys/fs/cgroup)" = cgroup2fs ]
 docker info -f '{{.KernelVersion}} {{.CgroupDriver}} {{.CgroupVersion}} {{.SecurityOptions}}'
-# With the shared volume, and with the walls around tasks, which are made of control groups.
+# Enable the shared volume, and task isolation, which relies on cgroups.
 sed -i 's/enabled: false/enabled: true/' stacks/Pulumi.ci.yaml
 printf '  drover:internalAuth: "true"\n  drover:readyTimeoutSeconds: "900"\n' >>stacks/Pulumi.ci.yaml
 ./drover up ci
 [ "$(docker exec drover-ci-slave-000 docker exec edge cat /sys/fs/cgroup/memory.max)" = $((256 << 20)) ]
 ./drover verify ci
 ./drover down ci --yes
-echo "Drover works with control groups v2"
+echo "Drover works with cgroup v2"

@@ -4,9 +4,9 @@ import { underFault } from "./support/under-fault";
 
 const betweenStartsMs = 4_000;
 
-it("all machines lose their power, and start in a random order", () =>
+it("all machines lose power, and restart in random order", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const off = [...cluster.names("core"), ...cluster.names("slave")];
       await cluster.powerOff(...off);
       while (off.length > 0) {
@@ -18,18 +18,18 @@ it("all machines lose their power, and start in a random order", () =>
     },
     timeoutSeconds: 180,
     leaderlessSeconds: 180,
-    lostPages: Number.POSITIVE_INFINITY,
+    allowedFailures: Number.POSITIVE_INFINITY,
   }));
 
-// Nobody resolves the name of a machine that is off: servers that knew the first one by its name would start without it.
-it("the shared volume's servers start while the first is off, and later keep their quorum without another", () =>
+// The name of a machine that is off does not resolve. Servers that knew the first one by name would start without it.
+it("GlusterFS servers that restart while the first is off keep their quorum when another fails later", () =>
   underFault({
-    async happens(cluster, untilWell) {
+    async inject(cluster, waitUntilHealthy) {
       const [first = "", second = "", third = ""] = cluster.names("core");
       await cluster.powerOff(first);
       for (const hostname of [second, third]) await cluster.on(hostname, "systemctl restart glusterd");
       await cluster.powerOn(first);
-      await untilWell();
+      await waitUntilHealthy();
       await cluster.powerOff(second);
       const write =
         "while ((SECONDS < 45)); do date >/mnt/gv0/quorum; sync /mnt/gv0/quorum; sleep 1; done; echo written";
@@ -37,5 +37,5 @@ it("the shared volume's servers start while the first is off, and later keep the
       await cluster.powerOn(second);
     },
     leaderlessSeconds: 80,
-    lostPages: 2,
+    allowedFailures: 2,
   }));

@@ -4,15 +4,15 @@ import { underFault } from "./support/under-fault";
 
 const stoppedMs = 60_000;
 
-it("the leading master stands still for a minute, and does not believe that it leads when it goes on", () =>
+it("a leading master that is paused for a minute does not act as leader when it resumes", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const hostname = await cluster.leader("mesos");
       const signal = (name: string) =>
         cluster.on(hostname, `kill -${name} $(docker inspect -f '{{.State.Pid}}' mesos-master)`);
       await signal("STOP");
       await delay(stoppedMs);
       await signal("CONT");
-      await cluster.untilMastersAgree();
+      await cluster.waitUntilMastersAgree();
     },
   }));

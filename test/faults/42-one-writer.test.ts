@@ -46,7 +46,7 @@ const operations = {
 
 type Kind = keyof typeof operations;
 
-/** Every kind once, filled up with random ones, in random order. */
+/** Every kind once, padded with random ones, in random order. */
 function plan(planSeed: number): Kind[] {
   const kinds = Object.keys(operations) as Kind[];
   const length = operationsPerMode - kinds.length;
@@ -59,7 +59,7 @@ function plan(planSeed: number): Kind[] {
 async function allAgentsActive(): Promise<void> {
   await until("all agents to be active", 420, async () => {
     for (const slave of cluster.names("slave")) await cluster.on(slave, "systemctl is-active mesos-agent volumes");
-    const { slaves } = await cluster.door.mesos<{ slaves: { active: boolean }[] }>("/slaves");
+    const { slaves } = await cluster.frontDoor.mesos<{ slaves: { active: boolean }[] }>("/slaves");
     ensure(slaves.filter(({ active }) => active).length === cluster.names("slave").length, slaves);
     return true;
   });

@@ -7,26 +7,26 @@ interface Tasks {
   tasks: { host: string; state: string }[];
 }
 
-it("the slave of the database loses its power: the volume and every row are on another one", () =>
+it("the database's slave loses power: its volume moves to another slave with every row", () =>
   underFault({
-    async happens(cluster) {
-      const place = async () => {
-        const { tasks } = await cluster.door.marathon<Tasks>("/v2/apps/postgis/tasks");
+    async inject(cluster) {
+      const databaseSlave = async () => {
+        const { tasks } = await cluster.frontDoor.marathon<Tasks>("/v2/apps/postgis/tasks");
         const running = tasks.filter(({ state }) => state === "TASK_RUNNING");
         ensure(running.length === 1, tasks);
         return cluster.hostnameOf(running[0]?.host ?? "");
       };
-      const hostname = await place();
+      const hostname = await databaseSlave();
       await cluster.powerOff(hostname);
-      await until("the database on another slave", 120, async () => (await place()) !== hostname || undefined);
+      await until("the database on another slave", 120, async () => (await databaseSlave()) !== hostname || undefined);
       for (const server of cluster.names("core")) {
-        await until(`${server} to name only the new slave`, 30, async () => {
+        await until(`${server} to resolve only the new slave`, 30, async () => {
           const found = await resolve(cluster.address(server), "postgis.marathon.mesos");
-          ensure(found.join() === cluster.address(await place()), found);
+          ensure(found.join() === cluster.address(await databaseSlave()), found);
           return true;
         });
       }
       await cluster.powerOn(hostname);
     },
-    lostPages: 1,
+    allowedFailures: 1,
   }));

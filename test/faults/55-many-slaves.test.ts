@@ -10,38 +10,38 @@ import { underFault } from "./support/under-fault";
 const config = readFileSync(configFile(stack), "utf8");
 afterAll(() => writeFileSync(configFile(stack), config));
 
-async function haveSlaves(count: number): Promise<CommandResult> {
+async function scaleSlaves(count: number): Promise<CommandResult> {
   await succeeded(pulumi(["config", "set", "slaves", String(count), "-s", stack]));
-  const ran = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack], { timeoutSeconds: 600 }));
-  console.log(`to ${count} slaves: ${ran.seconds.toFixed(1)} s`);
-  return ran;
+  const result = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack], { timeoutSeconds: 600 }));
+  console.log(`to ${count} slaves: ${result.seconds.toFixed(1)} s`);
+  return result;
 }
 
 it("eleven slaves are added at once, and all register", async () => {
-  await haveSlaves(13);
-  const { door } = await Cluster.running();
-  expect(await door.mesos("/state")).toMatchObject({ activated_slaves: 13 });
-  await haveSlaves(5);
+  await scaleSlaves(13);
+  const { frontDoor } = await Cluster.running();
+  expect(await frontDoor.mesos("/state")).toMatchObject({ activated_slaves: 13 });
+  await scaleSlaves(5);
 });
 
-it("three of five slaves go, and their instances are healthy on the others", () =>
+it("three of five slaves are removed, and their instances are healthy on the others", () =>
   underFault({
-    async happens({ door }) {
+    async inject({ frontDoor }) {
       const path = `/v2/apps/${Ledger.app}`;
-      const look = () => door.marathon<{ app: { tasksHealthy: number; deployments: object[] } }>(path);
-      const change = async (instances: number) => {
-        await door.marathon(path, { method: "PUT", body: { instances } });
+      const getApp = () => frontDoor.marathon<{ app: { tasksHealthy: number; deployments: object[] } }>(path);
+      const scaleApp = async (instances: number) => {
+        await frontDoor.marathon(path, { method: "PUT", body: { instances } });
         await until(`${instances} instances`, 120, async () => {
-          const { app } = await look();
+          const { app } = await getApp();
           ensure(app.tasksHealthy === instances && app.deployments.length === 0, app.tasksHealthy);
           return true;
         });
       };
-      await change(5);
-      const { output } = await haveSlaves(2);
+      await scaleApp(5);
+      const { output } = await scaleSlaves(2);
       // Pulumi may print a line twice.
       expect.soft([...new Set(output.match(/\S+(?=-drain deleted \()/g))]).toHaveLength(3);
-      expect((await look()).app.tasksHealthy).toBe(5);
-      await change(2);
+      expect((await getApp()).app.tasksHealthy).toBe(5);
+      await scaleApp(2);
     },
   }));

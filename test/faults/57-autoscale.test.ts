@@ -14,20 +14,20 @@ async function autoscale(...options: string[]): Promise<string> {
   ).output;
 }
 
-it("`autoscale` adds a slave for what waits, and takes it away when that has gone", () =>
+it("`autoscale` adds a slave for a pending task, and removes it when the task is deleted", () =>
   underFault({
-    async happens({ door }) {
+    async inject({ frontDoor }) {
       const path = "/v2/apps/large?force=true";
-      await door.marathon(path, { method: "PUT", body: { cmd: "sleep 600", cpus: 4, mem: 32 } });
+      await frontDoor.marathon(path, { method: "PUT", body: { cmd: "sleep 600", cpus: 4, mem: 32 } });
       await expect.poll(() => autoscale("--dry-run"), { timeout: 30_000 }).toContain("to be 3");
       expect(await autoscale("--cool-down=86400")).toContain("nothing is done");
       await autoscale("--cool-down=0");
       await until("the large task", 30, async () => {
-        const { app } = await door.marathon<{ app: { tasksRunning: number } }>(path);
+        const { app } = await frontDoor.marathon<{ app: { tasksRunning: number } }>(path);
         ensure(app.tasksRunning === 1, app.tasksRunning);
         return true;
       });
-      await door.marathon(path, { method: "DELETE" });
+      await frontDoor.marathon(path, { method: "DELETE" });
       await expect.poll(() => autoscale("--dry-run"), { timeout: 30_000 }).toContain("to be 2");
       await succeeded(run("./drover", ["drain", "slave-002", "-e", stack]));
       expect(await autoscale("--dry-run")).toMatch(/no slave is taken away while .* slave-002\n.*that is right/);
@@ -41,12 +41,12 @@ it("`autoscale` adds a slave for what waits, and takes it away when that has gon
 const tryAutoscale = (...options: string[]) =>
   run("./drover", ["autoscale", stack, "--cool-down=0", ...options], { timeoutSeconds: 900 });
 
-/** Deploys an app for the length of a test, and waits until it is up. @returns a function that lists its tasks' ids */
-async function deploy({ door }: Cluster, id: string, definition: object): Promise<() => Promise<string[]>> {
+/** Deploys an app for the duration of a test, and waits until it is up. @returns a function that lists its task ids */
+async function deploy({ frontDoor }: Cluster, id: string, definition: object): Promise<() => Promise<string[]>> {
   const path = `/v2/apps/${id}?force=true`;
-  const current = async () => (await door.marathon<{ app: App }>(path)).app;
-  await door.marathon(path, { method: "PUT", body: { cmd: "sleep 3600", cpus: 0.1, mem: 32, ...definition } });
-  onTestFinished(async () => void (await door.marathon(path, { method: "DELETE" })));
+  const current = async () => (await frontDoor.marathon<{ app: App }>(path)).app;
+  await frontDoor.marathon(path, { method: "PUT", body: { cmd: "sleep 3600", cpus: 0.1, mem: 32, ...definition } });
+  onTestFinished(async () => void (await frontDoor.marathon(path, { method: "DELETE" })));
   await expect.poll(async () => (await current()).deployments, { timeout: 180_000, interval: 1_000 }).toEqual([]);
   return async () => ((await current()).tasks ?? []).map((task) => task.id).sort();
 }
@@ -77,7 +77,7 @@ it("`autoscale` keeps a slave that a constraint needs", async () => {
   expect((await outputs(stack)).slaves).toBe(slaves);
 });
 
-it("`autoscale` cancels a scale-in when an app is not healthy elsewhere, and its task lives on", async () => {
+it("`autoscale` cancels a scale-in when an app is not healthy elsewhere, and its task keeps running", async () => {
   const cluster = await Cluster.running();
   const { slaves } = cluster.outputs;
   const last = cluster.names("slave").at(-1) ?? "";
@@ -87,12 +87,12 @@ it("`autoscale` cancels a scale-in when an app is not healthy elsewhere, and its
   ];
   const others = cluster.names("slave").slice(0, -1);
   for (const slave of others) await succeeded(run("./drover", ["drain", slave, "-e", stack], { timeoutSeconds: 600 }));
-  const tasks = await deploy(cluster, "homebound", { healthChecks });
+  const tasks = await deploy(cluster, "pinned", { healthChecks });
   for (const slave of others) await succeeded(run("./drover", ["undrain", slave, "-e", stack]));
   const before = await tasks();
 
   const { code, output } = await tryAutoscale("--min=1", `--max=${slaves}`);
-  expect(output).toMatch(new RegExp(`cannot remove ${last}: still waiting for .*homebound`));
+  expect(output).toMatch(new RegExp(`cannot remove ${last}: still waiting for .*pinned`));
   expect(code).toBe(1);
   await expect.poll(tasks, { timeout: 120_000, interval: 1_000 }).toEqual(before);
   expect((await outputs(stack)).slaves).toBe(slaves);

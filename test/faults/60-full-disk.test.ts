@@ -6,13 +6,13 @@ import { underFault } from "./support/under-fault";
 const log = "/disk/ssd/data/zookeeper/log";
 const timeoutSeconds = 120;
 
-it("the disk of ZooKeeper's log is full: that member leaves, and is back by itself once there is room", () =>
+it("the disk of ZooKeeper's log is full: that server leaves the quorum, and rejoins once space is freed", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const hostname = await cluster.zooKeeperLeader();
-      const serves = async () =>
+      const isServing = async () =>
         /^Mode:/m.test(await fourLetterWord(cluster.address(hostname), "srvr").catch(() => ""));
-      // The log is moved to a disk of its own, which is small.
+      // Move the log to a small file system of its own.
       await cluster.on(
         hostname,
         `docker stop zookeeper
@@ -21,14 +21,14 @@ cp -a --sparse=always ${log}/. /run/small/ && mount --bind /run/small ${log} && 
 docker start zookeeper
 dd if=/dev/zero of=${log}/filler bs=1M 2>/dev/null || true`,
       );
-      await until(`ZooKeeper on ${hostname} to leave`, timeoutSeconds, async () => !(await serves()) || undefined);
-      await until("`status` to say why", 30, async () => {
-        const wrong = await cluster.troubles();
-        ensure(wrong.includes(`${log} on ${hostname} is full`), wrong);
+      await until(`ZooKeeper on ${hostname} to leave`, timeoutSeconds, async () => !(await isServing()) || undefined);
+      await until("`status` to report the full disk", 30, async () => {
+        const problems = await cluster.problems();
+        ensure(problems.includes(`${log} on ${hostname} is full`), problems);
         return true;
       });
       await cluster.on(hostname, `rm ${log}/filler`);
-      await until(`ZooKeeper on ${hostname} to serve`, timeoutSeconds, async () => (await serves()) || undefined);
+      await until(`ZooKeeper on ${hostname} to serve`, timeoutSeconds, async () => (await isServing()) || undefined);
       await cluster.on(
         hostname,
         `docker stop zookeeper

@@ -4,7 +4,7 @@ import { configFile } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "../cluster/support/cli";
 import { runningContainers } from "../cluster/support/engine";
 import { stack } from "./support/cluster";
-import { killedAt } from "./support/killed";
+import { killAt } from "./support/kill-at";
 import { underFault } from "./support/under-fault";
 
 const timeoutSeconds = 900;
@@ -20,30 +20,30 @@ afterAll(async () => {
 const set = (path: string, value: string) =>
   succeeded(pulumi(["config", "set", "--path", `drover:${path}`, value, "-s", stack]));
 
-it("a changed setting of all slaves makes them again, one after the other", () =>
+it("changing a slave setting recreates all slaves, one at a time", () =>
   underFault({
-    async happens() {
+    async inject() {
       const before = await runningContainers(stack);
       await set("slave.attributes.changed", "yes");
       await succeeded(up());
       const after = await runningContainers(stack);
-      const again = Object.keys(after).filter((name) => after[name]?.id !== before[name]?.id);
-      expect(again).toEqual(Object.keys(before).filter((name) => name.startsWith("slave-")));
+      const recreated = Object.keys(after).filter((name) => after[name]?.id !== before[name]?.id);
+      expect(recreated).toEqual(Object.keys(before).filter((name) => name.startsWith("slave-")));
     },
   }));
 
-it("the same, killed in the middle: the next update finishes it", () =>
+it("the next update finishes a rolling update that was killed", () =>
   underFault({
-    async happens() {
+    async inject() {
       await set("slave.attributes.changed", "again");
-      await killedAt(/slave-\d+-drain delet/, stack);
+      await killAt(/slave-\d+-drain delet/, stack);
       await succeeded(up());
     },
   }));
 
-it("a broken image of a core service stops at the first machine, and the old value is the way back", () =>
+it("a broken core service image stops at the first machine, and reverting the setting recovers", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const before = readFileSync(configFile(stack), "utf8");
       const broken = "nginx:latest";
       await set("images.marathon", broken);
@@ -51,19 +51,19 @@ it("a broken image of a core service stops at the first machine, and the old val
       expect(code).not.toBe(0);
       expect(output).toMatch(/marathon on ops100 is not healthy \(`.*\/ping.*\) 180 s after its change/s);
       expect(output).toContain(`To go back, restore the former value and run \`npm run up -- ${stack}\``);
-      const looks = cluster
+      const inspections = cluster
         .names("core")
         .map((hostname) => cluster.on(hostname, "docker inspect -f '{{.Config.Image}}' marathon || true"));
-      const images = (await Promise.all(looks)).map((image) => image.trim());
+      const images = (await Promise.all(inspections)).map((image) => image.trim());
       expect(images.slice(1)).not.toContain(broken);
       writeFileSync(configFile(stack), before);
       await succeeded(up());
     },
   }));
 
-it("a change of ZooKeeper stops no member while another one is out, and goes through when that has got it first", () =>
+it("a ZooKeeper update stops no server while another is down, and succeeds once that one is updated first", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const member = (hostname: string) =>
         cluster.on(hostname, "docker inspect -f '{{.Id}} {{.State.StartedAt}}' zookeeper");
       const members = () => Promise.all(cluster.names("core").map(member));
@@ -74,7 +74,7 @@ it("a change of ZooKeeper stops no member while another one is out, and goes thr
       try {
         const { code, output } = await up();
         expect(code).not.toBe(0);
-        expect(output).toMatch(/zookeeper on ops100 was left as it is.*ZooKeeper on ops120 does not serve/);
+        expect(output).toMatch(/zookeeper on ops100 was left as it is.*ZooKeeper on ops120 is not serving/);
         expect(await members()).toEqual(before);
         const [, target = ""] = /--target '(\S+ops120)'/.exec(output) ?? [];
         await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack, "--target", target]));
@@ -85,15 +85,15 @@ it("a change of ZooKeeper stops no member while another one is out, and goes thr
         await cluster.on("ops120", "docker start zookeeper");
       }
       await succeeded(up());
-      const idOf = (seen: string) => seen.split(" ")[0];
+      const idOf = (line: string) => line.split(" ")[0];
       expect((await members()).map(idOf).filter((id) => before.map(idOf).includes(id))).toEqual([]);
     },
     keepsTasks: true,
   }));
 
-it("a version whose Mesos is broken reaches one master and nothing else, however often it is tried", () =>
+it("a broken Mesos image reaches only one master, even when the update is repeated", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const before = readFileSync(configFile(stack), "utf8");
       const machines = await runningContainers(stack);
       const ids = () => Promise.all(cluster.names("core").map((hostname) => cluster.on(hostname, containerIds)));
@@ -104,7 +104,7 @@ it("a version whose Mesos is broken reaches one master and nothing else, however
       const { code, output } = await up();
       expect(code).not.toBe(0);
       expect(output).toContain("mesos-master on ops100 is not healthy");
-      await killedAt(/waiting for mesos-master on ops100: not healthy/, stack);
+      await killAt(/waiting for mesos-master on ops100: not healthy/, stack);
       expect((await ids()).slice(1)).toEqual(services.slice(1));
       expect(await runningContainers(stack)).toEqual(machines);
       writeFileSync(configFile(stack), before);

@@ -6,16 +6,17 @@ import { underFault } from "./support/under-fault";
 
 const services = "zookeeper mesos-master marathon chronos mesos-dns config-server bind console edge haproxy".split(" ");
 
-it.each(services)("%s is made again on every core machine, and no request fails", (service) =>
+it.each(services)("%s is recreated on every core machine, and no request fails", (service) =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const ids = () =>
         Promise.all(cluster.names("core").map((name) => cluster.on(name, `docker inspect -f '{{.Id}}' ${service}`)));
       const before = await ids();
       const containers = `**docker:index/container:Container::${service}-*`;
-      // The other aliases are those that have leaders.
+      // The cluster's other host names are probed by the leader checks.
       const outages = new Outages({
-        console: async () => expect((await cluster.door.request("console", "/", { password: true })).status).toBe(200),
+        console: async () =>
+          expect((await cluster.frontDoor.request("console", "/", { password: true })).status).toBe(200),
       });
       await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack, "--replace", containers])).finally(() =>
         outages.stop(),

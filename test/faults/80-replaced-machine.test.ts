@@ -2,12 +2,12 @@ import { expect, it } from "vitest";
 import { outputs } from "../../cli/pulumi/stack";
 import { npm, succeeded } from "../cluster/support/cli";
 import { stack } from "./support/cluster";
-import { killedAt } from "./support/killed";
+import { killAt } from "./support/kill-at";
 import { underFault } from "./support/under-fault";
 
-it("a core machine is replaced by an empty one, which gets everything from the others", () =>
+it("a core machine is replaced by an empty one, which syncs all data from the others", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const hostname = await cluster.zooKeeperLeader();
       await cluster.on(hostname, "touch /disk/ssd/planted");
       const replace = ["replace", [hostname, "-e", stack, "--yes"], { timeoutSeconds: 900 }] as const;
@@ -15,26 +15,26 @@ it("a core machine is replaced by an empty one, which gets everything from the o
       expect(output).toContain(`${hostname}: is in step with the others`);
       expect(await cluster.on(hostname, "ls /disk/ssd")).not.toMatch(/planted|come-back-empty/);
     },
-    lostPages: 1,
+    allowedFailures: 1,
   }));
 
-it("a replacement that is killed is finished by `up`", () =>
+it("`up` finishes a replacement that was killed", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       await cluster.on("ops120", "touch /disk/ssd/planted");
-      await killedAt(/quorum-ops120 deleted/, stack, ["replace", "ops120", "-e", stack, "--yes"]);
+      await killAt(/quorum-ops120 deleted/, stack, ["replace", "ops120", "-e", stack, "--yes"]);
       await succeeded(npm("up", [stack], { timeoutSeconds: 900 }));
       const before = cluster.outputs.machines;
-      const again = (await outputs(stack)).machines.filter(({ instance }, i) => instance !== before[i]?.instance);
-      expect(again.map(({ hostname }) => hostname)).toEqual(["ops120"]);
+      const recreated = (await outputs(stack)).machines.filter(({ instance }, i) => instance !== before[i]?.instance);
+      expect(recreated.map(({ hostname }) => hostname)).toEqual(["ops120"]);
       expect(await cluster.on("ops120", "ls /disk/ssd")).not.toMatch(/planted|come-back-empty/);
     },
-    lostPages: 1,
+    allowedFailures: 1,
   }));
 
-it("a core machine that the others need is not replaced", () =>
+it("a core machine that the quorum needs is not replaced", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const [first = "", second = ""] = cluster.names("core");
       await cluster.powerOff(first);
       const { code, output } = await npm("replace", [second, "-e", stack, "--yes"]);
@@ -42,5 +42,5 @@ it("a core machine that the others need is not replaced", () =>
       expect(code).toBe(1);
       expect(output).toContain(`${second} cannot be replaced now, and nothing was done`);
     },
-    lostPages: 1,
+    allowedFailures: 1,
   }));

@@ -8,7 +8,7 @@ import { docker } from "../cluster/support/engine";
 import { FrontDoor } from "../cluster/support/front-door";
 import { fourLetterWord } from "../cluster/support/machine";
 import { ensure, until } from "../cluster/support/until";
-import { killedAt } from "./support/killed";
+import { killAt } from "./support/kill-at";
 import { Outages } from "./support/outages";
 
 const stack = "core-size";
@@ -36,37 +36,37 @@ function configure(ids: number[], more: object = {}): void {
   writeFileSync(file, stringify({ ...(existsSync(file) && parse(readFileSync(file, "utf8"))), config }));
 }
 
-let door: FrontDoor;
-const marks: string[] = [];
+let frontDoor: FrontDoor;
+const markers: string[] = [];
 
-/** Leaves something new with Marathon, with Chronos, in the masters' log, and on the shared volume. */
-async function leaveMark(): Promise<void> {
-  const name = `mark${marks.length}`;
+/** Writes a new marker to Marathon, Chronos, the masters' replicated log and the shared volume. */
+async function writeMarker(): Promise<void> {
+  const name = `mark${markers.length}`;
   const job = { name, schedule: "R/2099-01-01T00:00:00Z/P1D", command: "true" };
-  await until("the marks to be taken", 120, async () => {
+  await until("the markers to be accepted", 120, async () => {
     for (const [service, method, path, body] of [
       ["marathon", "PUT", `/v2/apps/${name}`, { cmd: "true", instances: 0 }],
       ["chronos", "POST", "/v1/scheduler/iso8601", job],
       ["mesos", "PUT", "/weights", [{ role: name, weight: 2 }]],
     ] as const) {
-      const answer = await door.request(service, path, { method, body, password: true });
-      ensure(answer.status < 300, answer);
+      const response = await frontDoor.request(service, path, { method, body, password: true });
+      ensure(response.status < 300, response);
     }
     return true;
   });
   await on("slave-000", `mkdir -p /mnt/gv0/${name}/deep; echo ${name} > /mnt/gv0/${name}/deep/file`);
-  marks.push(name);
+  markers.push(name);
 }
 
-/** All marks are there, and so many machines are one ensemble and one pool. */
-async function expectWhole(size: number): Promise<void> {
+/** Checks that all markers exist, and that `size` machines form one ensemble and one GlusterFS pool. */
+async function expectIntact(size: number): Promise<void> {
   const core = (await outputs(stack)).machines.filter(({ role }) => role === "core");
   expect(core).toHaveLength(size);
-  await until("all marks, and one leader", 120, async () => {
+  await until("all markers, and one leader", 120, async () => {
     const paths = { marathon: "/v2/apps", chronos: "/v1/scheduler/jobs", mesos: "/weights" };
     for (const [service, path] of Object.entries(paths)) {
-      const { body } = await door.request(service, path, { password: true });
-      for (const mark of marks) expect(body, service).toContain(mark);
+      const { body } = await frontDoor.request(service, path, { password: true });
+      for (const marker of markers) expect(body, service).toContain(marker);
     }
     const modes = await Promise.all(core.map(({ address }) => fourLetterWord(address, "srvr")));
     expect(modes.filter((mode) => mode.includes("Mode: follower"))).toHaveLength(size - 1);
@@ -75,13 +75,13 @@ async function expectWhole(size: number): Promise<void> {
   expect((await on("ops100", "gluster pool list")).match(/onnected/g)).toHaveLength(size);
   const files = async (hostname: string, folder: string) =>
     (await on(hostname, `cat ${folder}/mark*/deep/file`)).trim().split("\n");
-  expect(await files("slave-001", "/mnt/gv0")).toEqual(marks);
-  for (const { hostname } of core.slice(0, 3)) expect(await files(hostname, brickFolder), hostname).toEqual(marks);
+  expect(await files("slave-001", "/mnt/gv0")).toEqual(markers);
+  for (const { hostname } of core.slice(0, 3)) expect(await files(hostname, brickFolder), hostname).toEqual(markers);
 }
 
-/** Changes the core while the app is asked for: at the slaves' proxies, and at the front door, which is made again. */
+/** Resizes the core while probing the app through the slaves' proxies and the load balancer, which is recreated. */
 async function resize(ids: number[], before?: () => Promise<void>): Promise<void> {
-  await leaveMark();
+  await writeMarker();
   const values = await outputs(stack);
   const proxies = values.machines
     .filter(({ role }) => role === "slave")
@@ -89,8 +89,8 @@ async function resize(ids: number[], before?: () => Promise<void>): Promise<void
   const served = ({ status }: { status: number }) => ensure(status === 200, status);
   const outages = new Outages({
     app: () => Promise.any(proxies.map((proxy) => proxy.requestPlain("demo-nginx", "/", 80).then(served))),
-    door: () => door.request("demo-nginx", "/").then(served),
-    mesos: () => door.mesos("/weights"),
+    frontDoor: () => frontDoor.request("demo-nginx", "/").then(served),
+    mesos: () => frontDoor.mesos("/weights"),
   });
   try {
     configure(ids);
@@ -100,14 +100,14 @@ async function resize(ids: number[], before?: () => Promise<void>): Promise<void
   } finally {
     await outages.stop();
   }
-  await expectWhole(ids.length);
+  await expectIntact(ids.length);
   expect(outages.longestSeconds.app).toBe(0);
 }
 
 beforeAll(async () => {
   configure([1]);
   await succeeded(up());
-  door = new FrontDoor(await outputs(stack));
+  frontDoor = new FrontDoor(await outputs(stack));
   await until("the app", 300, () => succeeded(npm("deploy", ["apps/demo-nginx/app.json", "-e", stack])));
 });
 
@@ -116,36 +116,36 @@ afterAll(async () => {
   rmSync(configFile(stack));
 });
 
-it("one core machine becomes three, though the first attempt is killed while data is copied", () =>
-  resize([1, 2, 3], () => killedAt(/copying zookeeper's data/, stack)));
+it("grows from one core machine to three, after an attempt that is killed while copying data", () =>
+  resize([1, 2, 3], () => killAt(/copying zookeeper's data/, stack)));
 
-it("the first machine cannot go", async () => {
+it("rejects removing the first machine", async () => {
   configure([2]);
   const { code, output } = await up();
   expect(code).toBe(1);
-  expect(output).toContain("would take the place of ops100");
-  expect((await door.request("demo-nginx", "/")).status).toBe(200);
+  expect(output).toContain("would replace ops100");
+  expect((await frontDoor.request("demo-nginx", "/")).status).toBe(200);
 });
 
-it("three become five", () => resize([1, 2, 3, 4, 5]));
+it("grows from three to five", () => resize([1, 2, 3, 4, 5]));
 
-it("five become three, though the first attempt is killed when one member has the new list", () =>
-  resize([1, 2, 3], () => killedAt(/Gate zookeeper-ops100 creat/, stack)));
+it("shrinks from five to three, after an attempt that is killed once one member is reconfigured", () =>
+  resize([1, 2, 3], () => killAt(/Gate zookeeper-ops100 creat/, stack)));
 
-// A mirror of packages is in all user data, and these machines install none.
-it("other user data makes the core machines again one at a time, also when it is taken back half-way", async () => {
+// The apt mirror is part of all user data, and harmless because these machines install no packages.
+it("changed user data recreates core machines one at a time, even when it is reverted halfway", async () => {
   const core = async () => (await outputs(stack)).machines.filter(({ role }) => role === "core");
   const before = await core();
   const outages = new Outages({
     async majority() {
-      // A member answers this with or without a leader.
-      const answers = await Promise.allSettled(before.map(({ address }) => fourLetterWord(address, "ruok")));
-      ensure(answers.filter(({ status }) => status === "fulfilled").length >= 2, answers);
+      // A server responds to this with or without a leader.
+      const responses = await Promise.allSettled(before.map(({ address }) => fourLetterWord(address, "ruok")));
+      ensure(responses.filter(({ status }) => status === "fulfilled").length >= 2, responses);
     },
   });
   try {
     configure([1, 2, 3], { "drover:aptMirror": "http://mirror.example/debian" });
-    await killedAt(/(MachineReady ready-ops1\d0 updated.*){2}/s, stack);
+    await killAt(/(MachineReady ready-ops1\d0 updated.*){2}/s, stack);
     configure([1, 2, 3]);
     await succeeded(up());
   } finally {
@@ -153,7 +153,7 @@ it("other user data makes the core machines again one at a time, also when it is
   }
   expect(outages.longestSeconds.majority).toBe(0);
   expect((await core()).filter(({ instance }, i) => instance !== before[i]?.instance).length).toBeGreaterThan(1);
-  await expectWhole(3);
+  await expectIntact(3);
 });
 
-it("three become one", () => resize([1]));
+it("shrinks from three to one", () => resize([1]));

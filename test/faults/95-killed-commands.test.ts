@@ -9,15 +9,15 @@ const kills = 50;
 afterAll(() => npm("down", ["ci", "--yes"]));
 
 /**
- * Kills a command at a random moment of the seconds that it takes, then runs it again.
- * @returns false when it had ended before
+ * Kills a command at a random moment within its usual duration, then runs it again.
+ * @returns false when it finished before the kill
  */
-async function killedAndAgain(command: string, args: string[], seconds: number): Promise<boolean> {
+async function killAndRerun(command: string, args: string[], seconds: number): Promise<boolean> {
   const started = new RunningCommand("./drover", [command, ...args]);
   const ms = Math.round(Math.random() * seconds * 1000);
   const isRunning = await Promise.race([delay(ms, true), started.ended.then(() => false)]);
   if (isRunning) started.kill();
-  console.log(`${command}: ${isRunning ? "killed after" : "had ended before"} ${ms} ms`);
+  console.log(`${command}: ${isRunning ? "killed after" : "finished within"} ${ms} ms`);
   await started.ended;
   await succeeded(npm(command, args));
   return isRunning;
@@ -29,9 +29,9 @@ it(`${kills} times \`up\` or \`down\` is killed at a random moment and run again
   const up = await succeeded(npm("up", ["ci"]));
   const down = await succeeded(npm("down", ["ci", "--yes"]));
   for (let killed = 0; killed < kills; ) {
-    if (await killedAndAgain("up", ["ci"], up.seconds)) killed++;
+    if (await killAndRerun("up", ["ci"], up.seconds)) killed++;
     expect(Object.keys(await runningContainers("ci"))).toEqual(["front-door", "ops100", "slave-000"]);
-    if (await killedAndAgain("down", ["ci", "--yes"], down.seconds)) killed++;
+    if (await killAndRerun("down", ["ci", "--yes"], down.seconds)) killed++;
     expect(await dockerObjectsOf("ci")).toEqual([]);
     expect(await stackExists("ci")).toBe(false);
     const programs = () => run("pgrep", ["-af", "cmd/run/index.js .* --stack ci "]).then(({ stdout }) => stdout);

@@ -1,6 +1,6 @@
 import { beforeAll, expect, it } from "vitest";
 import { until } from "../cluster/support/until";
-import { page, runJobs, sql } from "./support/uses";
+import { page, runJobs, sql } from "./support/smoke-tests";
 import { drover, inApp, onSlave, password, Workloads } from "./support/workloads";
 
 let cluster: Workloads;
@@ -21,7 +21,7 @@ it("Sinatra serves a new commit after a restart", async () => {
   await cluster.change("sinatra", { container, env });
 });
 
-it("the job's backup brings back what was lost, as its README says", async () => {
+it("the job's backup restores a dropped table, as its README describes", async () => {
   await sql("CREATE TABLE IF NOT EXISTS lost AS SELECT ST_Point(1, 2) AS at");
   await runJobs(cluster);
   await sql("DROP TABLE lost");

@@ -23,7 +23,7 @@ setsid start-database & server=$!
 trap 'sleep 5; kill -INT $server; wait $server; exit' INT TERM
 wait $server`;
 
-/** Prints each row's id once its insert is committed, and reconnects for ever. */
+/** Prints each row's id once its insert is committed, and reconnects forever. */
 const inserts = `while true; do
   printf '%s\\n' 'INSERT INTO rows VALUES (gen_random_uuid()) RETURNING id \\watch 0.1' | psql -qAt 2>/dev/null
   sleep 1
@@ -78,7 +78,7 @@ export class BusyDatabase {
       unreachableStrategy: { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 },
       healthChecks: [{ protocol: "TCP", portIndex: 1, gracePeriodSeconds: 120, intervalSeconds: 2, timeoutSeconds: 1 }],
     };
-    await this.cluster.door.marathon(`${path}?partialUpdate=false`, { method: "PUT", body, timeoutSeconds: 60 });
+    await this.cluster.frontDoor.marathon(`${path}?partialUpdate=false`, { method: "PUT", body, timeoutSeconds: 60 });
   }
 
   /** Creates the table and starts the clients. They run on the host, so they outlive every slave. */
@@ -123,7 +123,7 @@ export class BusyDatabase {
   }
 
   async killTask(task: string): Promise<void> {
-    await this.cluster.door.marathon(`${path}/tasks/${task}`, { method: "DELETE", timeoutSeconds: 120 });
+    await this.cluster.frontDoor.marathon(`${path}/tasks/${task}`, { method: "DELETE", timeoutSeconds: 120 });
   }
 
   async failHealthCheck(slave: string): Promise<void> {
@@ -133,7 +133,7 @@ export class BusyDatabase {
   /** Removes the clients, the app and its volume. */
   async remove(): Promise<void> {
     for (const id of this.clients) await docker("rm", "--force", id);
-    await this.cluster.door.request("marathon", `${path}?force=true`, { method: "DELETE", password: true });
+    await this.cluster.frontDoor.request("marathon", `${path}?force=true`, { method: "DELETE", password: true });
     const slaves = this.cluster.names("slave");
     const exited = `test -z "${container}"; docker ps -aq --filter label=${databaseName} | xargs -r docker rm`;
     for (const slave of slaves) await until("the database to exit", 120, () => this.cluster.on(slave, exited));
@@ -141,7 +141,7 @@ export class BusyDatabase {
   }
 
   private async placement(): Promise<Placement> {
-    const { app } = await this.cluster.door.marathon<{ app: App }>(path);
+    const { app } = await this.cluster.frontDoor.marathon<{ app: App }>(path);
     const [task, ...others] = app.tasks ?? [];
     const isSettled = app.tasksHealthy === 1 && others.length === 0 && app.deployments?.length === 0;
     if (task?.state !== "TASK_RUNNING" || !isSettled) throw new Error(JSON.stringify([app.tasks, app.lastTaskFailure]));

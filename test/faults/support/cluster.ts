@@ -9,28 +9,31 @@ import { FrontDoor } from "../../cluster/support/front-door";
 import { fourLetterWord } from "../../cluster/support/machine";
 import { ensure, until } from "../../cluster/support/until";
 
-/** The environment whose cluster is hurt: three core machines and two slaves or more, in Docker. */
+/** The environment to inject faults into: three core machines and at least two slaves, on Docker. */
 export const stack = process.env.DROVER_FAULTS_STACK ?? testStack;
 
-/** Services of which one instance leads. */
-export const led = ["mesos", "marathon", "chronos"] as const;
-export type Led = (typeof led)[number];
+/** Services that elect a leader. */
+export const electedServices = ["mesos", "marathon", "chronos"] as const;
+export type ElectedService = (typeof electedServices)[number];
 
-const questions: Record<Led, { path: string; leader: (answer: Record<string, string>) => string | undefined }> = {
+const leaderEndpoints: Record<
+  ElectedService,
+  { path: string; leader: (response: Record<string, string>) => string | undefined }
+> = {
   mesos: { path: "/state-summary", leader: ({ hostname }) => hostname },
   marathon: { path: "/v2/leader", leader: ({ leader }) => leader },
   chronos: { path: "/v1/scheduler/leader", leader: ({ leader }) => leader },
 };
 
-/** More than `drover status` has: all machines, and their load, share the cores of this computer. */
-const patienceMs = 10_000;
+/** Longer than in `drover status`, because all machines and their load share the host's cores. */
+const statusTimeoutMs = 10_000;
 
-/** A cluster on this computer, with ways to hurt it. */
+/** A local cluster, with methods that inject faults. */
 export class Cluster {
   private constructor(
     readonly outputs: Outputs,
-    /** Another one when the password or the authority has changed. */
-    public door: FrontDoor,
+    /** Replaced when the password or the CA changes. */
+    public frontDoor: FrontDoor,
   ) {}
 
   static async running(): Promise<Cluster> {
@@ -53,40 +56,40 @@ export class Cluster {
     return this.outputs.machines.find((machine) => machine.address === address)?.hostname ?? address;
   }
 
-  /** Runs a script on a machine as root, without its network. */
+  /** Runs a script on a machine as root, through `docker exec` instead of its network. */
   on(hostname: string, script: string): Promise<string> {
     return docker("exec", container(hostname), "bash", "-ec", script);
   }
 
-  /** Runs a script with tools that a machine has not, among its processes. */
-  async beside(hostname: string, script: string): Promise<string> {
+  /** Runs a script in a machine's PID namespace, with tools that the machine lacks. */
+  async withTools(hostname: string, script: string): Promise<string> {
     const image = "drover-test/fault-tools";
     const limit = { limitMs: 300_000 };
     await exec("docker", ["build", "--network", "host", "--tag", image, join(__dirname, "tools")], limit);
-    const among = [`--pid=container:${container(hostname)}`, "--cap-add=SYS_PTRACE", "--network=none"];
-    return exec("docker", ["run", "--rm", ...among, image, "bash", "-c", script], limit);
+    const namespaces = [`--pid=container:${container(hostname)}`, "--cap-add=SYS_PTRACE", "--network=none"];
+    return exec("docker", ["run", "--rm", ...namespaces, image, "bash", "-c", script], limit);
   }
 
-  /** What `drover status` finds wrong; empty when all is well. */
-  async troubles(values = this.outputs): Promise<string> {
-    const wrong = (await lookAtCluster(stack, values, patienceMs)).filter(({ ok }) => !ok);
-    return wrong.map(({ what, text }) => `${what}: ${text}`).join("; ");
+  /** The problems that `drover status` reports; empty when the cluster is healthy. */
+  async problems(values = this.outputs): Promise<string> {
+    const failed = (await lookAtCluster(stack, values, statusTimeoutMs)).filter(({ ok }) => !ok);
+    return failed.map(({ what, text }) => `${what}: ${text}`).join("; ");
   }
 
-  /** Waits until each master sends its clients to the same one. */
-  async untilMastersAgree(): Promise<void> {
+  /** Waits until all masters redirect to the same leader. */
+  async waitUntilMastersAgree(): Promise<void> {
     const leaderAt = async (hostname: string) => {
       const url = `http://${this.address(hostname)}:5050/master/redirect`;
       return (await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(3_000) })).headers.get("location");
     };
     await until("all masters to name the same leader", 20, async () => {
-      const named = await Promise.all(this.names("core").map(leaderAt));
-      ensure(named[0] !== null && new Set(named).size === 1, named);
+      const leaders = await Promise.all(this.names("core").map(leaderAt));
+      ensure(leaders[0] !== null && new Set(leaders).size === 1, leaders);
       return true;
     });
   }
 
-  /** SIGKILL to everything on the machines at once, as when their power goes. */
+  /** Simulates a power cut by sending SIGKILL to all of the machines' processes. */
   async powerOff(...hostnames: string[]): Promise<void> {
     await docker("kill", ...hostnames.map(container));
   }
@@ -95,10 +98,10 @@ export class Cluster {
     await docker("start", ...hostnames.map(container));
   }
 
-  /** The machine whose instance leads. @throws Error while none does */
-  async leader(service: Led): Promise<string> {
-    const { path, leader } = questions[service];
-    const { status, body } = await this.door.request(service, path, { password: true, timeoutSeconds: 3 });
+  /** The machine of a service's leader. @throws Error while there is none */
+  async leader(service: ElectedService): Promise<string> {
+    const { path, leader } = leaderEndpoints[service];
+    const { status, body } = await this.frontDoor.request(service, path, { password: true, timeoutSeconds: 3 });
     const address = status === 200 ? leader(JSON.parse(body)) : undefined;
     if (!address) throw new Error(`${service} has no leader: ${status} ${body.slice(0, 200)}`);
     return this.hostnameOf(address.replace(/:\d+$/, ""));
@@ -106,10 +109,10 @@ export class Cluster {
 
   async zooKeeperLeader(): Promise<string> {
     for (const hostname of this.names("core")) {
-      const answer = await fourLetterWord(this.address(hostname), "srvr").catch(() => "");
-      if (/^Mode: leader/m.test(answer)) return hostname;
+      const response = await fourLetterWord(this.address(hostname), "srvr").catch(() => "");
+      if (/^Mode: leader/m.test(response)) return hostname;
     }
-    throw new Error("no member of ZooKeeper leads");
+    throw new Error("ZooKeeper has no leader");
   }
 }
 

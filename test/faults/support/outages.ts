@@ -1,38 +1,38 @@
 import { setTimeout as delay } from "node:timers/promises";
 
-const pauseMs = 500;
+const intervalMs = 500;
 
-/** Asks some questions again and again, and keeps for how long each has failed. */
+/** Runs probes repeatedly, and records how long each has failed. */
 export class Outages {
-  /** From an answer to the last failure in a row after it; 0 when it has never failed. */
+  /** The longest time from a success to the last consecutive failure after it; 0 without failures. */
   readonly longestSeconds: Record<string, number> = {};
-  /** All such times together. */
+  /** The total time of all failures. */
   readonly totalSeconds: Record<string, number> = {};
-  private isOver = false;
+  private isStopped = false;
   private readonly running: Promise<unknown>;
 
-  constructor(questions: Record<string, () => Promise<unknown>>) {
-    this.running = Promise.all(Object.entries(questions).map(([name, ask]) => this.watch(name, ask)));
+  constructor(probes: Record<string, () => Promise<unknown>>) {
+    this.running = Promise.all(Object.entries(probes).map(([name, probe]) => this.watch(name, probe)));
   }
 
-  private async watch(name: string, ask: () => Promise<unknown>): Promise<void> {
+  private async watch(name: string, probe: () => Promise<unknown>): Promise<void> {
     let [longestMs, totalMs] = [0, 0];
-    for (let answeredMs = Date.now(), askedMs = answeredMs; !this.isOver; await delay(pauseMs)) {
+    for (let succeededMs = Date.now(), probedMs = succeededMs; !this.isStopped; await delay(intervalMs)) {
       try {
-        await ask();
-        answeredMs = Date.now();
+        await probe();
+        succeededMs = Date.now();
       } catch {
-        longestMs = Math.max(longestMs, Date.now() - answeredMs);
-        totalMs += Date.now() - askedMs;
+        longestMs = Math.max(longestMs, Date.now() - succeededMs);
+        totalMs += Date.now() - probedMs;
       }
-      askedMs = Date.now();
+      probedMs = Date.now();
       this.totalSeconds[name] = totalMs / 1000;
       this.longestSeconds[name] = longestMs / 1000;
     }
   }
 
   async stop(): Promise<void> {
-    this.isOver = true;
+    this.isStopped = true;
     await this.running;
   }
 }

@@ -1,15 +1,15 @@
 import type { Reporter, TestCase } from "vitest/node";
 import { computer } from "../../../bench/computer";
 
-/** What a fault cost. */
+/** The impact of a fault. */
 export interface Cost {
   /** From the end of the fault until the cluster is healthy. */
   recoverySeconds: number;
-  /** Of Mesos, Marathon and Chronos. */
+  /** For Mesos, Marathon and Chronos. */
   leaderlessSeconds: number[];
   /** For each of `leaderlessSeconds`. */
   targetSeconds: number;
-  pages: { asked: number; failed: number; slowestMs: number };
+  pages: { requests: number; failed: number; slowestMs: number };
   rows: number;
 }
 
@@ -26,13 +26,13 @@ function cells({ recoverySeconds, leaderlessSeconds, targetSeconds, pages, rows 
   return [
     recoverySeconds.toFixed(0),
     `${leaderlessSeconds.map(Math.round).join(", ")}${missed ? ` (missed target: ${targetSeconds})` : ""}`,
-    `${pages.failed} of ${pages.asked}`,
+    `${pages.failed} of ${pages.requests}`,
     (pages.slowestMs / 1000).toFixed(1),
     String(rows),
   ];
 }
 
-/** Prints what each fault cost as a Markdown table, at the end of the run. */
+/** Prints each fault's impact as a Markdown table at the end of the run. */
 export default class Report implements Reporter {
   private readonly rows: string[][] = [];
 

@@ -8,43 +8,43 @@ import { npm, succeeded } from "../../cluster/support/cli";
 import { FrontDoor } from "../../cluster/support/front-door";
 import { until } from "../../cluster/support/until";
 import { type Cluster, stack } from "./cluster";
-import { killedAt } from "./killed";
+import { killAt } from "./kill-at";
 
 const limit = { timeoutSeconds: 900 };
-const app = "/v2/apps/sealed-by-hand?force=true";
+const app = "/v2/apps/sealed-manually?force=true";
 
-/** What the password and the SSH key of one time get from the cluster as it is now. */
-async function answersTo({ credentials, ssh }: Outputs, now: Outputs) {
+/** Tries one generation's password and SSH key against the current cluster. */
+async function tryCredentials({ credentials, ssh }: Outputs, now: Outputs) {
   const status = (name: string, path: string, login: Login) =>
     until(name, 60, async () => {
-      const door = new FrontDoor({ ...now, credentials: { ...credentials, ...login } });
-      const answer = await door.request(name, path, { password: true });
-      return [200, 401].includes(answer.status) ? answer.status : undefined;
+      const frontDoor = new FrontDoor({ ...now, credentials: { ...credentials, ...login } });
+      const response = await frontDoor.request(name, path, { password: true });
+      return [200, 401].includes(response.status) ? response.status : undefined;
     });
   const logins = now.machines.map((machine) =>
     SshConnection.connect(sshTarget(stack, { ...now, ssh }, machine)).then(
       (connection) => {
         connection.close();
-        return "in";
+        return "accepted";
       },
-      ({ message }: Error) => (message.includes("authentication methods failed") ? "refused" : message),
+      ({ message }: Error) => (message.includes("authentication methods failed") ? "rejected" : message),
     ),
   );
   return {
     ssh: [...new Set(await Promise.all(logins))],
-    door: await status("marathon", "/v2/info", credentials),
+    frontDoor: await status("marathon", "/v2/info", credentials),
     registry: await status("docker", "/v2/", registryPushLogin(credentials)),
   };
 }
 
-/** Takes a step, and has users do what it tells them to. */
-async function take(step: number, cluster: Cluster): Promise<Outputs> {
+/** Runs a rotation step, and switches the test's clients to the new credentials. */
+async function runStep(step: number, cluster: Cluster): Promise<Outputs> {
   expect((await succeeded(npm("rotate", [stack], limit))).output).toContain(`step ${step} of 3 is done`);
   const now = await outputs(stack);
-  cluster.door = new FrontDoor(now);
+  cluster.frontDoor = new FrontDoor(now);
   expect(now.machines).toEqual(cluster.outputs.machines);
-  expect(await answersTo(now, now)).toEqual({ ssh: ["in"], door: 200, registry: 200 });
-  // Only a slave that trusts the registry hears that it has no such image.
+  expect(await tryCredentials(now, now)).toEqual({ ssh: ["accepted"], frontDoor: 200, registry: 200 });
+  // Only a slave that trusts the registry gets as far as "manifest unknown".
   const pull = `docker pull ${appRegistry.host}:${appRegistry.port}/none 2>&1 || true`;
   for (const slave of cluster.names("slave")) {
     await expect.poll(() => cluster.on(slave, pull), { timeout: 60_000 }).toContain("manifest unknown");
@@ -52,27 +52,32 @@ async function take(step: number, cluster: Cluster): Promise<Outputs> {
   return now;
 }
 
-/** A whole rotation as its users see it: what works, and what is refused, after each step. */
+/** Runs a whole rotation, and checks which credentials work after each step. */
 export async function rotateAll(cluster: Cluster): Promise<void> {
-  const seal = () => cluster.door.marathon<{ source: string }>("/v2/secrets", { method: "POST", body: { value: "v" } });
+  const seal = () =>
+    cluster.frontDoor.marathon<{ source: string }>("/v2/secrets", { method: "POST", body: { value: "v" } });
   const deploy = ({ source }: { source: string }) =>
-    cluster.door.marathon(app, { method: "PUT", body: { cmd: "true", instances: 0, env: { TOKEN: source } } });
+    cluster.frontDoor.marathon(app, { method: "PUT", body: { cmd: "true", instances: 0, env: { TOKEN: source } } });
   const old = cluster.outputs;
   const oldSeal = await seal();
 
-  await take(1, cluster);
-  // The state has its secrets then, and the cluster not yet.
-  await killedAt(/identity updated/, stack, ["rotate", stack]);
-  expect(await answersTo(old, await take(2, cluster))).toEqual({ ssh: ["in"], door: 200, registry: 401 });
+  await runStep(1, cluster);
+  // At this point the state has the new secrets, but the cluster does not.
+  await killAt(/identity updated/, stack, ["rotate", stack]);
+  expect(await tryCredentials(old, await runStep(2, cluster))).toEqual({
+    ssh: ["accepted"],
+    frontDoor: 200,
+    registry: 401,
+  });
 
   await deploy(oldSeal);
-  expect((await npm("rotate", [stack], limit)).output).toContain("has sealed secrets of /sealed-by-hand");
+  expect((await npm("rotate", [stack], limit)).output).toContain("has sealed secrets of /sealed-manually");
   await deploy(await seal());
 
-  const now = await take(3, cluster);
-  expect(await answersTo(old, now)).toEqual({ ssh: ["refused"], door: 401, registry: 401 });
+  const now = await runStep(3, cluster);
+  expect(await tryCredentials(old, now)).toEqual({ ssh: ["rejected"], frontDoor: 401, registry: 401 });
   expect(now.caCertificate).not.toContain(old.caCertificate);
   await expect(new FrontDoor(old).request("marathon", "/ping")).rejects.toThrow(/certificate/);
   await expect(deploy(oldSeal)).rejects.toThrow("answered 422");
-  await cluster.door.marathon(app, { method: "DELETE" });
+  await cluster.frontDoor.marathon(app, { method: "DELETE" });
 }

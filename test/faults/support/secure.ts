@@ -19,20 +19,20 @@ const environment = stackEnvironment(stack);
 /** Addresses of the first core machine and of the first slave. */
 export const [core = "", slave = ""] = [environment.core[0]?.address, environment.slaves[0]?.address];
 
-/** What a script prints that root runs on a machine. It is in no command line, since it may hold a password. */
+/** Runs a script as root on a machine. It is passed on stdin, because it may contain a password. */
 export async function on(hostname: string, script: string): Promise<string> {
   return (await succeeded(run("docker", ["exec", "-i", `drover-${stack}-${hostname}`, "bash"], { input: script })))
     .stdout;
 }
 
-/** The passwords that hold now, by the state. */
-export async function presentLogins(): Promise<Logins> {
+/** The current credentials, from the state. */
+export async function currentLogins(): Promise<Logins> {
   const identity = resourcesIn(await exportState(stack)).find(({ type }) => type === "drover:index:Identity");
   const { seeds } = (identity as unknown as { outputs: { seeds: { plaintext: string } } }).outputs;
   return new Logins(JSON.parse(seeds.plaintext));
 }
 
-/** The status that a core machine is answered with. */
+/** The HTTP status of a request from a core machine. */
 export async function statusOf(url: string, login?: Credentials, method = "GET"): Promise<number> {
   const user = login ? `user = ${formatCredentials(login)}` : "";
   return Number(
@@ -40,7 +40,7 @@ export async function statusOf(url: string, login?: Credentials, method = "GET")
   );
 }
 
-/** A page of each service, and who may have it. */
+/** One URL of each service, and the role that may read it. */
 export const pages: Readonly<Record<string, Role>> = {
   [`${core}:${ports.mesosMasterPort}/metrics/snapshot`]: "core",
   [`${core}:${ports.marathonPort}/v2/apps`]: "slave",
@@ -53,7 +53,7 @@ export const pages: Readonly<Record<string, Role>> = {
   [`${slave}:${ports.volumesPort}/volumes`]: "visitor",
 };
 
-/** Those of ZooKeeper's trees that a session with these credentials can read. */
+/** The ZooKeeper trees that a session with these credentials can read. */
 export async function readableTrees(credentials: Credentials[]): Promise<string[]> {
   const machines = coreTargets(stack, await outputs(stack));
   const found: string[] = [];
@@ -74,16 +74,16 @@ export async function readableTrees(credentials: Credentials[]): Promise<string[
   return found;
 }
 
-/** Whether the registry answers a slave that shows the certificate of these passwords, or none. */
+/** Whether the registry serves a slave that presents the client certificate derived from `logins`, or none. */
 export async function readsRegistry(logins?: Logins): Promise<boolean> {
-  const circle = logins && (await circleOf(logins, "registry"));
-  const shown = circle ? `--cert <(echo '${circle.certificate}') --key <(echo '${circle.key}')` : "";
-  return (await on("slave-000", `curl -sk -m 30 ${shown} https://${slave}:5000/v2/_catalog || true`)).includes(
+  const tls = logins && (await circleOf(logins, "registry"));
+  const options = tls ? `--cert <(echo '${tls.certificate}') --key <(echo '${tls.key}')` : "";
+  return (await on("slave-000", `curl -sk -m 30 ${options} https://${slave}:5000/v2/_catalog || true`)).includes(
     "repositories",
   );
 }
 
-/** A line of each private key in the state, and each word there that is secret and could be a password or a key. */
+/** One line of each private key in the state, and every secret there that looks like a password or key. */
 async function secretsOfState(): Promise<string[]> {
   const texts = secretsIn(await exportState(stack));
   const keys = texts.flatMap((text) =>
@@ -92,10 +92,10 @@ async function secretsOfState(): Promise<string[]> {
   return [...keys, ...texts.filter((text) => /^[\w+=-]{24,64}$/.test(text))];
 }
 
-/** Those, and all that is derived from the password and the seed in use, as it might be printed. */
+/** The state's secrets and everything derived from the current password and seed, in printable forms. */
 export async function secretsOf(logins: Logins): Promise<string[]> {
   const roles = (["core", "reader", "slave", "visitor"] as const).map((role) => logins.of(role));
-  const circles = [await circleOf(logins, "zookeeper"), await circleOf(logins, "registry")];
+  const tlsCredentials = [await circleOf(logins, "zookeeper"), await circleOf(logins, "registry")];
   const { credentials } = await outputs(stack);
   return [
     ...(await secretsOfState()),
@@ -104,6 +104,6 @@ export async function secretsOf(logins: Logins): Promise<string[]> {
     logins.seedInUse.secret,
     ...roles.flatMap((login) => [login.password, btoa(formatCredentials(login))]),
     ...["marathon", "chronos"].map((name) => logins.framework(name).secret),
-    ...circles.map(({ key }) => key.split("\n")[2] ?? ""),
+    ...tlsCredentials.map(({ key }) => key.split("\n")[2] ?? ""),
   ];
 }

@@ -1,106 +1,116 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { retry } from "@drover/lib/poll";
 import { expect, TestRunner } from "vitest";
 import { outputs } from "../../../cli/pulumi/stack";
 import { ensure, until } from "../../cluster/support/until";
-import { Cluster, led, stack } from "./cluster";
+import { ClientTraffic } from "./client-traffic";
+import { Cluster, electedServices, stack } from "./cluster";
 import { Ledger } from "./ledger";
-import { Watch } from "./watch";
 
 export interface Fault {
-  /** Does it, and undoes it. */
-  happens: (cluster: Cluster, untilWell: () => Promise<unknown>) => Promise<unknown>;
-  /** How long all may take to be well again, in seconds. Default 120. */
+  /** Injects the fault, and removes it. */
+  inject: (cluster: Cluster, waitUntilHealthy: () => Promise<unknown>) => Promise<unknown>;
+  /** How long the cluster may take to recover. Default 120. */
   timeoutSeconds?: number;
   /** Target for the time without a leader, in seconds. The report marks a miss; the test passes. Default 40. */
   leaderlessSeconds?: number;
-  /** Pages that may fail, since they are inside a machine when it goes. Default none. */
-  lostPages?: number;
-  /** No task of the app or the database may end. */
+  /** How many requests may fail because they are in flight on a machine that goes down. Default 0. */
+  allowedFailures?: number;
+  /** No task of the app or the database may restart. */
   keepsTasks?: boolean;
-  /** Once all is well, every run of the job that falls due must happen. Takes half a minute more. */
+  /** After recovery, the job may skip no run. Adds half a minute. */
   keepsSchedule?: boolean;
 }
 
-const tellEveryMs = 15_000;
-/** A look is work for the cluster, which has enough to do. */
-const lookEveryMs = 1_000;
+const logIntervalMs = 15_000;
+/** Each check puts load on the recovering cluster. */
+const checkIntervalMs = 1_000;
 
-/** Waits until the product itself finds nothing wrong, a row is written, the job has run and no task is doubled. @returns the tasks' containers */
-async function isWell(cluster: Cluster, watch: Watch, ledger: Ledger, timeoutSeconds: number): Promise<string[]> {
-  const rows = watch.acknowledged.length;
+/**
+ * Waits until `status` reports no problems, a row is written, the job has run and no task is duplicated.
+ * @returns the tasks' containers
+ */
+async function waitForRecovery(
+  cluster: Cluster,
+  traffic: ClientTraffic,
+  ledger: Ledger,
+  timeoutSeconds: number,
+): Promise<string[]> {
+  const rows = traffic.acknowledged.length;
   const runs = (await ledger.ids("runs").catch(() => [])).length;
   const values = await outputs(stack);
-  const look = async () => {
-    ensure(watch.acknowledged.length > rows, "no row was written");
+  const check = async () => {
+    ensure(traffic.acknowledged.length > rows, "no row was written");
     ensure((await ledger.ids("runs")).length > runs, "the job has not run");
-    const wrong = await cluster.troubles(values);
-    ensure(wrong === "", wrong);
+    const problems = await cluster.problems(values);
+    ensure(problems === "", problems);
     const containers = await ledger.containers(values);
     ensure(containers.length === 3, `two instances and a database have ${containers.length} containers`);
     return containers;
   };
-  let told = Date.now();
-  return until("all to be well", timeoutSeconds, () =>
-    look().catch(async (error: Error) => {
-      if (Date.now() - told > tellEveryMs) {
-        told = Date.now();
-        console.log(`not well yet: ${error.message}`);
+  let loggedMs = Date.now();
+  const checkAndLog = () =>
+    check().catch((error: Error) => {
+      if (Date.now() - loggedMs > logIntervalMs) {
+        loggedMs = Date.now();
+        console.log(`not healthy yet: ${error.message}`);
       }
-      await delay(lookEveryMs);
       throw error;
-    }),
-  );
+    });
+  return retry(checkAndLog, { timeoutMs: timeoutSeconds * 1000, intervalMs: checkIntervalMs });
 }
 
-/** Ids that are there more than once. */
-const doubled = (ids: readonly string[]) => ids.filter((id, i) => ids.indexOf(id) !== i);
+const duplicates = (ids: readonly string[]) => ids.filter((id, i) => ids.indexOf(id) !== i);
 
-/** Has a fault happen under load, looks for what was lost or done twice, and writes down what it has cost. */
+/** Injects a fault under load, checks that nothing was lost or duplicated, and records the impact. */
 export async function underFault(fault: Fault): Promise<void> {
-  const { happens, timeoutSeconds = 120, leaderlessSeconds = 40, lostPages = 0 } = fault;
+  const { inject, timeoutSeconds = 120, leaderlessSeconds = 40, allowedFailures = 0 } = fault;
   const cluster = await Cluster.running();
   const ledger = await Ledger.open(cluster);
-  await until("a cluster without troubles", 180, async () => {
-    const wrong = await cluster.troubles();
-    ensure(wrong === "", wrong);
+  await until("a healthy cluster", 180, async () => {
+    const problems = await cluster.problems();
+    ensure(problems === "", problems);
     return true;
   });
   await ledger.spread();
-  const watch = new Watch(cluster);
-  const untilWell = () => isWell(cluster, watch, ledger, timeoutSeconds);
+  const traffic = new ClientTraffic(cluster);
+  const waitUntilHealthy = () => waitForRecovery(cluster, traffic, ledger, timeoutSeconds);
   let recoverySeconds: number;
   try {
-    const before = await untilWell();
-    await happens(cluster, untilWell);
-    const over = Date.now();
-    const after = await untilWell();
+    const before = await waitUntilHealthy();
+    await inject(cluster, waitUntilHealthy);
+    const faultEndedMs = Date.now();
+    const after = await waitUntilHealthy();
     if (fault.keepsTasks) expect.soft(after, "containers of tasks").toEqual(before);
-    recoverySeconds = (Date.now() - over) / 1000;
+    recoverySeconds = (Date.now() - faultEndedMs) / 1000;
     if (fault.keepsSchedule) expect.soft(await ledger.gaps(), "gaps between runs of the job").toEqual([]);
   } catch (error) {
-    // Or every later fault would fail, too.
+    // Otherwise every later test would fail too.
     await cluster.powerOn(...cluster.names("core"), ...cluster.names("slave")).catch(() => {});
     throw error;
   } finally {
-    await watch.stop();
+    await traffic.stop();
   }
-  const { pages, acknowledged, defined, leaderless } = watch;
+  const { pages, acknowledged, defined, leaderless } = traffic;
   const rows = await ledger.ids("rows");
   const cost = {
-    ...{ recoverySeconds, leaderlessSeconds: led.map((service) => leaderless[service]), rows: acknowledged.length },
+    ...{
+      recoverySeconds,
+      leaderlessSeconds: electedServices.map((service) => leaderless[service]),
+      rows: acknowledged.length,
+    },
     targetSeconds: leaderlessSeconds,
-    pages: { asked: pages.requests, failed: pages.failures.length, slowestMs: pages.slowestMs },
+    pages: { requests: pages.requests, failed: pages.failures.length, slowestMs: pages.slowestMs },
   };
   console.log(JSON.stringify(cost), ...pages.failures.slice(0, 3));
   const test = TestRunner.getCurrentTest();
   if (test) test.meta.cost = cost;
   const known = new Set(rows);
   expect(acknowledged.filter((row) => !known.has(row))).toEqual([]);
-  expect(await watch.lostDefinitions()).toEqual([]);
-  expect(Math.min(defined.apps.length, defined.jobs.length), "apps and jobs that were made").toBeGreaterThan(0);
-  expect(doubled(rows)).toEqual([]);
-  expect(doubled(await ledger.ids("runs"))).toEqual([]);
-  // That is what a proxy without instances answers: such a page was inside no machine that went.
-  if (lostPages === 1) expect(pages.failures.join()).not.toContain("status 503");
-  expect(pages.failures.slice(lostPages)).toEqual([]);
+  expect(await traffic.lostDefinitions()).toEqual([]);
+  expect(Math.min(defined.apps.length, defined.jobs.length), "apps and jobs that were created").toBeGreaterThan(0);
+  expect(duplicates(rows)).toEqual([]);
+  expect(duplicates(await ledger.ids("runs"))).toEqual([]);
+  // 503 comes from a proxy without instances, not from a request that was in flight on the failed machine.
+  if (allowedFailures === 1) expect(pages.failures.join()).not.toContain("status 503");
+  expect(pages.failures.slice(allowedFailures)).toEqual([]);
 }

@@ -1,29 +1,29 @@
 import { run, succeeded } from "../../cluster/support/cli";
 import { environment, type Workloads } from "./workloads";
 
-/** What has become of events that were published. */
+/** The results of a load run. */
 export interface Published {
   confirmed: number;
   missing: number;
   twice: number;
   /** From the first event's publication to the last one's result. */
   seconds: number;
-  /** From an event's publication to its result, for half of them. */
+  /** The median time from an event's publication to its result. */
   median_ms: number;
 }
 
-/** The image that an app runs in, as the slaves know it. */
+/** An app's image, under the name that slaves use. */
 export async function imageOf(cluster: Workloads, app: string): Promise<string> {
   return (await cluster.app(app)).container.docker.image;
 }
 
 /**
- * Publishes events, so many a second, from a container of its own, and waits until the service has worked on them.
- * @param service its URL; default: what Marathon tells of `mywebservice`
+ * Publishes `rate` events a second from a new container, and waits until the service has processed them.
+ * @param service the service's URL. Default: the address of `mywebservice` in Marathon.
  */
 export async function publish(cluster: Workloads, events: number, rate: number, service?: string): Promise<Published> {
   const env = service === undefined ? "" : `--env SERVICE_URL=${service} `;
   const load = `docker run --rm ${env}${await imageOf(cluster, "rabbitworker")} load ${events} --rate ${rate}`;
-  const ran = await succeeded(run("./drover", ["ssh", `${environment}/slave-000`, load], { timeoutSeconds: 300 }));
-  return JSON.parse(ran.stdout);
+  const result = await succeeded(run("./drover", ["ssh", `${environment}/slave-000`, load], { timeoutSeconds: 300 }));
+  return JSON.parse(result.stdout);
 }

@@ -7,7 +7,7 @@ import { ensure, until } from "../../cluster/support/until";
 /** The environment that runs every app of apps/. */
 export const environment = "workloads";
 
-/** An app of Marathon's, as far as the tests look at it. */
+/** The fields of a Marathon app that these tests read. */
 export interface App {
   id: string;
   instances: number;
@@ -20,39 +20,39 @@ export interface App {
   tasks: { id: string; host: string; ports: number[]; state: string }[];
 }
 
-/** A command of a user on that environment; gives what it prints. */
-export async function drover(command: string, ...words: readonly string[]): Promise<string> {
-  return (await succeeded(run("./drover", [command, "-e", environment, ...words]))).stdout.trim();
+/** Runs a `drover` command on that environment and returns its stdout. */
+export async function drover(command: string, ...args: readonly string[]): Promise<string> {
+  return (await succeeded(run("./drover", [command, "-e", environment, ...args]))).stdout.trim();
 }
 
-/** Runs a line in the shell of an app's instance. */
+/** Runs a shell command in an app's instance. */
 export const inApp = (app: string, line: string) => drover("exec", app, "--", line);
 
-/** Runs a line as root on a slave. */
+/** Runs a shell command as root on a slave. */
 export const onSlave = (line: string) =>
   succeeded(run("./drover", ["ssh", `${environment}/slave-000`, "--", "sudo", "sh", "-c", line]));
 
-/** The database's. */
+/** The database's password. */
 export const password = "of the tests";
 
-/** What apps/README.md tells its user to do. */
+/** The preparation that apps/README.md describes. */
 const passwordPaths = ["postgis.secrets.POSTGRES_PASSWORD", "postgis-backup.secrets.PGPASSWORD"];
 const nightlyScript = "mkdir -p /mnt/gv0/nightly-script && printf '#!/bin/sh\\n' >/mnt/gv0/nightly-script/nightly.sh";
 
 /** The cluster with every app of apps/ on it. */
 export class Workloads {
-  readonly door: FrontDoor;
+  readonly frontDoor: FrontDoor;
 
   private constructor(readonly outputs: Outputs) {
-    this.door = new FrontDoor(outputs);
+    this.frontDoor = new FrontDoor(outputs);
   }
 
-  /** Brings the environment up, or finds it as it is. */
+  /** Creates the cluster, or updates an existing one. */
   static async up(): Promise<Workloads> {
     await initStack(environment);
     for (const path of passwordPaths) {
-      const secretly = ["config", "set", "--secret", "--path", `drover:apps.${path}`, password, "-s", environment];
-      await succeeded(pulumi(secretly));
+      const setSecret = ["config", "set", "--secret", "--path", `drover:apps.${path}`, password, "-s", environment];
+      await succeeded(pulumi(setSecret));
     }
     const { seconds } = await succeeded(run("./drover", ["up", environment], { timeoutSeconds: 1_100 }));
     console.log(`up ${environment}: ${seconds.toFixed(0)} s`);
@@ -61,20 +61,20 @@ export class Workloads {
   }
 
   async apps(): Promise<App[]> {
-    return (await this.door.marathon<{ apps: App[] }>("/v2/apps?embed=apps.tasks&embed=apps.deployments")).apps;
+    return (await this.frontDoor.marathon<{ apps: App[] }>("/v2/apps?embed=apps.tasks&embed=apps.deployments")).apps;
   }
 
   async app(id: string): Promise<App> {
-    return (await this.door.marathon<{ app: App }>(`/v2/apps/${id}`)).app;
+    return (await this.frontDoor.marathon<{ app: App }>(`/v2/apps/${id}`)).app;
   }
 
-  /** Changes fields of an app, and waits until all is healthy with them. */
+  /** Changes an app's fields, and waits until all apps are healthy. */
   async change(id: string, fields: object): Promise<void> {
-    await this.door.marathon(`/v2/apps/${id}`, { method: "PUT", body: fields });
+    await this.frontDoor.marathon(`/v2/apps/${id}`, { method: "PUT", body: fields });
     await this.healthy(120);
   }
 
-  /** Waits until every instance of every app is healthy, or runs where nobody checks it. */
+  /** Waits until every instance of every app is healthy, or running if it has no health check. */
   async healthy(timeoutSeconds: number): Promise<App[]> {
     return until("every app to be healthy", timeoutSeconds, async () => {
       const apps = await this.apps();
@@ -90,15 +90,15 @@ export class Workloads {
     return this.outputs.machines.filter(({ role }) => role === "slave").map(({ hostname }) => hostname);
   }
 
-  /** Takes a machine's power away, or gives it back. */
+  /** Powers a machine off or on. */
   async power(hostname: string, action: "kill" | "start"): Promise<void> {
     await docker(action, `drover-${environment}-${hostname}`);
   }
 
-  /** Waits until so many slaves may be given tasks. */
-  async hasSlaves(count: number): Promise<void> {
+  /** Waits until `count` slaves are active. */
+  async waitForSlaves(count: number): Promise<void> {
     await until(`${count} slaves`, 180, async () => {
-      const { slaves } = await this.door.mesos<{ slaves: { active: boolean }[] }>("/slaves");
+      const { slaves } = await this.frontDoor.mesos<{ slaves: { active: boolean }[] }>("/slaves");
       ensure(slaves.filter(({ active }) => active).length === count, slaves);
       return true;
     });

@@ -1,4 +1,4 @@
-# What slows the disk of a process and moves its clock: machines in containers have neither of their own.
+# Tools that slow a process's disk and shift its clock. Machines in containers have no disk or clock of their own.
 FROM debian:bookworm-slim
 RUN apt-get update \
   && apt-get install -y --no-install-recommends strace libfaketime procps \

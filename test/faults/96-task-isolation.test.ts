@@ -11,24 +11,24 @@ import { core, on, slave, stack } from "./support/secure";
 
 const drover = (...words: string[]) => succeeded(run("./drover", words, { timeoutSeconds: 1100 }));
 
-/** An unused address of the cluster's own subnet. It replaces the cloud's in the slave's firewall script. */
+/** An unused address in the cluster's own subnet. It replaces the metadata address in the slave's firewall script. */
 const metadata = slave.replace(/\d+$/, "250");
 const firewall = "/usr/local/sbin/drover-host-firewall";
 
-/** "address/port" of the table's rows, the first of a range; but for the agent's, which its own executors need. */
-const placesFor = (...who: OpenPort["reachedFrom"][]) =>
+/** "address/port" for the table's rows, using a range's first port. It omits the agent, which its executors must reach. */
+const endpointsFor = (...who: OpenPort["reachedFrom"][]) =>
   openPorts
     .filter(
       ({ port, service, reachedFrom }) =>
         who.includes(reachedFrom) && !port.endsWith("udp") && service !== "mesos-agent",
     )
     .map(({ machine, port }) => `${{ core, slave }[machine]}/${Number.parseInt(port, 10)}`);
-const forTasks = placesFor("outside", "tasks").sort();
-const forMachines = [`${metadata}/80`, ...placesFor("frameworks", "machines")];
-const forCore = placesFor("core");
+const forTasks = endpointsFor("outside", "tasks").sort();
+const forMachines = [`${metadata}/80`, ...endpointsFor("frameworks", "machines")];
+const forCore = endpointsFor("core");
 const paths = ["/run/docker.sock", "/mnt/gv0", "/var/lib/drover/volumes", "/usr/lib/ssl/glusterfs.key"];
 
-/** Prints all that it gets at, in one line. Being refused is an answer; capability 13 is that for raw sockets. */
+/** Prints everything that it can access, on one line. A refused connection counts as access. Bit 13 is CAP_NET_RAW. */
 const probe = `echo got $(
 for place in ${[...forTasks, ...forMachines, ...forCore].join(" ")}; do
   { timeout 10 bash -c "exec 3<>/dev/tcp/$place" 2>/dev/null; [ $? = 124 ] || echo $place; } &
@@ -39,16 +39,16 @@ wait)`;
 
 const found = (line: string) => line.trim().split(" ").slice(1).sort();
 
-let door: FrontDoor;
+let frontDoor: FrontDoor;
 
 const post = (kind: string, body: object) => {
   const [service, path] = kind === "jobs" ? ["chronos", "/v1/scheduler/iso8601"] : ["marathon", `/v2/${kind}`];
-  return door.request(service, path, { method: "POST", body, password: true, timeoutSeconds: 60 });
+  return frontDoor.request(service, path, { method: "POST", body, password: true, timeoutSeconds: 60 });
 };
 
 beforeAll(async () => {
   await drover("up", stack);
-  door = new FrontDoor(await outputs(stack));
+  frontDoor = new FrontDoor(await outputs(stack));
   expect(await on("slave-000", `cat ${firewall}`)).toContain("-A DROVER-TASKS -d 169.254.169.254 -j DROP");
   await on(
     "slave-000",
@@ -57,17 +57,16 @@ beforeAll(async () => {
 });
 afterAll(() => drover("down", stack, "--yes"));
 
-it("machines listen at the ports of the table, and at no other", async () =>
-  expectDocumentedPorts(stack, await outputs(stack)));
+it("machines listen only on the documented ports", async () => expectDocumentedPorts(stack, await outputs(stack)));
 
-it("a slave's own services get at all but the core's own ports", async () => {
+it("a slave's system services reach everything except core-only ports", async () => {
   const asService = await on("slave-000", `systemd-run --quiet --scope sh <<'END'\n${probe}\nEND`);
   const own = forCore.filter((place) => place.startsWith(slave));
   expect(found(asService)).toEqual([...forTasks, ...own, ...forMachines, ...paths, "raw"].sort());
   expect(found(await on("slave-000", `docker exec -i volumes sh <<'END'\n${probe}\nEND`))).toContain(`${metadata}/80`);
 });
 
-it("the user of tasks gets no more by being among them", async () => {
+it("the task user gains no access by running in a system scope", async () => {
   const asNobody = "systemd-run --quiet --scope setpriv --reuid=nobody --regid=nogroup --clear-groups sh";
   expect(found(await on("slave-000", `${asNobody} <<'END'\n${probe}\nEND`))).toEqual(forTasks);
 });
@@ -86,11 +85,11 @@ it.concurrent.each([
   ["plain-app", "apps", { cmd, ...resources, user: "root" }],
   ["image-pod", "pods", pod({ image: { kind: "DOCKER", id: image } })],
   ["plain-job", "jobs", { command: probe, ...resources }],
-])("a task %s gets at what the table says, and no more", async (name, kind, definition) => {
+])("the task %s reaches only the ports that are open to tasks", async (name, kind, definition) => {
   const { status, body } = await post(kind, { [kind === "jobs" ? "name" : "id"]: name, ...definition });
   expect(status, body).toBeLessThan(300);
   const read = `find ${agentFolder}/slaves -path '*${name}*' -name stdout -exec cat {} + | grep -m 1 ^got`;
-  expect(found(await until(`what ${name} has found`, 240, () => on("slave-000", read)))).toEqual(forTasks);
+  expect(found(await until(`the probe output of ${name}`, 240, () => on("slave-000", read)))).toEqual(forTasks);
 });
 
 const socket = { containerPath: "/s", hostPath: "/run/docker.sock", mode: "RW" };
@@ -102,7 +101,7 @@ it.each([
   ["without an image", "pods", pod({})],
   ["/etc/shadow", "pods", pod({ artifacts: [{ uri: "file:///etc/shadow" }] })],
   ["docker.sock", "jobs", { container: { type: "DOCKER", image, volumes: [socket] } }],
-])("%s is refused to %s", async (what, kind, definition) => {
+])("rejects %s in %s", async (what, kind, definition) => {
   const { body } = await post(kind, { [kind === "jobs" ? "name" : "id"]: "greedy", ...definition });
   expect(body).toMatch(new RegExp(`${what}.* requires an entry in drover:unconfined`));
 });
@@ -138,7 +137,7 @@ it.each([
   ["variable LD_PRELOAD", "apps", { ...app({}), env: { LD_PRELOAD: "/mnt/gv0/greedy/a.so" } }],
   ["variable DOCKER_CONFIG", "pods", imagePod({ environment: { DOCKER_CONFIG: "a\n" } })],
   ["variable PATH", "jobs", { ...jobWith(folder("greedy")), environmentVariables: [{ name: "PATH", value: "." }] }],
-])("%s is in the refusal of one of the %s", async (what, kind, definition) => {
+])("names %s when it rejects one of the %s", async (what, kind, definition) => {
   const { body } = await post(kind, { [kind === "jobs" ? "name" : "id"]: "greedy", ...definition });
   expect(body).toContain(what);
 });
@@ -146,7 +145,7 @@ it.each([
 it.each([
   ["apps", { id: "/lodger/web", ...appWith(folder("media")) }],
   ["jobs", { name: "lodger_backup", ...jobWith(folder("media")) }],
-])("%s get a folder that the environment shares with them", async (kind, definition) => {
+])("%s may use a folder that the environment shares with them", async (kind, definition) => {
   const { status, body } = await post(kind, definition);
   expect(status, body).toBeLessThan(300);
 });

@@ -7,17 +7,17 @@ import { docker, dockerObjectsOf } from "../cluster/support/engine";
 import { until } from "../cluster/support/until";
 
 const config = readFileSync(configFile("ci"), "utf8");
-const stranger = "drover-test-stranger";
+const foreign = "drover-test-foreign";
 
 afterAll(async () => {
-  await docker("rm", "-f", stranger);
+  await docker("rm", "-f", foreign);
   await npm("down", ["ci", "--yes"]);
   writeFileSync(configFile("ci"), config);
 });
 
-it("a first `up` names the machine that cannot be reached within its limit, and the next one goes on", async () => {
-  const limit = '  drover:readyTimeoutSeconds: "20"\n';
-  writeFileSync(configFile("ci"), config + limit);
+it("a first `up` reports the machine that is unreachable after the timeout, and the next one resumes", async () => {
+  const timeout = '  drover:readyTimeoutSeconds: "20"\n';
+  writeFileSync(configFile("ci"), config + timeout);
   const rule = (action: string) =>
     docker("exec", "drover-ci-ops100", ...`iptables -w -t raw ${action} PREROUTING -i eth0 -j DROP`.split(" "));
   const first = npm("up", ["ci"]);
@@ -26,18 +26,18 @@ it("a first `up` names the machine that cannot be reached within its limit, and 
   expect(code).toBe(1);
   expect(output).toMatch(/ops100 is not ready after 20 s: SSH .*boot log/);
   await rule("-D");
-  writeFileSync(configFile("ci"), readFileSync(configFile("ci"), "utf8").replace(limit, ""));
+  writeFileSync(configFile("ci"), readFileSync(configFile("ci"), "utf8").replace(timeout, ""));
   await succeeded(npm("up", ["ci"]));
 });
 
-it("`down` with a machine gone and a stranger on the network: it names him, and leaves him running", async () => {
+it("`down` tolerates a deleted machine, and reports a foreign container on the network without stopping it", async () => {
   await docker("rm", "-f", "drover-ci-ops100");
-  await docker("run", "-d", "--name", stranger, "--network", "drover-ci-network", baseImage, "sleep", "600");
+  await docker("run", "-d", "--name", foreign, "--network", "drover-ci-network", baseImage, "sleep", "600");
   const { code, output } = await npm("down", ["ci", "--yes"]);
   expect(code).toBe(1);
-  expect(output).toContain(`still has ${stranger}`);
-  expect(await docker("ps", "--format", "{{.Names}}")).toContain(stranger);
-  await docker("network", "disconnect", "drover-ci-network", stranger);
+  expect(output).toContain(`still has ${foreign}`);
+  expect(await docker("ps", "--format", "{{.Names}}")).toContain(foreign);
+  await docker("network", "disconnect", "drover-ci-network", foreign);
   await succeeded(npm("down", ["ci", "--yes"]));
   expect(await dockerObjectsOf("ci")).toEqual([]);
 });

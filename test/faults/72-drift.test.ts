@@ -3,9 +3,9 @@ import { npm, pulumi, succeeded } from "../cluster/support/cli";
 import { stack } from "./support/cluster";
 import { underFault } from "./support/under-fault";
 
-it("a container is removed and a limit changed by hand: a refresh shows both, `up` puts them right", () =>
+it("a refresh detects a manually removed container and a changed limit, and `up` repairs both", () =>
   underFault({
-    async happens(cluster) {
+    async inject(cluster) {
       const limit = () => cluster.on("ops110", "docker inspect -f '{{.HostConfig.Memory}}' console");
       const before = await limit();
       await cluster.on("ops110", "docker rm -f mesos-dns; docker update -m 777m --memory-swap 2g console");

@@ -3,13 +3,13 @@ import { configFile, stackExists } from "../../../cli/pulumi/stack";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { environment } from "./workloads";
 
-/** Vitest calls this before all files, and what it gives after them. A cluster that was there before stays. */
+/** Vitest's global set-up. The teardown deletes the cluster unless it existed before the run. */
 export async function setup(): Promise<() => Promise<void>> {
   const config = readFileSync(configFile(environment), "utf8");
-  const wasThere = await stackExists(environment);
+  const existed = await stackExists(environment);
   return async () => {
-    if (!wasThere) await succeeded(npm("down", [environment, "--yes"], { timeoutSeconds: 600 }));
-    // Not after a `down` that has failed: the next one needs the file's salt.
+    if (!existed) await succeeded(npm("down", [environment, "--yes"], { timeoutSeconds: 600 }));
+    // Skipped when `down` fails, because the next attempt needs the file's encryption salt.
     writeFileSync(configFile(environment), config);
   };
 }
