@@ -73,7 +73,7 @@ export default defineConfig({
       serial("workloads", 1200, {
         include: ["test/workloads/**/*.test.ts"],
         env: { DROVER_TEST_FULL_SIZE: "yes" },
-        globalSetup: "test/workloads/support/tidy-up.ts",
+        globalSetup: "test/workloads/support/global-setup.ts",
       }),
       serial("faults", 1200, {
         include: ["test/faults/**/*.test.ts", ...inFullSize],

@@ -50,6 +50,7 @@ it("the messages in docs/troubleshooting.md occur in the source", () => {
     "cli/*.ts",
     "services/volumes/*.ts",
     "components/*.ts",
+    "operations/*.ts",
     "plugins/*.ts",
     "stacks/*.ts",
     "lib/*.ts",

@@ -30,7 +30,7 @@ it("keeps a slave that is switched off and has a suspended app's volume", async 
 
 it("keeps such a slave while its volumes cannot be listed", async () => {
   const evacuation = evacuationWith(() => Promise.reject(new Error("no leader")));
-  await expect(evacuation.run(0)).rejects.toThrow("Marathon does not answer (no leader)");
+  await expect(evacuation.run(0)).rejects.toThrow("Marathon is not responding (no leader)");
 });
 
 it("lets such a slave go when the volumes are on other slaves", async () => {

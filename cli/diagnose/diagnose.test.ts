@@ -62,6 +62,6 @@ it("an archive has what was found, without secrets, and says what is missing", a
   await notes.write(file, "found");
   const unpacked = (name: string) => execFileSync("tar", ["-xzOf", file, `found/${name}`], { encoding: "utf8" });
   expect(unpacked("a/service.log")).toBe('login (left out)\n{"p":"(left out)"}\n  (left out)');
-  expect(unpacked("missing.txt")).toBe("slow.txt: no answer in 0.01 s\nfailed.txt: no: (left out)\n");
+  expect(unpacked("missing.txt")).toBe("slow.txt: no response within 0.01 s\nfailed.txt: no: (left out)\n");
   expect(statSync(file).mode & 0o077).toBe(0);
 });

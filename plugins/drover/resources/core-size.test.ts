@@ -20,5 +20,5 @@ it.each([
   ["one comes in between", core([1, 2, 3, 4, 5]), "ops4"],
   ["all get other names, and so empty disks", core([1, 2, 4], "core"), "ops1"],
 ])("refused: %s", (_, after, lost) => {
-  expect(coreSize.check?.(core([1, 2, 4]), after)).toEqual(refusal(`would take the place of ${lost}`));
+  expect(coreSize.check?.(core([1, 2, 4]), after)).toEqual(refusal(`would replace ${lost}`));
 });

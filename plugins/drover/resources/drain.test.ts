@@ -78,7 +78,9 @@ describe("a slave with a persistent volume", () => {
   it("stops the slaves that wait their turn", async () => {
     second.isRegistered = true;
     const results = await Promise.allSettled([remove(first, update), remove(second, update)]);
-    expect(results[1]).toMatchObject({ reason: { message: expect.stringContaining("the update ends at slave-000") } });
+    expect(results[1]).toMatchObject({
+      reason: { message: expect.stringContaining("the update failed at slave-000") },
+    });
     expect(changes()).toEqual([]);
   });
 
@@ -94,7 +96,7 @@ it("deletes an unreachable slave that has no volume", async () => {
 
 it("keeps a slave when neither Mesos nor Marathon knows its volumes", async () => {
   cluster.down = [marathonPort];
-  await expect(remove(second, update)).rejects.toThrow(/volumes are unknown.*Marathon does not answer.*and retry$/);
+  await expect(remove(second, update)).rejects.toThrow(/volumes are unknown.*Marathon is not responding.*and retry$/);
 });
 
 it("keeps a slave that receives a volume while it waits its turn", async () => {
@@ -160,7 +162,7 @@ describe("a scale set", () => {
     await expect(removePool("big", update)).rejects.toThrow("shop_db#data#1");
   });
 
-  it("is kept while Marathon does not answer", async () => {
+  it("is kept while Marathon is not responding", async () => {
     cluster.down = [marathonPort];
     await expect(removePool("big", update)).rejects.toThrow(/volumes are unknown.*--delete-data pool:big/);
   });

@@ -90,7 +90,7 @@ it("a member does not count as out because nobody can be asked", async () => {
 it("a member that is out goes whatever the others do, and its successor is waited for", async () => {
   behind = [ops1, ops3];
   await gate.remove?.(first("mesos-master", 3), quiet);
-  await expect(gate.create(first("mesos-master", 3), quiet)).rejects.toThrow("has not caught up with the log");
+  await expect(gate.create(first("mesos-master", 3), quiet)).rejects.toThrow("has not recovered its replicated log");
 });
 
 it("the first start does not wait for a member whose peers are not running yet", async () => {

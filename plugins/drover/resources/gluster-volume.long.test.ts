@@ -107,7 +107,7 @@ it("a server that comes back without its disk gets its place and all files again
   await glusterVolume.update(inputs as never, inputs, progress);
   expect(await brick(3)).toBe(await brick(1));
   expect((await brick(3)).split("\n")).toHaveLength(52);
-  expect(said.join("\n")).toContain("m3 was made again");
+  expect(said.join("\n")).toContain("m3, which was recreated");
   expect(await machines.run(1, "gluster volume heal gv0 info split-brain")).not.toMatch(
     /entries in split-brain: [1-9]/,
   );

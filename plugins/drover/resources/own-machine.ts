@@ -44,7 +44,7 @@ async function runScript(connection: SshConnection, script: string): Promise<str
   try {
     return await connection.exec(command, scriptLimitMs, Readable.from([script]));
   } catch (error) {
-    const said = /ended with code \d+: (.+)$/s.exec((error as Error).message)?.[1];
+    const said = /exited with code \d+: (.+)$/s.exec((error as Error).message)?.[1];
     throw said ? new Error(`${connection.target.hostname} cannot be set up: ${said}`) : error;
   }
 }

@@ -60,7 +60,7 @@ async function look(ofState: QuorumGuardInputs, routes: CoreRoutes): Promise<str
   if (core.length === 1) {
     // Nobody else can be asked; and one that is away already costs nothing by going.
     const failure = await onMachine(inputs, "systemctl is-active docker").catch((error: Error) => error);
-    if (failure && /ended with code 3:|EHOSTUNREACH/.test(failure.message)) return [];
+    if (failure && /exited with code 3:|EHOSTUNREACH/.test(failure.message)) return [];
     if (failure) return [`${failure.message}. If it is dead, delete it and run \`pulumi refresh\``];
   }
   return quorumProblems(inputs, inputs.hostname);
