@@ -25,11 +25,12 @@ async function report(backend: Backend, leases: Leases): Promise<VolumeReport> {
   };
 }
 
-/** Tells the cluster's network which volumes there are, and changes nothing. */
+/** Lists the cluster's volumes. `?fresh` bypasses the cache, so that a backup cannot miss a new volume. */
 export function reportApi(backend: Backend, leases: Leases): Router {
   let last: { at: number; report: Promise<VolumeReport> } | undefined;
-  return new Router().on("GET", "/volumes", async () => {
-    if (!last || Date.now() - last.at > keptMs) last = { at: Date.now(), report: report(backend, leases) };
+  return new Router().on("GET", "/volumes", async ({ query }) => {
+    if (!last || query.has("fresh") || Date.now() - last.at > keptMs)
+      last = { at: Date.now(), report: report(backend, leases) };
     return json(
       await last.report.catch((error: Error) => {
         throw new HttpError(502, error.message);

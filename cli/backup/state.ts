@@ -1,0 +1,58 @@
+import { existsSync, readFileSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
+import type { SavedState } from "../../operations/backup/contents";
+import { writeStateCopy } from "../../operations/backup/state-copy";
+import type { SshTarget } from "../../operations/ssh/connection";
+import { cloudFacts } from "../../stacks/clouds";
+import type { Environment } from "../../stacks/environment";
+import { repositoryFolder } from "../../stacks/settings/backup";
+import { coreTargets } from "../cluster/ssh-targets";
+import { pulumiEnv } from "../pulumi/pulumi-env";
+import { configFile, outputs, pulumi } from "../pulumi/stack";
+import { say } from "../terminal/progress";
+
+/** Pulumi prefers the variable to the file, and trims the file's text. */
+function currentPassphrase(): string | undefined {
+  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = { ...process.env, ...pulumiEnv() };
+  return given ?? (file ? readFileSync(file, "utf8").trim() : undefined);
+}
+
+/** What a new computer needs to operate the cluster. */
+export async function collectState(stack: string, core: readonly SshTarget[]): Promise<SavedState> {
+  const savedAt = new Date().toISOString();
+  const exported = JSON.parse(await pulumi(["stack", "export", "-s", stack])) as {
+    deployment?: { secrets_providers?: { type?: string } };
+  };
+  const knownHostsFile = core[0]?.knownHostsFile;
+  return {
+    savedAt,
+    environmentFile: readFileSync(configFile(stack), "utf8"),
+    deployment: JSON.stringify(exported),
+    passphrase: exported.deployment?.secrets_providers?.type === "passphrase" ? currentPassphrase() : undefined,
+    knownHosts: knownHostsFile && existsSync(knownHostsFile) ? readFileSync(knownHostsFile, "utf8") : "",
+  };
+}
+
+/** Creates a repository folder on the host before Docker mounts it. Docker would create it as root. */
+export async function createRepositoryFolder(environment: Environment): Promise<void> {
+  const folder = repositoryFolder(environment.backup);
+  if (folder && cloudFacts(environment).isOneComputer) await mkdir(folder, { recursive: true, mode: 0o700 });
+}
+
+/**
+ * Gives the cluster's backup service the state after an update. A failure is only a warning, because the update itself
+ * is done.
+ */
+export async function handOverState({ name, backup }: Environment): Promise<void> {
+  if (!backup) return;
+  try {
+    const values = await outputs(name);
+    if (!values.ssh) return;
+    const core = coreTargets(name, values);
+    const failures = await writeStateCopy(core, await collectState(name, core));
+    if (failures.length === core.length) throw new Error(failures.join("; "));
+  } catch (error) {
+    say(`${name}: warning: scheduled backups lack the current Pulumi state: ${(error as Error).message}`);
+    say(`${name}: to give it to them, run: drover up ${name}`);
+  }
+}

@@ -1,0 +1,184 @@
+import type { Readable } from "node:stream";
+import { type Dial, get } from "@drover/lib/http/tunnel";
+import { volumesPort } from "@drover/lib/ports";
+import type { ReportedVolume, VolumeReport } from "@drover/lib/volume-report";
+import { MesosOperator } from "../drain/mesos-operator";
+import { ClusterLink } from "../ready/link";
+import type { SshTarget } from "../ssh/connection";
+import { shellWord } from "../ssh/shell";
+import { type ClusterAccess, copyTimeoutMs, type ListedSlave, runScript, streamScript } from "./access";
+import { isExpired } from "./backup-id";
+import type { SavedBlockVolume } from "./contents";
+
+const reportTimeoutMs = 60_000;
+const cleanUpTimeoutMs = 600_000;
+
+/** Starts the names of a backup's temporary snapshots, volumes and containers. The backup's id follows. */
+const temporaryPrefix = "drover-backup-";
+
+/** No slave is there to ask about block volumes. */
+export class NoSlaves extends Error {}
+
+/** The slaves run a volume driver from before it could list volumes. */
+export class OutdatedDriver extends Error {}
+
+/** The cluster's block volumes, and the slaves that can attach them. */
+export interface Inventory {
+  volumes: ReportedVolume[];
+  /** Temporary snapshots and volumes of backups that crashed. */
+  leftovers: string[];
+  /** The slave whose driver answered comes first. */
+  slaves: ListedSlave[];
+}
+
+async function listSlaves(link: ClusterLink, core: readonly SshTarget[]): Promise<ListedSlave[]> {
+  const agents = await new MesosOperator(link.dial, core).registeredAgents();
+  return agents.map(({ id, address, attributes }) => ({
+    agentId: id,
+    address,
+    hostname: attributes.find(({ name }) => name === "machine")?.text?.value ?? address,
+  }));
+}
+
+async function readReport(link: ClusterLink, { address, hostname }: ListedSlave): Promise<VolumeReport> {
+  const dial: Dial = Object.assign((host: string, port: number) => link.dial(host, port), {
+    credentialsFor: async () => (await link.keyring())?.visitor,
+  });
+  const { status, body } = await get(dial, address, volumesPort, "/volumes?fresh", reportTimeoutMs);
+  if (status !== 200) throw new Error(`the volume driver on ${hostname} answers ${status}: ${body.trim()}`);
+  return JSON.parse(body) as VolumeReport;
+}
+
+async function hasOutdatedDriver(machine: SshTarget): Promise<boolean> {
+  const script = `docker inspect -f '{{json .Config.Env}}' volumes`;
+  const variables = await runScript(machine, script, reportTimeoutMs).catch(() => "");
+  return variables.includes("VOLUMES_BACKEND=") && !variables.includes("VOLUMES_LISTEN=");
+}
+
+function toInventory({ volumes, snapshots }: VolumeReport, slaves: ListedSlave[]): Inventory {
+  const temporary = [...volumes, ...snapshots]
+    .map(({ name }) => name)
+    .filter((name) => name.startsWith(temporaryPrefix));
+  return {
+    volumes: volumes.filter(({ name }) => !temporary.includes(name)),
+    leftovers: [...new Set(temporary)].filter((name) => isExpired(name.slice(temporaryPrefix.length))),
+    slaves,
+  };
+}
+
+/** Queries the first volume driver that answers. Each one knows all volumes. */
+export async function readInventory(access: ClusterAccess): Promise<Inventory> {
+  const link = new ClusterLink(access.core);
+  try {
+    const slaves = await listSlaves(link, access.core);
+    const [first] = slaves;
+    if (!first) throw new NoSlaves("cannot list the block volumes: no slave is registered with Mesos");
+    const failures: string[] = [];
+    for (const slave of slaves) {
+      try {
+        return toInventory(await readReport(link, slave), [slave, ...slaves.filter((other) => other !== slave)]);
+      } catch (error) {
+        failures.push((error as Error).message);
+      }
+    }
+    if (await hasOutdatedDriver(access.slave(first))) {
+      throw new OutdatedDriver("cannot list the block volumes: the volume driver is too old. Run drover up first");
+    }
+    throw new Error(`cannot list the block volumes: ${failures.slice(0, 3).join("; ")}`);
+  } finally {
+    link.close();
+  }
+}
+
+export async function listBlockVolumes(access: ClusterAccess): Promise<ReportedVolume[]> {
+  return (await readInventory(access)).volumes;
+}
+
+/** Only the slave that holds a volume's lease can freeze its file system. */
+function slaveFor({ slaves }: Inventory, volume?: ReportedVolume): ListedSlave {
+  const holder = volume?.holder?.slave;
+  const slave = slaves.find(({ hostname }) => holder === undefined || hostname.toLowerCase() === holder.toLowerCase());
+  if (!slave) throw new Error(`it is attached to ${holder}, which is not registered with Mesos`);
+  return slave;
+}
+
+const preamble = `image=$(docker inspect -f '{{.Image}}' volumes)
+driver() { docker exec volumes node /usr/local/lib/drover/volumes.cjs "$@"; }
+discard() {
+  { docker rm -f "$1" || true; docker volume rm "$1" || true; driver remove-snapshot "$1" || true; } >/dev/null 2>&1
+}`;
+
+const tarOptions = "--numeric-owner --acls --xattrs --xattrs-include='*'";
+
+/** Without access times and process ids in its headers, an unchanged file gives the same bytes in every archive. */
+const stableFormat = "--sort=name --format=posix --pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime";
+
+/** Archives a copy of the volume. The slave cleans up by itself, even if the connection breaks. */
+export function snapshotScript({ name, sizeGb, fs }: ReportedVolume, copy: string): string {
+  return `${preamble}
+copy=${shellWord(copy)}
+trap 'discard "$copy"' EXIT
+trap '' PIPE
+driver snapshot ${shellWord(name)} "$copy" >/dev/null
+docker volume create -d rexray -o snapshot="$copy" -o size=${Math.ceil(sizeGb)} -o fs=${shellWord(fs)} "$copy" >/dev/null
+docker run -d --rm --name "$copy" --network none -v "$copy:/volume:ro,nocopy" --entrypoint sleep "$image" ${copyTimeoutMs / 1000} >/dev/null
+folder=/proc/$(docker inspect -f '{{.State.Pid}}' "$copy")/root/volume
+tar ${tarOptions} ${stableFormat} --sparse -b 256 -C "$folder" -cf - .
+docker inspect -f '{{.State.Running}}' "$copy" | grep -q true || { echo "the copy was detached early" >&2; exit 1; }`;
+}
+
+/**
+ * Streams the files of a snapshot as a tar archive. The file system is frozen for the snapshot, so the archive is what
+ * a power failure would have left.
+ * @param label unique to this backup and volume; starts with the backup's id
+ */
+export function readBlockVolume(
+  access: ClusterAccess,
+  inventory: Inventory,
+  volume: ReportedVolume,
+  label: string,
+): Readable {
+  return streamScript(access.slave(slaveFor(inventory, volume)), snapshotScript(volume, temporaryPrefix + label));
+}
+
+export async function removeLeftovers(access: ClusterAccess, inventory: Inventory): Promise<void> {
+  if (inventory.leftovers.length === 0) return;
+  const script = [preamble, ...inventory.leftovers.map((name) => `discard ${shellWord(name)}`)].join("\n");
+  await runScript(access.slave(slaveFor(inventory)), script, cleanUpTimeoutMs);
+}
+
+/** Writes from inside a container, so that the driver's single-writer rule and its fencing apply. */
+export function restoreScript({ name, sizeGb, fs, encrypted }: SavedBlockVolume, exists: boolean): string {
+  const options = `-o size=${Math.ceil(sizeGb)} -o fs=${fs}${encrypted ? " -o encrypted=true" : ""}`;
+  const extract = `find /volume -mindepth 1 -delete; tar ${tarOptions} --ignore-zeros -C /volume -xpf -; sync -f /volume`;
+  return `${preamble}
+volume=${shellWord(name)}
+${exists ? "" : `docker volume create -d rexray ${options} "$volume" >/dev/null`}
+case $(docker volume inspect -f '{{.Driver}}' "$volume") in
+  rexray|drover) ;;
+  *) echo "Docker does not know $volume as a block volume on this slave" >&2; exit 1 ;;
+esac
+docker run --rm -i --network none --log-driver none -v "$volume:/volume:nocopy" --entrypoint sh "$image" -euc ${shellWord(extract)}`;
+}
+
+/**
+ * Replaces all files of a volume with those of a tar archive, and creates the volume if it is missing.
+ * @throws Error, before anything is deleted, when a container uses the volume or the volume is too small
+ */
+export async function restoreBlockVolume(access: ClusterAccess, saved: SavedBlockVolume, tar: Readable): Promise<void> {
+  // runScript reports an error that happens before it starts.
+  tar.on("error", () => {});
+  try {
+    const inventory = await readInventory(access);
+    const existing = inventory.volumes.find(({ name }) => name === saved.name);
+    if (existing && existing.sizeGb < saved.sizeGb && saved.bytes > existing.sizeGb * 0.8 * 1024 ** 3) {
+      throw new Error(`it has ${existing.sizeGb} GB and had ${saved.sizeGb} GB in the backup. Grow it first`);
+    }
+    const machine = access.slave(slaveFor(inventory, existing));
+    await runScript(machine, restoreScript(saved, existing !== undefined), copyTimeoutMs, tar);
+  } catch (error) {
+    throw new Error(`cannot restore block volume ${saved.name}: ${(error as Error).message}`);
+  } finally {
+    tar.destroy();
+  }
+}
