@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { cloudNames, sections } from "./clouds";
 import { policy } from "./policy-schema";
+import { backupSettings } from "./settings/backup";
 import { machineSettings } from "./settings/machines";
 import { networkSettings } from "./settings/network";
 import { securitySettings } from "./settings/security";
@@ -16,6 +17,7 @@ export const configuration = z.strictObject({
   purpose: z.enum(["test", "production"]).default("test"),
   ...networkSettings,
   ...storageSettings,
+  ...backupSettings,
   ...serviceSettings,
   ...securitySettings,
   ...sections,

@@ -23,7 +23,7 @@ export interface ServiceMounts {
 
 /** Puts a service's files on its machine, and gives them and its folders to its user. */
 export function serviceMounts(
-  { name, user = "nobody", files = [], folders = {}, writable = [] }: ServiceSpec,
+  { name, user = "nobody", files = [], folders = {}, mounts = {}, writable = [] }: ServiceSpec,
   { machine, ssh, ready }: CoreHost,
   environment: Environment,
   { parent, dependsOn }: { parent: pulumi.Resource; dependsOn: pulumi.Input<pulumi.Resource>[] },
@@ -51,7 +51,7 @@ export function serviceMounts(
   return {
     user: users[user],
     volumes: [
-      ...Object.entries(folders).map(([hostPath, containerPath]) => ({ hostPath, containerPath })),
+      ...Object.entries({ ...folders, ...mounts }).map(([hostPath, containerPath]) => ({ hostPath, containerPath })),
       ...writable.map((containerPath) => ({ containerPath })),
       ...files.map(({ path }) => ({ hostPath: `${home}${path}`, containerPath: path, readOnly: true })),
     ],

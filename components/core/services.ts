@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import type { ServiceName } from "../../stacks/settings/services";
 import { withLogins } from "../auth/core-services";
@@ -10,6 +11,7 @@ import type { LocalSetUp } from "../local-setup";
 import type { CoreHost } from "../machines/core-host";
 import { edge } from "../proxy/edge";
 import { haproxy } from "../proxy/haproxy";
+import { backup } from "./backup";
 import { chronos } from "./chronos";
 import { console } from "./console";
 import { type CoreContext, CoreService, type ServiceSpec } from "./core-service";
@@ -19,12 +21,13 @@ import type { Resize } from "./resize";
 import { zooKeeper } from "./zookeeper";
 
 /** What runs on every core machine, in the order in which it is made. */
-function coreServices({ chronos: { placement }, dhcp }: Environment): Partial<Record<ServiceName, CoreServicePlan>> {
+function coreServices(environment: Environment, identity: Identity): Partial<Record<ServiceName, CoreServicePlan>> {
+  const { dhcp, backup: settings } = environment;
   return {
     zookeeper: zooKeeper,
     "mesos-master": mesosMaster,
     marathon,
-    ...(placement === "core" && { chronos }),
+    ...(environment.chronos.placement === "core" && { chronos }),
     "mesos-dns": mesosDns,
     "config-server": configServer,
     bind,
@@ -32,6 +35,7 @@ function coreServices({ chronos: { placement }, dhcp }: Environment): Partial<Re
     console,
     edge,
     haproxy,
+    ...(settings && { backup: (machine) => backup(machine, environment, settings, identity) }),
   };
 }
 
@@ -49,13 +53,13 @@ export function makeCoreServices(
   context: CoreContext,
   local: LocalSetUp,
   hosts: readonly CoreHost[],
-  { resize, identity }: { resize: Resize; identity: pulumi.Resource },
+  { resize, identity }: { resize: Resize; identity: Identity },
   opts: pulumi.ComponentResourceOptions,
 ): CoreService[] {
   const { environment } = context;
   const made = new Map<string, CoreService>();
   let quorum: pulumi.Input<pulumi.Resource> = resize.handOver;
-  for (const [name, plan] of Object.entries(coreServices(environment)) as [ServiceName, CoreServicePlan][]) {
+  for (const [name, plan] of Object.entries(coreServices(environment, identity)) as [ServiceName, CoreServicePlan][]) {
     const spec = (machine: PlannedCore) => withLogins(plan(machine, context), environment, context.logins);
     const order = {
       after: [quorum],

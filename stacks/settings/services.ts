@@ -22,10 +22,23 @@ export const imageNames = [
   "registry",
 ] as const;
 
-export type ImageName = (typeof imageNames)[number];
+/** These are built and copied only for environments that use them. */
+export const optionalImageNames = ["backup"] as const;
+
+export type ImageName = (typeof imageNames)[number] | (typeof optionalImageNames)[number];
+
+/** The images that an environment runs. */
+export function imageNamesOf({ backup }: { backup?: object }): ImageName[] {
+  return [...imageNames, ...(backup ? (["backup"] as const) : [])];
+}
 
 /** Services that run in containers. The agent runs directly on its slave. */
-export const serviceNames = [...imageNames.filter((name) => name !== "mesos"), "mesos-master", "kea"] as const;
+export const serviceNames = [
+  ...imageNames.filter((name) => name !== "mesos"),
+  "mesos-master",
+  "kea",
+  ...optionalImageNames,
+] as const;
 
 export type ServiceName = (typeof serviceNames)[number];
 
@@ -72,7 +85,7 @@ export const serviceSettings = {
   limits: z.partialRecord(z.enum(serviceNames), limits).default({}),
 
   /** Images to use instead of Drover's, by name. They get the same settings. */
-  images: z.partialRecord(z.enum(imageNames), image).default({}),
+  images: z.partialRecord(z.enum([...imageNames, ...optionalImageNames]), image).default({}),
 
   /** Registry for Drover's own images. Azure creates one by default. */
   registry: z

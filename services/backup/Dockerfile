@@ -1,0 +1,12 @@
+# The backup scheduler, with restic and the SSH client that restic uses for SFTP.
+FROM debian:bookworm-slim
+COPY node /usr/local/bin/node
+RUN apt-get update \
+ && apt-get install --yes --no-install-recommends ca-certificates openssh-client restic \
+ && rm -rf /var/lib/apt/lists/* \
+ && install -d -m 0700 -o nobody /var/lib/drover-backup
+COPY sftp.conf /etc/ssh/ssh_config.d/
+COPY backup.cjs /usr/local/lib/drover/backup.cjs
+# restic sizes its buffers by the number of cores, and would count all of the machine's.
+ENV GOMAXPROCS=2
+ENTRYPOINT ["/usr/local/bin/node", "/usr/local/lib/drover/backup.cjs"]

@@ -1,0 +1,60 @@
+import { mkdtemp, rm, stat } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type BackupServiceSettings, isRemoteLocation } from "@drover/lib/backup/service";
+import type { ClusterAccess } from "../../operations/backup/access";
+import { Repository } from "../../operations/backup/repository";
+import { readStateCopy } from "../../operations/backup/state-copy";
+import { describeResult } from "../../operations/backup/summary";
+import { takeBackup } from "../../operations/backup/take-backup";
+import type { Job } from "./scheduler";
+
+/** Host keys are pinned for one backup only: the service is not told when a machine is replaced. */
+function accessTo({ core, ssh, environment }: BackupServiceSettings, knownHostsFile: string): ClusterAccess {
+  const target = ({ hostname, address }: { hostname: string; address: string }) => ({
+    ...ssh,
+    hostname,
+    address,
+    stack: environment,
+    hostKeyAlias: address,
+    knownHostsFile,
+  });
+  return { core: core.map(target), slave: target };
+}
+
+async function openRepository({ repository, password, variables }: BackupServiceSettings): Promise<Repository> {
+  const owner = isRemoteLocation(repository) ? undefined : await stat(repository);
+  return new Repository({
+    location: repository,
+    password,
+    variables,
+    user: owner && { uid: owner.uid, gid: owner.gid },
+  });
+}
+
+/** Backs up the cluster to its repository, and then applies the retention. */
+export function backupJob(settings: BackupServiceSettings, progress: (line: string) => void, signal: AbortSignal): Job {
+  return async (scheduled) => {
+    const repository = await openRepository(settings);
+    const folder = await mkdtemp(join(tmpdir(), "backup-"));
+    const access = accessTo(settings, join(folder, "known_hosts"));
+    const result = await takeBackup({
+      ...settings,
+      access,
+      destination: repository.destination(),
+      scheduled,
+      readState: () => readStateCopy(access.core),
+      progress,
+      signal,
+    }).finally(() => rm(folder, { recursive: true }));
+    for (const line of describeResult(result, repository.location)) progress(line);
+    const warnings = result.state ? [] : ["it lacks the Pulumi state. Run drover up, which gives the cluster a copy."];
+    try {
+      const deleted = scheduled ? await repository.applyRetention(result.manifest.cluster, settings.keep) : [];
+      if (deleted.length > 0) progress(`deleted expired backups: ${deleted.join(", ")}`);
+    } catch (error) {
+      warnings.push(`expired backups were not deleted: ${(error as Error).message}`);
+    }
+    return { id: result.manifest.id, warning: warnings[0] };
+  };
+}

@@ -1,0 +1,73 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { backupAddress } from "@drover/lib/backup/status";
+import { HttpError, json } from "@drover/lib/http/reply";
+import { Router } from "@drover/lib/http/router";
+import { listen } from "@drover/lib/http/server";
+import { createLogger } from "@drover/lib/log";
+import { poll } from "@drover/lib/poll";
+import { backupTimeoutMs } from "../../operations/backup/backup-id";
+import { displayLocation } from "../../operations/backup/restic";
+import { backupJob } from "./job";
+import { Scheduler } from "./scheduler";
+import { readSettings } from "./settings";
+import { BackupStore } from "./store";
+
+const checkIntervalMs = 3_000;
+
+const stopping = new AbortController();
+
+async function withScheduler(progress: (line: string) => void, work: (scheduler: Scheduler) => Promise<void>) {
+  const { settings, zk } = readSettings(process.env);
+  const store = new BackupStore(zk, displayLocation(settings.repository));
+  const job = backupJob(settings, progress, stopping.signal);
+  try {
+    await work(new Scheduler({ store, job, schedule: settings.schedule, machine: settings.core[0]?.hostname ?? "" }));
+  } finally {
+    await store.close();
+  }
+}
+
+function serve(): Promise<void> {
+  const log = createLogger("backup");
+  return withScheduler(
+    (line) => log.info(line),
+    async (scheduler) => {
+      const unavailable = (error: Error): never => {
+        throw new HttpError(503, error.message);
+      };
+      const router = new Router()
+        .on("GET", "/health", () => json({}))
+        .on("GET", "/status", async () => json(await scheduler.status().catch(unavailable)));
+      await listen(router.handle, backupAddress.port, backupAddress.host);
+      log.info("started");
+      while (!stopping.signal.aborted) {
+        await scheduler.runIfDue().catch((error: Error) => log.error(error.message));
+        await delay(checkIntervalMs, undefined, { signal: stopping.signal }).catch(() => {});
+      }
+    },
+  );
+}
+
+/** `drover backup` runs this over SSH. The backup goes on if the connection breaks. */
+function backUpNow(): Promise<void> {
+  process.stdout.on("error", () => {});
+  const print = (line: string) => void process.stdout.write(`${line}\n`);
+  return withScheduler(print, async (scheduler) => {
+    if (await scheduler.runNow()) return;
+    print("waiting for the backup that is already running");
+    const wait = { timeoutMs: backupTimeoutMs, intervalMs: 1_000, signal: stopping.signal };
+    if (!(await poll(() => scheduler.runNow(), wait))) throw new Error("the other backup did not finish");
+  });
+}
+
+for (const signal of ["SIGTERM", "SIGINT"] as const) {
+  process.once(signal, () => stopping.abort(new Error("the backup service was stopped")));
+}
+
+(process.argv[2] === "now" ? backUpNow() : serve()).then(
+  () => process.exit(0),
+  (error: Error) => {
+    process.stderr.write(`${error.message}\n`);
+    process.exit(1);
+  },
+);
