@@ -1,49 +1,86 @@
-import { writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
 import type { Command } from "commander";
-import { withZooKeeper } from "../../operations/zookeeper/access";
-import { finishBackup, makeBackupFolder, secretsFile, treeFile, volumeFile } from "../backup/folder";
-import { readSecretsKey } from "../backup/secrets";
-import { saveSharedVolume } from "../backup/shared-volume";
-import { writeNodes } from "../backup/tree-files";
-import { readTree, trees } from "../backup/zookeeper-trees";
+import { FolderDestination } from "../../operations/backup/folder";
+import { backUpInCluster } from "../../operations/backup/service";
+import { describeResult } from "../../operations/backup/summary";
+import { takeBackup } from "../../operations/backup/take-backup";
+import { clusterAccess } from "../backup/access";
+import { givenPassword } from "../backup/password";
+import {
+  addRepositoryOptions,
+  connectRepository,
+  isRepository,
+  type RepositoryOptions,
+  resolveLocation,
+} from "../backup/repository";
+import { collectState, handOverState } from "../backup/state";
 import { runningOutputs } from "../cluster/outputs";
 import { coreTargets } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitsWith } from "../command-line";
 import { stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 
-export function addBackup(drover: Command): void {
-  drover
-    .command("backup")
-    .description("Save what Marathon and Chronos know, and the shared volume.")
-    .argument("<folder>", "an empty or new one")
-    .addArgument(environmentArgument())
-    .addHelpText("after", examples("backup /srv/backups/monday"))
-    .action(exitsWith(backup));
+interface BackupOptions extends RepositoryOptions {
+  encrypt?: boolean;
 }
 
-async function backup(path: string, stack: string): Promise<number> {
-  const folder = resolve(path);
-  const values = await runningOutputs(stack);
-  const core = coreTargets(stack, values);
-  await makeBackupFolder(folder);
+export function addBackup(drover: Command): void {
+  const command: Command = drover
+    .command("backup")
+    .description("Back up apps, jobs, secrets, the shared volume, block volumes and the Pulumi state.")
+    .argument("[folder]", "a new or empty folder, or a restic repository (default: drover:backup.repository)")
+    .addArgument(environmentArgument())
+    .option("--encrypt", "create a restic repository in the folder, and prompt for a password if none is given");
+  addRepositoryOptions(command)
+    .addHelpText(
+      "after",
+      examples("backup -e prod", "backup /srv/backups/monday", "backup s3:s3.example.org/backups --password-file pw"),
+    )
+    .action(
+      exitsWith((folder: string | undefined, stack: string, options: BackupOptions) => {
+        if (folder !== undefined) return backUpTo(resolveLocation(folder, stack), stack, options);
+        if (!stackEnvironment(stack).backup) {
+          command.error(`error: missing required argument 'folder', because ${stack} has no drover:backup`);
+        }
+        if (options.passwordFile !== undefined) command.error("error: --password-file needs a folder or repository");
+        return backUpFromCluster(stack);
+      }),
+    );
+}
 
-  await withZooKeeper(core, async (client) => {
-    for (const [tree, path] of Object.entries(trees)) {
-      const nodes = await readTree(client, path);
-      await writeNodes(join(folder, treeFile(tree)), nodes);
-      say(`${stack}: ${path}: ${nodes.length} nodes`);
-    }
-  });
-  const key = core[0] && (await readSecretsKey(core[0]));
-  if (key) writeFileSync(join(folder, secretsFile), key, { mode: 0o600 });
-  if (stackEnvironment(stack).sharedVolume.enabled && core[0]) {
-    say(`${stack}: copying the shared volume`);
-    await saveSharedVolume(core[0], join(folder, volumeFile));
-  }
-  const { files } = await finishBackup(folder, stack);
-  const bytes = Object.values(files).reduce((sum, file) => sum + file.bytes, 0);
-  say(`${stack}: saved to ${folder}, ${(bytes / 1024 ** 2).toFixed(1)} MB; it holds secrets of apps: keep it private`);
+/** The data goes from the cluster straight to its repository. */
+async function backUpFromCluster(stack: string): Promise<number> {
+  const core = coreTargets(stack, await runningOutputs(stack));
+  await handOverState(stackEnvironment(stack));
+  await backUpInCluster(core, (line) => process.stdout.write(`${line}\n`));
   return 0;
+}
+
+/** The data passes through the host. */
+async function backUpTo(location: string, stack: string, options: BackupOptions): Promise<number> {
+  const environment = stackEnvironment(stack);
+  const access = clusterAccess(stack, await runningOutputs(stack));
+  const isEncrypted = options.encrypt || givenPassword(options.passwordFile) || isRepository(location, stack);
+  const repository = isEncrypted && (await connectRepository(location, stack, { ...options, mayCreate: true }));
+  const interrupted = new AbortController();
+  const interrupt = () => interrupted.abort(new Error("the backup was interrupted"));
+  // A second signal ends the process at once.
+  process.once("SIGINT", interrupt).once("SIGTERM", interrupt);
+  try {
+    const result = await takeBackup({
+      environment: stack,
+      chronos: environment.chronos.placement,
+      hasSharedVolume: environment.sharedVolume.enabled,
+      hasSlaves: environment.slaves.length > 0,
+      access,
+      destination: repository ? repository.destination() : new FolderDestination(location),
+      scheduled: false,
+      readState: () => collectState(stack, access.core),
+      progress: (line) => say(`${stack}: ${line}`),
+      signal: interrupted.signal,
+    });
+    process.stdout.write(`${describeResult(result, repository ? repository.location : location).join("\n")}\n`);
+    return 0;
+  } finally {
+    process.off("SIGINT", interrupt).off("SIGTERM", interrupt);
+  }
 }

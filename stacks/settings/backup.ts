@@ -1,6 +1,8 @@
 import { isSchedule } from "@drover/lib/backup/schedule";
 import { isRemoteLocation } from "@drover/lib/backup/service";
 import * as z from "zod";
+import type { CloudFacts } from "../clouds/cloud";
+import { refused } from "../refused";
 
 const count = z.int("a whole number").min(0, "at least 0");
 
@@ -65,4 +67,12 @@ export type BackupSettings = z.infer<typeof backup>;
 /** The repository, if it is a folder. */
 export function repositoryFolder(settings: BackupSettings | undefined): string | undefined {
   return settings && !isRemoteLocation(settings.repository) ? settings.repository : undefined;
+}
+
+/** A cloud's core machines have no folder that outlives them. */
+export function backupProblems(settings: BackupSettings | undefined, cloud: CloudFacts): string[] {
+  const folder = repositoryFolder(settings);
+  return folder && !cloud.isOneComputer && !cloud.addresses
+    ? [refused("backup.repository", folder, "a folder would be deleted with the cluster; use s3:, azure: or sftp:")]
+    : [];
 }
