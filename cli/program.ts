@@ -5,6 +5,7 @@ import { addApps } from "./commands/apps";
 import { addAudit } from "./commands/audit";
 import { addAutoscale } from "./commands/autoscale";
 import { addBackup } from "./commands/backup";
+import { addBackups } from "./commands/backups";
 import { addBench } from "./commands/bench";
 import { addCompletion } from "./commands/completion";
 import { addDeploy } from "./commands/deploy";
@@ -78,6 +79,7 @@ const groups: Record<string, Record<string, Entry>> = {
   },
   Backups: {
     backup: ["Back up a cluster", () => addBackup],
+    backups: ["List, verify or delete backups", () => addBackups],
     restore: ["Restore a backup", () => addRestore],
   },
   Access: {

@@ -1,5 +1,5 @@
 import type { Environment } from "../stacks/environment";
-import { type ImageName, imageNames } from "../stacks/settings/services";
+import { type ImageName, imageNamesOf } from "../stacks/settings/services";
 import type { LocalSetUp } from "./local-setup";
 
 /**
@@ -15,5 +15,7 @@ export function imageOf(name: ImageName, environment: Environment, local: LocalS
 /** Those of the environment's images that were built on this computer. */
 export function builtImages(environment: Environment, local: LocalSetUp): string[] {
   const built = new Set(Object.values(local.images));
-  return imageNames.map((name) => imageOf(name, environment, local)).filter((image) => built.has(image));
+  return imageNamesOf(environment)
+    .map((name) => imageOf(name, environment, local))
+    .filter((image) => built.has(image));
 }

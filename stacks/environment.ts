@@ -16,6 +16,7 @@ import {
 } from "./pools";
 import { refused } from "./refused";
 import { type Configuration, configuration } from "./schema";
+import { backupProblems } from "./settings/backup";
 import { convertSpellings, valueAt } from "./spellings";
 import { crowdedZones, unknownZones, zoneByTurn } from "./zones";
 
@@ -170,6 +171,7 @@ export function environmentOf(
     ...purposeProblems(stack, rest.purpose),
     ...appRegistryProblems(rest),
     ...dhcpProblems(rest),
+    ...backupProblems(rest.backup, cloud),
     ...(cloud.zones && rest.zones.length > 0 ? [refused("zones", rest.zones, `use drover:${rest.cloud}.zones`)] : []),
   ];
   if (problems.length > 0) throw rejected(problems);

@@ -65,7 +65,7 @@ export const policy = z
     /** Containers that may be privileged. */
     privileged: z.array(name).default([]),
     /** Containers that may run as root. */
-    root: z.array(name).default(["bind", "kea", "haproxy", "edge", "volumes"]),
+    root: z.array(name).default(["bind", "kea", "haproxy", "edge", "volumes", "backup"]),
     /** Images that production may reference by tag instead of digest. */
     imagesByTag: z.array(z.string().min(1)).default([]),
     /** Permit a credential without access rules on slaves, which has all of its creator's rights. */

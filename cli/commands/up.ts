@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import type * as Definitions from "../../components/apps/check-definitions";
 import { localPorts } from "../../components/clouds/docker/names";
 import { type DataName, dataNameForms, isDataName } from "../../stacks/delete-data";
+import { createRepositoryFolder, handOverState } from "../backup/state";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
 import { appArmorHintHere } from "../host/computer";
 import { root } from "../host/paths";
@@ -105,12 +106,14 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   // A machine that was lost is no longer in the repaired state, and is recreated for that reason.
   const replaced = machineToReplace(stack, await repairBeforeUpdate(stack));
   await beforeUpdate?.();
+  await createRepositoryFolder(environment);
 
   say(`${stack}: pulumi up`);
   if (replaced) say(`${stack}: ${nameOf(replaced)} is recreated, as \`drover replace\` requested`);
   const code = await withDeleteData(configFile(stack), [...named, ...decision.names], (more) =>
     runUpdate(stack, [...updateArgs(environment), ...replaceArgs(replaced), ...more]),
   );
+  await handOverState(environment);
   if (code !== 0) {
     process.stderr.write(
       `\n${stack} is not complete. What was made stays; \`npm run up -- ${stack}\` goes on from here, \`npm run down -- ${stack}\` removes it.\n`,

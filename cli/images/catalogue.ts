@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { appFolder } from "../../components/apps/app-folder";
-import { imageNames } from "../../stacks/settings/services";
+import { imageNames, optionalImageNames } from "../../stacks/settings/services";
 import { shipped, type Target } from "../compile/compile";
 import { bundlesDir, isCheckout, packageRoot, root } from "../host/paths";
 import type { FetchedFile } from "./fetched-file";
@@ -44,6 +44,7 @@ function serviceImage(name: string): ImageRecipe {
 export const catalogue: readonly ImageRecipe[] = [
   { ...own("images", "machine"), stored: false },
   ...imageNames.map(serviceImage),
+  ...optionalImageNames.map((name) => ({ ...serviceImage(name), stored: false })),
   { ...own("apps", "demo-nginx"), tag: "nginx:latest" },
   { ...own("apps", "postgis"), tag: "postgis:15-3.3" },
 ];

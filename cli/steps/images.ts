@@ -5,7 +5,7 @@ import { declaredApps } from "../../components/apps/declared-apps";
 import type { LocalSetUp } from "../../components/local-setup";
 import { version } from "../../package.json";
 import type { Environment } from "../../stacks/environment";
-import { imageNames } from "../../stacks/settings/services";
+import { imageNamesOf, optionalImageNames } from "../../stacks/settings/services";
 import { writeAtomically } from "../compile/stamp";
 import { dockerInfo } from "../host/docker-info";
 import { imagesFile, stateDir } from "../host/paths";
@@ -25,13 +25,15 @@ const readText = (file: string) => (existsSync(file) ? readFileSync(file, "utf8"
 const runsMachines = (environment?: Environment) => !environment || environment.cloud === "docker";
 
 /**
- * The catalogue's images that an environment uses. On Docker these are all of them: the store is the machines' only
+ * The catalogue's images that an environment uses. On Docker these are all but the optional ones: the store is the machines' only
  * source of images, and apps that are deployed later rely on it.
  */
 export function imagesUsedBy(environment?: Environment): ImageRecipe[] {
-  if (!environment || runsMachines(environment)) return [...catalogue];
-  const used: readonly string[] = imageNames.filter((name) => !environment.images[name]);
-  return catalogue.filter(({ name }) => used.includes(name));
+  if (!environment) return [...catalogue];
+  const used: readonly string[] = imageNamesOf(environment).filter((name) => !environment.images[name]);
+  const isAlwaysBuilt = (name: string) =>
+    runsMachines(environment) && !optionalImageNames.some((each) => each === name);
+  return catalogue.filter(({ name }) => used.includes(name) || isAlwaysBuilt(name));
 }
 
 function appImagesOf(environment?: Environment): ImageRecipe[] {

@@ -88,6 +88,10 @@ function additions({ env }: ServiceSpec, environment: Environment): Partial<Reco
             .join(""),
       },
     },
+    backup: {
+      env: { BACKUP_ZK: loginSetting("zk") },
+      files: { zk: (logins) => zooKeeperUrls(environment, "backup", logins.accepted("core")) },
+    },
     bind: configReader,
     kea: configReader,
     console: {

@@ -28,6 +28,9 @@ it.each([
 });
 
 it("rejects a folder on a cloud", () => {
-  const azure = { "drover:cloud": "azure", "drover:azure": JSON.stringify({ location: "westeurope", image: { version: "0.20250101.1984" } }) };
+  const azure = {
+    "drover:cloud": "azure",
+    "drover:azure": JSON.stringify({ location: "westeurope", image: { version: "0.20250101.1984" } }),
+  };
   expect(() => read({ repository: "/srv/backups" }, azure)).toThrow("a folder would be deleted with the cluster");
 });

@@ -63,7 +63,7 @@ describe.each([
 
   it("every service but those of slaves, and Kea, which is off, runs on every core machine, with a gate behind it", () => {
     const gates = ofType(built, "drover:index:Gate");
-    for (const service of serviceNames.filter((name) => !["volumes", "registry", "kea"].includes(name))) {
+    for (const service of serviceNames.filter((name) => !["volumes", "registry", "kea", "backup"].includes(name))) {
       for (const { hostname } of members) {
         expect(on(service, hostname).name).toBe(service);
         const gate = gates.get(`${service}-${hostname}`);

@@ -1,10 +1,12 @@
 import { dirname } from "node:path";
+import { hostRepositoryMount } from "@drover/lib/backup/service";
 import { blockStoreFolder, loopControl, loopDeviceRule } from "@drover/lib/block-volume";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { frontDoorAddress, gatewayAddress } from "../../../stacks/addresses";
 import { ConfigurationError, type Environment, type PlannedMachine } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
+import { repositoryFolder } from "../../../stacks/settings/backup";
 import { renderMetaData } from "../../../templates/cloud-init/user-data";
 import { renderLoadBalancer } from "../../../templates/haproxy/load-balancer";
 import type { Cloud, FrontDoor, Slaves } from "../../cloud";
@@ -165,6 +167,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
     const images = this.disk(hostname, imageDisk);
     const data = this.disk(hostname, "data", planned.role === "core" ? keepData(this.environment) : {});
     const seed = this.seed(hostname, imageDisk, images);
+    const backups = planned.role === "core" ? repositoryFolder(this.environment.backup) : undefined;
     return new docker.Container(
       hostname,
       {
@@ -178,6 +181,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
           { volumeName: images.name, containerPath: "/var/lib/docker" },
           { volumeName: data.name, containerPath: "/disk/ssd" },
           ...(planned.role === "slave" ? [{ volumeName: this.blockStore.name, containerPath: blockStoreFolder }] : []),
+          ...(backups ? [{ hostPath: backups, containerPath: hostRepositoryMount }] : []),
           // Version 2 delegates a tree of its own to the container; version 1 has none to delegate.
           ...(this.local.cgroupVersion === 1 ? [{ hostPath: "/sys/fs/cgroup", containerPath: "/sys/fs/cgroup" }] : []),
         ],
