@@ -22,6 +22,7 @@ import { addLogin } from "./commands/login";
 import { addLogout } from "./commands/logout";
 import { addLogs } from "./commands/logs";
 import { addOpen } from "./commands/open";
+import { addPreview } from "./commands/preview";
 import { addPush } from "./commands/push";
 import { addRemove } from "./commands/remove";
 import { addReplace } from "./commands/replace";
@@ -33,6 +34,7 @@ import { addSbom } from "./commands/sbom";
 import { addScale } from "./commands/scale";
 import { addSetup } from "./commands/setup";
 import { addSsh } from "./commands/ssh";
+import { addState, addUnlock } from "./commands/state";
 import { addStatus } from "./commands/status";
 import { addTest } from "./commands/test";
 import { addUndrain } from "./commands/undrain";
@@ -52,6 +54,7 @@ const contributors = "Contributors";
 const groups: Record<string, Record<string, Entry>> = {
   Clusters: {
     init: ["Create an environment file", () => addInit],
+    preview: ["Show pending changes, policy results and cost", () => addPreview],
     up: ["Create or update a cluster", () => addUp],
     status: ["Show a cluster's health and endpoints", () => addStatus],
     verify: ["Run a smoke test on a cluster", () => addVerify],
@@ -92,6 +95,8 @@ const groups: Record<string, Record<string, Entry>> = {
   "Environments and state": {
     environments: ["List environments", () => addEnvironments],
     use: ["Select the default environment", () => addUse],
+    state: ["Show or move the Pulumi state", () => addState],
+    unlock: ["Remove the lock of a killed update", () => addUnlock],
     env: ["Print shell variables for plain `pulumi`", () => addEnv],
   },
   Tools: {

@@ -31,6 +31,7 @@ vi.mock("../host/paths", async (original) => ({
 }));
 vi.mock("../terminal/progress");
 vi.mock("../pulumi/stack", () => ({
+  listStacks: async () => [{ name: "ci", lastUpdate: new Date(Date.now() - 1_000_000).toISOString() }],
   environments: () => ["ci"],
   stackEnvironment: () => ({
     pools: [],
@@ -40,7 +41,6 @@ vi.mock("../pulumi/stack", () => ({
 }));
 vi.mock("../pulumi/lock", () => ({ withStackLock: (_stack: string, work: () => unknown) => work() }));
 vi.mock("../pulumi/deployment", async (original) => ({ ...(await original<object>()), exportState: async () => ({}) }));
-vi.mock("./workspace", () => ({ secondsSinceUpdate: async () => 1_000 }));
 vi.mock("../cluster/outputs", () => ({ runningOutputs: async () => ({ slaves: world.inOutputs }) }));
 vi.mock("../cluster/cluster", () => ({ withCluster: (name: string, work: (at: object) => unknown) => work({ name }) }));
 vi.mock("./demand", () => ({

@@ -3,7 +3,7 @@ import { firstPool } from "../../stacks/pools";
 import { type Cluster, withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
 import { withStackLock } from "../pulumi/lock";
-import { stackEnvironment } from "../pulumi/stack";
+import { listStacks, stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 import { demandOf } from "./demand";
 import { Evacuation } from "./evacuation";
@@ -11,7 +11,6 @@ import { notedChange } from "./own-change";
 import { pendingChanges } from "./plan";
 import { reactivate, resize, resume } from "./resize";
 import { wantedSlaves } from "./wanted-slaves";
-import { secondsSinceUpdate } from "./workspace";
 
 export interface AutoscaleOptions {
   min: number;
@@ -19,6 +18,11 @@ export interface AutoscaleOptions {
   /** Seconds. */
   coolDown: number;
   dryRun?: boolean;
+}
+
+async function secondsSinceUpdate(stack: string): Promise<number> {
+  const last = (await listStacks()).find(({ name }) => name === stack)?.lastUpdate;
+  return last ? (Date.now() - Date.parse(last)) / 1000 : Number.POSITIVE_INFINITY;
 }
 
 /** The smallest number from `wanted` upwards at which the tasks of all removed slaves can move. */

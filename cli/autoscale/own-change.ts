@@ -1,7 +1,5 @@
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Member } from "../../operations/ready/checks";
-import { stateDir } from "../host/paths";
+import { operationFiles, readIfExists, replaceFile } from "../pulumi/shared-records";
 import type { Step } from "./plan";
 
 // A smaller number in an environment's file may be an edit that is not meant yet, and a stack's outputs have the new
@@ -18,18 +16,17 @@ export interface OwnChange {
   abandonedMs?: number;
 }
 
-const fileOf = (stack: string) => join(stateDir, `autoscale-${stack}`);
+const fileOf = (stack: string) => operationFiles(stack).autoscale;
 
 /** Call it before a slave is taken out of service, and before the number is written into the environment's file. */
 export function noteChange(stack: string, change: OwnChange): void {
-  writeFileSync(`${fileOf(stack)}.new`, JSON.stringify(change));
-  renameSync(`${fileOf(stack)}.new`, fileOf(stack));
+  replaceFile(fileOf(stack), JSON.stringify(change));
 }
 
 /** A change that autoscale started and that has not succeeded yet. */
 export function notedChange(stack: string): OwnChange | undefined {
-  const text = existsSync(fileOf(stack)) ? readFileSync(fileOf(stack), "utf8") : "";
-  if (text === "") return undefined;
+  const text = readIfExists(fileOf(stack));
+  if (!text) return undefined;
   const noted = JSON.parse(text) as OwnChange | number;
   // Earlier releases noted only the number. With an empty plan, `drover up` has to finish that change.
   return typeof noted === "number" ? { to: noted, leaving: [], plan: [] } : noted;
@@ -37,5 +34,5 @@ export function notedChange(stack: string): OwnChange | undefined {
 
 /** When the change is done, somebody has written another number, or the cluster has gone. */
 export function forgetChange(stack: string): void {
-  rmSync(fileOf(stack), { force: true });
+  replaceFile(fileOf(stack), undefined);
 }

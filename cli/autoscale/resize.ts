@@ -2,6 +2,7 @@ import { withCluster } from "../cluster/cluster";
 import { up } from "../commands/up";
 import { exportState, nameOf } from "../pulumi/deployment";
 import { machineToReplace } from "../pulumi/replacement";
+import { syncRecords } from "../pulumi/shared-records";
 import { stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 import { Evacuation } from "./evacuation";
@@ -87,6 +88,7 @@ export async function resize(stack: string, from: number, to: number): Promise<n
     assertNoSteps(stack, await previewWith(stack, from));
     const change = { to, plan, leaving: slaves.slice(to).map(({ hostname, address }) => ({ hostname, address })) };
     noteChange(stack, change);
+    await syncRecords(stack);
     if (change.leaving.length > 0) {
       await evacuate(stack, change);
       // That may have taken minutes.

@@ -10,7 +10,7 @@ import {
 import { withMarathon } from "../../operations/workloads/marathon";
 import type { DataName } from "../../stacks/delete-data";
 import { nameOf } from "../pulumi/deployment";
-import { type Outputs, outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/stack";
 import { coreTargets } from "./ssh-targets";
 
 /** A step of `pulumi preview --json`. */
@@ -86,14 +86,13 @@ export async function persistentVolumesOn(
 /**
  * The persistent volumes that an update would lose, so that `drover up` can ask first. Volumes that cannot be determined
  * now are left out: the provider checks again before it deletes a slave, and refuses without an answer.
- * @param stack an existing stack
  * @param steps previews the update; called only when the cluster has persistent volumes
  */
 export async function persistentVolumesAtRisk(
   stack: string,
+  values: Outputs,
   steps: () => Promise<readonly PreviewStep[]>,
 ): Promise<SlaveVolumes[]> {
-  const values = await outputs(stack);
   const inventory = await tryReadInventory(stack, values);
   if (!inventory || inventory.volumes.length === 0) return [];
   return volumesLostBy(await steps(), values.machines, inventory);

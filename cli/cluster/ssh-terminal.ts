@@ -1,7 +1,6 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { keyFile, sshArgs, sshFolder } from "../../components/machines/ssh-options";
+import { sshArgs } from "../../components/machines/ssh-options";
 import { root } from "../host/paths";
+import { writeSshKey } from "../pulumi/open-stack";
 import type { Outputs } from "../pulumi/stack";
 import { runInTerminal } from "../terminal/run";
 import type { Login } from "./ssh-targets";
@@ -20,9 +19,7 @@ export function sshInTerminal(
   { hostname, instance, address }: Login,
   { line, hasTerminal = false }: TerminalCommand,
 ): Promise<number> {
-  mkdirSync(join(root, sshFolder), { recursive: true, mode: 0o700 });
-  const key = join(root, keyFile(stack));
-  writeFileSync(key, ssh.privateKey, { mode: 0o600 });
+  const key = writeSshKey(stack, ssh.privateKey);
   return runInTerminal("ssh", [
     "-F",
     "none",

@@ -1,18 +1,18 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { keyFile, knownHosts } from "../../components/machines/ssh-options";
-import { forgetChange } from "../autoscale/own-change";
+import { keyFile } from "../../components/machines/ssh-options";
 import { environmentArgument, examples, exitCodes } from "../command-line";
 import { root } from "../host/paths";
-import { exportState, protectedIn, resourcesIn, type State } from "../pulumi/deployment";
+import { outputsIn, protectedIn, resourcesIn, type State } from "../pulumi/deployment";
 import type { Thing } from "../pulumi/engines";
 import { removeStaleLocks } from "../pulumi/file-backend";
 import { withStackLock } from "../pulumi/lock";
 import { forgetMachineSteps } from "../pulumi/machine-steps";
+import { openStack } from "../pulumi/open-stack";
 import { hasBegun, lookHere, removeLeft, repairBeforeDestroy } from "../pulumi/recovery";
-import { forgetReplacement } from "../pulumi/replacement";
-import { dropEncryptionSalt, outputs, pulumi, stackEnvironment, stackExists } from "../pulumi/stack";
+import { deleteRecords } from "../pulumi/shared-records";
+import { dropEncryptionSalt, pulumi, stackEnvironment, stackExists } from "../pulumi/stack";
 import { runUpdate } from "../pulumi/update";
 import { setUpTools } from "../setup";
 import { isConfirmed } from "../terminal/ask";
@@ -43,8 +43,8 @@ export function addDown(drover: Command): void {
 
 async function down(stack: string, isSure: boolean): Promise<number> {
   await setUpTools();
-  const exists = await stackExists(stack);
-  const state: State = exists ? await exportState(stack) : {};
+  const opened = await openStack(stack);
+  const [exists, state] = [opened !== undefined, opened ?? {}];
   refuseProtected(stack, state);
   const { left, others, volumes } = await lookHere(stack, state);
   const environment = stackEnvironment(stack);
@@ -54,7 +54,7 @@ async function down(stack: string, isSure: boolean): Promise<number> {
   if (others.length > 0) say(`${stack}: another clone has one, too, which stays as it is`);
   if (list.length > 0) {
     const declared = Object.keys(asRecorded(environment, resourcesIn(state)).blockVolumes);
-    const found = hasBegun(state) ? volumeList(await findVolumes(stack, await outputs(stack)), declared) : [];
+    const found = hasBegun(state) ? volumeList(await findVolumes(stack, outputsIn(state)), declared) : [];
     for (const line of ["this goes:", ...list.map((what) => `  ${what}`), ...found, ...lines]) say(`${stack}: ${line}`);
     if (!isSure && !(await isConfirmed(`Take ${stack} down?`))) {
       process.stderr.write("Nothing was removed.\n");
@@ -68,7 +68,7 @@ async function down(stack: string, isSure: boolean): Promise<number> {
     throw new Error(`${stack} was created meanwhile, so nothing was removed. Run \`drover down ${stack}\` again.`);
   }
   if (exists) {
-    await repairBeforeDestroy(stack);
+    await repairBeforeDestroy(stack, state);
     const code = await runUpdate(stack, ["destroy", "--yes", "--skip-preview", "--stack", stack]);
     if (code !== 0) {
       process.stderr.write(`\n${stack} is not gone. \`npm run down -- ${stack}\` tries again.\n`);
@@ -78,10 +78,9 @@ async function down(stack: string, isSure: boolean): Promise<number> {
   }
   await removeLeft(stack, (await lookHere(stack, {})).left.filter(goes));
   dropEncryptionSalt(stack);
-  forgetReplacement(stack);
-  forgetChange(stack);
+  await deleteRecords(stack);
   forgetMachineSteps(stack);
-  for (const file of [keyFile(stack), knownHosts(stack)]) rmSync(join(root, file), { force: true });
+  rmSync(join(root, keyFile(stack)), { force: true });
   say(
     `${stack}: nothing ${stays ? "else " : ""}of it is left; the cache (image store, images, toolchain) stays for the next time`,
   );

@@ -12,6 +12,7 @@ import { markAsEmpty, unmark } from "../pulumi/empty-mark";
 import { withStackLock } from "../pulumi/lock";
 import { machineIn } from "../pulumi/recovery";
 import { forgetReplacement, hasBegunToGo, machineToReplace, orderReplacement } from "../pulumi/replacement";
+import { syncRecords } from "../pulumi/shared-records";
 import { type Outputs, stackEnvironment } from "../pulumi/stack";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
@@ -102,6 +103,7 @@ async function makeAgain(stack: string, outputs: Outputs, machine: Machine): Pro
   orderReplacement(stack, machine);
   let code: number | undefined;
   try {
+    await syncRecords(stack);
     if (marked) await markAsEmpty(marked);
     code = await up(stack, { check: false });
     return code;

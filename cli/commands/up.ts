@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import type * as Definitions from "../../components/apps/check-definitions";
 import { localPorts } from "../../components/clouds/docker/names";
 import { type DataName, dataNameForms, isDataName } from "../../stacks/delete-data";
@@ -13,13 +13,14 @@ import { checkAccount } from "../init/check-account";
 import { confirmDeletion } from "../pulumi/confirm-deletion";
 import { dataAtRisk } from "../pulumi/data-at-risk";
 import { withDeleteData } from "../pulumi/delete-data";
-import { exportState, nameOf, type State } from "../pulumi/deployment";
+import { nameOf } from "../pulumi/deployment";
 import { removeStaleLocks } from "../pulumi/file-backend";
 import { withStackLock } from "../pulumi/lock";
 import { refuseStrangers } from "../pulumi/neighbours";
+import { createStack, openStack } from "../pulumi/open-stack";
 import { hasBegun, repairBeforeUpdate } from "../pulumi/recovery";
-import { forgetReplacement, machineToReplace } from "../pulumi/replacement";
-import { configFile, initStack, outputs, stackExists } from "../pulumi/stack";
+import { forgetReplacement, machineToReplace, replaceArgs } from "../pulumi/replacement";
+import { configFile, outputs } from "../pulumi/stack";
 import { runUpdate } from "../pulumi/update";
 import { updateArgs } from "../pulumi/update-args";
 import { refuseEarlyStep } from "../rotation/refuse-step";
@@ -39,18 +40,17 @@ export function addUp(drover: Command): void {
     .description("Bring a cluster up, or change it to what its file says; set up what is missing for that.")
     .addArgument(environmentArgument())
     .option("--no-check", "do not look at a cloud's account before a first start")
-    .option(
-      "--delete-data <name>",
-      "allow deleting this data, such as volume:pgdata or app:/db (repeatable)",
-      addDataName,
-    )
+    .addOption(deleteDataOption())
     .addHelpText("after", examples("up", "up ci", "up prod --delete-data volume:pgdata"))
     .action(exitsWith(up));
 }
 
-function addDataName(text: string, names: readonly DataName[] = []): DataName[] {
-  if (isDataName(text)) return [...names, text];
-  throw new InvalidArgumentError(`it must be ${dataNameForms}`);
+export function deleteDataOption(): Option {
+  const description = "allow deleting this data, such as volume:pgdata or app:/db (repeatable)";
+  return new Option("--delete-data <name>", description).argParser((text, names: readonly DataName[] = []) => {
+    if (isDataName(text)) return [...names, text];
+    throw new InvalidArgumentError(`it must be ${dataNameForms}`);
+  });
 }
 
 export interface UpOptions {
@@ -63,8 +63,6 @@ export interface UpOptions {
   /** Runs last before the update; an error stops it. */
   beforeUpdate?: () => Promise<void>;
 }
-
-const replaceArgs = (machine?: { urn: string }): string[] => (machine ? ["--replace", machine.urn] : []);
 
 /** Brings a cluster to what its file says. @returns the exit code */
 export function up(stack: string, options: UpOptions): Promise<number> {
@@ -81,8 +79,8 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   checkFreeDisk(root);
   await setUpTools(isLocal);
   if (isLocal) await runStep(kernelDevices);
-  const exists = await stackExists(stack);
-  const state: State = exists ? await exportState(stack) : {};
+  const found = await openStack(stack);
+  const [exists, state] = [found !== undefined, found ?? {}];
   await refuseEarlyStep(stack, environment.rotation, state);
   // Before anything that takes long. Of a cluster that is there, quotas have a part already.
   if (check && !hasBegun(state)) await checkAccount(environment, "nothing was made");
@@ -102,9 +100,9 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   const decision = await confirmDeletion(stack, losses, permission, !neverAsk);
   if ("exitCode" in decision) return decision.exitCode;
 
-  if (!exists) await initStack(stack);
+  if (!exists) await createStack(stack);
   // A machine that was lost is no longer in the repaired state, and is recreated for that reason.
-  const replaced = machineToReplace(stack, await repairBeforeUpdate(stack));
+  const replaced = machineToReplace(stack, await repairBeforeUpdate(stack, state));
   await beforeUpdate?.();
   await createRepositoryFolder(environment);
 

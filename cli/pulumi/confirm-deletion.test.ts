@@ -18,7 +18,7 @@ interface Situation {
 /** Runs the confirmation in its own process: in a pseudo-terminal when there is an answer to type at the prompt. */
 async function confirm({ answer, named = [], mayAsk = true, confirmRemoval = false }: Situation) {
   const args = JSON.stringify(["prod", losses, { deleteData: named, confirmRemoval }, mayAsk]);
-  const code = `require("./cli/stack/confirm-deletion.ts").confirmDeletion(...${args})
+  const code = `require("./cli/pulumi/confirm-deletion.ts").confirmDeletion(...${args})
     .then((decision) => console.log("decision", JSON.stringify(decision)))`;
   const node = [process.execPath, "--require", "tsx/cjs", "--eval", code];
   const [command = "", ...words] = answer === undefined ? node : ["script", "-qec", shellCommand(node), "/dev/null"];

@@ -10,10 +10,6 @@ vi.mock("../../components/apps/declared-apps");
 vi.mock("../../operations/workloads/marathon");
 vi.mock("../cluster/slave-volumes");
 vi.mock("../terminal/progress");
-vi.mock("./stack", async (original) => ({
-  ...(await original<object>()),
-  outputs: async () => ({ ssh: {}, machines: [] }),
-}));
 vi.mock("./preview");
 
 const database = (id: string) => ({ id, container: { volumes: [{ containerPath: "data", persistent: {} }] } });
@@ -23,7 +19,8 @@ const urn = "urn:pulumi:ci::drover::drover:index:Cluster$drover:index:MarathonGr
 async function namesAtRisk(recorded: object, wanted: ReturnType<typeof shop>[]): Promise<string[]> {
   const groups = wanted.map((definition) => ({ name: "shop", definition, settings: {} as never }));
   vi.mocked(declaredApps).mockReturnValue({ apps: [], groups, jobs: [] });
-  const resources = [{ urn, type: "drover:index:MarathonGroup", inputs: { definition: recorded } }];
+  const root = { urn: "", type: "pulumi:pulumi:Stack", outputs: { ssh: {}, machines: [] } };
+  const resources = [root, { urn, type: "drover:index:MarathonGroup", inputs: { definition: recorded } }];
   const losses = await dataAtRisk(environmentOf("ci", { "drover:cloud": "docker" }), { deployment: { resources } }, []);
   return losses.map(({ name }) => name);
 }

@@ -11,15 +11,14 @@ import { type PreviewStep, persistentVolumesAtRisk } from "../cluster/slave-volu
 import { coreTargets } from "../cluster/ssh-targets";
 import { say } from "../terminal/progress";
 import { withDeleteData } from "./delete-data";
-import { nameOf, resourcesIn, type State } from "./deployment";
+import { nameOf, outputsIn, resourcesIn, type State } from "./deployment";
 import { machineSteps } from "./machine-steps";
 import { previewSteps } from "./preview";
 import { hasBegun } from "./recovery";
-import { configFile, outputs } from "./stack";
+import { configFile, type Outputs } from "./stack";
 
 /** Empty when Marathon does not answer: the update may be what repairs it, and the provider checks again. */
-async function runningApps(stack: string): Promise<Member[]> {
-  const values = await outputs(stack);
+async function runningApps(stack: string, values: Outputs): Promise<Member[]> {
   if (!values.ssh || !values.machines) return [];
   return withMarathon(coreTargets(stack, values), ({ marathon }) => marathon.apps()).catch(() => []);
 }
@@ -69,8 +68,8 @@ export async function dataAtRisk(environment: Environment, state: State, args: r
   const hasApps =
     plan.apps.length + plan.groups.length > 0 || recorded.some(({ urn }) => urn.includes("MarathonGroup"));
   const [onSlaves, running] = await Promise.all([
-    persistentVolumesAtRisk(stack, () => machineSteps(environment, state, args, steps)),
-    hasApps ? runningApps(stack) : [],
+    persistentVolumesAtRisk(stack, outputsIn(state), () => machineSteps(environment, state, args, steps)),
+    hasApps ? runningApps(stack, outputsIn(state)) : [],
   ]);
   const suspected = lostByKey(running, recorded, wanted, new Declared().addPlan(plan)).filter(
     ({ loss }) => !known.some(({ name }) => name === loss.name),

@@ -1,4 +1,9 @@
-import { pulumi } from "./stack";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ExecError } from "../host/exec";
+import { projectName } from "./backend";
+import { type Outputs, pulumi } from "./stack";
 
 /** A resource as a stack's state has it. */
 export interface StateResource {
@@ -30,20 +35,68 @@ export interface PendingOperation {
 
 /** A stack's state as `pulumi stack export` gives it: what is used here, and the rest as it is. */
 export interface State {
+  version?: number;
   deployment?: {
+    manifest?: { time: string };
+    secrets_providers?: { type: string };
     resources?: StateResource[];
     /** What an update was about to do when it was cut off. */
     pending_operations?: PendingOperation[];
   };
 }
 
-/** The state with its secrets in clear: it must not be written anywhere but back. */
-export async function exportState(stack: string): Promise<State> {
-  return JSON.parse(await pulumi(["stack", "export", "--show-secrets", "-s", stack])) as State;
+interface ExportOptions {
+  /** Leave secrets encrypted, which needs no passphrase. */
+  encrypted?: boolean;
+  backend?: string;
 }
 
-export async function importState(stack: string, state: State): Promise<void> {
-  await pulumi(["stack", "import", "-s", stack], { input: JSON.stringify(state) });
+/** By default the result holds secrets in plain text: never write it to a file. */
+export async function exportState(stack: string, { encrypted, backend }: ExportOptions = {}): Promise<State> {
+  const args = ["stack", "export", ...(encrypted ? [] : ["--show-secrets"]), "-s", stack];
+  return JSON.parse(await pulumi(args, { backend })) as State;
+}
+
+/** Undefined when the stack does not exist. */
+export async function tryExportState(stack: string, options?: ExportOptions): Promise<State | undefined> {
+  try {
+    return await exportState(stack, options);
+  } catch (error) {
+    if (error instanceof ExecError && error.output.includes("no stack named")) return undefined;
+    throw error;
+  }
+}
+
+export async function importState(stack: string, state: State, backend?: string): Promise<void> {
+  await pulumi(["stack", "import", "-s", stack], { input: JSON.stringify(state), backend });
+}
+
+/** Creates a stack to import into. Pulumi runs in a scratch project, because it would write a salt into stacks/. */
+export async function createEmptyStack(stack: string, backend?: string): Promise<void> {
+  const cwd = mkdtempSync(join(tmpdir(), "drover-stack-"));
+  try {
+    writeFileSync(join(cwd, "Pulumi.yaml"), JSON.stringify({ name: projectName(), runtime: "nodejs" }));
+    const args = ["stack", "init", stack, "--no-select", "--secrets-provider=passphrase"];
+    await pulumi(args, { cwd, backend, env: { PULUMI_CONFIG_PASSPHRASE: "unused" } });
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+/** The key by which Pulumi marks a serialized secret. */
+const signatureKey = "4dabf18193072939515e22adb298388d";
+
+/** A value of an exported state, with each secret replaced by its plain value. */
+export function revealSecrets(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(revealSecrets);
+  if (typeof value !== "object" || value === null) return value;
+  if (signatureKey in value && "plaintext" in value) return revealSecrets(JSON.parse(String(value.plaintext)));
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, revealSecrets(each)]));
+}
+
+/** The stack's outputs. Until the first update has finished, some or all are missing. */
+export function outputsIn(state: State): Outputs {
+  return revealSecrets(resourcesIn(state).find(({ type }) => type === "pulumi:pulumi:Stack")?.outputs ?? {}) as Outputs;
 }
 
 export function resourcesIn(state: State): readonly StateResource[] {

@@ -1,23 +1,15 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { hostname, userInfo } from "node:os";
-import { join, resolve } from "node:path";
-import { root } from "../host/paths";
+import { hostname } from "node:os";
+import { join } from "node:path";
 import { say } from "../terminal/progress";
-import { pulumiEnv } from "./pulumi-env";
+import { backendFolder, projectName } from "./backend";
 
-/** What Pulumi's file backend writes into a lock. */
-interface Lock {
+/** The holder of a lock, as all backends but Pulumi Cloud record it. */
+export interface Lock {
   pid: number;
   username: string;
   hostname: string;
   timestamp: string;
-}
-
-/** The directory of the backend in use, resolved as Pulumi does; undefined unless it is a file backend. */
-export function backendFolder(): string | undefined {
-  const path = /^file:\/\/([^?]*)/.exec(pulumiEnv().PULUMI_BACKEND_URL ?? "")?.[1];
-  if (path === undefined) return undefined;
-  return path.startsWith("~") ? join(userInfo().homedir, path.slice(2)) : resolve(root, path);
 }
 
 function filesIn(...path: string[]): string[] {
@@ -52,21 +44,33 @@ function readLock(file: string): Lock | undefined {
   }
 }
 
-/**
- * Removes the locks of updates that were killed on this host. Other kinds of backend report their locks themselves.
- * @throws Error, before removing any lock, when a process that may be alive holds one
- */
-export function removeStaleLocks(stack: string): void {
-  const locks = filesIn("locks", "organization", "drover", stack)
+export const describeHolder = ({ pid, username, hostname, timestamp }: Lock): string =>
+  `process ${pid} of ${username} on ${hostname}, since ${timestamp}`;
+
+/** Whether the holder still runs; undefined when it is on another host. */
+export const isHolderRunning = (lock: Lock): boolean | undefined =>
+  lock.hostname === hostname() ? !hasExited(lock.pid) : undefined;
+
+/** The locks of a stack in a file backend; empty for other backends. */
+export function fileLocks(stack: string): (Lock & { file: string })[] {
+  return filesIn("locks", "organization", projectName(), stack)
     .filter((file) => file.endsWith(".json"))
     .flatMap((file) => {
       const lock = readLock(file);
       return lock ? [{ ...lock, file }] : [];
     });
-  const live = locks.find((lock) => lock.hostname !== hostname() || !hasExited(lock.pid));
+}
+
+/**
+ * Removes the locks of updates that were killed on this host. Other kinds of backend report their locks themselves.
+ * @throws Error, before removing any lock, when a process that may be alive holds one
+ */
+export function removeStaleLocks(stack: string): void {
+  const locks = fileLocks(stack);
+  const live = locks.find((lock) => isHolderRunning(lock) !== false);
   if (live) {
     throw new Error(
-      `another update of ${stack} is running: process ${live.pid} of ${live.username} on ${live.hostname}, since ${live.timestamp}. Wait for it, or, if it cannot be alive, run \`pulumi cancel -s ${stack}\`.`,
+      `another update of ${stack} is running: ${describeHolder(live)}. Wait for it. If it was killed, run \`drover unlock ${stack}\`.`,
     );
   }
   for (const { file, pid, timestamp } of locks) {
@@ -77,5 +81,5 @@ export function removeStaleLocks(stack: string): void {
 
 /** Temporary copies of the state. The backend writes one and renames it, so a killed update can leave one behind. */
 export function partialStateFiles(stack: string): string[] {
-  return filesIn("stacks", "drover").filter((file) => file.includes(`/${stack}.json.`) && file.endsWith(".tmp"));
+  return filesIn("stacks", projectName()).filter((file) => file.includes(`/${stack}.json.`) && file.endsWith(".tmp"));
 }

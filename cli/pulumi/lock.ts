@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { stateDir } from "../host/paths";
-import { backendFolder } from "./file-backend";
-import { pulumiEnv } from "./pulumi-env";
+import { backendFolder, currentBackend } from "./backend";
+import { hasUnsharedRecords, trySyncRecords } from "./shared-records";
 
 /** Stacks that this process has locked: `rotate`, `replace` and `autoscale` call `up` while they hold the lock. */
 const held = new Set<string>();
@@ -23,18 +23,18 @@ async function bind(stack: string, scope: string): Promise<Server> {
 
 /**
  * Runs a command while no other `drover` on this host changes the stack. Pulumi's lock covers one Pulumi operation only,
- * and two operations that start together can both fail to get it.
+ * and two operations that start together can both fail to get it. Afterwards it shares what the command recorded.
  * @throws Error when another command uses the stack with the same state directory or backend
  */
 export async function withStackLock<T>(stack: string, work: () => Promise<T>): Promise<T> {
   if (held.has(stack)) return work();
   const servers: Server[] = [];
   try {
-    for (const scope of [`state ${stateDir}`, `backend ${backendFolder() ?? pulumiEnv().PULUMI_BACKEND_URL}`]) {
+    for (const scope of [`state ${stateDir}`, `backend ${backendFolder() ?? currentBackend().url}`]) {
       servers.push(await bind(stack, scope));
     }
     held.add(stack);
-    return await work();
+    return await work().finally(() => hasUnsharedRecords(stack) && trySyncRecords(stack));
   } finally {
     held.delete(stack);
     for (const server of servers) server.close();

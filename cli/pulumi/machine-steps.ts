@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { version } from "../../package.json";
 import type { Environment } from "../../stacks/environment";
 import type { PreviewStep } from "../cluster/slave-volumes";
-import { imagesFile, root, stateDir } from "../host/paths";
+import { imagesFile, isCheckout, root, stateDir } from "../host/paths";
 import { digestOf, filesBelow } from "../images/digest";
 import { resourcesIn, type State } from "./deployment";
 
@@ -17,15 +18,18 @@ const fileOf = (stack: string): string => join(stateDir, `machines-unchanged-${s
 /** A digest of what decides whether an update changes machines: settings, images, the program, and the recorded machines. */
 function fingerprint(environment: Environment, state: State, args: readonly string[]): string {
   const images = existsSync(imagesFile) ? (JSON.parse(readFileSync(imagesFile, "utf8")) as object) : {};
-  const sources = ["components", "stacks", "templates", "lib"]
-    .flatMap((folder) => filesBelow(join(root, folder)))
-    .filter((file) => !/\.test\.ts$|Pulumi\..*\.yaml$/.test(file));
+  const ownSources = isCheckout ? ["components", "stacks", "templates", "lib"] : [];
+  const sources = [
+    ...readdirSync(root).flatMap((file) => (/\.[cm]?[jt]s$/.test(file) ? join(root, file) : [])),
+    ...ownSources.flatMap((folder) => filesBelow(join(root, folder))),
+  ].filter((file) => !/\.test\.ts$|Pulumi\..*\.yaml$/.test(file));
   const machines = resourcesIn(state)
     .filter(({ urn }) => machineUrn.test(urn))
     .map(({ urn, id, modified, pendingReplacement }) => JSON.stringify([urn, id, modified, pendingReplacement]));
   const facts = [
     { ...environment, apps: undefined },
     { ...images, appImages: undefined },
+    version,
     digestOf(root, sources),
     machines.sort(),
     args,

@@ -1,31 +1,27 @@
 import { relative } from "node:path";
-import { backendDir, binDir, passphraseFile, pulumiHome, root, stateDir } from "../host/paths";
+import { binDir, passphraseFile, pulumiHome, root, stateDir } from "../host/paths";
+import { credentialsDir, currentBackend } from "./backend";
 
-/**
- * The clone's own backend. Without metadata, which would lie in a file beside every file: one that a killed update has
- * left empty makes the whole backend unreadable.
- */
-export const backendUrl = `file://${backendDir}?metadata=skip`;
+export { localBackendUrl as backendUrl } from "./backend";
 
-/** Resources that are made at once. Most of them wait for a machine; Pulumi's own number would let them hold up others. */
+/** Concurrent resource operations. Most wait for a machine, and with Pulumi's default they would block the others. */
 const parallel = 32;
 
-/**
- * The environment that Pulumi runs in for this clone. What the user has set (another backend, a passphrase) wins.
- * PATH is given by the caller, since only it knows what stands there.
- */
+/** The variables that Pulumi runs with in this project, except PATH. The user's backend and passphrase take precedence. */
 export function pulumiEnv(): Record<string, string> {
-  const { PULUMI_BACKEND_URL, PULUMI_CONFIG_PASSPHRASE, PULUMI_CONFIG_PASSPHRASE_FILE } = process.env;
+  const { PULUMI_CONFIG_PASSPHRASE, PULUMI_CONFIG_PASSPHRASE_FILE } = process.env;
   const passphraseGiven = PULUMI_CONFIG_PASSPHRASE !== undefined || PULUMI_CONFIG_PASSPHRASE_FILE !== undefined;
+  const credentials = credentialsDir();
   return {
     PULUMI_HOME: pulumiHome,
-    PULUMI_BACKEND_URL: PULUMI_BACKEND_URL ?? backendUrl,
+    PULUMI_BACKEND_URL: currentBackend().url,
+    ...(credentials && { PULUMI_CREDENTIALS_PATH: credentials }),
     ...(passphraseGiven ? {} : { PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile }),
     PULUMI_SKIP_UPDATE_CHECK: "true",
-    // It would look for the plugins of all clouds at every start. Set-up fetches the one that is needed.
+    // Pulumi would download the plugins of all clouds. Set-up installs the one that is needed.
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
     PULUMI_PARALLEL: process.env.PULUMI_PARALLEL ?? String(parallel),
-    // It writes the whole state anew for every step, and would collect its garbage several times for each.
+    // Pulumi serializes the whole state at every step, which triggers several garbage collections by default.
     GOGC: process.env.GOGC ?? "400",
     DROVER_STATE_DIR: relative(root, stateDir),
   };

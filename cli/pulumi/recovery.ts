@@ -87,9 +87,12 @@ interface Repair {
 /** Finds what to repair. It changes nothing, since it first runs without the lock. */
 type Inspect = (state: State) => Promise<Repair>;
 
-/** Inspects under the backend's lock. A first inspection without the lock only tells whether taking it is necessary. */
-async function repair(stack: string, inspect: Inspect): Promise<{ state: State; gone: ReadonlySet<string> }> {
-  const unlocked = await exportState(stack);
+/** Inspects under the backend's lock. The state that was read without it only tells whether to take it. */
+async function repair(
+  stack: string,
+  unlocked: State,
+  inspect: Inspect,
+): Promise<{ state: State; gone: ReadonlySet<string> }> {
   const [suspected, orphans] = await Promise.all([inspect(unlocked), findOrphans()]);
   const files = partialStateFiles(stack);
   const work = [suspected.leftovers.flatMap(({ things }) => things), [...suspected.gone], orphans, files];
@@ -117,9 +120,9 @@ const pendingIn = (state: State): PendingOperation[] => state.deployment?.pendin
  * removed. Resources that no longer exist leave the state, so that the update recreates them. Volumes are never removed.
  * @returns the repaired state
  */
-export async function repairBeforeUpdate(stack: string): Promise<State> {
+export async function repairBeforeUpdate(stack: string, exported: State): Promise<State> {
   const unreachable = new Set<string>();
-  const { state, gone } = await repair(stack, async (state) => {
+  const { state, gone } = await repair(stack, exported, async (state) => {
     const [here, ...machines] = enginesIn(state);
     const { left, lost } = await look(stack, here);
     const leftovers = [{ engine: here, things: left.filter(({ kind }) => kind !== "volume") }];
@@ -147,8 +150,8 @@ export async function repairBeforeUpdate(stack: string): Promise<State> {
 }
 
 /** Removes unknown containers, which would keep volumes and the network in use, and forgets what no longer exists. */
-export async function repairBeforeDestroy(stack: string): Promise<void> {
-  await repair(stack, async (state) => {
+export async function repairBeforeDestroy(stack: string, exported: State): Promise<void> {
+  await repair(stack, exported, async (state) => {
     const [here] = enginesIn(state);
     const { left, lost } = await look(stack, here);
     return {

@@ -1,8 +1,6 @@
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { stateDir } from "../host/paths";
 import { nameOf, resourcesIn, type State, type StateResource } from "./deployment";
 import { machineIn } from "./recovery";
+import { operationFiles, readIfExists, replaceFile } from "./shared-records";
 
 // A machine is stopped, and a core machine emptied, before it goes. Where `replace` is killed then, nothing in the state
 // tells of it: a file does.
@@ -13,21 +11,24 @@ interface Order {
   instance: string;
 }
 
-const fileOf = (stack: string) => join(stateDir, `replace-${stack}.json`);
+const fileOf = (stack: string) => operationFiles(stack).replace;
 
 /** Has every `up` make a machine again until that is done. */
 export function orderReplacement(stack: string, { hostname, instance }: Order): void {
-  writeFileSync(`${fileOf(stack)}.new`, JSON.stringify({ hostname, instance }));
-  renameSync(`${fileOf(stack)}.new`, fileOf(stack));
+  replaceFile(fileOf(stack), JSON.stringify({ hostname, instance }));
 }
 
 /** The machine that was ordered to go and is still in the state. */
 export function machineToReplace(stack: string, state: State): StateResource | undefined {
-  if (!existsSync(fileOf(stack))) return undefined;
-  const { hostname, instance } = JSON.parse(readFileSync(fileOf(stack), "utf8")) as Order;
+  const text = readIfExists(fileOf(stack));
+  if (!text) return undefined;
+  const { hostname, instance } = JSON.parse(text) as Order;
   const machine = machineIn(state, hostname);
   return [machine?.id, ...Object.values(machine?.outputs ?? {})].includes(instance) ? machine : undefined;
 }
+
+/** The arguments that make Pulumi replace a machine. */
+export const replaceArgs = (machine?: { urn: string }): string[] => (machine ? ["--replace", machine.urn] : []);
 
 /** A machine and what is removed before it, as far as no removal of them has begun. */
 function untouched(state: State, hostname: string): string[] {
@@ -48,5 +49,5 @@ export function hasBegunToGo(before: State, after: State, hostname: string): boo
 
 /** When an update has come to its end, the order is withdrawn, or the cluster has gone. */
 export function forgetReplacement(stack: string): void {
-  rmSync(fileOf(stack), { force: true });
+  replaceFile(fileOf(stack), undefined);
 }

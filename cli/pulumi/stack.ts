@@ -2,17 +2,29 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Login } from "@drover/lib/access";
 import type { Environment } from "../../stacks/environment";
-import { exec } from "../host/exec";
+import { ExecError, type ExecOptions, exec } from "../host/exec";
 import { root } from "../host/paths";
 import { environmentIn } from "../host/preflight";
 import { pulumiEnv, toolPath } from "./pulumi-env";
 
 const minuteMs = 60_000;
 
-/** Runs the Pulumi CLI for its output. */
-export function pulumi(args: readonly string[], options: { input?: string; limitMs?: number } = {}): Promise<string> {
-  const env = { ...pulumiEnv(), PATH: toolPath() };
-  return exec("pulumi", [...args, "--non-interactive"], { cwd: root, env, limitMs: 2 * minuteMs, ...options });
+export interface PulumiOptions extends Partial<Pick<ExecOptions, "input" | "limitMs" | "cwd" | "env">> {
+  /** Another backend than the project's. */
+  backend?: string;
+}
+
+/** Runs the Pulumi CLI and returns its standard output. */
+export async function pulumi(args: readonly string[], { backend, ...options }: PulumiOptions = {}): Promise<string> {
+  const env = { ...pulumiEnv(), PATH: toolPath(), ...(backend && { PULUMI_BACKEND_URL: backend }), ...options.env };
+  try {
+    return await exec("pulumi", [...args, "--non-interactive"], { cwd: root, limitMs: 2 * minuteMs, ...options, env });
+  } catch (error) {
+    if (!(error instanceof ExecError && error.output.includes("incorrect passphrase"))) throw error;
+    const message =
+      "incorrect passphrase: the secrets of this environment were encrypted with another one.\nSet PULUMI_CONFIG_PASSPHRASE to it. By default it is in .drover/passphrase of the project that created the cluster.";
+    throw new ExecError(message, error.code, error.output);
+  }
 }
 
 /** The configuration file of a stack. */
@@ -25,9 +37,13 @@ export function stackEnvironment(stack: string): Environment {
   return environmentIn(stack, readFileSync(configFile(stack), "utf8"));
 }
 
+/** The project's stacks in a backend. */
+export async function listStacks(): Promise<{ name: string; lastUpdate?: string; resourceCount?: number }[]> {
+  return JSON.parse(await pulumi(["stack", "ls", "--json"]));
+}
+
 export async function stackExists(stack: string): Promise<boolean> {
-  const stacks = JSON.parse(await pulumi(["stack", "ls", "--json"])) as { name: string }[];
-  return stacks.some(({ name }) => name === stack);
+  return (await listStacks()).some(({ name }) => name === stack);
 }
 
 /**

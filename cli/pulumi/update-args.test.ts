@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { environmentOf } from "../../stacks/environment";
-import { updateArgs } from "./update-args";
+import { policyPack, updateArgs } from "./update-args";
 
 const args = (config: Record<string, string>) => updateArgs(environmentOf("cluster", config)).slice(5);
-const looking = ["--policy-pack", "policy"];
+const looking = ["--policy-pack", policyPack];
 
 it("looks first on a cloud, not in Docker, unless the environment says so", () => {
   expect(args({ "drover:cloud": "azure" })).toEqual(looking);

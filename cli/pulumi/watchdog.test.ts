@@ -13,7 +13,7 @@ writeFileSync(join(state, "bin", "pulumi"), mockPulumi, { mode: 0o755 });
 afterAll(() => rmSync(state, { recursive: true }));
 
 it.each(["the whole command", "only Pulumi"])("stops a plugin after %s is killed", async (victim) => {
-  const code = `require("./cli/system/terminal.ts").runPulumi(["up"]); console.log("started")`;
+  const code = `require("./cli/terminal/run.ts").runPulumi(["up"]); console.log("started")`;
   const drover = spawn(process.execPath, ["--require", "tsx/cjs", "--eval", code], {
     detached: true,
     env: { ...process.env, DROVER_STATE_DIR: state },

@@ -1,0 +1,91 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import type { Command } from "commander";
+import { dataLossMessage, describeLoss } from "../../operations/data/losses";
+import { allowsDeleting, type DataName } from "../../stacks/delete-data";
+import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
+import { accountOf } from "../init/clouds";
+import { renderCost } from "../init/report";
+import { dataAtRisk } from "../pulumi/data-at-risk";
+import { withDeleteData } from "../pulumi/delete-data";
+import { nameOf } from "../pulumi/deployment";
+import { openStack } from "../pulumi/open-stack";
+import { machineToReplace, replaceArgs } from "../pulumi/replacement";
+import { configFile, dropEncryptionSalt, pulumi, stackEnvironment } from "../pulumi/stack";
+import { policyPack } from "../pulumi/update-args";
+import { setUpPreview } from "../setup";
+import { say } from "../terminal/progress";
+import { runPulumi } from "../terminal/run";
+import { deleteDataOption } from "./up";
+
+interface PreviewOptions {
+  diff?: boolean;
+  expectNoChanges?: boolean;
+  policyPack?: readonly string[];
+  deleteData?: readonly DataName[];
+}
+
+export function addPreview(drover: Command): void {
+  drover
+    .command("preview")
+    .description(
+      "Show what `drover up` would change, the policy results and the estimated cost. Exits with 1 if a mandatory policy fails, or if data would be deleted without permission.",
+    )
+    .addArgument(environmentArgument())
+    .option("--diff", "show the changed properties")
+    .option("--expect-no-changes", "also exit with 1 if anything would change")
+    .option("--policy-pack <path>", "an additional policy pack (repeatable)", (path, all: string[] = []) => [
+      ...all,
+      resolve(path),
+    ])
+    .addOption(deleteDataOption())
+    .addHelpText("after", examples("preview", "preview -e prod --diff"))
+    .action(exitsWith(preview));
+}
+
+/** Pulumi previews only stacks that exist, so a new environment gets one in a temporary backend. */
+async function withScratchStack<T>(stack: string, work: () => Promise<T>): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), "drover-preview-"));
+  const former = process.env.PULUMI_BACKEND_URL;
+  process.env.PULUMI_BACKEND_URL = `file://${folder}`;
+  try {
+    dropEncryptionSalt(stack);
+    await pulumi(["stack", "init", stack, "--no-select"]);
+    return await work();
+  } finally {
+    // Pulumi has added one for the temporary stack.
+    dropEncryptionSalt(stack);
+    if (former === undefined) delete process.env.PULUMI_BACKEND_URL;
+    else process.env.PULUMI_BACKEND_URL = former;
+    rmSync(folder, { recursive: true });
+  }
+}
+
+async function preview(stack: string, options: PreviewOptions): Promise<number> {
+  const environment = stackEnvironment(stack);
+  await setUpPreview(environment);
+  const state = await openStack(stack);
+  const replaced = state && machineToReplace(stack, state);
+  const losses = state ? await dataAtRisk(environment, state, replaceArgs(replaced)) : [];
+  const named = [...(options.deleteData ?? []), ...(replaced ? [`slave:${nameOf(replaced)}` as const] : [])];
+  const args = [
+    ...["preview", "--stack", stack, "--suppress-outputs", ...replaceArgs(replaced)],
+    ...[policyPack, ...(options.policyPack ?? [])].map((pack) => `--policy-pack=${pack}`),
+    ...(options.diff ? ["--diff"] : []),
+    ...(options.expectNoChanges ? ["--expect-no-changes"] : []),
+  ];
+  // With permission for every loss, the provider lets the preview finish and show all changes.
+  const names = [...named, ...losses.map(({ name }) => name)];
+  const run = () => withDeleteData(configFile(stack), names, (more) => runPulumi([...args, ...more]));
+  if (!state) say(`${stack}: the cluster does not exist yet`);
+  const code = await (state ? run() : withScratchStack(stack, run));
+
+  const isBilled = (accountOf(environment)?.billed(environment).length ?? 0) > 0;
+  process.stdout.write(isBilled ? renderCost(environment) : "Estimated cost: none; no cloud resources are billed.\n");
+  const permission = { ...environment.policy, deleteData: [...environment.policy.deleteData, ...named] };
+  if (losses.some(({ name }) => !allowsDeleting(permission, name))) throw new Error(dataLossMessage(stack, losses));
+  if (losses.length > 0)
+    process.stdout.write(`This update permanently deletes:\n${losses.map(describeLoss).join("\n")}\n`);
+  return code === 0 ? 0 : exitCodes.failed;
+}

@@ -1,0 +1,87 @@
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { root } from "../host/paths";
+import { currentBackend, displayUrl, isBackendShared, localBackendUrl } from "./backend";
+import { holdersIn } from "./backend-lock";
+import { outputsIn } from "./deployment";
+import { pulumiEnv } from "./pulumi-env";
+import { mergeRecords } from "./shared-records";
+
+vi.mock("../host/paths", async (original) => {
+  const root = (await import("node:fs")).mkdtempSync(`${(await import("node:os")).tmpdir()}/drover-backend-`);
+  return { ...(await original<object>()), root, backendDir: `${root}/backend`, pulumiHome: `${root}/pulumi` };
+});
+
+function write(path: string, text: string): void {
+  mkdirSync(dirname(join(root, path)), { recursive: true });
+  writeFileSync(join(root, path), text);
+}
+const logIn = () => write("home/.pulumi/credentials.json", '{"current":"s3://login"}');
+
+beforeEach(() => {
+  vi.stubEnv("HOME", join(root, "home"));
+  for (const name of ["PULUMI_BACKEND_URL", "PULUMI_HOME", "PULUMI_CREDENTIALS_PATH"]) vi.stubEnv(name, undefined);
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(root, { recursive: true, force: true });
+});
+
+it("prefers the variable to backend.url, backend.url to a login, and a login to the local backend", () => {
+  expect(currentBackend()).toEqual({ url: localBackendUrl, source: "default" });
+  expect(isBackendShared()).toBe(false);
+  logIn();
+  expect(pulumiEnv()).toMatchObject({
+    PULUMI_BACKEND_URL: "s3://login",
+    PULUMI_CREDENTIALS_PATH: join(root, "home/.pulumi"),
+  });
+  write("Pulumi.yaml", "backend:\n  url: file://team?metadata=skip\n");
+  expect(currentBackend()).toEqual({ url: `file://${root}/team?metadata=skip`, source: "backend.url" });
+  vi.stubEnv("PULUMI_BACKEND_URL", "s3://variable");
+  expect(currentBackend().url).toBe("s3://variable");
+  expect(isBackendShared()).toBe(true);
+});
+
+it("ignores a login while the local backend has stacks", () => {
+  logIn();
+  write("Pulumi.yaml", "name: shop\n");
+  write("backend/.pulumi/stacks/shop/removed.json.bak", "");
+  expect(currentBackend().source).toBe("pulumi login");
+  write("backend/.pulumi/stacks/shop/local.json", "");
+  expect(currentBackend().source).toBe("default");
+});
+
+it("follows backend.url in a shell that ran `drover env` before the state was moved", () => {
+  vi.stubEnv("PULUMI_BACKEND_URL", localBackendUrl);
+  write("Pulumi.yaml", "backend:\n  url: s3://team\n");
+  expect(currentBackend().url).toBe("s3://team");
+});
+
+it("shows no password of a backend", () => {
+  expect(displayUrl("postgres://ada:p@ss@db:5432/state?password=x")).toBe("postgres://ada@db:5432/state");
+});
+
+it("reads a lock's holder from Pulumi's error", () => {
+  const error = "  s3://a/locks/1.json: created by ada@example.org@build-7 (pid 41) at 2030-01-01T00:00:00Z";
+  expect(holdersIn(error)).toEqual([
+    { username: "ada@example.org", hostname: "build-7", pid: 41, timestamp: "2030-01-01T00:00:00Z" },
+  ]);
+});
+
+it("reveals nested secrets in a stack's outputs", () => {
+  const secret = (value: unknown) => ({
+    "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
+    plaintext: JSON.stringify(value),
+  });
+  const outputs = { ssh: secret({ privateKey: secret("key") }), machines: [secret(1)] };
+  const resources = [{ urn: "", type: "pulumi:pulumi:Stack", outputs }];
+  expect(outputsIn({ deployment: { resources } })).toEqual({ ssh: { privateKey: "key" }, machines: [1] });
+});
+
+it("merges records: each side's changes apply, and the shared side wins a conflict", () => {
+  const base = { deletedHere: "1", deletedThere: "1" };
+  const local = { deletedThere: "1", addedHere: "1", pin: "mine" };
+  const shared = { deletedHere: "1", addedThere: "1", pin: "first" };
+  expect(mergeRecords(base, local, shared)).toEqual({ addedHere: "1", addedThere: "1", pin: "first" });
+});

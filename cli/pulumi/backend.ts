@@ -1,0 +1,82 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import { parseDocument } from "yaml";
+import { backendDir, pulumiHome, root } from "../host/paths";
+
+/** Without metadata files: one that a killed update leaves empty makes the whole backend unreadable. */
+export const localBackendUrl = `file://${backendDir}?metadata=skip`;
+
+export const projectFile = join(root, "Pulumi.yaml");
+
+function projectSetting(...path: string[]): string | undefined {
+  const value = existsSync(projectFile) ? parseDocument(readFileSync(projectFile, "utf8")).getIn(path) : undefined;
+  return typeof value === "string" && value !== "" ? value : undefined;
+}
+
+export const projectName = (): string => projectSetting("name") ?? "drover";
+
+/** Where `pulumi login` stored its credentials. Drover moves PULUMI_HOME, so Pulumi would not find them itself. */
+export function credentialsDir(): string | undefined {
+  const { PULUMI_CREDENTIALS_PATH, PULUMI_HOME } = process.env;
+  if (PULUMI_CREDENTIALS_PATH) return PULUMI_CREDENTIALS_PATH;
+  const usersHome = PULUMI_HOME && PULUMI_HOME !== pulumiHome ? PULUMI_HOME : join(homedir(), ".pulumi");
+  return [usersHome, pulumiHome].find((folder) => existsSync(join(folder, "credentials.json")));
+}
+
+function loginUrl(): string | undefined {
+  const folder = credentialsDir();
+  const file = folder && join(folder, "credentials.json");
+  if (!file || !existsSync(file)) return undefined;
+  try {
+    return (JSON.parse(readFileSync(file, "utf8") || "{}") as { current?: string }).current;
+  } catch {
+    // The parser's message would quote the file, which holds access tokens.
+    throw new Error(`${file} is not valid JSON. Delete it and run \`pulumi login\` again.`);
+  }
+}
+
+function hasLocalStacks(): boolean {
+  const folder = join(backendDir, ".pulumi", "stacks", projectName());
+  return existsSync(folder) && readdirSync(folder).some((file) => /\.json(\.gz)?$/.test(file));
+}
+
+/** The directory of a `file://` backend, resolved as Pulumi does in the project; undefined for other backends. */
+export function backendFolder(url: string = currentBackend().url): string | undefined {
+  const path = /^file:\/\/([^?]*)/.exec(url)?.[1];
+  if (path === undefined) return undefined;
+  return path.startsWith("~") ? join(homedir(), path.slice(2)) : resolve(root, path);
+}
+
+/** The same backend, independent of the working directory. */
+export function absoluteUrl(url: string): string {
+  const folder = backendFolder(url);
+  return folder === undefined ? url : url.replace(/^[^?]*/, () => `file://${folder}`);
+}
+
+export interface Backend {
+  url: string;
+  /** The setting that selects it. */
+  source: "PULUMI_BACKEND_URL" | "backend.url" | "pulumi login" | "default";
+}
+
+/** The backend that holds the project's state. The order is Pulumi's, with two exceptions that keep stacks reachable. */
+export function currentBackend(): Backend {
+  const variable = process.env.PULUMI_BACKEND_URL;
+  const configured = projectSetting("backend", "url");
+  // A shell that ran `drover env` before the state was moved still names the local backend.
+  const isOutdated = variable === localBackendUrl && configured !== undefined;
+  if (variable && !isOutdated) return { url: absoluteUrl(variable), source: "PULUMI_BACKEND_URL" };
+  if (configured) return { url: absoluteUrl(configured), source: "backend.url" };
+  // A login for another project must not hide this project's stacks.
+  const login = hasLocalStacks() ? undefined : loginUrl();
+  return login ? { url: absoluteUrl(login), source: "pulumi login" } : { url: localBackendUrl, source: "default" };
+}
+
+/** True unless the state is in this project's own state directory. */
+export const isBackendShared = (): boolean => backendFolder() !== backendDir;
+
+/** A backend's URL without its password and query, for messages. */
+export function displayUrl(url: string): string {
+  return url.replace(/^(\w+:\/\/[^:/@]*):.*@/, "$1@").replace(/\?.*/, "");
+}

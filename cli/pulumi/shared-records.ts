@@ -1,0 +1,139 @@
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { retry } from "@drover/lib/poll";
+import { knownHosts } from "../../components/machines/ssh-options";
+import { root, stateDir } from "../host/paths";
+import { say } from "../terminal/progress";
+import { currentBackend, displayUrl, isBackendShared, projectName } from "./backend";
+import { createEmptyStack, importState, resourcesIn, tryExportState } from "./deployment";
+import { pulumi } from "./stack";
+
+// Everyone who operates a cluster needs its pinned host keys and its unfinished operations. Pulumi deletes whatever the
+// program does not declare, and only Pulumi Cloud has stack tags. So on a shared backend these records are the outputs
+// of a companion stack, and the files in the state directory are a working copy.
+
+export type Records = Record<string, string>;
+
+export const companionSuffix = ".drover-records";
+
+const hostKeyPrefix = "host-key:";
+
+/** The files of unfinished operations. */
+export const operationFiles = (stack: string): { replace: string; autoscale: string } => ({
+  replace: join(stateDir, `replace-${stack}.json`),
+  autoscale: join(stateDir, `autoscale-${stack}`),
+});
+
+const hostKeysFile = (stack: string): string => join(root, knownHosts(stack));
+
+/** The working copy as of the last synchronization. */
+const baseFile = (stack: string): string => join(stateDir, `records-${stack}.json`);
+
+export const readIfExists = (file: string): string | undefined =>
+  existsSync(file) ? readFileSync(file, "utf8") : undefined;
+
+/** Replaces a file atomically. Undefined deletes it. */
+export function replaceFile(file: string, text: string | undefined): void {
+  if (text === readIfExists(file)) return;
+  if (text === undefined) {
+    rmSync(file, { force: true });
+    return;
+  }
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  writeFileSync(`${file}.${process.pid}`, text, { mode: 0o600 });
+  renameSync(`${file}.${process.pid}`, file);
+}
+
+function readLocal(stack: string): Records {
+  const records: Records = {};
+  for (const [key, file] of Object.entries(operationFiles(stack))) {
+    const text = readIfExists(file);
+    if (text) records[key] = text;
+  }
+  for (const line of readIfExists(hostKeysFile(stack))?.match(/^[^#\s].*$/gm) ?? []) {
+    const key = `${hostKeyPrefix}${line.split(/\s/)[0]}`;
+    records[key] = `${records[key] ?? ""}${line}\n`;
+  }
+  return records;
+}
+
+const isHostKey = ([key]: [string, string]): boolean => key.startsWith(hostKeyPrefix);
+
+/** Writes only what differs, because a running update may append host keys at any time. */
+function writeLocal(stack: string, before: Records, after: Records): void {
+  for (const [key, file] of Object.entries(operationFiles(stack))) {
+    if (before[key] !== after[key]) replaceFile(file, after[key]);
+  }
+  const hostKeys = (records: Records) => Object.fromEntries(Object.entries(records).filter(isHostKey));
+  if (isDeepStrictEqual(hostKeys(before), hostKeys(after))) return;
+  replaceFile(hostKeysFile(stack), Object.values(hostKeys(after)).join(""));
+}
+
+function readBase(stack: string): Records {
+  const { backend, records = {} } = JSON.parse(readIfExists(baseFile(stack)) ?? "{}") as {
+    backend?: string;
+    records?: Records;
+  };
+  if (backend !== displayUrl(currentBackend().url)) return {};
+  // A deleted file is a lost working copy, not a request to trust new keys.
+  const isKept = (entry: [string, string]) => !isHostKey(entry) || existsSync(hostKeysFile(stack));
+  return Object.fromEntries(Object.entries(records).filter(isKept));
+}
+
+/** A three-way merge. When both sides changed a record the shared one wins, so the first pin of a host key stays. */
+export function mergeRecords(base: Records, local: Records, shared: Records): Records {
+  const entries = Object.keys({ ...shared, ...local }).flatMap((key) => {
+    const value = shared[key] === base[key] ? local[key] : shared[key];
+    return value === undefined ? [] : [[key, value] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+async function synchronize(stack: string): Promise<void> {
+  const [project, name] = [projectName(), `${stack}${companionSuffix}`];
+  const state = await tryExportState(name, { encrypted: true });
+  const shared = (resourcesIn(state ?? {})[0]?.outputs ?? {}) as Records;
+  const local = readLocal(stack);
+  const merged = mergeRecords(readBase(stack), local, shared);
+  writeLocal(stack, local, merged);
+  if (!isDeepStrictEqual(merged, shared)) {
+    if (!state) await createEmptyStack(name);
+    const type = "pulumi:pulumi:Stack";
+    const resources = [{ urn: `urn:pulumi:${name}::${project}::${type}::${project}-${name}`, type, outputs: merged }];
+    await importState(name, { version: 3, deployment: { manifest: { time: new Date().toISOString() }, resources } });
+  }
+  // Without the records of a later version, which would otherwise count as deleted here.
+  const known = Object.entries(merged).filter((entry) => isHostKey(entry) || entry[0] in operationFiles(stack));
+  const base = { backend: displayUrl(currentBackend().url), records: Object.fromEntries(known) };
+  replaceFile(baseFile(stack), JSON.stringify(base));
+}
+
+/** Exchanges host keys and unfinished operations with a shared backend. Does nothing on the local one. */
+export async function syncRecords(stack: string): Promise<void> {
+  if (!isBackendShared()) return;
+  const retryIf = (error: unknown) => /currently locked|already exists/.test(String(error));
+  await retry(() => synchronize(stack), { timeoutMs: 20_000, intervalMs: 1_000, retryIf });
+}
+
+/** For callers that must work without write access to the backend, or that are already reporting another result. */
+export function trySyncRecords(stack: string): Promise<void> {
+  return syncRecords(stack).catch((error: Error) =>
+    say(`${stack}: warning: host keys and unfinished operations were not synchronized: ${error.message}`),
+  );
+}
+
+/** True when the working copy has changes that a shared backend lacks. */
+export function hasUnsharedRecords(stack: string): boolean {
+  return isBackendShared() && !isDeepStrictEqual(readLocal(stack), readBase(stack));
+}
+
+/** Deletes the records of a destroyed cluster, here and in the backend. */
+export async function deleteRecords(stack: string): Promise<void> {
+  const name = `${stack}${companionSuffix}`;
+  if (isBackendShared() && (await tryExportState(name, { encrypted: true }))) {
+    await pulumi(["stack", "rm", "--yes", "--preserve-config", name]);
+  }
+  const files = [...Object.values(operationFiles(stack)), hostKeysFile(stack), baseFile(stack)];
+  for (const file of files) rmSync(file, { force: true });
+}
