@@ -52,6 +52,7 @@ it("the messages in docs/troubleshooting.md occur in the source", () => {
     "components/*.ts",
     "operations/*.ts",
     "plugins/*.ts",
+    "operations/*.ts",
     "stacks/*.ts",
     "lib/*.ts",
     "templates/*.ts",

@@ -22,6 +22,8 @@ export interface WritableFile {
 
 /** Where the machines of an environment are to be, as `npm run up` looks at it before anything is made there. */
 export interface Account {
+  /** The variables that hold its credentials in CI. */
+  credentialVariables?: readonly string[];
   /** What will be on the bill, as far as it is known before anything is there. */
   billed(environment: Environment): Billed[];
   /** What becomes of block volumes that tasks made when the stack goes; no stack knows of them. Default: there are none. */

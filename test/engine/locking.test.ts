@@ -111,8 +111,8 @@ describe.each([
 
   it("up and down remove nothing while another operator's update holds the lock", async () => {
     lock("another-host", 7);
-    await expect(up(stack, { check: false })).rejects.toThrow(/another-host.*pulumi cancel/s);
-    await expect(down()).rejects.toThrow(/another-host.*pulumi cancel/s);
+    await expect(up(stack, { check: false })).rejects.toThrow(/another-host.*drover unlock/s);
+    await expect(down()).rejects.toThrow(/another-host.*drover unlock/s);
     expect(removed()).toEqual([]);
     expect(readdirSync(locks)).toEqual(["other.json"]);
     expect((await exportState(stack)).deployment?.pending_operations).toHaveLength(1);

@@ -7,6 +7,7 @@ import { findAzureCredentials } from "./credentials";
 import { machineNeeds, publicAddresses } from "./needs";
 
 export const azureAccount: CloudAccount = {
+  credentialVariables: ["ARM_SUBSCRIPTION_ID", "ARM_TENANT_ID", "ARM_CLIENT_ID", "ARM_CLIENT_SECRET"],
   questions: [
     { flag: "location", text: "Azure region", path: at("azure", "location") },
     { flag: "image-version", text: "Exact version of Debian 12", path: at("azure", "image", "version") },

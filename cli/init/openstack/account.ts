@@ -8,6 +8,12 @@ import { floatingAddresses, volumeNeeds } from "./needs";
 const yesOrNo = (answer: string) => (answer === "true" ? true : answer === "false" ? false : answer);
 
 export const openStackAccount: CloudAccount = {
+  credentialVariables: [
+    "OS_AUTH_URL",
+    "OS_REGION_NAME",
+    "OS_APPLICATION_CREDENTIAL_ID",
+    "OS_APPLICATION_CREDENTIAL_SECRET",
+  ],
   questions: [
     { flag: "os-cloud", text: "Cloud in clouds.yaml", path: at("openstack", "cloud") },
     { flag: "zones", text: "Availability zones", path: at("openstack", "zones"), value: list },
