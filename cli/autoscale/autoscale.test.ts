@@ -4,8 +4,8 @@ import { afterAll, beforeEach, expect, it, vi } from "vitest";
 import type { UpOptions } from "../commands/up";
 import { stateDir } from "../host/paths";
 import { autoscale as run } from "./autoscale";
-import { forgetChange, noteChange } from "./own-change";
 import type { Step } from "./plan";
+import { forgetScaling, recordScaling } from "./scaling";
 
 /** The environment's file, its stack and its cluster, as far as autoscale sees them. */
 const world = vi.hoisted(() => ({
@@ -90,7 +90,7 @@ const volumeDeletion = { op: "delete", urn: "urn::pgdata" };
 beforeEach(() => {
   Object.assign(world, untouched, { inOutputs: 3, pending: [], obstacles: [], duringEvacuation: () => {} });
   Object.assign(world, { isOverloaded: false, updateFails: false, policy: { deleteData: [], confirmRemoval: false } });
-  forgetChange("ci");
+  forgetScaling("ci");
 });
 afterAll(() => rmSync(stateDir, { recursive: true }));
 
@@ -157,7 +157,7 @@ it("resumes its own failed update, but without edits made since", async () => {
 });
 
 it("puts a slave back into service that a killed run was emptying, but not one drained by hand later", async () => {
-  noteChange("ci", { to: 2, leaving: [slave(2)], plan: [] });
+  recordScaling("ci", { to: 2, leaving: [slave(2)], plan: [] });
   Object.assign(world, { outOfService: true, obstacles: ["busy"] });
   await autoscale();
   expect(world).toMatchObject(untouched);

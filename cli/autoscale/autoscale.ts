@@ -7,9 +7,9 @@ import { listStacks, stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 import { demandOf } from "./demand";
 import { Evacuation } from "./evacuation";
-import { notedChange } from "./own-change";
 import { pendingChanges } from "./plan";
 import { reactivate, resize, resume } from "./resize";
+import { unfinishedScaling } from "./scaling";
 import { wantedSlaves } from "./wanted-slaves";
 
 export interface AutoscaleOptions {
@@ -46,7 +46,7 @@ async function adjust(stack: string, { min, max, coolDown, dryRun }: AutoscaleOp
   }
   const slaves = environment.slaves.length;
   const applied = (await runningOutputs(stack)).slaves;
-  const noted = notedChange(stack);
+  const noted = unfinishedScaling(stack);
   const own = noted?.to === slaves && noted.plan ? noted : undefined;
   // A run was killed while it emptied slaves, or somebody has written another number since.
   if (noted && !own && !dryRun) await reactivate(stack);

@@ -29,7 +29,7 @@ async function heldOf({ name, outputs, link }: Cluster, slaves: readonly Member[
 export async function demandOf(cluster: Cluster, slaves: readonly Member[]): Promise<Demand> {
   const [queue, state, held] = await Promise.all([
     cluster.marathon.queue(),
-    cluster.ask<MesosState>("mesos", "/state-summary"),
+    cluster.request<MesosState>("mesos", "/state-summary"),
     heldOf(cluster, slaves),
   ]);
   const active = state.slaves.filter((slave) => slave.active);

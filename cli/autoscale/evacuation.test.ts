@@ -15,7 +15,7 @@ const slave = { hostname: "slave-001", address: "10.0.0.21" };
 
 function evacuationWith(persistentVolumes: () => Promise<object[]>): Evacuation {
   const marathon = { apps: async () => [], call: async () => [], info: async () => ({}), persistentVolumes };
-  const cluster = { link: {}, marathon, ask: async () => ({ get_agents: {} }) };
+  const cluster = { link: {}, marathon, request: async () => ({ get_agents: {} }) };
   return new Evacuation(cluster as unknown as Cluster, [slave]);
 }
 

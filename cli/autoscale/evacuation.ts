@@ -40,7 +40,7 @@ export class Evacuation {
   async obstacles(): Promise<string[]> {
     const request = { method: "POST", body: { type: "GET_AGENTS" } };
     const [{ get_agents }, workloads, { frameworkId }, present, inventory] = await Promise.all([
-      this.cluster.ask<{ get_agents: { agents?: AgentEntry[] } }>("mesos", "/api/v1", request),
+      this.cluster.request<{ get_agents: { agents?: AgentEntry[] } }>("mesos", "/api/v1", request),
       this.workloads(),
       this.cluster.marathon.info(),
       this.present(),

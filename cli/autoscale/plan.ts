@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { ExecError } from "../host/exec";
 import { nameOf } from "../pulumi/deployment";
 import { previewSteps } from "../pulumi/preview";
-import { some } from "../pulumi/recovery";
+import { summarize } from "../pulumi/recovery";
 import { configFile, pulumi } from "../pulumi/stack";
 
 /** One change of `pulumi preview --json`. */
@@ -64,7 +64,7 @@ export function unplanned(steps: readonly Step[], plan: readonly Step[]): Step[]
 /** The refusal for changes that somebody else has prepared. */
 export function pendingChanges(stack: string, changes: readonly string[]): Error {
   return new Error(
-    `cannot autoscale ${stack}: other changes are pending (${some(changes)})\n` +
+    `cannot autoscale ${stack}: other changes are pending (${summarize(changes)})\n` +
       `Autoscale changes only the number of slaves, and applied nothing. Revert those changes, or apply them with: drover up ${stack}`,
   );
 }

@@ -6,19 +6,19 @@ import { syncRecords } from "../pulumi/shared-records";
 import { stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 import { Evacuation } from "./evacuation";
-import { forgetChange, noteChange, notedChange, type OwnChange } from "./own-change";
 import { assertNoSteps, pendingChanges, previewWith, setSlaves, unplanned } from "./plan";
+import { forgetScaling, recordScaling, type Scaling, unfinishedScaling } from "./scaling";
 
 /** Puts the slaves of an unfinished scale-in back into service. */
 export async function reactivate(stack: string): Promise<void> {
-  const change = notedChange(stack);
+  const change = unfinishedScaling(stack);
   if (!change) return;
   const { to, leaving, plan, abandonedMs } = change;
   if (leaving.length > 0) await withCluster(stack, (cluster) => new Evacuation(cluster, leaving).undo());
   // Only a change that reached the file is resumed. After any other, a drain by hand must not be undone.
   if (plan && stackEnvironment(stack).slaves.length === to) return;
-  if (abandonedMs === undefined) forgetChange(stack);
-  else noteChange(stack, { to, leaving: [], abandonedMs });
+  if (abandonedMs === undefined) forgetScaling(stack);
+  else recordScaling(stack, { to, leaving: [], abandonedMs });
 }
 
 /** A permission left in the file would switch off the provider's own check of a slave's volumes, with nobody watching. */
@@ -32,7 +32,7 @@ function assertNoDataLossPermitted(stack: string): void {
 }
 
 /** @throws Error when the slaves cannot be emptied; the file then has the former number */
-async function evacuate(stack: string, change: OwnChange): Promise<void> {
+async function evacuate(stack: string, change: Scaling): Promise<void> {
   const { to, leaving } = change;
   const names = leaving.map(({ hostname }) => hostname).join(", ");
   const { drainTimeoutSeconds, slaves } = stackEnvironment(stack);
@@ -42,7 +42,7 @@ async function evacuate(stack: string, change: OwnChange): Promise<void> {
   } catch (error) {
     const wasWritten = slaves.length === to;
     if (wasWritten) await setSlaves(stack, to + leaving.length);
-    noteChange(stack, { to, leaving, abandonedMs: Date.now() });
+    recordScaling(stack, { to, leaving, abandonedMs: Date.now() });
     throw new Error(
       `cannot remove ${names}: ${(error as Error).message}\nThe scale-in was cancelled, and ${stack} keeps ${to + leaving.length} slaves.${wasWritten ? ` To restore what an earlier attempt removed, run: drover up ${stack}` : ""}`,
     );
@@ -58,7 +58,7 @@ async function update(stack: string, prepare: () => Promise<void>): Promise<numb
   };
   try {
     const code = await up(stack, { check: false, neverAsk: true, beforeUpdate });
-    if (code === 0) forgetChange(stack);
+    if (code === 0) forgetScaling(stack);
     return code;
   } finally {
     // The next run empties them again if it resumes the change.
@@ -68,7 +68,7 @@ async function update(stack: string, prepare: () => Promise<void>): Promise<numb
   }
 }
 
-async function assertAsPlanned(stack: string, { to, leaving, plan = [] }: OwnChange): Promise<void> {
+async function assertAsPlanned(stack: string, { to, leaving, plan = [] }: Scaling): Promise<void> {
   assertNoSteps(stack, unplanned(await previewWith(stack, to), plan));
   if (leaving.length > 0) assertNoDataLossPermitted(stack);
 }
@@ -87,7 +87,7 @@ export async function resize(stack: string, from: number, to: number): Promise<n
     const plan = await previewWith(stack, to);
     assertNoSteps(stack, await previewWith(stack, from));
     const change = { to, plan, leaving: slaves.slice(to).map(({ hostname, address }) => ({ hostname, address })) };
-    noteChange(stack, change);
+    recordScaling(stack, change);
     await syncRecords(stack);
     if (change.leaving.length > 0) {
       await evacuate(stack, change);
@@ -100,7 +100,7 @@ export async function resize(stack: string, from: number, to: number): Promise<n
 }
 
 /** Finishes a change whose number is already in the environment's file. @returns the exit code */
-export function resume(stack: string, change: OwnChange): Promise<number> {
+export function resume(stack: string, change: Scaling): Promise<number> {
   return update(stack, async () => {
     await assertAsPlanned(stack, change);
     if (change.leaving.length === 0) return;

@@ -23,7 +23,7 @@ it("asks by the cluster's own names, certificate and password, which no resolver
     frontDoorAddress: "127.0.0.1",
     machines: [],
   } as unknown as Outputs);
-  expect(await cluster.ask("mesos", "/slaves")).toEqual({
+  expect(await cluster.request("mesos", "/slaves")).toEqual({
     asked: `GET mesos.test.invalid:${port} /slaves`,
     login: `Basic ${Buffer.from("admin:secret").toString("base64")}`,
   });

@@ -1,8 +1,8 @@
 import { isPassing } from "@drover/lib/marathon/error";
 import { ClusterLink } from "../../operations/ready/link";
-import { savedLogin, wayTo } from "../login/saved-login";
+import { connectionTo, savedLogin } from "../login/saved-login";
 import type { Outputs } from "../pulumi/stack";
-import { Door, ServiceAway } from "./door";
+import { ClusterApi, ServiceUnavailableError } from "./api";
 import { runningOutputs } from "./outputs";
 import { coreTargets } from "./ssh-targets";
 
@@ -10,7 +10,7 @@ import { coreTargets } from "./ssh-targets";
  * A running cluster, as commands reach it: through the front door with the cluster's own certificate and password, and
  * through SSH to what is not to be seen from outside. All of it comes from the stack's outputs.
  */
-export class Cluster extends Door {
+export class Cluster extends ClusterApi {
   /** Tunnels into the cluster's network. */
   override readonly link: ClusterLink;
 
@@ -20,7 +20,7 @@ export class Cluster extends Door {
     timeoutMs?: number,
   ) {
     const { credentials, endpoints, caCertificate, frontDoorAddress } = outputs;
-    const way = wayTo({ endpoints, ca: caCertificate, address: frontDoorAddress });
+    const way = connectionTo({ endpoints, ca: caCertificate, address: frontDoorAddress });
     super(
       name,
       endpoints,
@@ -49,7 +49,7 @@ export async function withCluster<T>(environment: string, work: (cluster: Cluste
   try {
     return await work(cluster);
   } catch (error) {
-    if (!isPassing(error) && !(error instanceof ServiceAway)) throw error;
+    if (!isPassing(error) && !(error instanceof ServiceUnavailableError)) throw error;
     throw new Error(`${error.message}\n\`drover status ${environment}\` says what of the cluster is not well.`);
   } finally {
     cluster.close();
@@ -57,11 +57,11 @@ export async function withCluster<T>(environment: string, work: (cluster: Cluste
 }
 
 /** The same for work that needs the front door only: in the name of who has logged in, where somebody has. */
-export async function withDoor<T>(environment: string, work: (door: Door) => Promise<T>): Promise<T> {
+export async function withClusterApi<T>(environment: string, work: (door: ClusterApi) => Promise<T>): Promise<T> {
   const login = savedLogin(environment);
   if (!login) return withCluster(environment, work);
-  const way = { ...wayTo(login), headers: { authorization: `Bearer ${login.token}` } };
-  return work(new Door(environment, login.endpoints, way)).catch((error: Error & { status?: number }) => {
+  const way = { ...connectionTo(login), headers: { authorization: `Bearer ${login.token}` } };
+  return work(new ClusterApi(environment, login.endpoints, way)).catch((error: Error & { status?: number }) => {
     throw error.status === 401
       ? new Error(`the session has ended: \`drover login ${environment}\` begins another`)
       : error;

@@ -15,7 +15,7 @@ export async function findSlave(cluster: Cluster, hostname: string): Promise<Ssh
 
 /** How to log in to every slave that Mesos knows, also to those of scale sets, which the program gave no name. */
 export async function slaveLogins(cluster: Cluster): Promise<Login[]> {
-  const { slaves } = await cluster.ask<{ slaves: { hostname: string; attributes: { machine?: string } }[] }>(
+  const { slaves } = await cluster.request<{ slaves: { hostname: string; attributes: { machine?: string } }[] }>(
     "mesos",
     "/slaves",
   );

@@ -1,8 +1,8 @@
 import { type AuditEntry, auditPath } from "@drover/lib/auth-api";
 import type { Command } from "commander";
-import { withDoor } from "../cluster/cluster";
+import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, wholeNumber } from "../command-line";
-import { renderTable } from "../terminal/table";
+import { renderTable } from "../terminal/format";
 
 export function addAudit(drover: Command): void {
   drover
@@ -24,7 +24,7 @@ function row({ time, user, from, status, method, host, path, subject }: AuditEnt
 
 async function audit(text: string | undefined, options: { environment: string; lines: number; json?: boolean }) {
   const path = `${auditPath}?${new URLSearchParams({ lines: String(options.lines), match: text ?? "" })}`;
-  const entries = await withDoor(options.environment, (door) => door.ask<AuditEntry[]>("frontDoor", path));
+  const entries = await withClusterApi(options.environment, (door) => door.request<AuditEntry[]>("frontDoor", path));
   const heads = ["TIME", "USER", "FROM", "ANSWER", "REQUEST"];
   process.stdout.write(
     options.json ? `${JSON.stringify(entries, null, 2)}\n` : renderTable([heads, ...entries.map(row)]),

@@ -2,8 +2,8 @@ import { resolve } from "node:path";
 import type { Command } from "commander";
 import { runningOutputs } from "../cluster/outputs";
 import { environmentArgument, examples, exitsWith } from "../command-line";
-import { limitMs, lookAtCluster, lookHere } from "../diagnose/look";
-import { Notes } from "../diagnose/notes";
+import { collectFromCluster, collectFromHost, limitMs } from "../diagnose/collect";
+import { Diagnostics } from "../diagnose/diagnostics";
 import { secretsIn, withoutSecrets } from "../diagnose/secrets";
 import { exportState } from "../pulumi/deployment";
 import { say } from "../terminal/progress";
@@ -23,10 +23,10 @@ async function diagnose(stack: string): Promise<number> {
   const outputs = await runningOutputs(stack).catch((error: Error) => error);
   const isThere = !(outputs instanceof Error);
   // Nothing is read of a cluster whose secrets are not known.
-  const notes = new Notes(withoutSecrets(isThere ? secretsIn(await exportState(stack)) : []));
+  const notes = new Diagnostics(withoutSecrets(isThere ? secretsIn(await exportState(stack)) : []));
   if (isThere) say(`${stack}: asking its machines and services, for ${limitMs / 1000} s at most`);
-  else notes.miss("the cluster", outputs);
-  await Promise.all([lookHere(stack, notes), isThere && lookAtCluster(stack, outputs, notes)]);
+  else notes.addMissing("the cluster", outputs);
+  await Promise.all([collectFromHost(stack, notes), isThere && collectFromCluster(stack, outputs, notes)]);
   const folder = `drover-${stack}-${new Date().toISOString().slice(0, 19).replace(/\D/g, "")}`;
   const file = resolve(`${folder}.tar.gz`);
   await notes.write(file, folder);

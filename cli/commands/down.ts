@@ -3,23 +3,23 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { keyFile } from "../../components/machines/ssh-options";
 import { environmentArgument, examples, exitCodes } from "../command-line";
+import { asRecorded, dataRetention } from "../down/data-retention";
+import { removalList } from "../down/removal-list";
+import { findVolumes, volumeList } from "../down/volume-list";
 import { root } from "../host/paths";
 import { outputsIn, protectedIn, resourcesIn, type State } from "../pulumi/deployment";
-import type { Thing } from "../pulumi/engines";
+import type { DockerObject } from "../pulumi/engines";
 import { removeStaleLocks } from "../pulumi/file-backend";
 import { withStackLock } from "../pulumi/lock";
 import { forgetMachineSteps } from "../pulumi/machine-steps";
 import { openStack } from "../pulumi/open-stack";
-import { hasBegun, lookHere, removeLeft, repairBeforeDestroy } from "../pulumi/recovery";
+import { compareWithHost, isProvisioned, removeUnrecorded, repairBeforeDestroy } from "../pulumi/recovery";
 import { deleteRecords } from "../pulumi/shared-records";
 import { dropEncryptionSalt, pulumi, stackEnvironment, stackExists } from "../pulumi/stack";
 import { runUpdate } from "../pulumi/update";
 import { setUpTools } from "../setup";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
-import { asRecorded, dataRetention } from "./data-retention";
-import { removalList } from "./removal-list";
-import { findVolumes, volumeList } from "./volume-list";
 
 /** Flags before `--` never reach a script. Who types one of these means something else than to remove the default. */
 const keptByNpm = ["dry-run", "preview", "stack", "env", "environment"];
@@ -46,15 +46,15 @@ async function down(stack: string, isSure: boolean): Promise<number> {
   const opened = await openStack(stack);
   const [exists, state] = [opened !== undefined, opened ?? {}];
   refuseProtected(stack, state);
-  const { left, others, volumes } = await lookHere(stack, state);
+  const { left, others, volumes } = await compareWithHost(stack, state);
   const environment = stackEnvironment(stack);
   const { kept, stays, lines } = dataRetention(environment, new Set(volumes), resourcesIn(state));
-  const goes = (thing: Thing) => !kept.has(thing.name);
+  const goes = (thing: DockerObject) => !kept.has(thing.name);
   const list = removalList(resourcesIn(state), left.filter(goes));
   if (others.length > 0) say(`${stack}: another clone has one, too, which stays as it is`);
   if (list.length > 0) {
     const declared = Object.keys(asRecorded(environment, resourcesIn(state)).blockVolumes);
-    const found = hasBegun(state) ? volumeList(await findVolumes(stack, outputsIn(state)), declared) : [];
+    const found = isProvisioned(state) ? volumeList(await findVolumes(stack, outputsIn(state)), declared) : [];
     for (const line of ["this goes:", ...list.map((what) => `  ${what}`), ...found, ...lines]) say(`${stack}: ${line}`);
     if (!isSure && !(await isConfirmed(`Take ${stack} down?`))) {
       process.stderr.write("Nothing was removed.\n");
@@ -76,7 +76,7 @@ async function down(stack: string, isSure: boolean): Promise<number> {
     }
     await pulumi(["stack", "rm", "--yes", "--preserve-config", stack]);
   }
-  await removeLeft(stack, (await lookHere(stack, {})).left.filter(goes));
+  await removeUnrecorded(stack, (await compareWithHost(stack, {})).left.filter(goes));
   dropEncryptionSalt(stack);
   await deleteRecords(stack);
   forgetMachineSteps(stack);

@@ -4,7 +4,7 @@ import { examples, parseEnvironment } from "../command-line";
 import { defaultEnvironment, environments, selectEnvironment } from "../environments";
 import { environmentIn } from "../host/preflight";
 import { configFile } from "../pulumi/stack";
-import { renderTable } from "../terminal/table";
+import { renderTable } from "../terminal/format";
 
 export function addEnvironments(drover: Command): void {
   drover

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { publicUrl } from "../../components/core/ports";
 import { environmentArgument, examples, exitsWith } from "../command-line";
 import { logInByBrowser } from "../login/browser-login";
-import { savedLogin, saveLogin, wayTo } from "../login/saved-login";
+import { connectionTo, savedLogin, saveLogin } from "../login/saved-login";
 import { stackEnvironment } from "../pulumi/stack";
 import { openBrowser } from "../terminal/browser";
 
@@ -31,7 +31,7 @@ async function login(stack: string, options: { ca?: string; address?: string }):
     ca: options.ca ? readFileSync(options.ca, "utf8") : former?.ca,
     address: options.address ?? former?.address,
   };
-  const { name, access, token } = await logInByBrowser(frontDoor, wayTo(place), (address) => {
+  const { name, access, token } = await logInByBrowser(frontDoor, connectionTo(place), (address) => {
     process.stderr.write(`Log in with a browser of this computer:\n${address}\n`);
     if (process.stdout.isTTY) openBrowser(address);
   });

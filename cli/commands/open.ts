@@ -3,8 +3,8 @@ import { appAddress } from "@drover/lib/marathon/app-address";
 import type { Command } from "commander";
 import { LOGIN_PATH } from "../../templates/haproxy/access";
 import { findApp } from "../apps/find";
-import { Cluster, withDoor } from "../cluster/cluster";
-import type { Door } from "../cluster/door";
+import type { ClusterApi } from "../cluster/api";
+import { Cluster, withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { openBrowser, writePageTo } from "../terminal/browser";
 
@@ -22,7 +22,7 @@ export function addOpen(drover: Command): void {
 }
 
 /** An address, and the one by which a browser gets there logged in, where that is needed. */
-async function find(door: Door, name: string): Promise<{ address: string; way?: URL }> {
+async function find(door: ClusterApi, name: string): Promise<{ address: string; way?: URL }> {
   const { frontDoor = "", ...services } = door.endpoints;
   const service = name === "console" ? frontDoor : services[name];
   if (service) {
@@ -41,7 +41,7 @@ async function find(door: Door, name: string): Promise<{ address: string; way?: 
 }
 
 async function open(name: string, { environment }: { environment: string }): Promise<number> {
-  const { address, way } = await withDoor(environment, (cluster) => find(cluster, name));
+  const { address, way } = await withClusterApi(environment, (cluster) => find(cluster, name));
   process.stdout.write(`${address}\n`);
   // Whoever reads the address by a program wants no browser.
   if (process.stdout.isTTY && address.startsWith("https://")) openBrowser(way ? await writePageTo(way) : address);

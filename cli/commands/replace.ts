@@ -8,10 +8,10 @@ import { persistentVolumesOn } from "../cluster/slave-volumes";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { exportState } from "../pulumi/deployment";
-import { markAsEmpty, unmark } from "../pulumi/empty-mark";
+import { clearEraseMarker, markForErase } from "../pulumi/erase-marker";
 import { withStackLock } from "../pulumi/lock";
 import { machineIn } from "../pulumi/recovery";
-import { forgetReplacement, hasBegunToGo, machineToReplace, orderReplacement } from "../pulumi/replacement";
+import { forgetReplacement, hasRemovalStarted, machineToReplace, requestReplacement } from "../pulumi/replacement";
 import { syncRecords } from "../pulumi/shared-records";
 import { type Outputs, stackEnvironment } from "../pulumi/stack";
 import { isConfirmed } from "../terminal/ask";
@@ -76,7 +76,7 @@ async function replace(stack: string, hostname: string, isSure: boolean): Promis
   if (code !== 0 || !isCore) return code;
   const now = await runningOutputs(stack);
   // Its guard takes the mark away last, and lets a machine go on which it has failed, since that may be dead.
-  if (await unmark(sshTarget(stack, now, findMachine(stack, now, hostname)))) {
+  if (await clearEraseMarker(sshTarget(stack, now, findMachine(stack, now, hostname)))) {
     throw new Error(
       `${hostname} was made again, but its data disk could not be emptied. \`drover replace ${hostname}\` tries again`,
     );
@@ -100,17 +100,17 @@ async function makeAgain(stack: string, outputs: Outputs, machine: Machine): Pro
   const before = await exportState(stack);
   // An earlier attempt may have stopped or emptied it.
   const wasOrdered = machineToReplace(stack, before) === machineIn(before, hostname);
-  orderReplacement(stack, machine);
+  requestReplacement(stack, machine);
   let code: number | undefined;
   try {
     await syncRecords(stack);
-    if (marked) await markAsEmpty(marked);
+    if (marked) await markForErase(marked);
     code = await up(stack, { check: false });
     return code;
   } finally {
-    if (code !== 0 && !wasOrdered && !hasBegunToGo(before, await exportState(stack), hostname)) {
+    if (code !== 0 && !wasOrdered && !hasRemovalStarted(before, await exportState(stack), hostname)) {
       forgetReplacement(stack);
-      if (marked) await unmark(marked);
+      if (marked) await clearEraseMarker(marked);
       const undrain = marked ? "" : `. If its drain had begun, \`drover undrain ${hostname}\` brings it back`;
       say(`${hostname} was not replaced, and no later update will do it: \`drover replace\` asks again${undrain}`);
     }

@@ -5,8 +5,8 @@ import { environmentArgument, examples, exitsWith } from "../command-line";
 import { exportState } from "../pulumi/deployment";
 import { withStackLock } from "../pulumi/lock";
 import { pulumi, stackEnvironment } from "../pulumi/stack";
+import { assertRotationStepIsSafe } from "../rotation/check-step";
 import { nextStep, rotationIn } from "../rotation/progress";
-import { refuseEarlyStep } from "../rotation/refuse-step";
 import { say } from "../terminal/progress";
 import { up } from "./up";
 
@@ -43,7 +43,7 @@ async function rotate(stack: string): Promise<number> {
   if (!progress) throw new Error(`${stack} has no secrets yet; \`npm run up -- ${stack}\` makes them`);
   const step = nextStep(progress);
   // Before the file is changed: with a step in it that is refused, every `up` would be.
-  await refuseEarlyStep(stack, step, state);
+  await assertRotationStepIsSafe(stack, step, state);
   await pulumi(["config", "set", "drover:rotation", String(step), "-s", stack]);
   const code = await up(stack, { check: false });
   if (code === 0) say(`${stack}: ${afterStep(stack, step)}`);

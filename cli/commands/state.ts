@@ -10,7 +10,7 @@ import { listStacks, pulumi, stackExists } from "../pulumi/stack";
 import { setUpPulumi } from "../setup";
 import { movedStatesDir, moveState } from "../teams/move-state";
 import { isConfirmed } from "../terminal/ask";
-import { renderTable } from "../terminal/table";
+import { renderTable } from "../terminal/format";
 
 export function addState(drover: Command): void {
   const state = drover

@@ -11,19 +11,19 @@ import { checkFreeDisk, checkPorts, dockerFolder, environmentIn } from "../host/
 import { checkSubnet } from "../host/subnet";
 import { checkAccount } from "../init/check-account";
 import { confirmDeletion } from "../pulumi/confirm-deletion";
+import { assertNoConflictingCluster } from "../pulumi/conflicts";
 import { dataAtRisk } from "../pulumi/data-at-risk";
 import { withDeleteData } from "../pulumi/delete-data";
 import { nameOf } from "../pulumi/deployment";
 import { removeStaleLocks } from "../pulumi/file-backend";
 import { withStackLock } from "../pulumi/lock";
-import { refuseStrangers } from "../pulumi/neighbours";
 import { createStack, openStack } from "../pulumi/open-stack";
-import { hasBegun, repairBeforeUpdate } from "../pulumi/recovery";
+import { isProvisioned, repairBeforeUpdate } from "../pulumi/recovery";
 import { forgetReplacement, machineToReplace, replaceArgs } from "../pulumi/replacement";
 import { configFile, outputs } from "../pulumi/stack";
 import { runUpdate } from "../pulumi/update";
 import { updateArgs } from "../pulumi/update-args";
-import { refuseEarlyStep } from "../rotation/refuse-step";
+import { assertRotationStepIsSafe } from "../rotation/check-step";
 import { setUpImages, setUpTools } from "../setup";
 import { renderClosingBlock } from "../status/closing-block";
 import { frontDoorState } from "../status/front-door";
@@ -81,11 +81,11 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   if (isLocal) await runStep(kernelDevices);
   const found = await openStack(stack);
   const [exists, state] = [found !== undefined, found ?? {}];
-  await refuseEarlyStep(stack, environment.rotation, state);
+  await assertRotationStepIsSafe(stack, environment.rotation, state);
   // Before anything that takes long. Of a cluster that is there, quotas have a part already.
-  if (check && !hasBegun(state)) await checkAccount(environment, "nothing was made");
+  if (check && !isProvisioned(state)) await checkAccount(environment, "nothing was made");
   if (isLocal) {
-    await refuseStrangers(environment, state, exists);
+    await assertNoConflictingCluster(environment, state, exists);
     await checkPorts(stack, localPorts(environment));
     await checkSubnet(stack, environment.subnet);
   }

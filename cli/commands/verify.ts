@@ -2,10 +2,10 @@ import type { Command } from "commander";
 import { withCluster } from "../cluster/cluster";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
 import { stackEnvironment } from "../pulumi/stack";
-import { renderFindings } from "../terminal/finding";
+import { renderFindings } from "../terminal/format";
 import { say } from "../terminal/progress";
 import { cleanUp } from "../verify/clean-up";
-import { Trial } from "../verify/trial";
+import { SmokeTest } from "../verify/smoke-test";
 
 export function addVerify(drover: Command): void {
   drover
@@ -46,7 +46,7 @@ async function verify(environment: string, { json = false }: { json?: boolean })
   await withCluster(environment, async (cluster) => {
     say(`${environment}: removing what an earlier run may have left`);
     await cleanUp(cluster);
-    const trial = new Trial(cluster, sharedVolume.enabled);
+    const trial = new SmokeTest(cluster, sharedVolume.enabled);
     if (await step("app", () => trial.deploy())) {
       await step("by name", () => trial.byName());
       await step("by port", () => trial.byPort());

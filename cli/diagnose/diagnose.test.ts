@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import type { State } from "../pulumi/deployment";
-import { Notes } from "./notes";
+import { Diagnostics } from "./diagnostics";
 import { secretsIn, withoutPrivateFields, withoutSecrets } from "./secrets";
 
 const secret = (value: unknown) => ({ "4dabf18193072939515e22adb298388d": "x", plaintext: JSON.stringify(value) });
@@ -50,14 +50,14 @@ it("what apps and jobs are given is left out of what services tell", () => {
 it("an archive has what was found, without secrets, and says what is missing", async () => {
   const folder = mkdtempSync(join(tmpdir(), "drover-diagnosis-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const notes = new Notes(withoutSecrets(secretsIn(state)));
-  await notes.take(
+  const notes = new Diagnostics(withoutSecrets(secretsIn(state)));
+  await notes.collect(
     "a/service.log",
     1000,
     async () => `login pass"word\n${JSON.stringify({ p: 'pass"word' })}\n  ${keyLine}`,
   );
-  await notes.take("slow.txt", 10, () => new Promise(() => {}));
-  await notes.take("failed.txt", 1000, () => Promise.reject(new Error('no: pass"word')));
+  await notes.collect("slow.txt", 10, () => new Promise(() => {}));
+  await notes.collect("failed.txt", 1000, () => Promise.reject(new Error('no: pass"word')));
   const file = join(folder, "found.tar.gz");
   await notes.write(file, "found");
   const unpacked = (name: string) => execFileSync("tar", ["-xzOf", file, `found/${name}`], { encoding: "utf8" });

@@ -2,7 +2,7 @@ import { zooKeeperPort } from "@drover/lib/ports";
 import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
 import { shellCommand, shellWord } from "../../operations/ssh/shell";
 import { machineLog } from "../logs/machine-log";
-import type { Notes } from "./notes";
+import type { Diagnostics } from "./diagnostics";
 
 /** Lines that are taken of each log. */
 const lines = 2_000;
@@ -54,14 +54,19 @@ function coreCommands(address: string, containers: readonly string[]): Record<st
  * Asks a machine for its state and its logs, one thing after the other: its SSH server allows only some at once.
  * @param until when it has to end, in milliseconds since 1970
  */
-export async function askMachine(role: string, target: SshTarget, notes: Notes, until: number): Promise<void> {
+export async function collectFromMachine(
+  role: string,
+  target: SshTarget,
+  notes: Diagnostics,
+  until: number,
+): Promise<void> {
   const { hostname, address } = target;
   try {
     const connection = await SshConnection.connect(target, connectLimitMs);
     const take = async (commands: Readonly<Record<string, string>>) => {
       for (const [file, command] of Object.entries(commands)) {
         const limitMs = Math.max(1, Math.min(commandLimitMs, until - Date.now()));
-        await notes.take(`${hostname}/${file}`, limitMs, () => connection.exec(command, limitMs));
+        await notes.collect(`${hostname}/${file}`, limitMs, () => connection.exec(command, limitMs));
       }
     };
     try {
@@ -75,6 +80,6 @@ export async function askMachine(role: string, target: SshTarget, notes: Notes, 
       connection.close();
     }
   } catch (error) {
-    notes.miss(hostname, error as Error);
+    notes.addMissing(hostname, error as Error);
   }
 }

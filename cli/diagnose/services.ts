@@ -2,7 +2,7 @@ import { get } from "@drover/lib/http/tunnel";
 import { chronosPort, marathonPort, mesosMasterPort } from "@drover/lib/ports";
 import type { Environment } from "../../stacks/environment";
 import type { Cluster } from "../cluster/cluster";
-import type { Notes } from "./notes";
+import type { Diagnostics } from "./diagnostics";
 import { withoutPrivateFields } from "./secrets";
 
 /** With the time that it takes to find a core machine to ask through, when the first ones are gone. */
@@ -21,10 +21,14 @@ const questions: Readonly<Record<string, readonly [number, string]>> = {
 };
 
 /** Asks Mesos, Marathon and Chronos beside the front door, which may be what is broken: whoever answers first will do. */
-export async function askServices(cluster: Cluster, { core, chronos }: Environment, notes: Notes): Promise<void> {
+export async function collectFromServices(
+  cluster: Cluster,
+  { core, chronos }: Environment,
+  notes: Diagnostics,
+): Promise<void> {
   const isInCore = (port: number) => port !== chronosPort || chronos.placement === "core";
   const ask = async (port: number, path: string) => {
-    if (!isInCore(port)) return JSON.stringify(await cluster.ask("chronos", path));
+    if (!isInCore(port)) return JSON.stringify(await cluster.request("chronos", path));
     const answers = core.map(async ({ hostname, address }) => {
       const { status, body } = await get(cluster.link.dial, address, port, path, answerLimitMs);
       if (status !== 200) throw new Error(`${hostname} answers ${status}`);
@@ -36,7 +40,7 @@ export async function askServices(cluster: Cluster, { core, chronos }: Environme
   };
   await Promise.all(
     Object.entries(questions).map(([file, [port, path]]) =>
-      notes.take(file, answerLimitMs, async () => withoutPrivateFields(await ask(port, path))),
+      notes.collect(file, answerLimitMs, async () => withoutPrivateFields(await ask(port, path))),
     ),
   );
 }

@@ -5,7 +5,7 @@ import type { ConnectionOptions } from "@drover/lib/marathon/connection";
 import { stateDir } from "../host/paths";
 
 /** Where a front door is, for who has no state to tell it. */
-export interface DoorPlace {
+export interface ClusterAddress {
   /** As the stack's outputs have them. */
   endpoints: Record<string, string>;
   /** PEM. Default: the system's authorities. */
@@ -15,13 +15,13 @@ export interface DoorPlace {
 }
 
 /** What `drover login` keeps. */
-export interface SavedLogin extends DoorPlace {
+export interface SavedLogin extends ClusterAddress {
   token: string;
 }
 
 const fileOf = (environment: string) => join(stateDir, "logins", `${environment}.json`);
 
-export function wayTo({ endpoints, ca, address }: DoorPlace): ConnectionOptions {
+export function connectionTo({ endpoints, ca, address }: ClusterAddress): ConnectionOptions {
   return { urls: [endpoints.marathon ?? ""], ca, ...(address && { lookup: fixedLookup(address) }) };
 }
 

@@ -14,7 +14,7 @@ import { withDeleteData } from "./delete-data";
 import { nameOf, outputsIn, resourcesIn, type State } from "./deployment";
 import { machineSteps } from "./machine-steps";
 import { previewSteps } from "./preview";
-import { hasBegun } from "./recovery";
+import { isProvisioned } from "./recovery";
 import { configFile, type Outputs } from "./stack";
 
 /** Empty when Marathon does not answer: the update may be what repairs it, and the provider checks again. */
@@ -50,7 +50,7 @@ export async function dataAtRisk(environment: Environment, state: State, args: r
   const wanted = declaredApps(environment);
   const plan = dataPlan(environment, wanted);
   const known = deletedData(resources, plan);
-  if (!hasBegun(state)) return known;
+  if (!isProvisioned(state)) return known;
 
   let preview: Promise<PreviewStep[] | undefined> | undefined;
   const steps = (): Promise<PreviewStep[] | undefined> => {

@@ -63,7 +63,7 @@ export const kinds = ["container", "network", "volume"] as const;
 export type Kind = (typeof kinds)[number];
 
 /** Something on a Docker engine. */
-export interface Thing {
+export interface DockerObject {
   kind: Kind;
   id: string;
   name: string;
@@ -85,7 +85,7 @@ const remove: Record<Kind, string[]> = {
   volume: ["volume", "rm", "--force"],
 };
 
-export async function thingsOn(engine: Engine, kind: Kind): Promise<Thing[]> {
+export async function listObjects(engine: Engine, kind: Kind): Promise<DockerObject[]> {
   const lines = (await engine.docker(list[kind])).split("\n").filter((line) => line !== "");
   return lines.map((line) => {
     const [id = "", name = "", stack = "", clone = ""] = line.split("\t");
@@ -94,7 +94,7 @@ export async function thingsOn(engine: Engine, kind: Kind): Promise<Thing[]> {
 }
 
 /** Removes things of an engine: containers first, since they hold on to the others. */
-export async function removeThings(engine: Engine, things: readonly Thing[]): Promise<void> {
+export async function removeObjects(engine: Engine, things: readonly DockerObject[]): Promise<void> {
   for (const kind of kinds) {
     const ids = things.filter((thing) => thing.kind === kind).map(({ id }) => id);
     if (ids.length > 0) await engine.docker([...remove[kind], ...ids]);

@@ -54,7 +54,7 @@ export async function findOrphans(): Promise<number[]> {
   return orphans;
 }
 
-export async function endOrphans(): Promise<void> {
+export async function stopOrphans(): Promise<void> {
   for (const pid of await findOrphans()) {
     try {
       process.kill(pid);

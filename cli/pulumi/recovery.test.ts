@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
+import { conflict } from "./conflicts";
 import { nameOf, resourcesIn, type State, type StateResource, withoutResources } from "./deployment";
-import { enginesIn, type Thing } from "./engines";
-import { conflict } from "./neighbours";
-import { cutOff, differences, withoutMachine } from "./recovery";
+import { type DockerObject, enginesIn } from "./engines";
+import { describeInterrupted, differences, withoutMachine } from "./recovery";
 
 const here = "/home/ann/drover/.drover";
-const thing = (kind: Thing["kind"], name: string, clone = here, stack = "local"): Thing => ({
+const thing = (kind: DockerObject["kind"], name: string, clone = here, stack = "local"): DockerObject => ({
   kind,
   id: `id-${name}`,
   name,
@@ -139,7 +139,10 @@ it("what this clone runs and its state has forgotten is not removed by an update
 
 it("says what to look for in a cloud that was making something when the update was killed", () => {
   const told = (operation: string, type: string) =>
-    cutOff({ type: operation, resource: { urn: `${type}::ops100`, type, inputs: { name: "drover-prod-ops100" } } });
+    describeInterrupted({
+      type: operation,
+      resource: { urn: `${type}::ops100`, type, inputs: { name: "drover-prod-ops100" } },
+    });
   const instance = "openstack:compute/instance:Instance";
   expect(told("creating", instance)).toContain('look there for the Instance "drover-prod-ops100"');
   expect(told("deleting", instance)).toBe("was cut off while deleting ops100");

@@ -12,18 +12,18 @@ import {
   type StateResource,
   withoutResources,
 } from "./deployment";
-import { type Engine, enginesIn, type Kind, kinds, removeThings, type Thing, thingsOn } from "./engines";
+import { type DockerObject, type Engine, enginesIn, type Kind, kinds, listObjects, removeObjects } from "./engines";
 import { partialStateFiles } from "./file-backend";
-import { endOrphans, findOrphans } from "./orphans";
+import { findOrphans, stopOrphans } from "./orphans";
 
 /** Where a stack's state and an engine do not agree. */
 export interface Differences {
   /** Names of the volumes that are the stack's. */
   volumes: string[];
   /** Made for the stack by this clone, and not in its state: an update was killed before it could write it down. */
-  left: Thing[];
+  left: DockerObject[];
   /** Made for a stack of the same name by somebody else. */
-  others: Thing[];
+  others: DockerObject[];
   /** URNs of what the state has, and the engine has not. */
   lost: string[];
 }
@@ -34,12 +34,12 @@ export interface Differences {
  */
 export function differences(
   stack: string,
-  things: readonly Thing[],
+  things: readonly DockerObject[],
   known: ReadonlyMap<string, string>,
   clone?: string,
 ): Differences {
-  const isKnown = ({ id }: Thing) => known.has(id);
-  const isOurs = (thing: Thing) => isKnown(thing) || clone === undefined || thing.clone === clone;
+  const isKnown = ({ id }: DockerObject) => known.has(id);
+  const isOurs = (thing: DockerObject) => isKnown(thing) || clone === undefined || thing.clone === clone;
   const found = things.filter((thing) => isKnown(thing) || thing.stack === stack);
   const there = new Set(things.map(({ id }) => id));
   return {
@@ -52,34 +52,38 @@ export function differences(
 
 async function look(stack: string, engine: Engine): Promise<Differences> {
   const wanted: readonly Kind[] = engine.machine === undefined ? kinds : ["container"];
-  const things = (await Promise.all(wanted.map((kind) => thingsOn(engine, kind)))).flat();
+  const things = (await Promise.all(wanted.map((kind) => listObjects(engine, kind)))).flat();
   return differences(stack, things, engine.known, engine.machine === undefined ? stateDir : undefined);
 }
 
 /** What of a stack is on this computer and not in its state, and the other way round. */
-export function lookHere(stack: string, state: State): Promise<Differences> {
+export function compareWithHost(stack: string, state: State): Promise<Differences> {
   return look(stack, enginesIn(state)[0]);
 }
 
 /** "ops100 and 2 more" */
-export function some(names: readonly string[], most = 6): string {
+export function summarize(names: readonly string[], most = 6): string {
   const rest = names.length - most;
   return rest > 0 ? `${names.slice(0, most).join(", ")} and ${rest} more` : names.join(", ");
 }
 
 /** Removes what the state does not know; the default engine is this computer's. */
-export async function removeLeft(stack: string, things: readonly Thing[], engine = enginesIn({})[0]): Promise<void> {
+export async function removeUnrecorded(
+  stack: string,
+  things: readonly DockerObject[],
+  engine = enginesIn({})[0],
+): Promise<void> {
   if (things.length === 0) return;
   const where = engine.machine ? ` on ${engine.machine}` : "";
   const names = things.map(({ kind, name }) => `${kind} ${name}`);
-  say(`${stack}: removing what a killed update has left${where}: ${some(names)}`);
-  await removeThings(engine, things);
+  say(`${stack}: removing what a killed update has left${where}: ${summarize(names)}`);
+  await removeObjects(engine, things);
 }
 
 /** What a killed update has left, and what has disappeared since the last one. */
 interface Repair {
   /** Objects that the state does not know. */
-  leftovers: { engine: Engine; things: Thing[] }[];
+  leftovers: { engine: Engine; things: DockerObject[] }[];
   /** URNs of resources that no longer exist. */
   gone: Set<string>;
 }
@@ -99,15 +103,15 @@ async function repair(
   if ([...work, pendingIn(unlocked)].every(({ length }) => length === 0)) return { state: unlocked, gone: new Set() };
 
   const { state, gone } = await withBackendLock(stack, async () => {
-    await endOrphans();
+    await stopOrphans();
     for (const file of files) rmSync(file, { force: true });
     const state = await exportState(stack);
     const { leftovers, gone } = await inspect(state);
-    for (const { engine, things } of leftovers) await removeLeft(stack, things, engine);
+    for (const { engine, things } of leftovers) await removeUnrecorded(stack, things, engine);
     return { state, gone };
   });
   const repaired = withoutResources(state, gone);
-  for (const operation of pendingIn(state)) say(`${stack}: ${cutOff(operation)}`);
+  for (const operation of pendingIn(state)) say(`${stack}: ${describeInterrupted(operation)}`);
   // The import takes the lock itself, and fails if another update has taken it meanwhile.
   if (gone.size > 0 || pendingIn(state).length > 0) await importState(stack, repaired);
   return { state: repaired, gone };
@@ -145,7 +149,7 @@ export async function repairBeforeUpdate(stack: string, exported: State): Promis
     await Promise.all(machines.map(inspectMachine));
     return { leftovers, gone };
   });
-  if (gone.size > 0) say(`${stack}: gone, and made again now: ${some([...gone].map((urn) => nameOf({ urn })))}`);
+  if (gone.size > 0) say(`${stack}: gone, and made again now: ${summarize([...gone].map((urn) => nameOf({ urn })))}`);
   return state;
 }
 
@@ -162,7 +166,7 @@ export async function repairBeforeDestroy(stack: string, exported: State): Promi
 }
 
 /** What to say of a half-done operation. A cloud goes on making what was ordered, and nothing here looks for it there. */
-export function cutOff({ type, resource }: PendingOperation): string {
+export function describeInterrupted({ type, resource }: PendingOperation): string {
   const told = `was cut off while ${type} ${nameOf(resource)}`;
   if (type !== "creating" || /^(docker|drover|pulumi):/.test(resource.type)) return told;
   const given = resource.inputs?.name ?? resource.inputs?.description;
@@ -174,7 +178,7 @@ export function cutOff({ type, resource }: PendingOperation): string {
 const machineType = /:(Container|Instance|VirtualMachine|OwnMachine)$/;
 
 /** False for a stack that was only made, configured, or given its former volumes. */
-export function hasBegun(state: State): boolean {
+export function isProvisioned(state: State): boolean {
   return resourcesIn(state).some(({ type }) => !/^pulumi:|:(Volume|Disk)$/.test(type));
 }
 

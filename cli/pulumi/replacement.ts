@@ -14,7 +14,7 @@ interface Order {
 const fileOf = (stack: string) => operationFiles(stack).replace;
 
 /** Has every `up` make a machine again until that is done. */
-export function orderReplacement(stack: string, { hostname, instance }: Order): void {
+export function requestReplacement(stack: string, { hostname, instance }: Order): void {
   replaceFile(fileOf(stack), JSON.stringify({ hostname, instance }));
 }
 
@@ -42,7 +42,7 @@ function untouched(state: State, hostname: string): string[] {
 }
 
 /** True when an update between two states has begun to take a machine away. */
-export function hasBegunToGo(before: State, after: State, hostname: string): boolean {
+export function hasRemovalStarted(before: State, after: State, hostname: string): boolean {
   const left = untouched(after, hostname);
   return untouched(before, hostname).some((resource) => !left.includes(resource));
 }

@@ -1,7 +1,7 @@
 import { keyRing, seal } from "@drover/lib/sealed-secret";
 import { expect, it } from "vitest";
+import { assertRotationStepIsSafe, sealedWithOldKey } from "./check-step";
 import { nextStep, rotationIn } from "./progress";
-import { refuseEarlyStep, sealedWithOldKey } from "./refuse-step";
 
 function state(begun: number, done?: number) {
   const resource = (kind: string, rotation: number) => ({
@@ -25,8 +25,8 @@ it.each([
 });
 
 it("a number raised by hand does not pass a step that was cut off", async () => {
-  await expect(refuseEarlyStep("prod", 2, state(1))).rejects.toThrow("step 1 has not reached all of prod");
-  await refuseEarlyStep("prod", 1, state(1));
+  await expect(assertRotationStepIsSafe("prod", 2, state(1))).rejects.toThrow("step 1 has not reached all of prod");
+  await assertRotationStepIsSafe("prod", 1, state(1));
 });
 
 it("names what would not start without the old key", () => {

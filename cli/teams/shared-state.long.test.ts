@@ -13,7 +13,7 @@ import { createEmptyStack, exportState, importState, tryExportState } from "../p
 import * as fileBackend from "../pulumi/file-backend";
 import { withStackLock } from "../pulumi/lock";
 import { openStack } from "../pulumi/open-stack";
-import { forgetReplacement, machineToReplace, orderReplacement } from "../pulumi/replacement";
+import { forgetReplacement, machineToReplace, requestReplacement } from "../pulumi/replacement";
 import { deleteRecords } from "../pulumi/shared-records";
 import { initStack, listStacks, pulumi } from "../pulumi/stack";
 
@@ -118,7 +118,7 @@ it("a fresh checkout gets the outputs and the pinned host keys", async () => {
 });
 
 it("another checkout sees an unfinished replacement until it is finished", async () => {
-  await withStackLock(stack, async () => orderReplacement(stack, { hostname: "ops100", instance: "aaa" }));
+  await withStackLock(stack, async () => requestReplacement(stack, { hostname: "ops100", instance: "aaa" }));
   freshCheckout();
   const state = (await openStack(stack)) ?? {};
   expect(machineToReplace(stack, state)?.urn).toBe(urn(machine, "ops100"));

@@ -9,7 +9,7 @@ import type { Outputs } from "../pulumi/stack";
 export type Answers = Record<string, { status?: number; body: unknown }[]>;
 
 /** A cluster whose front door is a small server, without TLS. `asked` has every request, with query and body. */
-export async function clusterThat(answers: Answers): Promise<{ cluster: Cluster; asked: string[] }> {
+export async function mockCluster(answers: Answers): Promise<{ cluster: Cluster; asked: string[] }> {
   const asked: string[] = [];
   const server = createServer(async (request, response) => {
     let body = "";

@@ -23,7 +23,7 @@ rm -rf ${sharedVolume.mountPoint}/${testName}
 export async function cleanUp(cluster: Cluster): Promise<void> {
   await removeApp(cluster.marathon, `/${testName}`);
   if ((await allJobs(cluster)).some(({ name }) => name === testName)) {
-    await cluster.ask("chronos", `/v1/scheduler/job/${testName}`, { method: "DELETE" });
+    await cluster.request("chronos", `/v1/scheduler/job/${testName}`, { method: "DELETE" });
   }
   const [slave] = await slaveLogins(cluster);
   if (!slave) return;

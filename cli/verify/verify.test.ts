@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { runningOutputs } from "../cluster/outputs";
 import { main } from "../main";
-import { clusterThat } from "../test/cluster";
+import { mockCluster } from "../test/cluster";
 import { testName } from "./test-app";
 
 vi.mock("../cluster/outputs");
@@ -12,7 +12,7 @@ afterEach(() => {
 
 it("`drover verify --json` tells of each step that was tried, and why one failed", async () => {
   const job = { name: testName, state: "idle", schedule: "", lastSuccess: "2026-01-01T00:00:00Z", disabled: false };
-  const { cluster } = await clusterThat({
+  const { cluster } = await mockCluster({
     [`PUT /v2/apps/${testName}`]: [{ status: 422, body: { message: "no such volume driver" } }],
     "GET /v1/scheduler/jobs/summary": [{ body: { jobs: [job] } }],
     "GET /v1/scheduler/jobs": [{ body: [job] }],

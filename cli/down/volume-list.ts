@@ -30,7 +30,7 @@ export async function findVolumes(stack: string, outputs: Outputs): Promise<Foun
   const [block, persistent] = await Promise.all([
     answerOrError(async () => {
       const cluster = new Cluster(stack, outputs, timeoutMs);
-      const report = await cluster.ask<VolumeReport>("frontDoor", "/api/volumes").finally(() => cluster.close());
+      const report = await cluster.request<VolumeReport>("frontDoor", "/api/volumes").finally(() => cluster.close());
       return report.volumes;
     }),
     answerOrError(async () => {

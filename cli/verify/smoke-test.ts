@@ -30,7 +30,7 @@ async function soon<T>(limitMs: number, work: () => Promise<T>): Promise<T> {
 }
 
 /** What a cluster is to be able to do, one thing after the other; each gives what was seen. */
-export class Trial {
+export class SmokeTest {
   private app: App | undefined;
 
   constructor(
@@ -52,7 +52,7 @@ export class Trial {
   /** Reads a file that the app serves, at the front door. */
   private async page(path: string): Promise<string> {
     const address = this.app && appAddress(this.app, this.cluster.outputs.endpoints.frontDoor ?? "");
-    const { status, body } = await this.cluster.visit(`${address}${path}`);
+    const { status, body } = await this.cluster.getPublic(`${address}${path}`);
     if (status !== 200) throw new Error(`${address}${path} answers ${status}`);
     return body.trim();
   }
@@ -93,7 +93,7 @@ export class Trial {
 
   async runJob(): Promise<string> {
     const job = { name: testName, command: "true", schedule: "R1/2099-01-01T00:00:00Z/P1D", cpus: 0.1, mem: 32 };
-    await this.cluster.ask("chronos", "/v1/scheduler/iso8601", { method: "POST", body: job });
+    await this.cluster.request("chronos", "/v1/scheduler/iso8601", { method: "POST", body: job });
     await runJob(this.cluster, testName);
     return soon(jobLimitMs, async () => {
       const found = (await allJobs(this.cluster)).find(({ name }) => name === testName);

@@ -10,14 +10,14 @@ async function on(machine: SshTarget, command: string): Promise<string> {
 }
 
 /** The disk outlives its machine: whoever empties it must be told before the machine goes. */
-export async function markAsEmpty(machine: SshTarget): Promise<void> {
+export async function markForErase(machine: SshTarget): Promise<void> {
   await on(machine, `sudo touch ${eraseMarkerFile}`).catch((error: Error) =>
     say(`${machine.hostname} does not answer, so what is on its data disk comes back with it: ${error.message}`),
   );
 }
 
 /** Takes the mark away, so that no later replacement empties the disk unasked. @returns true when one was there */
-export async function unmark(machine: SshTarget): Promise<boolean> {
+export async function clearEraseMarker(machine: SshTarget): Promise<boolean> {
   try {
     return (await on(machine, `sudo rm -fv ${eraseMarkerFile}`)) !== "";
   } catch (error) {

@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
 import { readVolumeInventory } from "../../operations/drain/volume-inventory";
-import { clusterThat } from "../test/cluster";
+import { mockCluster } from "../test/cluster";
 import { findVolumes, volumeList } from "./volume-list";
 
 vi.mock("../../operations/drain/volume-inventory", async (original) => ({
@@ -9,7 +9,7 @@ vi.mock("../../operations/drain/volume-inventory", async (original) => ({
 }));
 
 async function listOf(answer: { status?: number; body: unknown }): Promise<string[]> {
-  const { cluster } = await clusterThat({ "GET /api/volumes": [answer] });
+  const { cluster } = await mockCluster({ "GET /api/volumes": [answer] });
   const outputs = { ...cluster.outputs, ssh: { user: "drover", privateKey: "" } };
   outputs.machines = [{ hostname: "ops100", role: "core", address: "127.0.0.1", zone: "", instance: "1" }];
   return volumeList(await findVolumes("test", outputs), ["pgdata"]);

@@ -8,23 +8,23 @@ import { withTimeout } from "../../operations/ready/checks";
 const mostKept = 4_000_000;
 
 /** What a diagnosis finds: texts by the name of their file, and what could not be had. */
-export class Notes {
+export class Diagnostics {
   readonly texts = new Map<string, string>();
   readonly missing: string[] = [];
 
   constructor(private readonly withoutSecrets: (text: string) => string) {}
 
   /** Keeps what `look` finds. What fails, or takes longer than it may, is noted as missing, and never thrown. */
-  async take(file: string, limitMs: number, look: () => Promise<string>): Promise<void> {
+  async collect(file: string, limitMs: number, look: () => Promise<string>): Promise<void> {
     try {
       const text = await withTimeout(file, look(), limitMs);
       this.texts.set(file, this.withoutSecrets(text.slice(-mostKept)));
     } catch (error) {
-      this.miss(file, error as Error);
+      this.addMissing(file, error as Error);
     }
   }
 
-  miss(file: string, { message }: Error): void {
+  addMissing(file: string, { message }: Error): void {
     this.missing.push(this.withoutSecrets(message.startsWith(file) ? message : `${file}: ${message}`));
   }
 

@@ -31,16 +31,16 @@ function whoNeedsOldKey(stack: string): Promise<string[]> {
       );
     }
     const [{ apps }, pods, jobs] = await Promise.all([
-      cluster.ask<{ apps: Definition[] }>("marathon", "/v2/apps"),
-      cluster.ask<Definition[]>("marathon", "/v2/pods"),
-      cluster.ask<Definition[]>("chronos", "/v1/scheduler/jobs"),
+      cluster.request<{ apps: Definition[] }>("marathon", "/v2/apps"),
+      cluster.request<Definition[]>("marathon", "/v2/pods"),
+      cluster.request<Definition[]>("chronos", "/v1/scheduler/jobs"),
     ]);
     return sealedWithOldKey([...apps, ...pods, ...jobs], ring);
   });
 }
 
 /** @throws Error when the step would lock out a part of the cluster, or leave secrets of apps that nobody can open */
-export async function refuseEarlyStep(stack: string, wanted: number, state: State): Promise<void> {
+export async function assertRotationStepIsSafe(stack: string, wanted: number, state: State): Promise<void> {
   const progress = rotationIn(state);
   if (!progress || wanted <= progress.step) return;
   if (!progress.isDone) {

@@ -8,15 +8,15 @@ import { wordsOf } from "@drover/lib/marathon/error";
 export type Service = "frontDoor" | "mesos" | "marathon" | "chronos";
 
 /** A service behind the front door gives no answer, or none that is its own. */
-export class ServiceAway extends Error {}
+export class ServiceUnavailableError extends Error {}
 
 /** Silence after which an answer is no longer waited for, in milliseconds. */
 const silenceLimitMs = 10_000;
 
-const away = ({ message }: Error) => Promise.reject(new ServiceAway(message));
+const away = ({ message }: Error) => Promise.reject(new ServiceUnavailableError(message));
 
 /** A running cluster as far as it is reached through its front door, which takes no state. */
-export class Door {
+export class ClusterApi {
   readonly marathon: MarathonClient;
   readonly link: { dial: Dial } = { dial: () => Promise.reject(new Error("machines are reached with the state only")) };
 
@@ -30,7 +30,7 @@ export class Door {
   }
 
   /** Asks a service behind the front door, and gives its JSON, or undefined where it answers nothing. */
-  async ask<T>(service: Service, path: string, question: { method?: string; body?: unknown } = {}) {
+  async request<T>(service: Service, path: string, question: { method?: string; body?: unknown } = {}) {
     const body = await readText(await this.open(service, path, question)).catch(away);
     return (body === "" ? undefined : JSON.parse(body)) as T;
   }
@@ -47,11 +47,11 @@ export class Door {
     const status = answer.statusCode ?? 0;
     if (status < 400) return answer;
     const text = `${service} answers ${status} to ${method} ${path}: ${wordsOf(await readText(answer).catch(away))}`;
-    throw Object.assign(status >= 500 ? new ServiceAway(text) : new Error(text), { status });
+    throw Object.assign(status >= 500 ? new ServiceUnavailableError(text) : new Error(text), { status });
   }
 
   /** A page of an app at the front door, as anybody would get it. */
-  visit(url: string): Promise<Answer> {
+  getPublic(url: string): Promise<Answer> {
     const { urls, ca, lookup } = this.way;
     return exchange(new URL(url), { urls, ca, lookup }, { method: "GET", timeoutMs: this.timeoutMs });
   }

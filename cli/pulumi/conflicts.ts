@@ -1,9 +1,9 @@
 import type { Environment } from "../../stacks/environment";
 import type { State } from "./deployment";
-import type { Thing } from "./engines";
-import { type Differences, lookHere, some } from "./recovery";
+import type { DockerObject } from "./engines";
+import { compareWithHost, type Differences, summarize } from "./recovery";
 
-const listed = (things: readonly Thing[]) => some(things.map(({ kind, name }) => `${kind} ${name}`));
+const listed = (things: readonly DockerObject[]) => summarize(things.map(({ kind, name }) => `${kind} ${name}`));
 
 /**
  * Why a stack must not be brought up beside what is on this computer already; undefined when it may.
@@ -25,7 +25,11 @@ export function conflict(
 }
 
 /** Throws when something on this computer has the stack's name and is not of its state. */
-export async function refuseStrangers(environment: Environment, state: State, exists: boolean): Promise<void> {
-  const problem = conflict(environment, await lookHere(environment.name, state), exists);
+export async function assertNoConflictingCluster(
+  environment: Environment,
+  state: State,
+  exists: boolean,
+): Promise<void> {
+  const problem = conflict(environment, await compareWithHost(environment.name, state), exists);
   if (problem) throw new Error(problem);
 }

@@ -6,7 +6,7 @@ import type { Step } from "./plan";
 // number before slaves go. So only a file tells that autoscale's own change is not finished.
 
 /** A change of the number of slaves that autoscale has begun. */
-export interface OwnChange {
+export interface Scaling {
   to: number;
   /** The slaves that a scale-in removes. They may be out of service. */
   leaving: Member[];
@@ -19,20 +19,20 @@ export interface OwnChange {
 const fileOf = (stack: string) => operationFiles(stack).autoscale;
 
 /** Call it before a slave is taken out of service, and before the number is written into the environment's file. */
-export function noteChange(stack: string, change: OwnChange): void {
+export function recordScaling(stack: string, change: Scaling): void {
   replaceFile(fileOf(stack), JSON.stringify(change));
 }
 
 /** A change that autoscale started and that has not succeeded yet. */
-export function notedChange(stack: string): OwnChange | undefined {
+export function unfinishedScaling(stack: string): Scaling | undefined {
   const text = readIfExists(fileOf(stack));
   if (!text) return undefined;
-  const noted = JSON.parse(text) as OwnChange | number;
+  const noted = JSON.parse(text) as Scaling | number;
   // Earlier releases noted only the number. With an empty plan, `drover up` has to finish that change.
   return typeof noted === "number" ? { to: noted, leaving: [], plan: [] } : noted;
 }
 
 /** When the change is done, somebody has written another number, or the cluster has gone. */
-export function forgetChange(stack: string): void {
+export function forgetScaling(stack: string): void {
   replaceFile(fileOf(stack), undefined);
 }

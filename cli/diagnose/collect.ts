@@ -8,9 +8,9 @@ import { root } from "../host/paths";
 import { configFile, type Outputs, pulumi, stackEnvironment } from "../pulumi/stack";
 import { updateLog } from "../pulumi/update";
 import { statusReport } from "../status/report";
-import { askMachine } from "./machine";
-import type { Notes } from "./notes";
-import { askServices } from "./services";
+import type { Diagnostics } from "./diagnostics";
+import { collectFromMachine } from "./machine";
+import { collectFromServices } from "./services";
 
 /** After this time in milliseconds nothing more is asked of machines. */
 export const limitMs = 60_000;
@@ -22,7 +22,7 @@ const localLimitMs = 10_000;
 const mostSlaves = 12;
 
 /** Which versions are at work on this computer, what the cluster is to be, and what of it is here. */
-export async function lookHere(stack: string, notes: Notes): Promise<void> {
+export async function collectFromHost(stack: string, notes: Diagnostics): Promise<void> {
   const commands = {
     "here/clone.txt": ["git", "-C", root, "log", "-1", "--format=%H %cI"],
     "here/docker.txt": ["docker", "version"],
@@ -30,16 +30,16 @@ export async function lookHere(stack: string, notes: Notes): Promise<void> {
     "here/containers.txt": ["docker", "ps", "--all", "--filter", `label=drover.stack=${stack}`],
   };
   const looks = Object.entries(commands).map(([file, [command = "", ...args]]) =>
-    notes.take(file, localLimitMs, () => exec(command, args, { limitMs: localLimitMs })),
+    notes.collect(file, localLimitMs, () => exec(command, args, { limitMs: localLimitMs })),
   );
   const log = updateLog(stack);
   const drover = `drover ${version}, Node.js ${process.versions.node}\n`;
   await Promise.all([
     ...looks,
-    notes.take("here/pulumi.txt", localLimitMs, () => pulumi(["version"])),
-    notes.take("here/drover.txt", localLimitMs, async () => drover),
-    notes.take("here/environment.yaml", localLimitMs, async () => readFileSync(configFile(stack), "utf8")),
-    existsSync(log) && notes.take("here/update.log", localLimitMs, async () => readFileSync(log, "utf8")),
+    notes.collect("here/pulumi.txt", localLimitMs, () => pulumi(["version"])),
+    notes.collect("here/drover.txt", localLimitMs, async () => drover),
+    notes.collect("here/environment.yaml", localLimitMs, async () => readFileSync(configFile(stack), "utf8")),
+    existsSync(log) && notes.collect("here/update.log", localLimitMs, async () => readFileSync(log, "utf8")),
   ]);
 }
 
@@ -51,17 +51,18 @@ async function slavesToAsk(cluster: Cluster): Promise<Login[]> {
   return [...away, ...registered];
 }
 
-export async function lookAtCluster(stack: string, outputs: Outputs, notes: Notes): Promise<void> {
+export async function collectFromCluster(stack: string, outputs: Outputs, notes: Diagnostics): Promise<void> {
   const cluster = new Cluster(stack, outputs);
   const until = Date.now() + limitMs;
-  const ask = (role: string) => (login: Login) => askMachine(role, sshTarget(stack, outputs, login), notes, until);
+  const ask = (role: string) => (login: Login) =>
+    collectFromMachine(role, sshTarget(stack, outputs, login), notes, until);
   try {
     const slaves = await slavesToAsk(cluster);
     const rest = slaves.splice(mostSlaves).map(({ hostname }) => hostname);
-    if (rest.length > 0) notes.miss("slaves", new Error(`not asked: ${rest.join(", ")}`));
+    if (rest.length > 0) notes.addMissing("slaves", new Error(`not asked: ${rest.join(", ")}`));
     await Promise.all([
-      notes.take("status.json", limitMs, async () => JSON.stringify(await statusReport(stack, outputs), null, 2)),
-      askServices(cluster, stackEnvironment(stack), notes),
+      notes.collect("status.json", limitMs, async () => JSON.stringify(await statusReport(stack, outputs), null, 2)),
+      collectFromServices(cluster, stackEnvironment(stack), notes),
       ...outputs.machines.filter(({ role }) => role === "core").map(ask("core")),
       ...slaves.map(ask("slave")),
     ]);

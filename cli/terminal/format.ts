@@ -1,0 +1,47 @@
+import { inspect } from "node:util";
+
+/** Colors text if standard output is a terminal with colors. Node.js honors NO_COLOR. */
+export function colorize(color: "green" | "red", text: string): string {
+  if (!process.stdout.isTTY || !process.stdout.hasColors()) return text;
+  const [begin, end] = inspect.colors[color] ?? [];
+  return `\x1b[${begin}m${text}\x1b[${end}m`;
+}
+
+const units = [
+  ["day", 86_400],
+  ["h", 3_600],
+  ["min", 60],
+  ["s", 1],
+] as const;
+
+/** A duration in its largest unit: "40 s", "5 min", "1 day". */
+export function formatDuration(ms: number): string {
+  const seconds = Math.max(0, Math.round(ms / 1000));
+  const [name, size] = units.find(([, unit]) => seconds >= unit) ?? ["s", 1];
+  const count = Math.floor(seconds / size);
+  return `${count} ${name}${name === "day" && count !== 1 ? "s" : ""}`;
+}
+
+/** Aligns rows in columns. */
+export function renderTable(rows: readonly (readonly string[])[]): string {
+  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
+  const line = (row: readonly string[]) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  ");
+  return rows.map((row) => `${line(row).trimEnd()}\n`).join("");
+}
+
+/** The result of one check. */
+export interface Finding {
+  what: string;
+  ok: boolean;
+  /** The details, and the remedy if the check failed. */
+  text: string;
+}
+
+/** One line for each finding. @param width of the first column */
+export function renderFindings(
+  findings: readonly Finding[],
+  width = Math.max(...findings.map(({ what }) => what.length)),
+): string {
+  const mark = (ok: boolean) => (ok ? colorize("green", "ok ") : colorize("red", "NO "));
+  return findings.map(({ what, ok, text }) => `  ${mark(ok)} ${what.padEnd(width)}  ${text}\n`).join("");
+}
