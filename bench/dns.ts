@@ -53,7 +53,7 @@ interface Tasks {
 /** When an executor first reported this state. Marathon reports a task as ended earlier, while proxies drain it. */
 function firstStatusMs(cluster: Cluster, state: RegExp, sinceMs: number): Promise<number> {
   return until(`a status ${state}`, async () => {
-    const { tasks } = await cluster.ask<Tasks>("mesos", "/tasks");
+    const { tasks } = await cluster.request<Tasks>("mesos", "/tasks");
     const statuses = tasks.flatMap(({ name, statuses }) => (`/${name}` === app.id ? statuses : []));
     const times = statuses.filter((status) => state.test(status.state)).map(({ timestamp }) => timestamp * 1000);
     return times.sort((a, b) => a - b).find((ms) => ms > sinceMs);

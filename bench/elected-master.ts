@@ -41,7 +41,7 @@ async function killMaster(cluster: Cluster, addresses: readonly string[]): Promi
     until("the alias", async () => {
       // Standby masters report their metrics too.
       const path = "/metrics/snapshot";
-      const figures = await cluster.ask<Record<string, number>>("mesos", path).catch(() => undefined);
+      const figures = await cluster.request<Record<string, number>>("mesos", path).catch(() => undefined);
       if (figures && figures["master/elected"] !== 1) wrong++;
       return figures?.["master/elected"] === 1 ? performance.now() : undefined;
     }),

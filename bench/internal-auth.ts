@@ -2,7 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { parseDocument } from "yaml";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { configFile, stackExists } from "../cli/pulumi/stack";
-import { renderTable } from "../cli/terminal/table";
+import { renderTable } from "../cli/terminal/format";
 import { run, succeeded } from "../test/cluster/support/cli";
 import { demoNginxFile } from "../test/cluster/support/local";
 import { startMs } from "./app-start";
@@ -28,7 +28,7 @@ async function perSecond(ask: () => Promise<unknown>): Promise<number> {
 }
 
 async function page(cluster: Cluster): Promise<void> {
-  const { status } = await cluster.visit(cluster.outputs.endpoints.frontDoor?.replace("//", "//demo-nginx.") ?? "");
+  const { status } = await cluster.getPublic(cluster.outputs.endpoints.frontDoor?.replace("//", "//demo-nginx.") ?? "");
   if (status !== 200) throw new Error(`demo-nginx answers ${status}`);
 }
 
@@ -36,7 +36,7 @@ async function page(cluster: Cluster): Promise<void> {
 const figures: Record<string, (cluster: Cluster, round: number) => Promise<number>> = {
   "an app's page, requests/s": (cluster) => perSecond(() => page(cluster)),
   "Marathon's apps, requests/s": (cluster) => perSecond(() => cluster.marathon.apps()),
-  "Mesos' state, requests/s": (cluster) => perSecond(() => cluster.ask("mesos", "/state-summary")),
+  "Mesos' state, requests/s": (cluster) => perSecond(() => cluster.request("mesos", "/state-summary")),
   "a task starts, ms": (cluster, round) => startMs(cluster, { id: `/bench-one-${round}` }),
   "20 tasks start, ms": (cluster, round) => startMs(cluster, { id: `/bench-twenty-${round}`, instances: 20 }),
 };

@@ -74,7 +74,7 @@ async function reloadsAt(slave: string): Promise<number> {
 function phases(cluster: Cluster, slave: string): Record<string, () => Promise<void>> {
   const { marathon } = cluster;
   const master = async () =>
-    (await cluster.ask<{ leader_info: { hostname: string } }>("mesos", "/state")).leader_info.hostname;
+    (await cluster.request<{ leader_info: { hostname: string } }>("mesos", "/state")).leader_info.hostname;
   return {
     "nothing happens": () => pause(marginMs),
     "rolling upgrade of 4": () => change(cluster, { instances: 4, env: { VERSION: "2" } }),

@@ -1,7 +1,7 @@
 import { changeApp } from "@drover/lib/marathon/change-app";
 import { stateOf } from "@drover/lib/marathon/trouble";
 import { awaitApp } from "../../operations/workloads/await-app";
-import type { Door } from "../cluster/door";
+import type { ClusterApi } from "../cluster/api";
 import { say } from "../terminal/progress";
 import { awaitAddress } from "./await-address";
 
@@ -10,7 +10,7 @@ import { awaitAddress } from "./await-address";
  * may use it.
  */
 export async function applyToApp(
-  cluster: Door,
+  cluster: ClusterApi,
   id: string,
   timeoutSeconds: number,
   change: (options: { force: boolean }) => Promise<unknown>,

@@ -1,6 +1,6 @@
 import { changeApp } from "@drover/lib/marathon/change-app";
 import { expect, it } from "vitest";
-import { clusterThat } from "../test/cluster";
+import { mockCluster } from "../test/cluster";
 
 it("a change takes the place of the app's own deployment, and leaves one with others alone", async () => {
   const deployments = [
@@ -8,7 +8,7 @@ it("a change takes the place of the app's own deployment, and leaves one with ot
     { id: "shared", affectedApps: ["/web", "/db"], affectedPods: [] },
   ];
   const locked = (id: string) => ({ status: 409, body: { message: "App is locked", deployments: [{ id }] } });
-  const { cluster, asked } = await clusterThat({
+  const { cluster, asked } = await mockCluster({
     "POST /v2/apps/web/restart": [locked("own"), { body: { deploymentId: "new" } }, locked("shared")],
     "GET /v2/deployments": [{ body: deployments }],
   });

@@ -2,9 +2,9 @@ import { appAddress } from "@drover/lib/marathon/app-address";
 import { appTrouble } from "@drover/lib/marathon/trouble";
 import type { App, QueueEntry } from "@drover/lib/marathon/types";
 import type { Command } from "commander";
-import { withDoor } from "../cluster/cluster";
+import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
-import { renderTable } from "../terminal/table";
+import { renderTable } from "../terminal/format";
 
 export function addApps(drover: Command): void {
   drover
@@ -30,7 +30,7 @@ function appRow(app: App, queue: readonly QueueEntry[], frontDoor: string) {
 }
 
 function apps({ environment, json = false }: { environment: string; json?: boolean }): Promise<number> {
-  return withDoor(environment, async ({ marathon, endpoints }) => {
+  return withClusterApi(environment, async ({ marathon, endpoints }) => {
     const embed = ["apps.counts", "apps.deployments", "apps.lastTaskFailure"] as const;
     const [found, queue] = await Promise.all([marathon.apps(embed), marathon.queue()]);
     const rows = found.map((app) => appRow(app, queue, endpoints.frontDoor ?? ""));

@@ -11,8 +11,8 @@ import {
   resolveLocation,
 } from "../backup/repository";
 import { environmentOption, examples, exitsWith } from "../command-line";
+import { renderTable } from "../terminal/format";
 import { say } from "../terminal/progress";
-import { renderTable } from "../terminal/table";
 
 interface BackupsOptions extends RepositoryOptions {
   environment: string;

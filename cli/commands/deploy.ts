@@ -3,7 +3,7 @@ import type { AppRequest } from "@drover/lib/marathon/types";
 import type { Command } from "commander";
 import { applyToApp } from "../apps/apply";
 import { appId } from "../apps/find";
-import { withDoor } from "../cluster/cluster";
+import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
 
 export function addDeploy(drover: Command): void {
@@ -36,7 +36,7 @@ export function readApp(file: string): AppRequest & { id: string } {
 
 function deploy(file: string, options: { environment: string; timeout: number }): Promise<number> {
   const app = readApp(file);
-  return withDoor(options.environment, (cluster) =>
+  return withClusterApi(options.environment, (cluster) =>
     applyToApp(cluster, app.id, options.timeout, ({ force }) => cluster.marathon.putApp(app.id, app, { force })),
   );
 }

@@ -6,7 +6,7 @@ import { environmentOption, examples, exitsWith } from "../command-line";
 import { imagesFile } from "../host/paths";
 import { pinImages } from "../images/pin";
 import { configFile, stackEnvironment } from "../pulumi/stack";
-import { renderTable } from "../terminal/table";
+import { renderTable } from "../terminal/format";
 
 export function addImages(drover: Command): void {
   drover

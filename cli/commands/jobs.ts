@@ -1,8 +1,8 @@
 import type { Command } from "commander";
-import { withDoor } from "../cluster/cluster";
+import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { allJobs, lastRun } from "../jobs/jobs";
-import { renderTable } from "../terminal/table";
+import { renderTable } from "../terminal/format";
 
 export function addJobs(drover: Command): void {
   drover
@@ -15,7 +15,7 @@ export function addJobs(drover: Command): void {
 }
 
 async function jobs({ environment, json = false }: { environment: string; json?: boolean }): Promise<number> {
-  const found = await withDoor(environment, allJobs);
+  const found = await withClusterApi(environment, allJobs);
   if (json) process.stdout.write(`${JSON.stringify(found, null, 2)}\n`);
   else if (found.length === 0) process.stderr.write("There are no jobs yet.\n");
   else {

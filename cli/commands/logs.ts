@@ -1,7 +1,7 @@
 import { type LogOptions, printAppLog } from "@drover/lib/marathon/app-log";
 import type { Command } from "commander";
 import { findApp } from "../apps/find";
-import { type Cluster, withCluster, withDoor } from "../cluster/cluster";
+import { type Cluster, withCluster, withClusterApi } from "../cluster/cluster";
 import { sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith, wholeNumber } from "../command-line";
 import { savedLogin } from "../login/saved-login";
@@ -31,7 +31,7 @@ async function logs(name: string, options: LogOptions & { environment: string })
   process.stdout.on("error", () => process.exit(0));
   const { environment, follow = false, lines } = options;
   if (savedLogin(environment) && isApp(name, environment, options)) {
-    await withDoor(environment, async (door) => {
+    await withClusterApi(environment, async (door) => {
       await printFromConsole(door, (await findApp(door.marathon, name)).id, { follow, lines }, print);
     });
     return 0;

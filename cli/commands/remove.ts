@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { findApp } from "../apps/find";
 import { removeApp } from "../apps/remove";
-import { withDoor } from "../cluster/cluster";
+import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
@@ -23,7 +23,7 @@ export function addRemove(drover: Command): void {
 }
 
 function remove(name: string, environment: string, isSure: boolean): Promise<number> {
-  return withDoor(environment, async (cluster) => {
+  return withClusterApi(environment, async (cluster) => {
     const { id, tasksRunning } = await findApp(cluster.marathon, name);
     const question = `Remove ${id.slice(1)} from ${environment}, with its ${tasksRunning} running instances?`;
     if (!isSure && !(await isConfirmed(question))) {

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { applyToApp } from "../apps/apply";
 import { findApp } from "../apps/find";
-import { withDoor } from "../cluster/cluster";
+import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
 
 export function addRestart(drover: Command): void {
@@ -16,7 +16,7 @@ export function addRestart(drover: Command): void {
 }
 
 function restart(name: string, options: { environment: string; timeout: number }): Promise<number> {
-  return withDoor(options.environment, async (cluster) => {
+  return withClusterApi(options.environment, async (cluster) => {
     const { id } = await findApp(cluster.marathon, name);
     return applyToApp(cluster, id, options.timeout, (force) => cluster.marathon.restartApp(id, force));
   });

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { withDoor } from "../cluster/cluster";
+import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { runJob } from "../jobs/jobs";
 import { say } from "../terminal/progress";
@@ -15,7 +15,7 @@ export function addRun(drover: Command): void {
 }
 
 async function run(name: string, { environment }: { environment: string }): Promise<number> {
-  await withDoor(environment, (cluster) => runJob(cluster, name));
+  await withClusterApi(environment, (cluster) => runJob(cluster, name));
   say(`${name} is started; \`drover jobs\` shows how it went`);
   return 0;
 }

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { applyToApp } from "../apps/apply";
 import { findApp } from "../apps/find";
-import { withDoor } from "../cluster/cluster";
+import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption, wholeNumber } from "../command-line";
 
 export function addScale(drover: Command): void {
@@ -17,7 +17,7 @@ export function addScale(drover: Command): void {
 }
 
 function scale(name: string, instances: number, options: { environment: string; timeout: number }): Promise<number> {
-  return withDoor(options.environment, async (cluster) => {
+  return withClusterApi(options.environment, async (cluster) => {
     const { id } = await findApp(cluster.marathon, name);
     return applyToApp(cluster, id, options.timeout, ({ force }) =>
       cluster.marathon.putApp(id, { instances }, { replace: false, force }),

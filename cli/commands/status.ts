@@ -3,7 +3,7 @@ import { runningOutputs } from "../cluster/outputs";
 import { environmentArgument, examples, exitCodes, exitsWith, timeoutOption } from "../command-line";
 import { renderClosingBlock } from "../status/closing-block";
 import { statusReport } from "../status/report";
-import { renderFindings } from "../terminal/finding";
+import { renderFindings } from "../terminal/format";
 
 export function addStatus(drover: Command): void {
   drover

@@ -1,6 +1,6 @@
 import type { Billed } from "../../policy/cost/estimate";
 import type { Environment } from "../../stacks/environment";
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
 
 /** One value that a new environment needs. */
 export interface Question {

@@ -1,5 +1,5 @@
 import type { Environment } from "../../stacks/environment";
-import { renderFindings } from "../terminal/finding";
+import { renderFindings } from "../terminal/format";
 import { accountOf } from "./clouds";
 
 /**

@@ -1,4 +1,4 @@
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
 
 /**
  * What several looks find, in their order. One that fails is a finding itself, so that everything that is missing is told

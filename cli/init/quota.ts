@@ -1,4 +1,4 @@
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
 
 /**
  * A quota against what is needed of it; a limit below 0 means that there is none.

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { clusterThat } from "../test/cluster";
+import { mockCluster } from "../test/cluster";
 import { allJobs, lastRun, runJob } from "./jobs";
 
 const summaries = [
@@ -17,7 +17,7 @@ const answers = {
 };
 
 it("tells when jobs run and how the last run went", async () => {
-  const { cluster } = await clusterThat(answers);
+  const { cluster } = await mockCluster(answers);
   const jobs = await allJobs(cluster);
   const now = Date.parse("2026-01-02T05:30:00Z");
   expect(jobs.map((job) => [job.runs, job.state, lastRun(job, now)])).toEqual([
@@ -27,7 +27,7 @@ it("tells when jobs run and how the last run went", async () => {
 });
 
 it("starts a job, and none that was misspelt", async () => {
-  const { cluster, asked } = await clusterThat(answers);
+  const { cluster, asked } = await mockCluster(answers);
   await runJob(cluster, "backup");
   expect(asked.at(-1)).toBe("PUT /v1/scheduler/job/backup");
   await expect(runJob(cluster, "bakcup")).rejects.toThrow("there is no job bakcup, did you mean backup?");
@@ -41,7 +41,7 @@ it.each([
   [{ state: "1 running", queued: true }, "a run is already queued"],
   [{ state: "1 running" }, "the job is already running"],
 ])("reports a run that Chronos would drop: %j", async (summary, message) => {
-  const { cluster } = await clusterThat({
+  const { cluster } = await mockCluster({
     "GET /v1/scheduler/jobs/summary": [{ body: { jobs: [{ ...summaries[0], name: "job", ...summary }] } }],
     "GET /v1/scheduler/jobs": [{ body: [] }],
     "GET /v1/scheduler/job/job": [{ body: { concurrent: false } }],
@@ -51,7 +51,7 @@ it.each([
 });
 
 it("starts another run of a concurrent job", async () => {
-  const { cluster, asked } = await clusterThat({
+  const { cluster, asked } = await mockCluster({
     ...answers,
     "GET /v1/scheduler/job/report": [{ body: { concurrent: true } }],
     "PUT /v1/scheduler/job/report": [{ status: 204, body: undefined }],

@@ -1,6 +1,6 @@
 import { nearest } from "@drover/lib/nearest";
-import type { Door } from "../cluster/door";
-import { inWords } from "../terminal/duration";
+import type { ClusterApi } from "../cluster/api";
+import { formatDuration } from "../terminal/format";
 
 /** What `drover jobs` tells of a job of Chronos. */
 export interface Job {
@@ -30,10 +30,10 @@ interface Details {
   lastError?: string;
 }
 
-export async function allJobs(cluster: Door): Promise<Job[]> {
+export async function allJobs(cluster: ClusterApi): Promise<Job[]> {
   const [{ jobs: summaries }, details] = await Promise.all([
-    cluster.ask<{ jobs: Summary[] }>("chronos", "/v1/scheduler/jobs/summary"),
-    cluster.ask<Details[]>("chronos", "/v1/scheduler/jobs"),
+    cluster.request<{ jobs: Summary[] }>("chronos", "/v1/scheduler/jobs/summary"),
+    cluster.request<Details[]>("chronos", "/v1/scheduler/jobs"),
   ]);
   const detailsOf = new Map(details.map((job) => [job.name, job]));
   return summaries.map(({ name, state, schedule, parents = [], disabled }) => ({
@@ -49,15 +49,17 @@ export async function allJobs(cluster: Door): Promise<Job[]> {
 export function lastRun({ lastSuccess, lastError }: Job, now: number): string {
   const [success, failure] = [lastSuccess, lastError].map((time) => (time ? Date.parse(time) : 0)) as [number, number];
   if (success === 0 && failure === 0) return "has not run";
-  return failure > success ? `failed ${inWords(now - failure)} ago` : `succeeded ${inWords(now - success)} ago`;
+  return failure > success
+    ? `failed ${formatDuration(now - failure)} ago`
+    : `succeeded ${formatDuration(now - success)} ago`;
 }
 
 /**
  * Queues a run of a job, whatever its schedule says.
  * @throws Error when the job does not exist, or when Chronos would drop the run
  */
-export async function runJob(cluster: Door, name: string): Promise<void> {
-  const { jobs } = await cluster.ask<{ jobs: Summary[] }>("chronos", "/v1/scheduler/jobs/summary");
+export async function runJob(cluster: ClusterApi, name: string): Promise<void> {
+  const { jobs } = await cluster.request<{ jobs: Summary[] }>("chronos", "/v1/scheduler/jobs/summary");
   const summary = jobs.find((job) => job.name === name);
   if (summary === undefined) {
     const meant = nearest(
@@ -70,9 +72,9 @@ export async function runJob(cluster: Door, name: string): Promise<void> {
   }
   const path = `/v1/scheduler/job/${encodeURIComponent(name)}`;
   // Chronos answers 204 for a run that it drops, as upstream does.
-  const reason = await whyDropped(summary, () => cluster.ask<{ concurrent?: boolean }>("chronos", path));
+  const reason = await whyDropped(summary, () => cluster.request<{ concurrent?: boolean }>("chronos", path));
   if (reason !== undefined) throw new Error(`cannot start ${name}: ${reason}`);
-  await cluster.ask("chronos", path, { method: "PUT" });
+  await cluster.request("chronos", path, { method: "PUT" });
 }
 
 async function whyDropped(

@@ -1,13 +1,13 @@
 import type { LogOptions } from "@drover/lib/marathon/app-log";
 import { ServerSentEventParser } from "@drover/lib/marathon/server-sent-events";
-import type { Door } from "../cluster/door";
+import type { ClusterApi } from "../cluster/api";
 
 /** The console says something every 10 s. */
 const timeoutMs = 30_000;
 
 /** Prints an app's log as the console reads it, for who has no way to the slaves. */
 export async function printFromConsole(
-  door: Door,
+  door: ClusterApi,
   id: string,
   { lines, follow }: LogOptions,
   print: (text: string) => void,

@@ -7,7 +7,7 @@ import { NamedLines } from "@drover/lib/named-lines";
 import { expect, it, onTestFinished } from "vitest";
 import { stackEnvironment } from "../pulumi/stack";
 import { anApp } from "../test/app";
-import { clusterThat } from "../test/cluster";
+import { mockCluster } from "../test/cluster";
 import { serviceLog } from "./machine-log";
 
 it("prints whole lines behind their name, whatever parts they come in", () => {
@@ -51,7 +51,7 @@ it("follows an app: what is there, what comes, a new instance from its beginning
   const withTasks = (...tasks: string[]) => ({
     body: { app: anApp({ tasks: tasks.map((id) => ({ id, host: "10.0.0.20" })) as never }) },
   });
-  const { cluster } = await clusterThat({
+  const { cluster } = await mockCluster({
     "GET /v2/info": [{ body: { frameworkId: "f" } }],
     "GET /v2/apps/web": [withTasks(ids[0] ?? ""), withTasks(...ids), { status: 404, body: { message: "gone" } }],
   });

@@ -1,5 +1,5 @@
 import { docFolder } from "../images/part";
-import { some } from "../pulumi/recovery";
+import { summarize } from "../pulumi/recovery";
 import type { Contents } from "./contents";
 
 /** They ask no more than that their text goes along. A choice or a sum of licences is listed as its package writes it. */
@@ -25,7 +25,7 @@ export function licenceProblems({ packages, parts }: Pick<Contents, "packages" |
       .map(({ name, section }) => `${name} is from ${section}, not from Debian's main archive: do without it`),
     ...(bare.length > 0
       ? [
-          `${docFolder} lacks the licences of ${some(bare)}: run \`docker rmi debian:bookworm-slim\`, then \`drover sbom\` to rebuild the images`,
+          `${docFolder} lacks the licences of ${summarize(bare)}: run \`docker rmi debian:bookworm-slim\`, then \`drover sbom\` to rebuild the images`,
         ]
       : []),
   ];

@@ -4,7 +4,7 @@ import { type BrickHeal, parseHeal } from "../../operations/gluster/parse";
 import { zooKeeperMode } from "../../operations/ready/checks";
 import { credentialsAt, readKeyring } from "../../operations/ready/keyring";
 import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
 import { type EdgeState, edgeState } from "./edge";
 import { askForVitals, parseVitals, type Vitals } from "./vitals";
 

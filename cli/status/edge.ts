@@ -1,7 +1,7 @@
 import { type Dial, get } from "@drover/lib/http/tunnel";
 import type { RouteProblem } from "@drover/lib/marathon/route-problem";
 import { edgePort } from "@drover/lib/ports";
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
 
 /** A certificate beside the cluster's own, by the host names it is for. */
 export interface ShownCertificate {

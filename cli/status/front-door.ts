@@ -5,7 +5,7 @@ import { open } from "@drover/lib/marathon/connection";
 import { dueAt } from "../../operations/pki/renewal";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
 import type { Outputs } from "../pulumi/stack";
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
 
 /** A certificate with no longer to live has missed its renewal. */
 const warnBeforeMs = 30 * 24 * 3600 * 1000;

@@ -1,7 +1,7 @@
 import { Cluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
 import { type Outputs, stackEnvironment } from "../pulumi/stack";
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
 import { coreFindings, lookAtCore, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";
 import { frontDoorFindings, frontDoorState } from "./front-door";

@@ -1,5 +1,5 @@
 import type { Outputs } from "../pulumi/stack";
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
 import { lookAtCluster } from "./look";
 
 /** What `drover status --json` tells of a cluster. */

@@ -1,8 +1,8 @@
 import { appTrouble } from "@drover/lib/marathon/trouble";
 import type { App, QueueEntry } from "@drover/lib/marathon/types";
 import type { Cluster } from "../cluster/cluster";
-import { inWords } from "../terminal/duration";
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
+import { formatDuration } from "../terminal/format";
 
 /** Apps that are named before the rest is only counted. */
 const shownApps = 5;
@@ -19,7 +19,7 @@ interface Registry {
   unreachable?: { slaves?: { timestamp: { nanoseconds: number } }[] };
 }
 
-const lasting = (since: number | undefined, now: number) => (since ? `, for ${inWords(now - since)}` : "");
+const lasting = (since: number | undefined, now: number) => (since ? `, for ${formatDuration(now - since)}` : "");
 
 /**
  * Slaves alive against those that there are to be.
@@ -62,8 +62,8 @@ export function appsFinding(apps: readonly App[], queue: readonly QueueEntry[], 
 
 async function mesosFindings(cluster: Cluster): Promise<Finding[]> {
   const [state, registry] = await Promise.all([
-    cluster.ask<MesosState>("mesos", "/state-summary"),
-    cluster.ask<Registry>("mesos", "/registrar(1)/registry"),
+    cluster.request<MesosState>("mesos", "/state-summary"),
+    cluster.request<Registry>("mesos", "/registrar(1)/registry"),
   ]);
   const lost = (registry.unreachable?.slaves ?? []).map(({ timestamp }) => timestamp.nanoseconds / 1e6);
   const lostAt = lost.length > 0 ? Math.max(...lost) : undefined;
@@ -91,7 +91,7 @@ async function marathonFindings(cluster: Cluster): Promise<Finding[]> {
 }
 
 async function chronosFindings(cluster: Cluster): Promise<Finding[]> {
-  const { leader } = await cluster.ask<{ leader: string }>("chronos", "/v1/scheduler/leader");
+  const { leader } = await cluster.request<{ leader: string }>("chronos", "/v1/scheduler/leader");
   const text = leader ? `${cluster.machineName(hostOf(leader))} leads` : "nobody leads";
   return [{ what: "chronos", ok: Boolean(leader), text }];
 }

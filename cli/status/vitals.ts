@@ -1,4 +1,4 @@
-import type { Finding } from "../terminal/finding";
+import type { Finding } from "../terminal/format";
 
 /** What every service on a machine depends on, and none tells. */
 export interface Vitals {

@@ -4,7 +4,7 @@ import { type AddressInfo, connect } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../cli/cluster/cluster";
 import { anApp, aQueueEntry } from "../../cli/test/app";
-import { clusterThat } from "../../cli/test/cluster";
+import { mockCluster } from "../../cli/test/cluster";
 import { awaitApp } from "./await-app";
 
 /** A mock agent that serves the `stderr` of the task web.3. */
@@ -28,7 +28,7 @@ async function agentWith(cluster: Cluster, log: string): Promise<void> {
 
 it("waits until the deployment has finished and all tasks are healthy, and reports what blocks it", async () => {
   const deploying = { tasksRunning: 0, tasksHealthy: 0, deployments: [{ id: "d" }] };
-  const { cluster } = await clusterThat({
+  const { cluster } = await mockCluster({
     "GET /v2/apps/web": [
       { body: { app: anApp(deploying) } },
       { status: 503, body: { message: "no leader" } },
@@ -47,7 +47,7 @@ it("an app without health checks is up when the same tasks have run for a while"
     const tasks = [{ id }] as never;
     return { body: { app: anApp({ healthChecks: [], tasks }) } };
   };
-  const { cluster } = await clusterThat({
+  const { cluster } = await mockCluster({
     "GET /v2/apps/web": ["web.0", "web.1", "web.2"].map(running),
     "GET /v2/queue": [{ body: { queue: [] } }],
   });
@@ -60,7 +60,7 @@ it("reports the first failure with its log at once, and again on timeout", async
     const lastTaskFailure = { taskId, host: "10.0.0.20", message: "Container exited with status 1" } as never;
     return { body: { app: anApp({ tasksRunning: 0, tasksHealthy: 0, deployments: [{ id: "d" }], lastTaskFailure }) } };
   };
-  const { cluster } = await clusterThat({
+  const { cluster } = await mockCluster({
     "GET /v2/apps/web": ["web.0", "web.3"].map(failed),
     "GET /v2/queue": [{ body: { queue: [] } }],
     "GET /v2/info": [{ body: { frameworkId: "f" } }],

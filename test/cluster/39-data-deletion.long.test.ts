@@ -48,7 +48,7 @@ async function tasks(): Promise<string[]> {
 }
 
 async function blockVolumes(): Promise<string[]> {
-  const { volumes } = await withCluster(stack, (open) => open.ask<VolumeReport>("frontDoor", "/api/volumes"));
+  const { volumes } = await withCluster(stack, (open) => open.request<VolumeReport>("frontDoor", "/api/volumes"));
   return volumes.map(({ name }) => name);
 }
 

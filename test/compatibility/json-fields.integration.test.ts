@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import { runningOutputs } from "../../cli/cluster/outputs";
 import { main } from "../../cli/main";
 import type { Outputs } from "../../cli/pulumi/stack";
-import { type Answers, clusterThat } from "../../cli/test/cluster";
+import { type Answers, mockCluster } from "../../cli/test/cluster";
 import { AuditFiles } from "../../services/edge/audit/audit-files";
 import { lastEntries } from "../../services/edge/audit/entries";
 import { build } from "../program/program";
@@ -20,8 +20,8 @@ import { fixtureJson, fixtureText } from "./support/fixture";
 // Only the names of fields matter here. test/upgrade checks the same against a real cluster.
 vi.mock("../../cli/cluster/outputs");
 vi.mock("../../cli/verify/clean-up", () => ({ cleanUp: async () => {} }));
-vi.mock("../../cli/verify/trial", () => ({
-  Trial: class {
+vi.mock("../../cli/verify/smoke-test", () => ({
+  SmokeTest: class {
     deploy = () => Promise.reject(new Error("no cluster"));
     runJob = () => Promise.reject(new Error("no cluster"));
   },
@@ -37,7 +37,7 @@ async function auditEntries(commit: string): Promise<unknown[]> {
 }
 
 async function printedJson(command: string, answers: Answers, outputs: Outputs): Promise<unknown> {
-  const { endpoints } = (await clusterThat(answers)).cluster;
+  const { endpoints } = (await mockCluster(answers)).cluster;
   const atMock = Object.keys(outputs.endpoints).map((name) => [
     name,
     endpoints.frontDoor?.replace("door.invalid", "door.localhost"),

@@ -1,7 +1,7 @@
 import { registryName } from "../../../components/clouds/azure/registry-name";
 import { resourceGroups } from "../../../stacks/clouds/azure";
 import type { Environment } from "../../../stacks/environment";
-import type { Finding } from "../../terminal/finding";
+import type { Finding } from "../../terminal/format";
 import type { Subscription } from "./subscription";
 
 /** API versions that the answers' shapes were taken from. */

@@ -1,5 +1,5 @@
 import type { Environment } from "../../../stacks/environment";
-import type { Finding } from "../../terminal/finding";
+import type { Finding } from "../../terminal/format";
 import { gather } from "../gather";
 import { quota } from "../quota";
 import { nameFindings, permissionFindings, providerFindings } from "./access";

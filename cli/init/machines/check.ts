@@ -1,7 +1,7 @@
 import { ownLogin } from "../../../components/clouds/machines/login";
 import { SshConnection } from "../../../operations/ssh/connection";
 import type { Environment, PlannedMachine } from "../../../stacks/environment";
-import type { Finding } from "../../terminal/finding";
+import type { Finding } from "../../terminal/format";
 
 /** What a machine says of itself, a line each. */
 const questions = [

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { volumeAccessRules } from "../../../components/clouds/openstack/volume-access";
 import type { Environment } from "../../../stacks/environment";
-import type { Finding } from "../../terminal/finding";
+import type { Finding } from "../../terminal/format";
 import type { OpenStackCredentials } from "./credentials";
 import { logIn, type Session } from "./session";
 

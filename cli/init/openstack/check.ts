@@ -1,6 +1,6 @@
 import { serverGroups, volumeZones } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
-import type { Finding } from "../../terminal/finding";
+import type { Finding } from "../../terminal/format";
 import { machinesOf } from "../account";
 import { gather } from "../gather";
 import { quota } from "../quota";

@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
 import { anApp } from "../../../cli/test/app";
-import { type Answers, clusterThat } from "../../../cli/test/cluster";
+import { type Answers, mockCluster } from "../../../cli/test/cluster";
 import { withChronos } from "../../../operations/workloads/chronos";
 import type { Definition } from "../../../operations/workloads/definition";
 import { withMarathon } from "../../../operations/workloads/marathon";
@@ -25,7 +25,7 @@ const web = { "GET /v2/apps/web": [{ body: { app: anApp() } }], "PUT /v2/apps/we
 
 /** @returns what gives the URLs that were asked with a method */
 async function marathonThat(answers: Answers): Promise<(method: string) => unknown[]> {
-  const { cluster, asked } = await clusterThat(answers);
+  const { cluster, asked } = await mockCluster(answers);
   vi.mocked(withMarathon).mockImplementation((_core, work) => work(cluster));
   return (method) => asked.filter((line) => line.startsWith(method)).map((line) => line.split(" ")[1]);
 }
