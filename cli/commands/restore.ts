@@ -1,164 +1,154 @@
-import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
-import type { Command } from "commander";
-import { electedMaster, marathonLeader } from "../../operations/ready/checks";
-import { ClusterLink } from "../../operations/ready/link";
-import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
-import { withZooKeeper } from "../../operations/zookeeper/access";
-import { withoutOverdueRuns } from "../../operations/zookeeper/restored-jobs";
-import { openBackup, volumeFile } from "../backup/folder";
-import { readSecretsKey } from "../backup/secrets";
-import { restoreSharedVolume } from "../backup/shared-volume";
-import { readSavedTrees, type SavedTree } from "../backup/tree-files";
-import { writeTree } from "../backup/zookeeper-trees";
-import { runningOutputs } from "../cluster/outputs";
-import { coreTargets } from "../cluster/ssh-targets";
-import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
-import { stackEnvironment } from "../pulumi/stack";
-import { isConfirmed } from "../terminal/ask";
+import { absoluteId } from "@drover/lib/marathon/model/path-id";
+import { type Command, InvalidArgumentError } from "commander";
+import { applyPlan } from "../../operations/restore/apply";
+import { isChange } from "../../operations/restore/definitions";
+import { exceeds, lossesOf, type Plan, planRestore } from "../../operations/restore/plan";
+import type { Selection } from "../../operations/restore/selection";
+import { addRepositoryOptions, openBackupAt } from "../backup/repository";
+import { environmentArgument, examples, exitCodes, timeoutOption } from "../command-line";
+import { withStackLock } from "../pulumi/lock";
+import { confirmRestore } from "../restore/confirm";
+import { hasWork, renderPlan } from "../restore/render-plan";
+import { readSource } from "../restore/source";
+import { withTarget } from "../restore/target";
 import { say } from "../terminal/progress";
 
-/** The services that use the trees, in the order in which they are started again. */
-const users = ["marathon", "chronos"];
-
-const startLimitMs = 120_000;
-
-/** What uses the trees must not start on what they are now. */
-class HalfWritten extends Error {
-  constructor(why: string) {
-    super(
-      `ZooKeeper's trees are half written: ${why}. ${users.join(", ")} stay stopped, since they would take that for their state: run restore again`,
-    );
-  }
+interface RestoreOptions {
+  backup?: string;
+  passwordFile?: string;
+  app?: string[];
+  job?: string[];
+  volume?: string[];
+  sharedVolume?: boolean;
+  skip?: string[];
+  deleteData?: string[];
+  prune?: boolean;
+  dryRun?: boolean;
+  yes?: boolean;
+  timeout: number;
 }
 
-/**
- * `docker start|stop` for those of the services that a machine has.
- * @throws Error that names the machines where that failed, once it is done on all others
- */
-async function onEach(core: readonly SshTarget[], verb: "start" | "stop", names: readonly string[]): Promise<void> {
-  const done = await Promise.allSettled(
-    core.map(async (machine) => {
-      const connection = await SshConnection.connect(machine);
-      try {
-        const there = (await connection.exec("docker ps -a --format '{{.Names}}'", 30_000)).split("\n");
-        for (const name of names.filter((candidate) => there.includes(candidate))) {
-          await connection.exec(`docker ${verb} ${name}`, startLimitMs);
-        }
-      } finally {
-        connection.close();
-      }
-    }),
-  );
-  const failures = done.flatMap((one) => (one.status === "rejected" ? [(one.reason as Error).message] : []));
-  if (failures.length > 0) throw new Error(failures.join("; "));
-}
+/** The parser of a repeatable option. */
+const repeatable =
+  (parse: (text: string) => string = String) =>
+  (text: string, earlier: readonly string[] = []): string[] => [...earlier, parse(text)];
 
-/** Puts trees in the place of ZooKeeper's own. @throws Error that says what to do, when some of them may be half written */
-async function writeTrees(core: readonly SshTarget[], saved: readonly SavedTree[], tell: (line: string) => void) {
-  let hasBegun = false;
-  try {
-    await withZooKeeper(core, async (client) => {
-      for (const { path, nodes } of saved) {
-        hasBegun = true;
-        await writeTree(client, path, nodes);
-        tell(`${path}: ${nodes.length} nodes`);
-      }
-    });
-  } catch (error) {
-    throw hasBegun ? new HalfWritten((error as Error).message) : error;
-  }
-}
+const matching = (pattern: RegExp, forms: string) => (text: string) => {
+  if (pattern.test(text)) return text;
+  throw new InvalidArgumentError(`it must be ${forms}`);
+};
 
-/** Waits until Mesos and Marathon have leaders again. */
-async function leadersAgain(core: readonly SshTarget[]): Promise<void> {
-  const link = new ClusterLink(core);
-  const until = Date.now() + startLimitMs;
-  try {
-    for (;;) {
-      try {
-        await electedMaster(link.dial, core);
-        await marathonLeader(link.dial, core);
-        return;
-      } catch (error) {
-        if (Date.now() > until) throw error;
-        await delay(500);
-      }
-    }
-  } finally {
-    link.close();
-  }
-}
+const appId = (text: string): string => absoluteId(matching(/\S/, "the id of an app, pod or group")(text));
 
 export function addRestore(drover: Command): void {
-  const command = drover.command("restore");
-  command
-    .description("Put what `backup` has saved in the place of what a cluster has now.")
-    .argument("<folder>", "of a backup")
+  const command = drover
+    .command("restore")
+    .description(
+      "Restore apps, jobs and volumes from a backup. Shows the changes and prompts first. Unchanged apps keep their tasks.",
+    )
+    .argument("[location]", "a folder or a repository (default: drover:backup.repository)")
     .addArgument(environmentArgument())
-    .option("-y, --yes", "do not ask")
-    .addHelpText("after", examples("restore /srv/backups/monday", "restore /srv/backups/monday ci --yes"))
-    .action(async (folder: string, stack: string, { yes = false }: { yes?: boolean }) => {
-      if (!yes && !process.stdin.isTTY) {
-        command.error(`error: without a terminal to ask on, say --yes to replace the apps and jobs of ${stack}`);
+    .option("--backup <id>", "the backup to restore, from `drover backups` (default: the newest)")
+    .option("--app <id>", "restore only this app, pod or group (repeatable)", repeatable(appId))
+    .option("--job <name>", "restore only this job (repeatable)", repeatable())
+    .option(
+      "--volume <name>",
+      "restore only this block volume (repeatable)",
+      repeatable((name) => name.toLowerCase()),
+    )
+    .option("--shared-volume", "restore only the shared volume, which includes the registry's images")
+    .option(
+      "--skip <name>",
+      "leave this alone, such as app:/db, job:report or volume:pgdata (repeatable)",
+      repeatable(
+        matching(/^(app:\/|job:|volume:|shared-volume:)./, "app:/<id>, job:<name>, volume:<name> or shared-volume:gv0"),
+      ),
+    )
+    .option(
+      "--delete-data <name>",
+      "allow replacing this data, such as volume:pgdata or app:/db (repeatable)",
+      repeatable(matching(/^(app:\/|volume:)./, "volume:<name> or app:/<id>")),
+    )
+    .option("--prune", "remove apps, pods and jobs that are not in the backup")
+    .option("--dry-run", "show the changes and exit")
+    .option("-y, --yes", "do not prompt")
+    .addOption(timeoutOption(600, "how long to wait for apps to stop or become healthy"));
+  addRepositoryOptions(command);
+  command
+    .addHelpText(
+      "after",
+      examples(
+        "restore /srv/backups/monday",
+        "restore -e prod --app shop/web",
+        "restore -e prod --volume pgdata --delete-data volume:pgdata --yes",
+      ),
+    )
+    .action(async (location: string | undefined, stack: string, options: RestoreOptions) => {
+      // npm keeps a flag that comes before `--` for itself.
+      const dryRun = options.dryRun || process.env.npm_config_dry_run === "true";
+      if (!options.yes && !dryRun && !process.stdin.isTTY) {
+        command.error(`error: cannot prompt without a terminal; pass --yes to restore ${stack}, or --dry-run`);
       }
-      await exitsWith(restore)(folder, stack, yes);
+      process.exitCode = await withStackLock(stack, () => restore(location, stack, { ...options, dryRun }));
     });
 }
 
-async function restore(path: string, stack: string, isSure: boolean): Promise<number> {
-  const folder = resolve(path);
-  const manifest = await openBackup(folder);
-  const values = await runningOutputs(stack);
-  const core = coreTargets(stack, values);
-  const environment = stackEnvironment(stack);
-  const volume = join(folder, volumeFile);
-  const hasVolume = existsSync(volume);
-  if (hasVolume && !environment.sharedVolume.enabled) {
-    throw new Error(
-      `the backup has a shared volume and ${stack} has none: set drover:sharedVolume.enabled, run up again`,
-    );
-  }
-  if (environment.chronos.placement === "marathon") {
-    throw new Error(
-      `on ${stack} Chronos is an app, which would go on writing what is to be restored: set drover:chronos.placement to core, run up, restore, and set it back`,
-    );
-  }
-  const question = `Put what ${manifest.environment} had at ${manifest.createdAt} in the place of all apps and jobs of ${stack}?`;
-  if (!isSure && !(await isConfirmed(question))) {
-    process.stderr.write("Nothing was changed.\n");
-    return exitCodes.failed;
-  }
-  // A machine that cannot be reached is told before anything is stopped, or started on what a cut-off restore has left.
-  await onEach(core, "stop", []);
-  const saved = await readSavedTrees(folder, core[0] && (await readSecretsKey(core[0])));
-  say(`${stack}: stopping ${users.join(", ")}`);
-  let mayStart = true;
-  try {
-    await onEach(core, "stop", [...users].reverse());
-    // Computed after Chronos has stopped, so that no run that it launched counts as pending.
-    const prepared = saved.map(({ path, nodes }) => ({ path, ...withoutOverdueRuns(nodes, Date.now()) }));
-    await writeTrees(core, prepared, (line) => say(`${stack}: ${line}`));
-    for (const line of prepared.flatMap(({ skipped }) => skipped)) say(`${stack}: ${line}`);
-    if (hasVolume && core[0]) {
-      say(`${stack}: filling the shared volume`);
-      await restoreSharedVolume(core[0], volume);
+function selectionOf(options: RestoreOptions): Selection {
+  const { app = [], job = [], volume = [], sharedVolume = false, skip = [], deleteData = [], prune = false } = options;
+  return { apps: app, jobs: job, volumes: volume, sharedVolume, skip, deleteData, prune };
+}
+
+async function restore(location: string | undefined, stack: string, options: RestoreOptions): Promise<number> {
+  const selection = selectionOf(options);
+  const backup = await openBackupAt(location, stack, options);
+  const source = await readSource(backup);
+  const { manifest } = backup;
+  const progress = (line: string) => say(`${stack}: ${line}`);
+
+  return withTarget(stack, backup, async (target) => {
+    const plan = await planRestore(source, target, selection);
+    process.stdout.write(renderPlan(plan, manifest, stack, source.warnings));
+    if (options.dryRun || !hasWork(plan)) {
+      progress(options.dryRun ? "dry run; nothing was changed" : "nothing to restore");
+      return 0;
     }
-  } catch (error) {
-    mayStart = !(error instanceof HalfWritten);
-    throw error;
-  } finally {
-    if (mayStart) await onEach(core, "start", users);
+    const refusal = await confirmRestore(stack, lossesOf(plan), { ...selection, yes: options.yes ?? false });
+    if (refusal !== undefined) return refusal;
+
+    const shared = plan.sharedVolume && isChange(plan.sharedVolume) ? manifest.sharedVolume : undefined;
+    const archives = [...(shared ? [shared] : []), ...plan.blockVolumes.filter(isChange).map(({ volume }) => volume)];
+    if (archives.length > 0) {
+      progress("verifying the backup");
+      await backup.verify(archives);
+    }
+    // The prompt and the verification can take long, and the permission covers only what was shown.
+    const current = await planRestore(source, target, selection);
+    if (exceeds(current, plan)) {
+      throw new Error(`${stack} has changed since the plan was shown. Nothing was changed. Run the command again.`);
+    }
+    const unhealthy = await applyPlan(current, target, { timeoutMs: options.timeout * 1000, progress }).catch(
+      (error: Error) => {
+        throw new Error(`${error.message}\nThe restore is incomplete. Run the same command again to finish it.`);
+      },
+    );
+    return report(plan, unhealthy, stack, options.timeout);
+  });
+}
+
+function report(plan: Plan, unhealthy: readonly string[], stack: string, timeoutSeconds: number): number {
+  const kept = plan.blockVolumes.filter(
+    ({ action, volume }) => action === "keep" && !plan.journal.restored[volume.name],
+  );
+  if (kept.length > 0) say(`${stack}: kept the current data of ${kept.map(({ name }) => name).join(", ")}`);
+  if (unhealthy.length === 0) {
+    say(`${stack}: restored`);
+    return 0;
   }
-  await leadersAgain(core);
-  const files = hasVolume ? "; the shared volume's files of other names stay as they are" : "";
-  say(`${stack}: restored what ${manifest.environment} was at ${manifest.createdAt}${files}`);
-  const { apps, appRegistry } = environment;
-  if (appRegistry || Object.keys(apps).length > 0) {
-    // Pulumi's state does not know that they have changed, so a plain `up` would leave them.
-    say(`${stack}: the image registry and drover:apps are now as in the backup, too.`);
-    say(`${stack}: to match the environment file again, run: pulumi up --refresh --stack ${stack}`);
-  }
-  return 0;
+  const lines = [
+    `${stack} is restored, but not everything is healthy after ${timeoutSeconds} s:`,
+    ...unhealthy.map((line) => `  ${line}`),
+    `Marathon keeps trying. Check with: drover apps -e ${stack}`,
+  ];
+  process.stderr.write(`${lines.join("\n")}\n`);
+  return exitCodes.failed;
 }

@@ -1,0 +1,34 @@
+import type { Manifest } from "../../operations/backup/contents";
+import { isChange } from "../../operations/restore/definitions";
+import { type Plan, stepsOf, wasInterrupted } from "../../operations/restore/plan";
+import { renderTable } from "../terminal/table";
+
+/** Notes quote a backup's text, which must not send escape sequences to the terminal. */
+const printable = (text: string): string => text.replace(/[^\P{Cc}\n]/gu, "?");
+
+export function hasWork(plan: Plan): boolean {
+  return stepsOf(plan).some(isChange) || wasInterrupted(plan);
+}
+
+/** What a restore changes, what it keeps, and what the backup cannot bring back. */
+export function renderPlan(plan: Plan, manifest: Manifest, stack: string, warnings: readonly string[]): string {
+  const steps = stepsOf(plan);
+  const listed = steps.filter(({ action }) => action !== "unchanged");
+  const stopped = [
+    ...Object.keys(plan.stop.apps).map((id) => `app:${id}`),
+    ...plan.stop.jobs.map((name) => `job:${name}`),
+  ];
+  const rows = [
+    ...listed.map(({ action, name, notes }) => [`  ${action}`, name, notes.join("; ")]),
+    ...stopped.map((name) => ["  stop", name, "while its block volume is restored"]),
+  ];
+  const unchanged = steps.length - listed.length;
+  const notes = [
+    ...(unchanged > 0 ? [`Unchanged apps, pods and jobs: ${unchanged}`] : []),
+    ...(wasInterrupted(plan) ? ["This also finishes an interrupted restore."] : []),
+    ...manifest.notSaved.map(({ what, why }) => `Not in the backup: ${what} (${why})`),
+    ...warnings.map((warning) => `Warning: ${warning}`),
+  ];
+  const title = `Restore the backup of ${manifest.environment} from ${manifest.createdAt} into ${stack}:\n`;
+  return printable(title + renderTable(rows) + notes.map((note) => `${note}\n`).join(""));
+}

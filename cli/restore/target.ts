@@ -1,0 +1,63 @@
+import { restoreBlockVolume } from "../../operations/backup/block-volumes";
+import type { Backup } from "../../operations/backup/contents";
+import { readClusterId, readSecretsKey } from "../../operations/backup/definitions";
+import { restoreSharedVolume } from "../../operations/backup/shared-volume";
+import { declaredDefinitions } from "../../operations/restore/declared";
+import { zookeeperJournal } from "../../operations/restore/journal";
+import { restoreChangedFiles } from "../../operations/restore/shared-volume";
+import type { RestoreTarget } from "../../operations/restore/target";
+import { usedBlockVolumes } from "../../operations/restore/used-volumes";
+import { withChronos } from "../../operations/workloads/chronos";
+import { withMarathon } from "../../operations/workloads/marathon";
+import { withZooKeeper } from "../../operations/zookeeper/access";
+import { clusterAccess } from "../backup/access";
+import { runningOutputs } from "../cluster/outputs";
+import { exportState, resourcesIn, revealSecrets, type StateResource } from "../pulumi/deployment";
+import { stackEnvironment } from "../pulumi/stack";
+import { say } from "../terminal/progress";
+import { withCopyProgress } from "./copy-progress";
+
+/** Connects to a running cluster for as long as `work` takes. */
+export async function withTarget<T>(
+  stack: string,
+  backup: Backup,
+  work: (target: RestoreTarget) => Promise<T>,
+): Promise<T> {
+  const access = clusterAccess(stack, await runningOutputs(stack));
+  const { core } = access;
+  const { chronos, sharedVolume } = stackEnvironment(stack);
+  const [state, secretsKey, clusterId] = await Promise.all([
+    exportState(stack),
+    readSecretsKey(core),
+    readClusterId(core),
+  ]);
+  const { manifest } = backup;
+  const isOrigin = manifest.cluster === clusterId;
+
+  const restoreShared = async (): Promise<void> => {
+    const archive = manifest.sharedVolume;
+    if (!archive) return;
+    const read = () => withCopyProgress(backup.read(archive), `${stack}: shared volume`);
+    // No app of a new cluster serves the saved files yet, so one pass is enough. Format 1 names no cluster.
+    if (!isOrigin && manifest.cluster !== "") return restoreSharedVolume(core, read());
+    say(`${stack}: restored ${await restoreChangedFiles(core, read)} missing or changed files and directories`);
+  };
+
+  return withMarathon(core, ({ marathon }) =>
+    withChronos(core, chronos.placement, (askChronos) =>
+      work({
+        marathon,
+        chronos: askChronos,
+        journal: zookeeperJournal((use) => withZooKeeper(core, use)),
+        secretsKey,
+        declared: declaredDefinitions(revealSecrets(resourcesIn(state)) as StateResource[]),
+        hasSharedVolume: sharedVolume.enabled,
+        isOrigin,
+        usedBlockVolumes: (names) => usedBlockVolumes(access, names),
+        restoreBlockVolume: (volume) =>
+          restoreBlockVolume(access, volume, withCopyProgress(backup.read(volume), `${stack}: ${volume.name}`)),
+        restoreSharedVolume: restoreShared,
+      }),
+    ),
+  );
+}

@@ -1,0 +1,35 @@
+import type { RecordedResource } from "../data/plan";
+import { type Definition, sealed, withVariables } from "../workloads/definition";
+import { type JobDefinition, withJobVariables } from "../workloads/job-definition";
+import { appsIn, groupsIn } from "../workloads/members";
+import type { Definitions } from "./definitions";
+
+interface WorkloadInputs<D> {
+  definition: D;
+  secrets?: Record<string, string>;
+  secretsKey?: string;
+}
+
+function inputsOf<D>(resources: readonly RecordedResource[], ...types: string[]): WorkloadInputs<D>[] {
+  return resources
+    .filter(({ type }) => types.some((name) => type === `drover:index:${name}`))
+    .map(({ inputs }) => inputs as unknown as WorkloadInputs<D>);
+}
+
+/**
+ * The apps, groups and jobs that Pulumi manages, as the provider sends them to the cluster.
+ * @param resources of the stack's state, with their secrets revealed
+ */
+export function declaredDefinitions(resources: readonly RecordedResource[]): Definitions {
+  const trees = inputsOf<Definition>(resources, "MarathonApp", "MarathonGroup").map(
+    ({ definition, secrets = {}, secretsKey }) => withVariables(definition, sealed(secrets, secretsKey)),
+  );
+  return {
+    groups: trees.flatMap(groupsIn).map(({ id }) => ({ id, dependencies: [] })),
+    apps: trees.flatMap(appsIn) as Definition[],
+    pods: [],
+    jobs: inputsOf<JobDefinition>(resources, "ChronosJob").map(({ definition, secrets = {}, secretsKey }) =>
+      withJobVariables(definition, sealed(secrets, secretsKey)),
+    ),
+  };
+}

@@ -1,0 +1,31 @@
+import type { MarathonClient } from "@drover/lib/marathon/client";
+import type { Manifest, SavedBlockVolume } from "../backup/contents";
+import type { AskChronos } from "../workloads/chronos";
+import type { Definitions } from "./definitions";
+import type { JournalStore } from "./journal";
+
+/** The backup that is restored. */
+export interface RestoreSource {
+  manifest: Manifest;
+  definitions: Definitions;
+  secretsKey?: string;
+}
+
+/** The cluster that is restored. */
+export interface RestoreTarget {
+  marathon: MarathonClient;
+  chronos: AskChronos;
+  journal: JournalStore;
+  secretsKey?: string;
+  /** The apps, groups and jobs in Pulumi's state. */
+  declared: Definitions;
+  hasSharedVolume: boolean;
+  /** Whether the backup was taken from this very cluster, rather than from an earlier one. */
+  isOrigin: boolean;
+  /** Those of the named block volumes that may hold data. */
+  usedBlockVolumes(names: readonly string[]): Promise<string[]>;
+  /** Creates the volume if it is missing, and replaces all its files. */
+  restoreBlockVolume(volume: SavedBlockVolume): Promise<void>;
+  /** Overwrites the files that are in the backup, and keeps the others. */
+  restoreSharedVolume(): Promise<void>;
+}
