@@ -12,7 +12,7 @@ function completed(...words: string[]): string[] {
 }
 
 it("completes commands, options, environments and choices in bash", () => {
-  expect(completed("drover", "re")).toEqual(["restart", "remove", "replace", "restore"]);
+  expect(completed("drover", "re")).toEqual(["restart", "remove", "replace", "restore", "recover"]);
   expect(completed("drover", "down", "--y")).toEqual(["--yes"]);
   expect(completed("drover", "status", "lo")).toEqual(["local"]);
   expect(completed("./drover", "apps", "-e", "c")).toEqual(["ci"]);

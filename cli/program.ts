@@ -24,6 +24,7 @@ import { addLogs } from "./commands/logs";
 import { addOpen } from "./commands/open";
 import { addPreview } from "./commands/preview";
 import { addPush } from "./commands/push";
+import { addRecover } from "./commands/recover";
 import { addRemove } from "./commands/remove";
 import { addReplace } from "./commands/replace";
 import { addRestart } from "./commands/restart";
@@ -83,7 +84,8 @@ const groups: Record<string, Record<string, Entry>> = {
   Backups: {
     backup: ["Back up a cluster", () => addBackup],
     backups: ["List, verify or delete backups", () => addBackups],
-    restore: ["Restore a backup", () => addRestore],
+    restore: ["Restore apps, jobs and volumes from a backup", () => addRestore],
+    recover: ["Recover the Pulumi state from a backup", () => addRecover],
   },
   Access: {
     open: ["Open the console, a service or an app", () => addOpen],

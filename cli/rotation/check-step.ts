@@ -1,10 +1,9 @@
 import { keysIn, sealedText, unseal } from "@drover/lib/sealed-secret";
+import { readSecretsKey } from "../../operations/backup/definitions";
 import { stepsOfRotation } from "../../operations/rotation/steps";
-import { readSecretsKey } from "../backup/secrets";
 import { withCluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
 import type { State } from "../pulumi/deployment";
-import { stackEnvironment } from "../pulumi/stack";
 import { rotationIn } from "./progress";
 
 /** An app or a pod, which has an id, or a job, which has a name. */
@@ -21,15 +20,8 @@ export function sealedWithOldKey(definitions: readonly Definition[], ring: strin
 
 function whoNeedsOldKey(stack: string): Promise<string[]> {
   return withCluster(stack, async (cluster) => {
-    const [machine] = coreTargets(stack, cluster.outputs);
-    const ring = machine && (await readSecretsKey(machine));
-    if (!ring) {
-      const { images } = stackEnvironment(stack);
-      if (images.marathon && images.chronos) return [];
-      throw new Error(
-        `the old secrets of ${stack} stay for now: Marathon on ${machine?.hostname} does not show its keys, so nobody can tell who needs the old one. See \`drover status ${stack}\``,
-      );
-    }
+    const ring = await readSecretsKey(coreTargets(stack, cluster.outputs));
+    if (!ring) return [];
     const [{ apps }, pods, jobs] = await Promise.all([
       cluster.request<{ apps: Definition[] }>("marathon", "/v2/apps"),
       cluster.request<Definition[]>("marathon", "/v2/pods"),

@@ -118,7 +118,8 @@ export class MarathonClient {
   async call<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
     const text = await this.text(method, path, options);
     try {
-      return JSON.parse(text) as T;
+      // Deleting a pod returns no body.
+      return (text === "" && method === "DELETE" ? undefined : JSON.parse(text)) as T;
     } catch {
       throw new Error(`${method} ${path} was answered with something else than JSON: ${text.slice(0, 200)}`);
     }

@@ -95,7 +95,7 @@ export async function listBlockVolumes(access: ClusterAccess): Promise<ReportedV
 }
 
 /** Only the slave that holds a volume's lease can freeze its file system. */
-function slaveFor({ slaves }: Inventory, volume?: ReportedVolume): ListedSlave {
+export function slaveFor({ slaves }: Inventory, volume?: ReportedVolume): ListedSlave {
   const holder = volume?.holder?.slave;
   const slave = slaves.find(({ hostname }) => holder === undefined || hostname.toLowerCase() === holder.toLowerCase());
   if (!slave) throw new Error(`it is attached to ${holder}, which is not registered with Mesos`);

@@ -7,7 +7,7 @@ import { fixtureJson } from "../compatibility/support/fixture";
 import type { Interface } from "../compatibility/support/interface";
 import { stack, UpgradeCluster } from "./support/cluster";
 import { releases } from "./support/releases";
-import { type Definitions, expectedToday, fieldsOfCluster, userDefinitions } from "./support/snapshot";
+import { type Definitions, expectedToday, fieldsOfCluster, restorable, userDefinitions } from "./support/snapshot";
 import {
   chronos,
   createWithData,
@@ -139,7 +139,7 @@ describe.each(releases)("a cluster created by $commit", (release) => {
 
       await waitForApps(cluster);
       expect(await until("Marathon and Chronos", 120, () => userDefinitions(cluster))).toMatchObject(
-        expectedToday(before, release),
+        restorable(expectedToday(before, release)),
       );
       expect(await cluster.on("slave-000", `cat ${sharedFile.path}`)).toBe(sharedFile.text);
       await writeRow(cluster, "after-restore");

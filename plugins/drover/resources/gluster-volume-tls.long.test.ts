@@ -1,10 +1,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { restoreSharedVolume, saveSharedVolume } from "../../../cli/backup/shared-volume";
 import { brickFolder, storageNames, volumeOptions } from "../../../components/storage/gluster-options";
+import { readSharedVolume } from "../../../operations/backup/shared-volume";
 import { createCertificateAuthority, issueMemberCertificate } from "../../../operations/pki/certificates";
+import { restoreChangedFiles } from "../../../operations/restore/shared-volume";
 import { environmentOf } from "../../../stacks/environment";
 import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
 import { glusterServer, tlsFiles, tlsReaders } from "../../../templates/storage/glusterd";
@@ -84,11 +87,10 @@ it("with TLS a client with a certificate of the cluster's authority has the volu
 });
 
 it("its files are saved over SSH and put back", async () => {
-  const archive = join(folder, "volume.tar.gz");
   await machines.run(client, "mkdir /mnt/gv0/a && seq 100000 > /mnt/gv0/a/numbers && chown 33:44 /mnt/gv0/a/numbers");
-  await saveSharedVolume(machines.target(server), archive);
+  const archive = await buffer(await readSharedVolume([machines.target(server)]));
   await machines.run(client, "rm -r /mnt/gv0/a && echo changed > /mnt/gv0/file");
-  await restoreSharedVolume(machines.target(server), archive);
+  await restoreChangedFiles([machines.target(server)], () => Readable.from([archive]));
   // For a second the client's kernel goes on with the file that was there before.
   await until("the client to see what was put back", 10, async () => {
     const show = "cat /mnt/gv0/file; wc -l < /mnt/gv0/a/numbers; stat -c %u:%g /mnt/gv0/a/numbers";

@@ -191,7 +191,7 @@ function bytesOf(operation: MultiOperation): number {
 }
 
 /** Reads the data of a job's nodes in `jobs` and `runs`. */
-export function decodeRecord(job: Buffer, activity: Buffer): JobRecord {
+function decodeRecord(job: Buffer, activity: Buffer): JobRecord {
   return {
     job: JSON.parse(job.toString("utf8")) as Job,
     activity: { ...noActivity, ...(JSON.parse(activity.toString("utf8")) as Activity) },

@@ -3,11 +3,10 @@ import { chronosPort, marathonPort, zooKeeperPort } from "@drover/lib/ports";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
-import type { SavedTree } from "../../../cli/backup/tree-files";
-import { writeTree } from "../../../cli/backup/zookeeper-trees";
 import { buildImages } from "../../../cli/images/build";
 import { catalogue } from "../../../cli/images/catalogue";
 import type { Get } from "../../upgrade/support/snapshot";
+import { type SavedTree, writeTree } from "./zookeeper-trees";
 
 const startLimitMs = 120_000;
 

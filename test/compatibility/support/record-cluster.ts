@@ -1,11 +1,11 @@
 import { cp, readFile } from "node:fs/promises";
-import { readTree } from "../../../cli/backup/zookeeper-trees";
 import { coreTargets } from "../../../cli/cluster/ssh-targets";
 import { knownHosts } from "../../../components/machines/ssh-options";
 import { withZooKeeper } from "../../../operations/zookeeper/access";
 import { stack, type UpgradeCluster } from "../../upgrade/support/cluster";
 import { definitionsOf, fieldsOfCluster } from "../../upgrade/support/snapshot";
 import { fixturePath, portableJson, save } from "./fixture";
+import { readTree } from "./zookeeper-trees";
 
 /** Records everything that a running cluster and its checkout have stored. */
 export async function recordCluster(cluster: UpgradeCluster): Promise<void> {

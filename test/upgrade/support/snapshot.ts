@@ -1,3 +1,4 @@
+import { isSealed, unseal } from "@drover/lib/sealed-secret";
 import { fieldsOf } from "../../compatibility/support/fields";
 import { stack, type UpgradeCluster } from "./cluster";
 import type { Release } from "./releases";
@@ -57,6 +58,24 @@ export function expectedToday(definitions: Definitions, { returnsSurplusFields }
   const trimmed = <T>(items: T): T =>
     JSON.parse(JSON.stringify(items), (key, value) => (isSurplus(key, value) ? undefined : value));
   return { ...definitions, apps: trimmed(definitions.apps), pods: trimmed(definitions.pods) };
+}
+
+/** What a restore brings back. It deploys new versions, and leaves the registry to the cluster that it restores. */
+export function restorable({ apps, pods, groups, jobs }: Definitions): Omit<Definitions, "versions"> {
+  const unversioned = ({ version: _version, versionInfo: _info, ...rest }: Record<string, unknown>) => rest;
+  return {
+    apps: apps.filter(({ id }) => id !== "/docker").map(unversioned),
+    pods: pods.map(unversioned),
+    groups,
+    jobs,
+  };
+}
+
+/** Replaces each sealed secret by its value, so that definitions of clusters with different keys can be compared. */
+export function unsealed(definitions: Definitions, key: string): Definitions {
+  return JSON.parse(JSON.stringify(definitions), (_, value) =>
+    typeof value === "string" && isSealed(value) ? (unseal(key, value) ?? value) : value,
+  );
 }
 
 /** The arguments with which a command prints JSON about an environment. */
