@@ -1,7 +1,7 @@
 import type { Manifest } from "../../operations/backup/contents";
 import { isChange } from "../../operations/restore/definitions";
 import { type Plan, stepsOf, wasInterrupted } from "../../operations/restore/plan";
-import { renderTable } from "../terminal/table";
+import { renderTable } from "../terminal/format";
 
 /** Notes quote a backup's text, which must not send escape sequences to the terminal. */
 const printable = (text: string): string => text.replace(/[^\P{Cc}\n]/gu, "?");
