@@ -1,155 +1,60 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type ClusterReady, Identity } from "../plugins/drover/sdk/resources";
-import type { Environment } from "../stacks/environment";
-import { runApps } from "./apps/apps";
-import type { DeclaredApps } from "./apps/declared-apps";
-import { pushImages } from "./apps/push-images";
-import { Logins } from "./auth/logins";
-import { coreKeyring, slaveLogins } from "./auth/machines";
-import { closeZooKeeper } from "./auth/zookeeper-rights";
-import type { Cloud, FrontDoor, Slaves } from "./cloud";
-import { runAppRegistry } from "./core/app-registry";
-import { runChronosOnMarathon } from "./core/chronos-app";
-import { zooKeeperServers } from "./core/ports";
-import { guardQuorum } from "./core/quorum-guard";
-import { coreSize, coreVersion, planResize } from "./core/resize";
-import { secretsKeys } from "./core/secrets-key";
-import { makeCoreServices } from "./core/services";
-import { builtImages } from "./images";
-import type { LocalSetUp } from "./local-setup";
-import { openCoreHost } from "./machines/core-host";
-import type { Bastion, CoreMachine } from "./machines/machine";
-import { PoolGuards } from "./machines/pool-guards";
-import { copySecrets, type MachineSecrets } from "./machines/secrets";
-import { drainSlaves } from "./machines/slave-drain";
-import { UserData } from "./machines/user-data";
-import type { CertificateFiles } from "./proxy/certificate-files";
-import { frontDoorCertificates } from "./proxy/certificates";
-import { doorParts } from "./proxy/door";
-import { frontProxyConfig } from "./proxy/haproxy";
-import { untilReady } from "./ready";
-import { plannedVolumes } from "./storage/declared-volumes";
-import { makeSharedVolume, storageSecrets } from "./storage/shared-volume";
+import { clusterType } from "../plugins/drover/sdk/names";
+import { acceptAppsFromCode, deployDeclaredApps } from "./apps/apps";
+import { createCloud } from "./clouds";
+import type { ClusterArgs } from "./cluster-args";
+import {
+  clusterOutputs,
+  createCoreMachines,
+  createFoundation,
+  createSlaves,
+  prepareForApps,
+  startControlPlane,
+  waitUntilReady,
+} from "./cluster-steps";
+import { declareCluster } from "./declaration";
+import type { ClusterOutputs } from "./outputs";
+import { finishRotationStep } from "./rotation";
 
-export interface ClusterArgs {
-  environment: Environment;
-  apps: DeclaredApps;
-  certificateFiles: CertificateFiles;
-  cloud: Cloud;
-  local: LocalSetUp;
-}
+/**
+ * A Mesos cluster: core machines with ZooKeeper, the masters, Marathon, Chronos and DNS, a load balancer, and slaves.
+ * Its resources are named `<name>/…`, except in the cluster `drover-<stack>`, whose resources have no prefix.
+ * @example
+ * const shop = new Cluster("shop", { cloud: "docker", slaves: 3 });
+ * export const marathon = shop.endpoints.marathon;
+ */
+export class Cluster extends pulumi.ComponentResource implements ClusterOutputs {
+  declare readonly endpoints: ClusterOutputs["endpoints"];
+  declare readonly machines: ClusterOutputs["machines"];
+  declare readonly slaves: ClusterOutputs["slaves"];
+  declare readonly bastion: ClusterOutputs["bastion"];
+  declare readonly frontDoorAddress: ClusterOutputs["frontDoorAddress"];
+  declare readonly zookeeper: ClusterOutputs["zookeeper"];
+  declare readonly dnsServers: ClusterOutputs["dnsServers"];
+  declare readonly credentials: ClusterOutputs["credentials"];
+  declare readonly frameworks: ClusterOutputs["frameworks"];
+  declare readonly caCertificate: ClusterOutputs["caCertificate"];
+  declare readonly ssh: ClusterOutputs["ssh"];
 
-/** A whole cluster: identity, core machines, core services, front door, slaves, and the wait until all of it answers. */
-export class Cluster extends pulumi.ComponentResource {
-  readonly identity: Identity;
-  /** The passwords inside; undefined without `drover:internalAuth`. */
-  readonly logins: pulumi.Output<Logins> | undefined;
-  readonly bastion: Bastion | undefined;
-  readonly core: readonly CoreMachine[];
-  readonly door: FrontDoor;
-  readonly slaves: Slaves;
-  readonly ready: ClusterReady;
+  /** @throws Error that lists each invalid argument, before any resource is changed */
+  constructor(name: string, args: ClusterArgs = {}, opts: pulumi.ComponentResourceOptions = {}) {
+    const declaration = declareCluster(name, args, opts);
+    super(clusterType, name, {}, declaration.opts);
 
-  private readonly domain: string;
+    const cloud = createCloud(declaration, this);
+    const foundation = createFoundation(declaration, cloud, this);
+    const core = createCoreMachines(foundation);
+    const controlPlane = startControlPlane(foundation, core, declaration.certificateFiles);
+    const door = cloud.frontDoor(core.machines);
+    const slaves = createSlaves(foundation, core, controlPlane);
+    const ready = waitUntilReady(foundation, core, controlPlane, slaves, door);
+    const { target, apps } = prepareForApps(foundation, core, { ready, door, declared: declaration.apps });
+    deployDeclaredApps(target, apps, args.apps, this);
+    const appsFromCode = acceptAppsFromCode(this, declaration, target);
+    finishRotationStep(declaration, core, slaves, () => [this, cloud, ...appsFromCode]);
 
-  constructor(name: string, args: ClusterArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("drover:index:Cluster", name, {}, opts);
-    const { environment, cloud } = args;
-    const mine = { parent: this };
-    this.domain = environment.domain;
-
-    const local = cloud.publish(args.local, builtImages(environment, args.local));
-    const size = coreSize(environment, cloud, mine);
-    const version = coreVersion(environment, local, mine);
-    this.identity = new Identity(
-      "identity",
-      {
-        cluster: name,
-        domain: environment.domain,
-        internalAuth: environment.internalAuth,
-        rotation: environment.rotation,
-      },
-      { ...mine, dependsOn: size },
-    );
-    const logins = environment.internalAuth ? this.identity.seeds.apply((seeds) => new Logins(seeds)) : undefined;
-    this.logins = logins;
-    const secrets: MachineSecrets = {
-      core: [...storageSecrets("server", environment, this.identity, mine), ...(logins ? [coreKeyring(logins)] : [])],
-      slave: [
-        ...storageSecrets("client", environment, this.identity, mine),
-        ...(logins ? [slaveLogins(environment, logins)] : []),
-      ],
-    };
-    const userData = new UserData(environment, local, secrets, this.identity);
-
-    this.bastion = cloud.bastion(userData);
-    this.core = cloud.coreMachines(userData);
-    const access = { environment, identity: this.identity, bastion: this.bastion };
-    const images = builtImages(environment, local);
-    const hosts = this.core.map((machine) => openCoreHost(machine, { ...access, images }, mine));
-    const onCore = copySecrets(this.core, secrets.core, access, mine);
-
-    const keys = secretsKeys(environment, this.identity);
-    const context = {
-      environment,
-      forwarders: environment.dns.forwarders ?? cloud.resolvers,
-      plansSlaves: cloud.plansSlaves,
-      proxyConfig: frontProxyConfig(environment, this.identity, logins),
-      certificates: frontDoorCertificates(environment, this.identity, args.certificateFiles, logins),
-      door: doorParts(environment, this.identity, args.certificateFiles),
-      secretsKeys: keys,
-      logins,
-    };
-    const resize = planResize(environment, { size, version }, hosts, mine);
-    const services = makeCoreServices(context, local, hosts, { resize, identity: this.identity }, mine);
-    guardQuorum(environment, this.identity, hosts, services, mine);
-    const shared = environment.sharedVolume.enabled ? [makeSharedVolume(environment, hosts, resize, mine)] : [];
-    userData.holdSlavesUntil(resize.after("core", [...services, ...shared]));
-    this.door = cloud.frontDoor(this.core);
-
-    for (const volume of plannedVolumes(environment)) cloud.blockVolume(volume);
-    this.slaves = cloud.slaves(userData, new PoolGuards(hosts, access, mine));
-    const onSlaves = copySecrets(
-      this.slaves.machines,
-      [...secrets.slave, ...(this.slaves.secrets ?? [])],
-      access,
-      mine,
-    );
-    drainSlaves(this.slaves, hosts, access, mine);
-
-    const { identity, door, slaves } = this;
-    this.ready = untilReady(
-      { environment, identity, hosts, services, door, slaves },
-      { ...mine, dependsOn: [...onCore, ...onSlaves] },
-    );
-    const usable = logins ? closeZooKeeper(logins, hosts, { ...mine, dependsOn: this.ready }) : this.ready;
-    // When the whole cluster goes, nobody is asked to remove its apps: there may be nobody left to answer.
-    const inCluster = { ...mine, deletedWith: identity };
-    const onMarathon = { ...inCluster, dependsOn: usable };
-    if (environment.chronos.placement === "marathon") {
-      runChronosOnMarathon(environment, local, hosts, keys, onMarathon);
-    }
-    const registry =
-      environment.appRegistry && slaves.number > 0
-        ? runAppRegistry({ environment, identity, local, hosts, keys, logins }, onMarathon)
-        : undefined;
-    const { apps, pushed } = pushImages(args.apps, { environment, identity, door, local, registry }, mine);
-    runApps(apps, { environment, hosts, keys, logins, ready: pushed ?? usable }, inCluster);
-  }
-
-  /** URLs that a browser on the user's machine can open, once everything answers. */
-  endpoints(): Record<string, string> {
-    const port = this.door.httpsPort === 443 ? "" : `:${this.door.httpsPort}`;
-    const url = (name: string) => `https://${name}.${this.domain}${port}`;
-    return {
-      frontDoor: `https://${this.domain}${port}`,
-      mesos: url("mesos"),
-      marathon: url("marathon"),
-      chronos: url("chronos"),
-    };
-  }
-
-  zooKeeper(): string {
-    return zooKeeperServers(this.core);
+    const outputs = clusterOutputs(foundation, core, slaves, door);
+    Object.assign(this, outputs);
+    this.registerOutputs({ ...outputs });
   }
 }

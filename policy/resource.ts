@@ -1,4 +1,5 @@
 import { UnknownValueError } from "@pulumi/policy";
+import { parseUrn } from "../stacks/cluster-resources";
 
 /** Stands for a value that only the update will know. Rules leave it alone: they look again when it is known. */
 export const unknown = Symbol("unknown");
@@ -6,6 +7,7 @@ export const unknown = Symbol("unknown");
 /** A resource as the program asks for it, in plain values; secrets are unpacked. */
 export interface Resource {
   type: string;
+  /** Without its cluster's prefix. */
   name: string;
   urn: string;
   inputs: Readonly<Record<string, unknown>>;
@@ -15,7 +17,6 @@ export interface Resource {
 /** What Pulumi hands to a policy. */
 interface Handed {
   type: string;
-  name: string;
   urn: string;
   props: Record<string, unknown>;
   opts: { protect: boolean };
@@ -36,9 +37,25 @@ function plain(value: unknown): unknown {
 }
 
 /** A resource as Pulumi hands it over, as rules see it. */
-export function fromPulumi({ type, name, urn, props, opts }: Handed): Resource {
-  return { type, name, urn, inputs: plain(props) as Record<string, unknown>, protect: opts.protect };
+export function fromPulumi({ type, urn, props, opts }: Handed): Resource {
+  return {
+    type,
+    name: parseUrn(urn).name,
+    urn,
+    inputs: plain(props) as Record<string, unknown>,
+    protect: opts.protect,
+  };
 }
+
+/** A resource of an exported state. Its secrets are encrypted. */
+export type RecordedResource = Pick<Resource, "type" | "urn"> & Partial<Resource>;
+
+export function fromState({ type, urn, inputs = {}, protect = false }: RecordedResource): Resource {
+  return { type, name: parseUrn(urn).name, urn, inputs, protect };
+}
+
+/** Identifies a resource within its cluster. Its URN changes when the cluster is renamed with an alias. */
+export const keyOf = ({ type, name }: Resource): string => `${type}::${name}`;
 
 /** The record at a key, or an empty one. */
 export function record(value: unknown): Readonly<Record<string, unknown>> {

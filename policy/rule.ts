@@ -1,5 +1,4 @@
 import type { Environment } from "../stacks/environment";
-import type { RuleName } from "../stacks/policy-schema";
 import type { Resource } from "./resource";
 
 /** What a rule holds a stack to, besides its resources. */
@@ -16,7 +15,8 @@ export interface Violation {
 }
 
 interface Common {
-  name: RuleName;
+  /** Its key in `drover:policy.levels`, for Drover's own rules. */
+  name: string;
   /** What is so in a stack that keeps the rule. */
   description: string;
   /** The level unless the environment says another. */

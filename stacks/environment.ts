@@ -120,6 +120,22 @@ function explain(issue: z.core.$ZodIssue, raw: unknown): string[] {
   return [refused(issue.path.join("."), valueAt(raw, issue.path), `it must be: ${allowed}`)];
 }
 
+/** Decodes the `drover:*` keys, and rewrites deprecated settings and alternative spellings. */
+function normalize(config: Readonly<Record<string, string>>, source?: Source) {
+  const raw: Record<string, unknown> = {};
+  for (const [key, text] of Object.entries(config)) {
+    if (key.startsWith(prefix)) raw[key.slice(prefix.length)] = decoded(text);
+  }
+  const deprecations = upgradeSettings(raw);
+  const changedTexts = convertSpellings(raw, configuration.safeParse(raw).error?.issues ?? [], source);
+  return { raw, deprecations, changedTexts };
+}
+
+/** A configuration's settings by their keys without `drover:`. They are not validated, and have no defaults. */
+export function settingsOf(config: Readonly<Record<string, string>>): Record<string, unknown> {
+  return normalize(config).raw;
+}
+
 export interface ReadOptions {
   /** The file that the configuration came from; it gives messages their line numbers. */
   source?: Source;
@@ -148,14 +164,9 @@ export function environmentOf(
   const warnOf = (warnings: readonly string[]) => {
     for (const warning of warnings) warn?.(`${file}: ${located(warning, source)}`);
   };
-  const raw: Record<string, unknown> = {};
-  for (const [key, text] of Object.entries(config)) {
-    if (key.startsWith(prefix)) raw[key.slice(prefix.length)] = decoded(text);
-  }
-  warnOf(upgradeSettings(raw));
-  const asWritten = configuration.safeParse(raw);
-  const changedTexts = convertSpellings(raw, asWritten.error?.issues ?? [], source);
-  const parsed = asWritten.success ? asWritten : configuration.safeParse(raw);
+  const { raw, deprecations, changedTexts } = normalize(config, source);
+  warnOf(deprecations);
+  const parsed = configuration.safeParse(raw);
   if (!parsed.success || changedTexts.length > 0) {
     throw rejected([...changedTexts, ...(parsed.error?.issues ?? []).flatMap((issue) => explain(issue, raw))]);
   }

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 
 /** The top-level folders that each one may import. */
 const allowedImports: Record<string, readonly string[]> = {
-  "index.ts": ["components", "stacks", "templates", "lib"],
+  "index.ts": ["components"],
   cli: ["components", "operations", "offline", "policy", "stacks", "templates", "lib"],
   components: ["plugins", "operations", "stacks", "templates", "lib"],
   policy: ["stacks", "lib"],

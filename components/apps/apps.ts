@@ -1,46 +1,126 @@
 import * as pulumi from "@pulumi/pulumi";
+import { type Definition, withVariables } from "../../operations/workloads/definition";
+import { type JobDefinition, withJobVariables } from "../../operations/workloads/job-definition";
 import { ChronosJob, MarathonApp, MarathonGroup } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import type { Logins } from "../auth/logins";
+import { type ClusterArgs, isPending, type Variables } from "../cluster-args";
 import type { SecretsKeys } from "../core/secrets-key";
+import type { Declaration } from "../declaration";
 import type { CoreHost } from "../machines/core-host";
-import type { DeclaredApps } from "./declared-apps";
+import type { Declared, DeclaredApps } from "./declared-apps";
 
-/** Where apps run. */
-export interface AppsCluster {
+/** A cluster that apps are deployed to. */
+export interface AppTarget {
   environment: Environment;
+  /** Deleted only together with the whole cluster. */
+  identity: pulumi.Resource;
   hosts: readonly CoreHost[];
   keys: SecretsKeys;
   logins: pulumi.Output<Logins> | undefined;
-  /** There when the cluster answers. */
+  /** Exists once the cluster can run apps. */
   ready: pulumi.Resource;
 }
 
-/** Has the cluster run them: apps and groups side by side, jobs after their parents. */
-export function runApps(
-  { apps, groups, jobs }: DeclaredApps,
-  { environment: { chronos, frameworks }, hosts, keys, logins, ready }: AppsCluster,
-  opts: pulumi.CustomResourceOptions,
-): void {
+interface Workload<D> {
+  definition: D;
+  variables?: Variables;
+  secrets?: Variables;
+  timeoutSeconds?: number;
+  rollBack?: boolean;
+}
+
+/** Marathon and Chronos show definitions to every viewer, so a secret in one would not stay secret. */
+function withoutSecrets<D>(name: string, definition: pulumi.Output<D>): pulumi.Output<D> {
+  return pulumi.output(pulumi.isSecret(definition)).apply((isSecret) => {
+    if (!isSecret) return definition;
+    throw new pulumi.RunError(`the definition or the variables of ${name} contain a secret; pass it in \`secrets\``);
+  });
+}
+
+/** The inputs of an app's or a group's resource. An app named after a framework gets that framework's credentials. */
+export function marathonInputs(
+  { environment, hosts, keys, logins }: AppTarget,
+  name: string,
+  app: Workload<Definition>,
+) {
+  const { timeoutSeconds = 300, rollBack = false } = app;
+  const own = Object.hasOwn(environment.frameworks, name) ? logins?.apply((all) => all.framework(name)) : undefined;
+  const secrets = { ...app.secrets, ...(own && { FRAMEWORK_PRINCIPAL: own.principal, FRAMEWORK_SECRET: own.secret }) };
+  const merged = pulumi
+    .output([app.definition, app.variables ?? {}] as const)
+    .apply(([definition, variables]) => withVariables(definition as Definition, variables as Record<string, string>));
   const core = pulumi.all(hosts.map(({ ssh }) => ssh));
-  const onMarathon = ({ name, definition, settings }: DeclaredApps["apps"][number]) => {
-    const { timeoutSeconds, rollBack } = settings;
-    const own = Object.hasOwn(frameworks, name) ? logins?.apply((known) => known.framework(name)) : undefined;
-    const secrets = {
-      ...settings.secrets,
-      ...(own && { FRAMEWORK_PRINCIPAL: own.principal, FRAMEWORK_SECRET: own.secret }),
-    };
-    return { core, definition, secrets: pulumi.secret(secrets), secretsKey: keys.marathon, timeoutSeconds, rollBack };
+  return {
+    core,
+    definition: withoutSecrets(name, merged),
+    secrets: pulumi.secret(secrets),
+    secretsKey: keys.marathon,
+    timeoutSeconds,
+    rollBack,
   };
-  for (const app of apps) new MarathonApp(app.name, onMarathon(app), { ...opts, dependsOn: ready });
-  for (const group of groups) new MarathonGroup(group.name, onMarathon(group), { ...opts, dependsOn: ready });
-  let before: pulumi.Resource[] = [ready];
+}
+
+/** The inputs of a job's resource. */
+export function chronosInputs({ environment, hosts, keys }: AppTarget, name: string, job: Workload<JobDefinition>) {
+  const merged = pulumi
+    .output([job.definition, job.variables ?? {}] as const)
+    .apply(([definition, variables]) =>
+      withJobVariables(definition as JobDefinition, variables as Record<string, string>),
+    );
+  return {
+    core: pulumi.all(hosts.map(({ ssh }) => ssh)),
+    placement: environment.chronos.placement,
+    definition: withoutSecrets(name, merged),
+    secrets: pulumi.secret(job.secrets ?? {}),
+    secretsKey: keys.chronos,
+  };
+}
+
+/**
+ * Deploys the entries of `apps`: apps and groups concurrently, and jobs after their parents.
+ * @param given the entries as the program passed them, whose variables and secrets may be outputs
+ */
+export function deployDeclaredApps(
+  target: AppTarget,
+  { apps, groups, jobs }: DeclaredApps,
+  given: ClusterArgs["apps"],
+  parent: pulumi.Resource,
+): void {
+  const workload = <D>({ name, definition, settings }: Declared<D>): Workload<D> => {
+    const outputs = (key: "variables" | "secrets") =>
+      Object.fromEntries(Object.entries(given?.[name]?.[key] ?? {}).filter(([, value]) => isPending(value)));
+    return {
+      ...settings,
+      definition,
+      variables: { ...settings.variables, ...outputs("variables") },
+      secrets: { ...settings.secrets, ...outputs("secrets") },
+    };
+  };
+  const opts = { parent, deletedWith: target.identity, dependsOn: [target.ready] };
+  for (const app of apps) new MarathonApp(app.name, marathonInputs(target, app.name, workload(app)), opts);
+  for (const group of groups) new MarathonGroup(group.name, marathonInputs(target, group.name, workload(group)), opts);
+  let { dependsOn } = opts;
   for (const level of jobs) {
-    const dependsOn = before;
-    before = level.map(({ name, definition, settings }) => {
-      const { placement } = chronos;
-      const secrets = { secrets: pulumi.secret(settings.secrets), secretsKey: keys.chronos };
-      return new ChronosJob(name, { core, placement, definition, ...secrets }, { ...opts, dependsOn });
-    });
+    dependsOn = level.map(
+      (job) => new ChronosJob(job.name, chronosInputs(target, job.name, workload(job)), { ...opts, dependsOn }),
+    );
   }
+}
+
+/** What `App`, `Group` and `Job` need from each cluster, which the public class does not expose. */
+export const openClusters = new WeakMap<
+  pulumi.Resource,
+  { declaration: Declaration; target: AppTarget; workloads: pulumi.Resource[] }
+>();
+
+/** @returns a list that each `App`, `Group` and `Job` of the cluster adds itself to */
+export function acceptAppsFromCode(
+  cluster: pulumi.Resource,
+  declaration: Declaration,
+  target: AppTarget,
+): readonly pulumi.Resource[] {
+  const workloads: pulumi.Resource[] = [];
+  openClusters.set(cluster, { declaration, target, workloads });
+  return workloads;
 }

@@ -1,27 +1,45 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { Environment } from "../../stacks/environment";
 import type { Cloud } from "../cloud";
+import type { Declaration } from "../declaration";
 import type { LocalSetUp } from "../local-setup";
 import { checkBlockVolumes } from "../storage/declared-volumes";
-import { AzureCloud } from "./azure/azure";
 import { DockerCloud } from "./docker/docker";
 import { MachinesCloud } from "./machines/machines";
-import { OpenStackCloud } from "./openstack/openstack";
 import { checkPlugin } from "./plugin";
 
-/** The cloud that an environment asks for. The SDKs load a resource's code when it is first used, so the others' cost nothing. */
-export function cloudOf(environment: Environment, local: LocalSetUp, opts?: pulumi.ComponentResourceOptions): Cloud {
+interface CloudClass {
+  new (
+    name: string,
+    args: { environment: Environment; local: LocalSetUp },
+    opts: pulumi.ComponentResourceOptions,
+  ): Cloud;
+  /** @throws ConfigurationError that lists the settings which this cloud cannot work with */
+  check(environment: Environment): void;
+}
+
+/** The SDKs of the clouds are optional dependencies, so a cloud's code is loaded only when it is used. */
+const clouds: Record<Environment["cloud"], () => CloudClass> = {
+  docker: () => DockerCloud,
+  machines: () => MachinesCloud,
+  openstack: () => (require("./openstack/openstack") as typeof import("./openstack/openstack")).OpenStackCloud,
+  azure: () => (require("./azure/azure") as typeof import("./azure/azure")).AzureCloud,
+};
+
+/** @throws Error when the environment's cloud cannot create the cluster */
+export function checkCloud(environment: Environment): void {
   checkPlugin(environment);
   checkBlockVolumes(environment);
-  const name = `${environment.name}-${environment.cloud}`;
-  switch (environment.cloud) {
-    case "docker":
-      return new DockerCloud(name, { environment, local }, opts);
-    case "machines":
-      return new MachinesCloud(name, { environment, local }, opts);
-    case "openstack":
-      return new OpenStackCloud(name, { environment }, opts);
-    case "azure":
-      return new AzureCloud(name, { environment }, opts);
-  }
+  clouds[environment.cloud]().check(environment);
+}
+
+/** Creates the component that provides a cluster's machines, network and volumes. */
+export function createCloud({ environment, local, prefix, opts }: Declaration, cluster: pulumi.Resource): Cloud {
+  // In the default cluster it is the cluster's sibling, because users pass the URNs below it to --target.
+  const placed =
+    prefix === ""
+      ? { ...opts, aliases: undefined }
+      : { parent: cluster, aliases: [{ parent: pulumi.rootStackResource }] };
+  const ChosenCloud = clouds[environment.cloud]();
+  return new ChosenCloud(`${prefix}${environment.name}-${environment.cloud}`, { environment, local }, placed);
 }

@@ -1,5 +1,6 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../plugins/drover/sdk/names";
 import type { LocalSetUp } from "../local-setup";
 
 /** A registry and who may push to it. */
@@ -28,7 +29,7 @@ export function publishImages(
   const pushed = wanted.map(
     ([name, image]) =>
       new docker.Image(
-        `image-${name}`,
+        childName(opts, `image-${name}`),
         {
           imageName: `${target.server}/${image}`,
           build: { context, args: { IMAGE: image }, builderVersion: docker.BuilderVersion.BuilderV1 },

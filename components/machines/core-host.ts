@@ -1,6 +1,7 @@
 import * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 import type { SshTarget } from "../../operations/ssh/connection";
+import { childName } from "../../plugins/drover/sdk/names";
 import { type Identity, MachineReady } from "../../plugins/drover/sdk/resources";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
@@ -49,7 +50,7 @@ export function openCoreHost(
     opts,
   );
   const engine = new docker.Provider(
-    machine.hostname,
+    childName(opts, machine.hostname),
     {
       host: `ssh://${adminUser}@${machine.address}:22`,
       sshOpts: sshOptions(environment.name, machine, identity, bastion),

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ScaleSetInputs } from "../../operations/drain/scale-set-change";
 import type { CheckPoolsResult } from "../../plugins/drover/resources/pool-guard";
 import { PoolGuard } from "../../plugins/drover/sdk/resources";
-import { qualifiedStack } from "../qualified-stack";
+import { qualifiedStack } from "../declaration";
 import type { Access, CoreHost } from "./core-host";
 
 const uncheckedRefusal =
@@ -13,6 +13,7 @@ export class PoolGuards {
   constructor(
     private readonly hosts: readonly CoreHost[],
     private readonly access: Access,
+    private readonly prefixes: readonly string[],
     private readonly opts: pulumi.CustomResourceOptions,
   ) {}
 
@@ -25,7 +26,7 @@ export class PoolGuards {
   checkChanges(scaleSets: Record<string, Partial<Record<keyof ScaleSetInputs, unknown>>>): pulumi.Output<void> {
     if (pulumi.runtime.isDryRun()) return pulumi.output(undefined);
     return pulumi.output(scaleSets).apply(async (wanted): Promise<void> => {
-      const args = { ...this.cluster(), qualifiedStack: qualifiedStack(), scaleSets: wanted };
+      const args = { ...this.cluster(), qualifiedStack: qualifiedStack(), prefixes: this.prefixes, scaleSets: wanted };
       const result: Partial<CheckPoolsResult> | undefined = await pulumi.runtime.invoke(
         "drover:index:checkPools",
         args,

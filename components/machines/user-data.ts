@@ -23,18 +23,16 @@ const nobody: Trust = { authorizedKeys: pulumi.output(""), authorities: pulumi.o
 export class UserData {
   /** Public half of the cluster's newest SSH key, in authorized_keys form. */
   readonly sshPublicKey: pulumi.Output<string>;
-  private readonly trust: Trust;
-  private beforeSlaves = pulumi.output("");
 
   /** @param local has the images' references as machines get them */
   constructor(
     private readonly environment: Environment,
     private readonly local: LocalSetUp,
     readonly secrets: MachineSecrets,
-    identity: Identity,
+    private readonly trust: Trust,
+    private readonly beforeSlaves = pulumi.output(""),
   ) {
-    this.sshPublicKey = identity.authorizedKeys.apply((keys) => keys.split("\n")[0] ?? "");
-    this.trust = identity;
+    this.sshPublicKey = trust.authorizedKeys.apply((keys) => keys.split("\n")[0] ?? "");
   }
 
   /**
@@ -67,9 +65,10 @@ export class UserData {
     });
   }
 
-  /** No slave is made, or made again, before this is there. It must never be replaced: all slaves would go with it. */
-  holdSlavesUntil(resource: pulumi.Output<pulumi.CustomResource>): void {
-    this.beforeSlaves = resource.apply(({ urn }) => urn);
+  /** The same user data, for slaves that wait for a resource. Replacing that resource would replace all slaves. */
+  after(resource: pulumi.Output<pulumi.CustomResource>): UserData {
+    const urn = resource.apply(({ urn }) => urn);
+    return new UserData(this.environment, this.local, this.secrets, this.trust, urn);
   }
 
   slave(slave: PlannedSlave, added = nothing, trust = this.trust): pulumi.Output<string> {

@@ -1,6 +1,7 @@
 import { accessSecrets } from "@drover/lib/access";
 import * as pulumi from "@pulumi/pulumi";
 import type { Identity } from "../../plugins/drover/sdk/resources";
+import { cloudFacts } from "../../stacks/clouds";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { drainBeforeStop } from "../../templates/haproxy/drain";
 import { renderIngressProxy } from "../../templates/haproxy/ingress-proxy";
@@ -50,9 +51,11 @@ export function frontProxyConfig(
 }
 
 /** Until the front door has noticed that a proxy leaves. The only one would just be away for longer. */
-function noticeSeconds({ cloud, core }: Environment): number {
+function noticeSeconds(environment: Environment): number {
   const { probeSeconds, failures } = loadBalancerPolicy;
-  return core.length === 1 ? 0 : probeSeconds[cloud === "docker" ? "local" : "cloud"] * failures + 1;
+  return environment.core.length === 1
+    ? 0
+    : probeSeconds[cloudFacts(environment).isOneComputer ? "local" : "cloud"] * failures + 1;
 }
 
 /** The front proxy on each core machine: aliases and apps by host name, at ports 80 and 443. */

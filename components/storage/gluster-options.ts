@@ -1,5 +1,6 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
 import type { Reserve } from "../../operations/gluster/reserve";
+import { cloudFacts } from "../../stacks/clouds";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { sharedCopies } from "../../stacks/zones";
 import { users } from "../confinement";
@@ -46,12 +47,9 @@ export function volumeOptions({ subnet, core, sharedVolume }: Environment): Reco
   };
 }
 
-/** On Docker the bricks are on the host's own disk. A share of its size could be more than it has free. */
-const dockerReserveGb = 2;
-
 /** The space that tasks cannot take from ZooKeeper (by its user) and the Mesos masters' log (by their group). */
-export function diskReserve({ cloud, sharedVolume }: Environment): Reserve {
-  const gb = sharedVolume.reserveGb ?? (cloud === "docker" ? dockerReserveGb : undefined);
+export function diskReserve(environment: Environment): Reserve {
+  const gb = environment.sharedVolume.reserveGb ?? cloudFacts(environment).diskReserveGb;
   const [uid] = users.zookeeper.split(":");
   const [, gid] = users.nobody.split(":");
   return { ...(gb !== undefined && { gb }), uid: Number(uid), gid: Number(gid) };

@@ -19,12 +19,9 @@ import { rotationDone } from "./resources/rotation-done";
 import { serviceFiles } from "./resources/service-files";
 import { zooKeeperRights } from "./resources/zookeeper-rights";
 import { type CheckDataArgs, checkData } from "./server/check-data";
-import { type AnyHandler, type ProviderFunction, serve } from "./server/serve";
-
-const guards = createGuards();
+import { type AnyHandler, type Implementation, serve } from "./server/serve";
 
 const handlers: Record<string, AnyHandler> = {
-  ...guards.handlers,
   "drover:index:Identity": identity,
   "drover:index:MachineTrust": machineTrust,
   "drover:index:RotationDone": rotationDone,
@@ -48,14 +45,17 @@ const handlers: Record<string, AnyHandler> = {
   "drover:index:GlusterVolume": glusterVolume,
 };
 
-const functions: Record<string, ProviderFunction> = {
-  ...guards.functions,
-  "drover:index:checkData": (args, _progress, operation) => checkData(args as CheckDataArgs, operation),
-};
+function implement(): Implementation {
+  const guards = createGuards();
+  return {
+    handlers: { ...guards.handlers, ...handlers },
+    functions: { ...guards.functions, "drover:index:checkData": (args) => checkData(args as CheckDataArgs) },
+  };
+}
 
 exitWithEngine();
 // Exiting would interrupt every operation under way. Pulumi shows what a provider writes to standard error.
 process.on("uncaughtException", (error) => process.stderr.write(`${error.stack}\n`));
 const engine = process.argv.slice(2).find((word) => !word.startsWith("-")) ?? "";
 // Pulumi reads the provider's port from the first line of its output.
-serve({ handlers, functions }, engine).then((port) => process.stdout.write(`${port}\n`));
+serve(implement, engine).then((port) => process.stdout.write(`${port}\n`));

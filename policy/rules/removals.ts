@@ -1,6 +1,6 @@
 import { allowsDeleting } from "../../stacks/delete-data";
 import { machines } from "../model/machine";
-import type { Resource } from "../resource";
+import { keyOf, type Resource } from "../resource";
 import type { Facts, StackRule, Violation } from "../rule";
 import { dataNameOf, isDataVolume } from "./data-volume";
 
@@ -10,11 +10,11 @@ function removedSlaves(before: readonly Resource[], after: readonly Resource[], 
     new Map(
       machines(resources, environment)
         .filter(({ role }) => role === "slave")
-        .map(({ resource, count }) => [resource.urn, count]),
+        .map(({ resource, count }) => [keyOf(resource), count]),
     );
   const [old, planned] = [count(before), count(after)];
   let removed = 0;
-  for (const [urn, number] of old) removed += Math.max(0, number - (planned.get(urn) ?? 0));
+  for (const [key, number] of old) removed += Math.max(0, number - (planned.get(key) ?? 0));
   return { removed, all: [...old.values()].reduce((sum, number) => sum + number, 0) };
 }
 
@@ -27,9 +27,9 @@ export const removals: StackRule = {
     const { recorded, environment } = facts;
     const { confirmRemoval, maximumRemovedShare } = environment.policy;
     if (confirmRemoval) return [];
-    const kept = new Set(resources.map(({ urn }) => urn));
+    const kept = new Set(resources.map(keyOf));
     const volumes = recorded
-      .filter((resource) => isDataVolume(resource, environment) && !kept.has(resource.urn))
+      .filter((resource) => isDataVolume(resource, environment) && !kept.has(keyOf(resource)))
       .filter((resource) => !allowsDeleting(environment.policy, dataNameOf(resource)))
       .map(
         (resource): Violation => ({

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { allowsDeleting } from "../../stacks/delete-data";
 import { kindFacts } from "../clouds";
-import { type Resource, unknown } from "../resource";
+import { keyOf, type Resource, unknown } from "../resource";
 import type { ResourceRule } from "../rule";
 import { dataNameOf, isDataVolume } from "./data-volume";
 
@@ -24,7 +24,7 @@ export const replacedData: ResourceRule = {
   level: "mandatory",
   resource(resource, { environment, recorded }) {
     if (!isDataVolume(resource, environment) || allowsDeleting(environment.policy, dataNameOf(resource))) return [];
-    const before = recorded.find(({ urn }) => urn === resource.urn);
+    const before = recorded.find((each) => keyOf(each) === keyOf(resource));
     const changed = before ? replacing(before, resource) : [];
     if (changed.length === 0) return [];
     return [

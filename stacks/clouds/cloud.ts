@@ -41,6 +41,10 @@ export interface CloudFacts {
   isOneComputer?: true;
   /** It takes slaves away without the program, so that they have to tell Mesos themselves. */
   slavesDrainThemselves?: true;
+  /** The Pulumi type of a machine. */
+  machineType: string;
+  /** The space that the shared volume leaves free on a data disk, unless the environment sets it. Default: a share of the disk. */
+  diskReserveGb?: number;
   /** What a slave offers unless the environment says so. */
   slaveOffers: Offered;
   /** Zones that machines are spread over; none where the cloud's scheduler chooses. Default: `drover:zones`. */

@@ -9,6 +9,9 @@ export const dockerFacts: CloudFacts = {
   // A preview costs more than machines which hold nothing that is missed.
   previewsFirst: false,
   isOneComputer: true,
+  machineType: "docker:index/container:Container",
+  // The bricks are on the host's own disk, and a share of its size could exceed its free space.
+  diskReserveGb: 2,
   // All slaves share one laptop, which each would otherwise offer as its own.
   slaveOffers: { cpus: 4, memoryMb: 2048, diskMb: 10_000 },
   bootLog: (stack, hostname) => `docker logs drover-${stack}-${hostname}`,

@@ -40,3 +40,8 @@ export function cloudFacts(environment: Chosen): CloudFacts {
       return openStackFacts(environment.openstack);
   }
 }
+
+/** Whether a Pulumi type is a machine's on some cloud. A machine's port and disk have its name too, and outlive it. */
+export function isMachineType(type: string): boolean {
+  return cloudNames.some((cloud) => cloudFacts({ cloud }).machineType === type);
+}

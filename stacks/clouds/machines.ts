@@ -20,6 +20,7 @@ export type OwnMachinesSettings = z.infer<typeof ownMachines>;
 export function ownMachinesFacts(settings?: OwnMachinesSettings): CloudFacts {
   return {
     previewsFirst: true,
+    machineType: "drover:index:OwnMachine",
     slaveOffers: {},
     addresses: settings?.addresses ?? {},
     bootLog: (_stack, hostname) =>

@@ -1,7 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { settingsType } from "../../stacks/cluster-resources";
 import "@drover/lib/pulumi/no-traces";
+// The program loads a cloud's code with require().
+import "tsx/cjs";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, vi } from "vitest";
 import { parse } from "yaml";
@@ -23,6 +26,8 @@ export interface Registered {
 /** One run of index.ts: its resources by `type::name`, and its outputs. */
 export interface Built {
   resources: ReadonlyMap<string, Registered>;
+  /** The resources that record arguments. They change with every setting, so they are not among `resources`. */
+  settings: ReadonlyMap<string, Registered>;
   outputs: Record<string, unknown>;
   secretOutputs: ReadonlySet<string>;
 }
@@ -145,8 +150,10 @@ export async function build(
   stack: string,
   config: Readonly<Record<string, unknown>> = shipped(stack),
   digest = "0123456789ab",
+  program: () => Promise<object> = () => import("../../index"),
 ): Promise<Built> {
   const resources = new Map<string, Registered>();
+  const settings = new Map<string, Registered>();
   const texts: Record<string, string> = {};
   writeFileSync(join(state, "images.json"), JSON.stringify(setUp(digest)));
   vi.stubEnv("DROVER_STATE_DIR", state);
@@ -157,9 +164,10 @@ export async function build(
       {
         newResource(args) {
           const key = `${args.type}::${args.name}`;
-          if (resources.has(key)) throw new Error(`${key} is registered twice`);
+          const registered = args.type === settingsType ? settings : resources;
+          if (registered.has(key)) throw new Error(`${key} is registered twice`);
           const entries = Object.entries(args.inputs as Record<string, unknown>);
-          resources.set(key, {
+          registered.set(key, {
             type: args.type,
             name: args.name,
             inputs: Object.fromEntries(entries.map(([name, value]) => [name, unwrapped(value)])),
@@ -182,7 +190,7 @@ export async function build(
     }
     pulumi.runtime.setAllConfig(texts);
     vi.resetModules();
-    const exported: Record<string, unknown> = { ...(await import("../../index")) };
+    const exported: Record<string, unknown> = { ...(await program()) };
     const secretOutputs = new Set<string>();
     const outputs: Record<string, unknown> = {};
     for (const [name, value] of Object.entries(exported)) {
@@ -190,9 +198,9 @@ export async function build(
       outputs[name] = await resolved(output);
       if (await pulumi.isSecret(output)) secretOutputs.add(name);
     }
-    await pulumi.runtime.disconnect();
-    return { resources, outputs, secretOutputs };
+    return { resources, settings, outputs, secretOutputs };
   } finally {
+    await pulumi.runtime.disconnect();
     vi.unstubAllEnvs();
   }
 }

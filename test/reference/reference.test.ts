@@ -88,12 +88,15 @@ it("keeps docs/policies.md current", async () => {
 });
 
 it("keeps docs/outputs.md current", async () => {
-  const program = ts.createSourceFile("index.ts", readFileSync("index.ts", "utf8"), ts.ScriptTarget.ES2022, true);
-  const rows = program.statements
-    .filter(ts.isVariableStatement)
-    .filter(({ modifiers }) => modifiers?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword))
+  const file = "components/outputs.ts";
+  const source = ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.ES2022, true);
+  const outputs = source.statements
+    .filter(ts.isInterfaceDeclaration)
+    .filter(({ name }) => name.text === "ClusterOutputs");
+  const rows = outputs
+    .flatMap(({ members }) => [...members])
     .map((output) => [
-      code(output.declarationList.declarations[0]?.name.getText()),
+      code(output.name?.getText()),
       ts.getTextOfJSDocComment(ts.getJSDocCommentsAndTags(output)[0]?.comment) ?? "",
     ]);
   expect(rows.filter(([, description]) => !description)).toEqual([]);

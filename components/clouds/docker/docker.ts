@@ -3,6 +3,7 @@ import { hostRepositoryMount } from "@drover/lib/backup/service";
 import { blockStoreFolder, loopControl, loopDeviceRule } from "@drover/lib/block-volume";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { frontDoorAddress, gatewayAddress } from "../../../stacks/addresses";
 import { ConfigurationError, type Environment, type PlannedMachine } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
@@ -39,7 +40,7 @@ const frontDoorMemoryMb = 64;
 const labelsStay = ["labels"];
 
 /** A container is as large as its host, and nobody takes it away. */
-function refuseSizes({ name, pools }: Environment): void {
+function check({ name, pools }: Environment): void {
   const problems = pools.flatMap((pool) => [
     ...(pool.size ? [refused(`pools.${pool.name}.size`, pool.size, "machines in Docker have no size")] : []),
     ...(pool.spot ? [refused(`pools.${pool.name}.spot`, true, "Docker has no spot machines")] : []),
@@ -49,6 +50,7 @@ function refuseSizes({ name, pools }: Environment): void {
 
 /** Machines as containers on one Docker engine: a laptop, or CI. */
 export class DockerCloud extends pulumi.ComponentResource implements Cloud {
+  static readonly check = check;
   readonly resolvers = [embeddedResolver];
   readonly plansSlaves = true;
 
@@ -62,12 +64,11 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
 
   constructor(name: string, args: DockerCloudArgs, opts?: pulumi.ComponentResourceOptions) {
     super("drover:clouds:DockerCloud", name, {}, opts);
-    refuseSizes(args.environment);
     this.environment = args.environment;
     this.local = args.local;
     const { subnet } = args.environment;
     this.network = new docker.Network(
-      "network",
+      childName({ parent: this }, "network"),
       {
         name: this.nameOf("network"),
         ipamConfigs: [{ subnet: subnet.cidr, gateway: gatewayAddress(subnet) }],
@@ -76,7 +77,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       { parent: this, ignoreChanges: labelsStay },
     );
     this.blockStore = new docker.Volume(
-      "block-store",
+      childName({ parent: this }, "block-store"),
       { name: blockStore(args.environment.name), labels: this.labels("block-store") },
       { parent: this, ignoreChanges: labelsStay, ...keptIf(keepsBlockVolumes(args.environment)) },
     );
@@ -121,7 +122,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       serverHttpsPort: 443,
     });
     const container = new docker.Container(
-      "front-door",
+      childName({ parent: this }, "front-door"),
       {
         name: this.nameOf("front-door"),
         hostname: "front-door",
@@ -169,7 +170,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
     const seed = this.seed(hostname, imageDisk, images);
     const backups = planned.role === "core" ? repositoryFolder(this.environment.backup) : undefined;
     return new docker.Container(
-      hostname,
+      childName({ parent: this }, hostname),
       {
         name: this.nameOf(hostname),
         hostname,
@@ -216,7 +217,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
 
   private disk(hostname: string, purpose: string, opts: pulumi.CustomResourceOptions = {}): docker.Volume {
     return new docker.Volume(
-      `${hostname}-${purpose}`,
+      childName({ parent: this }, `${hostname}-${purpose}`),
       {
         name: purpose === "data" ? dataDisk(this.environment.name, hostname) : this.nameOf(`${hostname}-${purpose}`),
         labels: this.labels(hostname),
@@ -229,7 +230,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   private seed(hostname: string, diskName: string, disk: docker.Volume): docker.Container {
     const volumes = disk.mountpoint.apply((mountpoint) => dirname(dirname(mountpoint)));
     return new docker.Container(
-      `${hostname}-${diskName}-seed`,
+      childName({ parent: this }, `${hostname}-${diskName}-seed`),
       {
         name: this.nameOf(`${hostname}-${diskName}-seed`),
         image: this.machineImage(),

@@ -24,6 +24,7 @@ const { ports } = loadBalancerPolicy;
 
 /** Machines that somebody has made before: they are set up, and left as they were when the cluster goes. */
 export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
+  static readonly check = check;
   readonly resolvers: readonly string[];
   readonly plansSlaves = true;
   readonly coreFixedBy =
@@ -33,7 +34,6 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
   private readonly local: LocalSetUp;
 
   constructor(name: string, { environment, local }: MachinesCloudArgs, opts?: pulumi.ComponentResourceOptions) {
-    check(environment);
     super("drover:clouds:MachinesCloud", name, {}, opts);
     this.environment = environment;
     this.local = local;

@@ -9,6 +9,7 @@ import { type JobDefinition, type Variable, withJobVariables } from "../../../op
 import { areAllReplaced, notRemoved } from "../../../operations/workloads/removal";
 import { readDependentJob, readScheduledJob } from "../../../services/chronos/model/job-request";
 import type { Failure, ResourceHandler } from "../server/resource";
+import { isUnknown } from "../server/values";
 
 export interface ChronosJobInputs {
   core: SshTarget[];
@@ -66,13 +67,13 @@ function drifted(definition: JobDefinition, found: JobDefinition): string[] {
 }
 
 /** Chronos answers 400 for a job that it does not have. */
-const isUnknown = (status: number, body: string) => status === 404 || (status >= 400 && body.includes("not found"));
+const isMissing = (status: number, body: string) => status === 404 || (status >= 400 && body.includes("not found"));
 
 /** Deletes a job, unless the update declares it under another key. */
 async function remove(askChronos: AskChronos, { name }: JobDefinition, operation?: Operation): Promise<void> {
   if (declaredIn(operation).jobs.has(name)) return;
   const { status, body } = await askChronos("DELETE", `/v1/scheduler/job/${name}`);
-  if (status >= 400 && !isUnknown(status, body)) throw new Error(`Chronos keeps the job ${name}: ${body}`);
+  if (status >= 400 && !isMissing(status, body)) throw new Error(`Chronos keeps the job ${name}: ${body}`);
 }
 
 async function post(
@@ -92,8 +93,9 @@ async function post(
 
 /** A job on the cluster's Chronos. */
 export const chronosJob: ResourceHandler<ChronosJobInputs, object> = {
-  check: (_olds, news) => failures(news),
+  check: (_olds, news) => (isUnknown(news.definition) ? [] : failures(news)),
   changed: (olds, news) =>
+    isUnknown(news.definition) ||
     !isDeepStrictEqual(whole(olds), whole(news)) ||
     olds.placement !== news.placement ||
     areAllReplaced(olds.core, news.core),
@@ -107,7 +109,7 @@ export const chronosJob: ResourceHandler<ChronosJobInputs, object> = {
   read: (olds) =>
     withChronos(olds.core, olds.placement, async (askChronos) => {
       const { status, body } = await askChronos("GET", `/v1/scheduler/job/${olds.definition.name}`);
-      if (isUnknown(status, body)) return undefined;
+      if (isMissing(status, body)) return undefined;
       if (status >= 400) throw new Error(`Chronos does not tell the job ${olds.definition.name}: ${body}`);
       const found = JSON.parse(body) as JobDefinition & { environmentVariables: Variable[] };
       const fields = drifted(whole(olds), found);

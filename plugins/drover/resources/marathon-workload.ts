@@ -23,6 +23,7 @@ import {
   releaseVolumes,
 } from "../../../operations/workloads/stateful-apps";
 import type { Failure, ResourceHandler } from "../server/resource";
+import { isUnknown } from "../server/values";
 
 export interface MarathonWorkloadInputs {
   core: SshTarget[];
@@ -150,8 +151,11 @@ function workload(kind: Kind): Handler {
   /** What makes a change: another key does where it seals something. */
   const meaning = (inputs: MarathonWorkloadInputs) => kind.put(empty, whole(inputs)).specs;
   return {
-    check: (_olds, news) => failures(kind, news),
-    changed: (olds, news) => !isDeepStrictEqual(meaning(olds), meaning(news)) || areAllReplaced(olds.core, news.core),
+    check: (_olds, news) => (isUnknown(news.definition) ? [] : failures(kind, news)),
+    changed: (olds, news) =>
+      isUnknown(news.definition) ||
+      !isDeepStrictEqual(meaning(olds), meaning(news)) ||
+      areAllReplaced(olds.core, news.core),
     create: deploy,
     async update(olds, news, progress, operation) {
       if (isDeepStrictEqual(meaning(olds), meaning(news))) return {};

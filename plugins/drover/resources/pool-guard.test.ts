@@ -1,12 +1,12 @@
 import { beforeEach, expect, it, vi } from "vitest";
 import type { ScaleSetInputs } from "../../../operations/drain/scale-set-change";
 import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
-import { recordedResources } from "../server/recorded-state";
+import { recordedResources } from "../../../stacks/recorded-state";
 import { mockConnection } from "../test/mock-cluster";
 import { updateOf } from "../test/operation";
 import { checkPools } from "./pool-guard";
 
-vi.mock("../server/recorded-state");
+vi.mock("../../../stacks/recorded-state");
 
 const profile = { osProfile: { customData: "a" }, extensionProfile: { extensions: [{ name: "secrets" }] } };
 const big = { sku: { name: "small", capacity: 3 }, zones: ["1"], virtualMachineProfile: profile };
@@ -16,7 +16,7 @@ const withCapacity = (capacity: number) => ({ ...big, sku: { ...big.sku, capacit
 beforeEach(() => {
   const slaves = [{ hostname: "big-000001", address: "10.0.0.20", volumes: ["db#data#1"], isRegistered: true }];
   vi.spyOn(SshConnection, "connect").mockResolvedValue(mockConnection(() => ({ slaves })));
-  const urn = "urn:pulumi:test::drover::azure-native:compute:VirtualMachineScaleSet::pool-";
+  const urn = "urn:pulumi:test::drover::drover:clouds:AzureCloud$azure-native:compute:VirtualMachineScaleSet::pool-";
   vi.mocked(recordedResources).mockResolvedValue([
     { urn: `${urn}big`, inputs: withProfile({ addedByTheProvider: true }) },
     { urn: `${urn}other`, inputs: big },
@@ -26,7 +26,7 @@ beforeEach(() => {
 /** Every update here also removes the pool `other`, which has no volumes. */
 async function refusalOf(wanted: ScaleSetInputs | undefined, deleteData: string[] = []): Promise<string> {
   const core = [{ hostname: "ops1", address: "10.0.0.10" } as SshTarget];
-  const args = { stack: "test", qualifiedStack: "test", core, timeoutSeconds: 0 };
+  const args = { stack: "test", qualifiedStack: "test", prefixes: [""], core, timeoutSeconds: 0 };
   const scaleSets: Record<string, ScaleSetInputs> = wanted ? { big: wanted } : {};
   return (await checkPools({ ...args, scaleSets }, () => {}, updateOf(1, { deleteData }))).refusal;
 }

@@ -7,7 +7,8 @@ import type { Progress } from "../../../operations/progress";
 import type { CoreRoutes } from "../../../operations/quorum/core-routes";
 import type { SshTarget } from "../../../operations/ssh/connection";
 import { withMarathon } from "../../../operations/workloads/marathon";
-import { recordedResources } from "../server/recorded-state";
+import { resourcesOf } from "../../../stacks/cluster-resources";
+import { recordedResources } from "../../../stacks/recorded-state";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 
@@ -27,6 +28,8 @@ export interface PoolGuardInputs extends GuardedCluster {
 export interface CheckPoolsArgs extends GuardedCluster {
   /** The stack's name as the backend knows it. */
   qualifiedStack: string;
+  /** The prefixes of the cluster's resource names, the current one first. */
+  prefixes: string[];
   /** The scale sets that the program wants, by pool. */
   scaleSets: Record<string, ScaleSetInputs>;
 }
@@ -67,7 +70,7 @@ export async function checkPools(
 ): Promise<CheckPoolsResult> {
   const recorded = await recordedResources<RecordedScaleSet>(args.qualifiedStack, { showSecrets: true });
   const refusals = await Promise.all(
-    recorded.map(async ({ urn, inputs, pendingReplacement }) => {
+    resourcesOf(recorded, args.prefixes).map(async ({ urn, inputs, pendingReplacement }) => {
       const pool = poolOf(urn);
       if (!pool || pendingReplacement || inputs?.sku?.capacity === 0) return [];
       if (!deletesMembers(inputs, args.scaleSets[pool])) return [];

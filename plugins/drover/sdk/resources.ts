@@ -22,17 +22,29 @@ import type { QuorumGuardInputs } from "../resources/quorum-guard";
 import type { RotationDoneInputs } from "../resources/rotation-done";
 import type { ServiceFilesInputs } from "../resources/service-files";
 import type { ZooKeeperRightsInputs } from "../resources/zookeeper-rights";
+import { childName } from "./names";
 
 /** Every property may be an output. */
 type Args<Inputs> = { [Key in keyof Inputs]: pulumi.Input<Inputs[Key]> };
 
-/** Names of outputs must be declared for the SDK to fill them in. */
-function withOutputs(args: object, names: readonly string[]): pulumi.Inputs {
-  return { ...args, ...Object.fromEntries(names.map((name) => [name, undefined])) };
+/** A resource of the drover provider, named after its cluster. */
+class ClusterResource extends pulumi.CustomResource {
+  /** @param outputs the SDK fills in only declared outputs @param secrets the inputs and outputs to encrypt */
+  constructor(
+    type: string,
+    name: string,
+    args: object,
+    opts: pulumi.CustomResourceOptions = {},
+    outputs: string[] = [],
+    secrets: string[] = [],
+  ) {
+    const props = { ...args, ...Object.fromEntries(outputs.map((output) => [output, undefined])) };
+    super(`drover:index:${type}`, childName(opts, name), props, { ...opts, additionalSecretOutputs: secrets });
+  }
 }
 
 /** The cluster's certificate authority, certificate, SSH key and password. */
-export class Identity extends pulumi.CustomResource {
+export class Identity extends ClusterResource {
   /** The authority that signs now. Who checks certificates needs {@link authorities}. */
   declare readonly caCertificate: pulumi.Output<IdentityOutputs["caCertificate"]>;
   /** Secret. */
@@ -57,210 +69,195 @@ export class Identity extends pulumi.CustomResource {
   constructor(name: string, args: Args<IdentityInputs>, opts?: pulumi.CustomResourceOptions) {
     const secret = ["caKey", "serverKey", "sshPrivateKey", "password", "formerPassword", "seeds", "generations"];
     const open = ["caCertificate", "serverCertificate", "serverNotAfter", "authorities", "authorizedKeys", "username"];
-    super("drover:index:Identity", name, withOutputs(args, [...secret, ...open]), {
-      ...opts,
-      additionalSecretOutputs: secret,
-    });
+    super("Identity", name, args, opts, [...secret, ...open], secret);
   }
 }
 
 /** The SSH keys and authorities that a running machine trusts. */
-export class MachineTrust extends pulumi.CustomResource {
+export class MachineTrust extends ClusterResource {
   constructor(name: string, args: Args<MachineTrustInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:MachineTrust", name, withOutputs(args, []), opts);
+    super("MachineTrust", name, args, opts);
   }
 }
 
 /** Notes in the state which step of a rotation has reached all that it depends on. */
-export class RotationDone extends pulumi.CustomResource {
+export class RotationDone extends ClusterResource {
   constructor(name: string, args: Args<RotationDoneInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:RotationDone", name, withOutputs(args, []), opts);
+    super("RotationDone", name, args, opts);
   }
 }
 
 /** A certificate of the cluster's authority, by which its members know each other. */
-export class Certificate extends pulumi.CustomResource {
+export class Certificate extends ClusterResource {
   declare readonly certificate: pulumi.Output<CertificateOutputs["certificate"]>;
   /** Secret. */
   declare readonly key: pulumi.Output<CertificateOutputs["key"]>;
 
   constructor(name: string, args: Args<CertificateInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:Certificate", name, withOutputs(args, ["certificate", "key"]), {
-      ...opts,
-      additionalSecretOutputs: ["key"],
-    });
+    super("Certificate", name, args, opts, ["certificate", "key"], ["key"]);
   }
 }
 
 /** A machine that was there before the cluster; there when it is set up. */
-export class OwnMachine extends pulumi.CustomResource {
+export class OwnMachine extends ClusterResource {
   declare readonly instance: pulumi.Output<OwnMachineOutputs["instance"]>;
 
   constructor(name: string, args: Args<OwnMachineInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:OwnMachine", name, withOutputs(args, ["instance"]), {
-      ...opts,
-      additionalSecretOutputs: ["login"],
-    });
+    super("OwnMachine", name, args, opts, ["instance"], ["login"]);
   }
 }
 
 /** There when a machine takes connections and has its images. */
-export class MachineReady extends pulumi.CustomResource {
+export class MachineReady extends ClusterResource {
   constructor(name: string, args: Args<MachineReadyInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:MachineReady", name, withOutputs(args, []), opts);
+    super("MachineReady", name, args, opts);
   }
 }
 
 /** Secrets that a machine's service reads: brought over SSH, and so in no user data. */
-export class MachineFiles extends pulumi.CustomResource {
+export class MachineFiles extends ClusterResource {
   constructor(name: string, args: Args<MachineFilesInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:MachineFiles", name, withOutputs(args, []), opts);
+    super("MachineFiles", name, args, opts);
   }
 }
 
 /** The files and folders that a core service mounts, on its machine. */
-export class ServiceFiles extends pulumi.CustomResource {
+export class ServiceFiles extends ClusterResource {
   constructor(name: string, args: Args<ServiceFilesInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:ServiceFiles", name, withOutputs(args, []), opts);
+    super("ServiceFiles", name, args, opts);
   }
 }
 
 /** Holds a change back until the member that was changed before is healthy again. */
-export class Gate extends pulumi.CustomResource {
+export class Gate extends ClusterResource {
   constructor(name: string, args: Args<GateInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:Gate", name, withOutputs(args, []), opts);
+    super("Gate", name, args, opts);
   }
 }
 
 /** Stands before a slave's machine: when the slave goes, its tasks go elsewhere first. */
-export class Drain extends pulumi.CustomResource {
+export class Drain extends ClusterResource {
   constructor(name: string, args: Args<DrainInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:Drain", name, withOutputs(args, []), opts);
+    super("Drain", name, args, opts);
   }
 }
 
 /** Keeps a scale set with persistent volumes from being deleted or replaced without permission. */
-export class PoolGuard extends pulumi.CustomResource {
+export class PoolGuard extends ClusterResource {
   constructor(name: string, args: Args<PoolGuardInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:PoolGuard", name, withOutputs(args, []), opts);
+    super("PoolGuard", name, args, opts);
   }
 }
 
 /** Stands before a core machine: it is made again only while the others are healthy without it. */
-export class QuorumGuard extends pulumi.CustomResource {
+export class QuorumGuard extends ClusterResource {
   constructor(name: string, args: Args<QuorumGuardInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:QuorumGuard", name, withOutputs(args, []), opts);
+    super("QuorumGuard", name, args, opts);
   }
 }
 
 /** Stands in for a QuorumGuard that is not back yet. */
-export class EarlyGuard extends pulumi.CustomResource {
+export class EarlyGuard extends ClusterResource {
   constructor(name: string, args: Args<QuorumGuardInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:EarlyGuard", name, withOutputs(args, []), opts);
+    super("EarlyGuard", name, args, opts);
   }
 }
 
 /** Which core machines there are to be; refuses a change that is not safe. */
-export class CoreSize extends pulumi.CustomResource {
+export class CoreSize extends ClusterResource {
   declare readonly resizes: pulumi.Output<CoreSizeOutputs["resizes"]>;
 
   constructor(name: string, args: Args<CoreSizeInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:CoreSize", name, withOutputs(args, ["resizes"]), opts);
+    super("CoreSize", name, args, opts, ["resizes"]);
   }
 }
 
 /** Counts the upgrades of ZooKeeper and the masters. */
-export class CoreVersion extends pulumi.CustomResource {
+export class CoreVersion extends ClusterResource {
   declare readonly upgrades: pulumi.Output<CoreVersionOutputs["upgrades"]>;
 
   constructor(name: string, args: Args<CoreVersionInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:CoreVersion", name, withOutputs(args, ["upgrades"]), opts);
+    super("CoreVersion", name, args, opts, ["upgrades"]);
   }
 }
 
 /** Brings what ZooKeeper and the masters know to a core of another size. */
-export class CoreHandOver extends pulumi.CustomResource {
+export class CoreHandOver extends ClusterResource {
   constructor(name: string, args: Args<Ensemble>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:CoreHandOver", name, withOutputs(args, []), opts);
+    super("CoreHandOver", name, args, opts);
   }
 }
 
 /** There when ZooKeeper and the masters are healthy after a hand-over. */
-export class CoreSettled extends pulumi.CustomResource {
+export class CoreSettled extends ClusterResource {
   constructor(name: string, args: Args<CoreSettledInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:CoreSettled", name, withOutputs(args, []), opts);
+    super("CoreSettled", name, args, opts);
   }
 }
 
 /** Records how many slaves are recreated at a time, and in which order. */
-export class RollingUpdate extends pulumi.CustomResource {
+export class RollingUpdate extends ClusterResource {
   constructor(name: string, args: Args<RollingPlan>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:RollingUpdate", name, withOutputs(args, []), opts);
+    super("RollingUpdate", name, args, opts);
   }
 }
 
 /** There when the whole cluster answers. */
-export class ClusterReady extends pulumi.CustomResource {
+export class ClusterReady extends ClusterResource {
   declare readonly waitedSeconds: pulumi.Output<ClusterReadyOutputs["waitedSeconds"]>;
 
   constructor(name: string, args: Args<ClusterReadyInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:ClusterReady", name, withOutputs(args, ["waitedSeconds"]), opts);
+    super("ClusterReady", name, args, opts, ["waitedSeconds"]);
   }
 }
 
 /** There when every node of ZooKeeper is its owners' alone. */
-export class ZooKeeperRights extends pulumi.CustomResource {
+export class ZooKeeperRights extends ClusterResource {
   constructor(name: string, args: Args<ZooKeeperRightsInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:ZooKeeperRights", name, withOutputs(args, []), {
-      ...opts,
-      additionalSecretOutputs: ["owners"],
-    });
+    super("ZooKeeperRights", name, args, opts, [], ["owners"]);
   }
 }
 
 const secretInputs = ["secrets", "secretsKey"];
 
 /** An app on the cluster's own Marathon; there when its instances are healthy. */
-export class MarathonApp extends pulumi.CustomResource {
+export class MarathonApp extends ClusterResource {
   constructor(name: string, args: Args<MarathonWorkloadInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:MarathonApp", name, withOutputs(args, []), { ...opts, additionalSecretOutputs: secretInputs });
+    super("MarathonApp", name, args, opts, [], secretInputs);
   }
 }
 
 /** A group on the cluster's own Marathon; there when the instances of all its apps are healthy. */
-export class MarathonGroup extends pulumi.CustomResource {
+export class MarathonGroup extends ClusterResource {
   constructor(name: string, args: Args<MarathonWorkloadInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:MarathonGroup", name, withOutputs(args, []), {
-      ...opts,
-      additionalSecretOutputs: secretInputs,
-    });
+    super("MarathonGroup", name, args, opts, [], secretInputs);
   }
 }
 
 /** An image of this computer in the cluster's registry, where slaves get it. */
-export class AppImage extends pulumi.CustomResource {
+export class AppImage extends ClusterResource {
   constructor(name: string, args: Args<AppImageInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:AppImage", name, withOutputs(args, []), { ...opts, additionalSecretOutputs: ["password"] });
+    super("AppImage", name, args, opts, [], ["password"]);
   }
 }
 
 /** A job on the cluster's Chronos. */
-export class ChronosJob extends pulumi.CustomResource {
+export class ChronosJob extends ClusterResource {
   constructor(name: string, args: Args<ChronosJobInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:ChronosJob", name, withOutputs(args, []), { ...opts, additionalSecretOutputs: secretInputs });
+    super("ChronosJob", name, args, opts, [], secretInputs);
   }
 }
 
 /** A block volume that an environment declares: it can grow, and nothing else of it can change. */
-export class BlockVolume extends pulumi.CustomResource {
+export class BlockVolume extends ClusterResource {
   constructor(name: string, args: Args<BlockVolumeInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:BlockVolume", name, withOutputs(args, []), opts);
+    super("BlockVolume", name, args, opts);
   }
 }
 
 /** There when the volume is whole: all servers in the pool, all bricks up, nothing left to heal. */
-export class GlusterVolume extends pulumi.CustomResource {
+export class GlusterVolume extends ClusterResource {
   constructor(name: string, args: Args<GlusterVolumeInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("drover:index:GlusterVolume", name, withOutputs(args, []), opts);
+    super("GlusterVolume", name, args, opts);
   }
 }

@@ -1,16 +1,24 @@
 import { dataLossMessage, deletedData, type RecordedResource } from "../../../operations/data/losses";
 import type { DataPlan } from "../../../operations/data/plan";
-import type { Operation } from "../../../operations/operation";
-import { declaredIn } from "../../../operations/workloads/declared";
-import { allowsDeleting, type DeletePermission } from "../../../stacks/delete-data";
-import { recordedResources } from "./recorded-state";
+import { type ClusterSettings, environmentOfSettings, parseUrn, resourcesOf } from "../../../stacks/cluster-resources";
+import { allowsDeleting } from "../../../stacks/delete-data";
+import { recordedResources } from "../../../stacks/recorded-state";
+
+/** A cluster that the program declares. */
+export interface CheckedCluster {
+  settings: ClusterSettings;
+  /** Data that this update may delete in addition to what the settings name. */
+  deleteData: string[];
+  plan: DataPlan;
+  /** The URN of its component; absent when the program gives it aliases. */
+  urn?: string;
+}
 
 export interface CheckDataArgs {
   stack: string;
   /** The stack's name as the backend knows it. */
   qualifiedStack: string;
-  plan: DataPlan;
-  permission: DeletePermission;
+  clusters: CheckedCluster[];
 }
 
 export interface CheckDataResult {
@@ -18,19 +26,56 @@ export interface CheckDataResult {
   refusal: string;
 }
 
+type Recorded = RecordedResource & { parent?: string };
+
+/** Why an update would replace or delete a whole recorded cluster, which is known by its identity. */
+function clusterProblem(identity: Recorded, { stack, clusters }: CheckDataArgs): string | undefined {
+  const { prefix } = parseUrn(identity.urn);
+  const name = parseUrn(identity.parent ?? "").name;
+  const cluster = clusters.find(({ settings }) => settings.prefixes.includes(prefix));
+  if (!cluster) {
+    const target = prefix ? ` --target '**::${prefix}**' --target-dependents` : "";
+    return `the program no longer declares the cluster ${name}, so the update would delete it with all its data. If you renamed it, add \`aliases: [{ name: "${name}" }]\` to its options. To delete it, run: pulumi destroy --stack ${stack}${target}`;
+  }
+  const { environment, prefixes } = cluster.settings;
+  const recorded = String(identity.inputs?.cluster).replace(/^drover-/, "");
+  if (recorded !== environment) {
+    return `the cluster ${name} was created with the environment name ${recorded}, and ${environment} would replace all its machines and disks. ${prefix ? `Set \`environment: "${recorded}"\` in its arguments` : `Rename the stack back to ${recorded}`}`;
+  }
+  if (prefix === prefixes[0] && cluster.urn && cluster.urn !== identity.parent) {
+    return `the cluster ${name} has a new parent, which would replace all its machines and disks. Add its former parent to the \`aliases\` of its options`;
+  }
+  return undefined;
+}
+
+/** Why an update from a recorded state must not start; empty when it may. */
+export function refusalOf(resources: readonly Recorded[], args: CheckDataArgs): string {
+  const identities = resources.filter(({ type }) => type === "drover:index:Identity");
+  const [problem] = identities.flatMap((identity) => clusterProblem(identity, args) ?? []);
+  if (problem) return `cannot update ${args.stack}: ${problem}\nNothing was changed.`;
+  const refusals = args.clusters.flatMap(({ settings, deleteData, plan }) => {
+    const { policy } = environmentOfSettings(settings, deleteData);
+    const losses = deletedData(resourcesOf(resources, settings.prefixes), plan).filter(
+      ({ name }) => !allowsDeleting(policy, name),
+    );
+    if (losses.length === 0) return [];
+    if (settings.environment === args.stack) return dataLossMessage(args.stack, losses);
+    const names = losses.map(({ name }) => name).join(", ");
+    return `cannot update ${settings.environment} without deleting data: ${names}\nNothing was changed. To delete this data, add those names to policy.deleteData in that cluster's arguments for one update.`;
+  });
+  return refusals.join("\n");
+}
+
 /**
  * Decides whether an update may start. The program calls it before it registers any resource, also under `--target`. A
  * check at the time of deletion would come after other changes, and never for the disks that a cloud's provider deletes.
  */
-export async function checkData(args: CheckDataArgs, operation?: Operation): Promise<CheckDataResult> {
-  const { stack, qualifiedStack, plan, permission } = args;
-  declaredIn(operation).addPlan(plan);
-  const resources = await recordedResources<RecordedResource>(qualifiedStack).catch((error: Error) => error);
+export async function checkData(args: CheckDataArgs): Promise<CheckDataResult> {
+  const resources = await recordedResources<Recorded>(args.qualifiedStack).catch((error: Error) => error);
   if (resources instanceof Error) {
     return {
-      refusal: `cannot check whether this update deletes data, so nothing was changed. The state of ${stack} is unreadable: ${resources.message}`,
+      refusal: `cannot check whether this update deletes data, so nothing was changed. The state of ${args.stack} is unreadable: ${resources.message}`,
     };
   }
-  const refused = deletedData(resources, plan).filter(({ name }) => !allowsDeleting(permission, name));
-  return { refusal: refused.length > 0 ? dataLossMessage(stack, refused) : "" };
+  return { refusal: refusalOf(resources, args) };
 }

@@ -7,17 +7,18 @@ import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/st
 import type { Operation } from "../../../operations/operation";
 import { type Progress, progressTo } from "../../../operations/progress";
 import { Declared } from "../../../operations/workloads/declared";
-import { environmentOf } from "../../../stacks/environment";
-import { version } from "../version";
+import { environmentOfSettings, parseUrn } from "../../../stacks/cluster-resources";
+import type { CheckedCluster } from "./check-data";
 import type { ResourceHandler } from "./resource";
 import { plain } from "./values";
 
-// The SDK's own provider server discards the provider's configuration, which the guards need.
+/** The provider's version. It is part of every resource's provider reference in the state, so it does not follow releases. */
+const version = "0.1.0";
 
 export type AnyHandler = ResourceHandler<object, object>;
 
-/** A function that the program invokes. Its arguments name the stack. */
-export type ProviderFunction = (args: { stack: string }, progress: Progress, operation: Operation) => Promise<object>;
+/** A function that the program invokes. */
+export type ProviderFunction = (args: object, progress: Progress, operation: Operation) => Promise<object>;
 
 /** Resource handlers by type, and functions by token. */
 export interface Implementation {
@@ -33,12 +34,6 @@ const { DIFF_NONE, DIFF_SOME } = rpc.DiffResponse.DiffChanges;
 const fromStruct = (struct: Struct | undefined): object => plain(struct?.toJavaScript() ?? {}) as object;
 const toStruct = (value: object): Struct => Struct.fromJavaScript(value as Record<string, JavaScriptValue>);
 
-/** The parts of `urn:pulumi:stack::project::parentType$type::name`. */
-function parseUrn(urn: string): { stack: string; type: string; name: string } {
-  const [head = "", , types = "", name = urn] = urn.split("::");
-  return { stack: head.replace("urn:pulumi:", ""), type: types.split("$").pop() ?? "", name };
-}
-
 function unary<Request, Response>(answer: (request: Request) => Promise<Response>): handleUnaryCall<Request, Response> {
   return (call, callback) => {
     answer(call.request).then(
@@ -48,36 +43,36 @@ function unary<Request, Response>(answer: (request: Request) => Promise<Response
   };
 }
 
+interface ServedCluster {
+  implementation: Implementation;
+  operation: Operation;
+}
+
 /** One instance of the provider, which serves one Pulumi run. */
 class Provider {
-  /** The stack's `drover:*` keys: the project and the provider have the same name, so Pulumi passes them all. */
-  private config: Record<string, string> = {};
-  /** Pulumi checks only a configuration that a running program registers. Otherwise it comes from the state. */
-  private isConfigCurrent = false;
-  /** Filled by the program's first call, before it registers any resource. */
-  private readonly declared = new Declared();
+  /** By the prefix of their resource names. */
+  private readonly clusters = new Map<string, ServedCluster>();
+  /** The prefixes of the clusters that the program has declared. */
+  private declared: string[] | undefined;
 
   constructor(
-    private readonly implementation: Implementation,
+    private readonly implement: () => Implementation,
     private readonly engine: string,
   ) {}
 
   async checkConfig(request: rpc.CheckRequest): Promise<rpc.CheckResponse> {
-    this.isConfigCurrent = true;
     return new rpc.CheckResponse().setInputs(request.getNews());
   }
 
   /**
-   * Always reports a change, which Pulumi neither shows nor counts. Otherwise `pulumi up --refresh` would keep the
-   * instance that it configured from the state for the refresh.
+   * Always reports a change, which Pulumi neither shows nor counts. `pulumi up --refresh` then starts a new instance for
+   * the update, without what the refresh left in the guards.
    */
   async diffConfig(): Promise<rpc.DiffResponse> {
     return new rpc.DiffResponse().setChanges(DIFF_SOME);
   }
 
-  async configure(request: rpc.ConfigureRequest): Promise<rpc.ConfigureResponse> {
-    const variables = request.getVariablesMap().toArray();
-    this.config = Object.fromEntries(variables.map(([key, text]) => [key.replace(":config:", ":"), text]));
+  async configure(): Promise<rpc.ConfigureResponse> {
     return new rpc.ConfigureResponse().setAcceptsecrets(true).setAcceptresources(true).setAcceptoutputs(true);
   }
 
@@ -105,7 +100,7 @@ class Provider {
     const outs = await this.handlerOf(urn).create(
       news,
       progressTo(this.engine, urn),
-      this.operation(parseUrn(urn).stack),
+      this.clusterOf(parseUrn(urn).prefix).operation,
     );
     return new rpc.CreateResponse().setId(parseUrn(urn).name).setProperties(toStruct({ ...news, ...outs }));
   }
@@ -116,7 +111,7 @@ class Provider {
       olds,
       news,
       progressTo(this.engine, urn),
-      this.operation(parseUrn(urn).stack),
+      this.clusterOf(parseUrn(urn).prefix).operation,
     );
     return new rpc.UpdateResponse().setProperties(toStruct({ ...news, ...outs }));
   }
@@ -131,26 +126,48 @@ class Provider {
 
   async delete(request: rpc.DeleteRequest): Promise<Empty> {
     const [urn, olds] = [request.getUrn(), fromStruct(request.getProperties())];
-    await this.handlerOf(urn).remove?.(olds, progressTo(this.engine, urn), this.operation(parseUrn(urn).stack));
+    await this.handlerOf(urn).remove?.(
+      olds,
+      progressTo(this.engine, urn),
+      this.clusterOf(parseUrn(urn).prefix).operation,
+    );
     return new Empty();
   }
 
   async invoke(request: rpc.InvokeRequest): Promise<rpc.InvokeResponse> {
-    const called = this.implementation.functions[request.getTok()];
+    const args = fromStruct(request.getArgs()) as { clusters?: CheckedCluster[]; prefixes?: string[] };
+    if (args.clusters) this.declare(args.clusters);
+    const { implementation, operation } = this.clusterOf(args.prefixes?.[0] ?? "");
+    const called = implementation.functions[request.getTok()];
     if (!called) throw new Error(`the drover provider has no function ${request.getTok()}`);
-    const args = fromStruct(request.getArgs()) as { stack: string };
-    const result = await called(args, progressTo(this.engine, ""), this.operation(args.stack));
-    return new rpc.InvokeResponse().setReturn(toStruct(result));
+    return new rpc.InvokeResponse().setReturn(toStruct(await called(args, progressTo(this.engine, ""), operation)));
   }
 
-  private operation(stack: string): Operation {
-    if (!this.isConfigCurrent) return { kind: "destroy" };
-    return { kind: "update", environment: environmentOf(stack, this.config), declared: this.declared };
+  /** The program's first call, before it registers any resource, lists its clusters with their actual arguments. */
+  private declare(clusters: readonly CheckedCluster[]): void {
+    const declared = clusters.map(({ settings }) => settings.prefixes[0] ?? "");
+    if (this.declared && String(this.declared) !== String(declared)) {
+      throw new Error("all clusters must be created together, with no await between them and outside apply()");
+    }
+    this.declared = declared;
+    for (const { settings, deleteData, plan } of clusters) {
+      const environment = environmentOfSettings(settings, deleteData);
+      const operation: Operation = { kind: "update", environment, declared: new Declared().addPlan(plan) };
+      const cluster = { implementation: this.implement(), operation };
+      for (const prefix of settings.prefixes) this.clusters.set(prefix, cluster);
+    }
+  }
+
+  /** A cluster that no program has declared is being destroyed or refreshed, and nothing permits deleting its data. */
+  private clusterOf(prefix: string): ServedCluster {
+    const cluster = this.clusters.get(prefix) ?? { implementation: this.implement(), operation: { kind: "destroy" } };
+    this.clusters.set(prefix, cluster);
+    return cluster;
   }
 
   private handlerOf(urn: string): AnyHandler {
-    const { type } = parseUrn(urn);
-    const { handlers } = this.implementation;
+    const { type, prefix } = parseUrn(urn);
+    const { handlers } = this.clusterOf(prefix).implementation;
     const handler = handlers[type];
     if (handler) return handler;
     throw new Error(`the drover provider has no resource type ${type}; it has ${Object.keys(handlers).join(", ")}`);
@@ -159,11 +176,12 @@ class Provider {
 
 /**
  * Serves the provider on a free port of 127.0.0.1.
+ * @param implement called once for each cluster, because guards keep state
  * @param engine the address that Pulumi starts a provider with
  * @returns the port
  */
-export function serve(implementation: Implementation, engine: string): Promise<number> {
-  const provider = new Provider(implementation, engine);
+export function serve(implement: () => Implementation, engine: string): Promise<number> {
+  const provider = new Provider(implement, engine);
   const server = new Server({ "grpc.max_receive_message_length": maxMessageBytes });
   server.addService(ResourceProviderService, {
     getPluginInfo: unary(async () => new PluginInfo().setVersion(version)),

@@ -3,8 +3,10 @@ const signature = "4dabf18193072939515e22adb298388d";
 const secret = "1b47061264138c4ac30d75fd1eb44270";
 const output = "d0e6a833031e9bbcd3f4e8bde6ca49a4";
 
-/** What stands for a value that is not known yet. */
+/** Stands for a value that is not known yet, as in a preview. */
 export const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
+
+export const isUnknown = (value: unknown): boolean => value === unknown;
 
 /** Takes the wrappers off secrets and outputs. Which outputs are secret is said by the resource's class. */
 export function plain(value: unknown): unknown {

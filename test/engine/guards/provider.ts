@@ -4,7 +4,12 @@ import { isDeepStrictEqual } from "node:util";
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
 import { SshConnection } from "../../../operations/ssh/connection";
 import { createGuards } from "../../../plugins/drover/resources/guards";
-import { type AnyHandler, type ProviderFunction, serve } from "../../../plugins/drover/server/serve";
+import {
+  type AnyHandler,
+  type Implementation,
+  type ProviderFunction,
+  serve,
+} from "../../../plugins/drover/server/serve";
 import { mockConnection } from "../../../plugins/drover/test/mock-cluster";
 import { answerOf, computedOutputs } from "../../mocks/cloud";
 
@@ -27,13 +32,17 @@ function impatient(handler: AnyHandler): AnyHandler {
   return { ...handler, remove: async (olds, ...rest) => handler.remove?.({ ...olds, timeoutSeconds: 0 }, ...rest) };
 }
 
-const guards = createGuards();
-const handlers = new Proxy(guards.handlers, {
-  get: (real, type: string): AnyHandler => (real[type] ? impatient(real[type]) : mockHandler(type)),
-});
-const functions = new Proxy(guards.functions, {
-  get: (real, token: string): ProviderFunction => real[token] ?? (async (args) => answerOf(token, args)),
-});
+function implement(): Implementation {
+  const guards = createGuards();
+  return {
+    handlers: new Proxy(guards.handlers, {
+      get: (real, type: string): AnyHandler => (real[type] ? impatient(real[type]) : mockHandler(type)),
+    }),
+    functions: new Proxy(guards.functions, {
+      get: (real, token: string): ProviderFunction => real[token] ?? (async (args) => answerOf(token, { ...args })),
+    }),
+  };
+}
 
 exitWithEngine();
-serve({ handlers, functions }, process.argv.at(-1) ?? "").then((port) => process.stdout.write(`${port}\n`));
+serve(implement, process.argv.at(-1) ?? "").then((port) => process.stdout.write(`${port}\n`));

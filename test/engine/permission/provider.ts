@@ -13,6 +13,7 @@ const probe: AnyHandler = {
 };
 
 exitWithEngine();
-serve({ handlers: { "drover:index:Probe": probe }, functions: {} }, process.argv.at(-1) ?? "").then((port) =>
+const functions = { "drover:index:checkData": async () => ({ refusal: "" }) };
+serve(() => ({ handlers: { "drover:index:Probe": probe }, functions }), process.argv.at(-1) ?? "").then((port) =>
   process.stdout.write(`${port}\n`),
 );

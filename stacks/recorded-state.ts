@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 
 const exportTimeoutMs = 120_000;
 
-/** The CLI that started this provider, which need not be on PATH. */
+/** The CLI that started this process, which need not be on PATH. */
 async function pulumiCli(): Promise<string> {
   const parent = await readlink(`/proc/${process.ppid}/exe`).catch(() => "");
   return basename(parent) === "pulumi" ? parent : "pulumi";
@@ -18,13 +18,16 @@ function revealSecret(_key: string, value: unknown): unknown {
 }
 
 /**
- * The resources in a stack's state. Pulumi tells neither programs nor providers what an update will change in another
- * provider's resources, so the state is read with the CLI.
+ * The resources in a stack's state. Pulumi tells neither programs, providers nor policies what an update will delete,
+ * so the state is read with the CLI.
  * @param stack its name as the backend knows it
  */
-export async function recordedResources<Resource>(stack: string, { showSecrets = false } = {}): Promise<Resource[]> {
+export async function recordedResources<Resource>(
+  stack: string,
+  { showSecrets = false, cwd = process.cwd() } = {},
+): Promise<Resource[]> {
   const args = ["stack", "export", "--stack", stack, "--non-interactive", ...(showSecrets ? ["--show-secrets"] : [])];
-  const options = { timeout: exportTimeoutMs, maxBuffer: 2 ** 30 };
+  const options = { cwd, timeout: exportTimeoutMs, maxBuffer: 2 ** 30 };
   const { stdout } = await promisify(execFile)(await pulumiCli(), args, options);
   const state = JSON.parse(stdout, showSecrets ? revealSecret : undefined) as {
     deployment?: { resources?: Resource[] };

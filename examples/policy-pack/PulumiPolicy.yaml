@@ -1,0 +1,2 @@
+description: Drover's rules and one more
+runtime: nodejs

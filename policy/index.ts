@@ -1,0 +1,65 @@
+import { projectRoot } from "@drover/lib/roots";
+import { type Policies, PolicyPack, type ReportViolation } from "@pulumi/policy";
+import * as pulumi from "@pulumi/pulumi";
+import { recordedResources } from "../stacks/recorded-state";
+import { fromPulumi, fromState, type RecordedResource } from "./resource";
+import type { Rule } from "./rule";
+import { rules } from "./rules";
+import { type Finding, StackReview, settingsRule } from "./stack-review";
+
+export type { Environment } from "../stacks/environment";
+export { type Container, containersOf } from "./model/container";
+export { type Machine, machineOf, machines } from "./model/machine";
+export { type Resource, unknown } from "./resource";
+export type { Facts, ResourceRule, Rule, StackRule, Violation } from "./rule";
+
+/** A level is set for each violation, because a cluster's arguments are not known when the pack is loaded. */
+function reportAll(findings: readonly Finding[], report: ReportViolation): void {
+  for (const { rule, level, message, urn } of findings) {
+    const { name, description } = rule;
+    // The SDK accepts this form, but does not declare it.
+    (report as (violation: unknown) => void)({
+      name,
+      description,
+      message: `${description}\n${message}`,
+      enforcementLevel: level,
+      urn: urn || undefined,
+    });
+  }
+}
+
+/**
+ * Serves Drover's rules, and your own, as a Pulumi policy pack. Each rule sees one cluster at a time.
+ * @example
+ * policyPack("acme", [{ name: "small", description: "…", level: "mandatory", stack: (resources, facts) => [] }]);
+ */
+export function policyPack(name: string, extraRules: readonly Rule[] = []): void {
+  const stack = pulumi.getStack();
+  // Read at once, before the update changes it. The rules report a failure.
+  const recorded = recordedResources<RecordedResource>(stack, { cwd: projectRoot }).then((all) => all.map(fromState));
+  recorded.catch(() => {});
+  const review = new StackReview(stack, pulumi.runtime.allConfig(), recorded);
+  const common = ({ name, description, level }: Omit<Rule, "stack" | "resource">) => ({
+    name,
+    description,
+    enforcementLevel: level,
+  });
+  const policies: Policies = [...rules, ...extraRules].map((rule) =>
+    "stack" in rule
+      ? {
+          ...common(rule),
+          validateStack: async (args, report) =>
+            reportAll(await review.stack(rule, args.resources.map(fromPulumi)), report),
+        }
+      : {
+          ...common(rule),
+          validateResource: async (args, report) => reportAll(await review.resource(rule, fromPulumi(args)), report),
+        },
+  );
+  // Pulumi runs policies in order, so this one reads a cluster's settings before the others need them.
+  policies.unshift({
+    ...common(settingsRule),
+    validateResource: (args, report) => reportAll(review.register(fromPulumi(args)), report),
+  });
+  new PolicyPack(name, { policies });
+}

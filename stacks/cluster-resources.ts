@@ -1,0 +1,103 @@
+import { decoded, type Environment, environmentOf } from "./environment";
+
+// How the program, the provider, the policy pack and the command tell a stack's clusters apart, and read their settings.
+
+/** Configuration as Pulumi passes it: `drover:slaves` -> "2". */
+export type StackConfig = Readonly<Record<string, string>>;
+
+/** The type of the resource that records a cluster's arguments. */
+export const settingsType = "drover:index:Settings";
+
+/** The inputs of a cluster's settings resource. */
+export interface ClusterSettings {
+  /** The name that the cluster's machines and disks carry. It equals the stack's for the main cluster. */
+  environment: string;
+  /** The prefixes of the cluster's resource names: the current one, then those that it adopts through aliases. */
+  prefixes: string[];
+  /** The arguments, without the stack's `drover:policy.deleteData`. Secret. */
+  config: StackConfig;
+  /** The keys of `config` that differ from the stack's configuration. */
+  overridden: string[];
+}
+
+/** The cluster that a new project declares. Its resource names have no prefix. */
+export const defaultClusterName = (stack: string): string => `drover-${stack}`;
+
+/** Splits `shop/ops100` into `shop/` and `ops100`. */
+export function splitName(full: string): { prefix: string; name: string } {
+  const prefix = /^[a-z0-9-]+\//.exec(full)?.[0] ?? "";
+  return { prefix, name: full.slice(prefix.length) };
+}
+
+/** The parts of `urn:pulumi:stack::project::parentType$type::prefix/name`. */
+export function parseUrn(urn: string): { type: string; prefix: string; name: string; isDrover: boolean } {
+  const [name = "", chain = ""] = urn.split("::").reverse();
+  const types = chain.split("$");
+  const isDrover = types.some((type) => type.startsWith("drover:"));
+  return { type: types.at(-1) ?? "", isDrover, ...splitName(name) };
+}
+
+/** The resources of one cluster, without other clusters' and without the program's own. */
+export function resourcesOf<Resource extends { urn: string }>(
+  resources: readonly Resource[],
+  prefixes: readonly string[],
+): Resource[] {
+  return resources.filter(({ urn }) => {
+    const { isDrover, prefix } = parseUrn(urn);
+    return isDrover && prefixes.includes(prefix);
+  });
+}
+
+/** Arguments in the form of a stack's configuration. */
+export function configOf(args: Readonly<Record<string, unknown>>): StackConfig {
+  const given = Object.entries(args).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(given.map(([key, value]) => [`drover:${key}`, JSON.stringify(value)]));
+}
+
+/**
+ * The environment that a cluster's settings describe.
+ * @param deleteData more data that this update may delete
+ * @throws ConfigurationError
+ */
+export function environmentOfSettings(settings: ClusterSettings, deleteData: readonly string[] = []): Environment {
+  const environment = environmentOf(settings.environment, settings.config);
+  const { policy } = environment;
+  return { ...environment, policy: { ...policy, deleteData: [...policy.deleteData, ...deleteData] } };
+}
+
+/** The stack's `drover:policy.deleteData`, where `drover up --delete-data` puts its names. It covers only the main cluster. */
+export function permittedByStack(stack: string, config: StackConfig, environment: string): string[] {
+  if (environment !== stack) return [];
+  const { deleteData } = Object(decoded(config["drover:policy"] ?? "")) as { deleteData?: unknown };
+  return Array.isArray(deleteData) ? deleteData : [];
+}
+
+interface Recorded {
+  urn: string;
+  type: string;
+  inputs?: Record<string, unknown>;
+}
+
+/** The settings of the stack's main cluster. Older states have none. `config` needs a state exported with its secrets. */
+export function mainSettings(resources: readonly Recorded[]): ClusterSettings | undefined {
+  const isMain = ({ urn, type, inputs }: Recorded) =>
+    type === settingsType && urn.startsWith(`urn:pulumi:${inputs?.environment}::`);
+  const { inputs } = resources.find(isMain) ?? {};
+  if (!inputs) return undefined;
+  const { plaintext = "" } = Object(inputs.config) as { plaintext?: string };
+  return { ...inputs, config: plaintext ? JSON.parse(plaintext) : inputs.config } as ClusterSettings;
+}
+
+/** The resources that the main cluster's settings describe: not other clusters', the program's own, or apps in code. */
+export function mainResources<Resource extends Recorded>(resources: readonly Resource[]): Resource[] {
+  const settings = mainSettings(resources);
+  if (!settings) return [...resources];
+  return resourcesOf(resources, settings.prefixes).filter(({ urn }) => /drover:(index:Cluster|clouds:)/.test(urn));
+}
+
+/** A stack's configuration with the arguments that its program overrode at the last update. */
+export function withOverrides(config: StackConfig, settings: ClusterSettings | undefined): StackConfig {
+  const isOverridden = ([key]: [string, string]) => settings?.overridden.includes(key) ?? false;
+  const kept = Object.entries(config).filter((entry) => !isOverridden(entry));
+  return Object.fromEntries([...kept, ...Object.entries(settings?.config ?? {}).filter(isOverridden)]);
+}
