@@ -1,6 +1,7 @@
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseUrn, settingsType } from "../../stacks/cluster-resources";
 import { ExecError } from "../host/exec";
 import { nameOf } from "../pulumi/deployment";
 import { previewSteps } from "../pulumi/preview";
@@ -39,8 +40,10 @@ export async function previewWith(stack: string, slaves: number): Promise<Step[]
     copyFileSync(configFile(stack), copy);
     await setSlaves(stack, slaves, copy);
     const steps: Step[] = await previewSteps(stack, ["--config-file", copy]);
-    // Without the resources' inputs, which do not belong in the note of a change.
-    return steps.map(({ op, urn, diffReasons }) => ({ op, urn, diffReasons }));
+    // Without the resources' inputs, which do not belong in the note of a change. The settings resource only mirrors the file.
+    return steps
+      .filter(({ urn }) => parseUrn(urn).type !== settingsType)
+      .map(({ op, urn, diffReasons }) => ({ op, urn, diffReasons }));
   } catch (error) {
     const errors = error instanceof ExecError ? errorsIn(error.output) : "";
     throw errors ? new Error(`cannot autoscale ${stack}: the preview of its environment fails\n${errors}`) : error;

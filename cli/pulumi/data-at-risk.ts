@@ -6,6 +6,7 @@ import { Declared } from "../../operations/workloads/declared";
 import { withMarathon } from "../../operations/workloads/marathon";
 import { type Member, persistentPaths, type Tree } from "../../operations/workloads/members";
 import { lostByDeploying, lostByRemoving } from "../../operations/workloads/stateful-apps";
+import { mainResources } from "../../stacks/cluster-resources";
 import type { Environment } from "../../stacks/environment";
 import { type PreviewStep, persistentVolumesAtRisk } from "../cluster/slave-volumes";
 import { coreTargets } from "../cluster/ssh-targets";
@@ -46,7 +47,7 @@ function lostByKey(
  */
 export async function dataAtRisk(environment: Environment, state: State, args: readonly string[]): Promise<DataLoss[]> {
   const { name: stack } = environment;
-  const resources = resourcesIn(state);
+  const resources = mainResources(resourcesIn(state));
   const wanted = declaredApps(environment);
   const plan = dataPlan(environment, wanted);
   const known = deletedData(resources, plan);

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseUrn } from "../../stacks/cluster-resources";
 import { ExecError } from "../host/exec";
 import { projectName } from "./backend";
 import { type Outputs, pulumi } from "./stack";
@@ -105,7 +106,7 @@ export function resourcesIn(state: State): readonly StateResource[] {
 
 /** The name that the program gives a resource. */
 export function nameOf({ urn }: { urn: string }): string {
-  return urn.split("::").pop() ?? urn;
+  return parseUrn(urn).name;
 }
 
 /** Names of what `pulumi destroy` will not remove. */

@@ -1,4 +1,6 @@
 import { rmSync } from "node:fs";
+import { isMachineType } from "../../stacks/clouds";
+import { mainResources } from "../../stacks/cluster-resources";
 import { stateDir } from "../host/paths";
 import { say } from "../terminal/progress";
 import { withBackendLock } from "./backend-lock";
@@ -174,9 +176,6 @@ export function describeInterrupted({ type, resource }: PendingOperation): strin
   return `${told}. The cloud may have made it, unknown to the stack: look there for the ${what} made before now and delete it, or it stays on the bill and may be in the way`;
 }
 
-/** What a machine is, by cloud; its port and disk have its name, too, and outlive it. */
-const machineType = /:(Container|Instance|VirtualMachine|OwnMachine)$/;
-
 /** False for a stack that was only made, configured, or given its former volumes. */
 export function isProvisioned(state: State): boolean {
   return resourcesIn(state).some(({ type }) => !/^pulumi:|:(Volume|Disk)$/.test(type));
@@ -184,7 +183,9 @@ export function isProvisioned(state: State): boolean {
 
 /** A machine; undefined when the state has none of that name. */
 export function machineIn(state: State, hostname: string): StateResource | undefined {
-  return resourcesIn(state).find((resource) => machineType.test(resource.type) && nameOf(resource) === hostname);
+  return mainResources(resourcesIn(state)).find(
+    (resource) => isMachineType(resource.type) && nameOf(resource) === hostname,
+  );
 }
 
 /** URNs of containers on machines that the state no longer has: nobody can be asked to remove them. */
@@ -192,7 +193,7 @@ export function withoutMachine(state: State): string[] {
   const [, ...machines] = enginesIn(state);
   const names = new Set(
     resourcesIn(state)
-      .filter(({ type }) => machineType.test(type))
+      .filter(({ type }) => isMachineType(type))
       .map(nameOf),
   );
   return machines.filter(({ machine = "" }) => !names.has(machine)).flatMap(({ known }) => [...known.values()]);

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../plugins/drover/sdk/names";
 import { AppImage, type Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import type { FrontDoor } from "../cloud";
@@ -28,7 +29,7 @@ export function pushImages(
   const folders = imageFolders(declared);
   if (folders.length === 0 || !registry) return { apps: declared, pushed: undefined };
   const imageOf = (folder: string) => local.appImages[folder] ?? "";
-  const pushed = new pulumi.ComponentResource("drover:index:AppImages", "app-images", {}, opts);
+  const pushed = new pulumi.ComponentResource("drover:index:AppImages", childName(opts, "app-images"), {}, opts);
   const { username, password } = identity;
   const frontDoor = frontDoorOf(environment, identity, door);
   for (const folder of folders) {

@@ -1,3 +1,4 @@
+import { parseUrn } from "../../stacks/cluster-resources";
 import { type DataName, howToAllow } from "../../stacks/delete-data";
 import { appsIn, persistentPaths, type Tree } from "../workloads/members";
 import { disksByCloud } from "./clouds";
@@ -12,7 +13,7 @@ export interface DataLoss {
   what: string;
 }
 
-const nameOf = ({ urn }: RecordedResource): string => urn.split("::").pop() ?? urn;
+const nameOf = ({ urn }: RecordedResource): string => parseUrn(urn).name;
 
 export function appLoss(id: string, paths: readonly string[]): DataLoss {
   return { name: `app:${id}`, what: `the persistent volumes of the app ${id} (${paths.join(", ")})` };

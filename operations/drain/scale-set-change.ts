@@ -10,7 +10,7 @@ export interface ScaleSetInputs {
 
 /** The pool that a resource is the scale set of; undefined for any other resource. */
 export function poolOf(urn: string): string | undefined {
-  return /:VirtualMachineScaleSet::pool-(.+)$/.exec(urn)?.[1];
+  return /:VirtualMachineScaleSet::(?:[a-z0-9-]+\/)?pool-(.+)$/.exec(urn)?.[1];
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;

@@ -61,6 +61,7 @@ export function azureFacts(settings: Pick<AzureSettings, "zones" | "resourceGrou
   return {
     plugin: { name: "azure-native", version },
     previewsFirst: true,
+    machineType: "azure-native:compute:VirtualMachine",
     slavesDrainThemselves: true,
     slaveOffers: {},
     zones,

@@ -63,6 +63,7 @@ export function openStackFacts(settings: Partial<OpenStackSettings> = {}): Cloud
     // The SDK writes a "v" before its version; nobody else does.
     plugin: { name: "openstack", version: version.replace(/^v/, "") },
     previewsFirst: true,
+    machineType: "openstack:compute/instance:Instance",
     slaveOffers: {},
     zones: settings.zones ?? [],
     bootLog: (stack, hostname) => `openstack console log show drover-${stack}-${hostname}`,

@@ -42,7 +42,7 @@ describe("slaves 2 -> 3", () => {
     const steps = await preview();
     expect(steps).toContain("create docker:index/container:Container slave-002");
     const others = steps.filter((step) => !/^create \S+ slave-002/.test(step));
-    expect(others).toEqual(["update drover:index:ClusterReady ready"]);
+    expect(others.sort()).toEqual(["update drover:index:ClusterReady ready", "update drover:index:Settings settings"]);
   });
 
   it("no existing machine is restarted or replaced", async () => {
@@ -66,7 +66,7 @@ describe("slaves 3 -> 2", () => {
     const steps = await preview();
     expect(steps).toContain("delete docker:index/container:Container slave-002");
     const others = steps.filter((step) => !/^delete \S+ slave-002/.test(step));
-    expect(others).toEqual(["update drover:index:ClusterReady ready"]);
+    expect(others.sort()).toEqual(["update drover:index:ClusterReady ready", "update drover:index:Settings settings"]);
   });
 
   it("the slave is drained with no failed request, and the other machines are unchanged", async () => {

@@ -3,6 +3,7 @@ import * as authorization from "@pulumi/azure-native/authorization";
 import * as containerregistry from "@pulumi/azure-native/containerregistry";
 import * as managedidentity from "@pulumi/azure-native/managedidentity";
 import * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import type { PushTarget } from "../publish";
 import { resourceName } from "../settings";
 import { registryName } from "./registry-name";
@@ -41,7 +42,7 @@ export interface Identities {
 export function identities(scopes: Record<keyof Identities, Scope>): Identities {
   const identity = (part: "core" | "slaves") =>
     new managedidentity.UserAssignedIdentity(
-      part,
+      childName(scopes[part].opts, part),
       { ...placed(scopes[part], part), resourceName: resourceName(scopes[part].environment, part) },
       scopes[part].opts,
     );
@@ -64,7 +65,7 @@ function subscriptionOf(id: string): string {
 /** The role of slaves, which handle volumes. Azure takes minutes to know a new role everywhere. */
 export function volumesRole({ environment, group, opts }: Scope, slaves: Scope): authorization.RoleDefinition {
   return new authorization.RoleDefinition(
-    "volumes",
+    childName(opts, "volumes"),
     {
       scope: group.id,
       assignableScopes: [group.id, slaves.group.id],
@@ -105,7 +106,7 @@ function assign(
 ): authorization.RoleAssignment {
   const { scope, roleDefinitionId, identity } = args;
   return new authorization.RoleAssignment(
-    name,
+    childName(opts, name),
     { scope, roleDefinitionId, principalId: identity.principalId, principalType: "ServicePrincipal" },
     opts,
   );
@@ -121,7 +122,7 @@ export function ownRegistry(scope: Scope, { core, slaves }: Identities): OwnRegi
   const { environment, group, opts } = scope;
   const name = registryName(environment);
   const registry = new containerregistry.Registry(
-    "registry",
+    childName(opts, "registry"),
     { ...placed(scope, "registry"), registryName: name, sku: { name: "Basic" }, adminUserEnabled: true },
     opts,
   );

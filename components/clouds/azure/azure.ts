@@ -1,6 +1,7 @@
 import type { RoleDefinition } from "@pulumi/azure-native/authorization";
 import { ResourceGroup } from "@pulumi/azure-native/resources";
 import * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { resourceGroups } from "../../../stacks/clouds/azure";
 import type { Environment } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
@@ -33,6 +34,7 @@ export interface AzureCloudArgs {
 
 /** Machines on Azure: core machines one by one, slaves in scale sets that are as large as a number says. */
 export class AzureCloud extends pulumi.ComponentResource implements Cloud {
+  static readonly check = check;
   readonly resolvers = [azureResolver];
   readonly plansSlaves = false;
 
@@ -53,12 +55,11 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
 
   constructor(name: string, { environment }: AzureCloudArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = sectionOf(environment, "azure");
-    check(environment);
     super("drover:clouds:AzureCloud", name, {}, opts);
     this.environment = environment;
     const scopeOf = (part: string, resourceGroupName: string): Scope => {
       const group = new ResourceGroup(
-        part,
+        childName({ parent: this }, part),
         { resourceGroupName, location: settings.location, tags: tagsOf(environment, "group") },
         // With the group everything in it would go, kept disks too.
         { parent: this, ...keptIf(keepsBlockVolumes(environment)), ...importable },
@@ -150,6 +151,7 @@ const nameLimit = 64;
 
 /** What Azure asks of an environment, all at once. */
 function check(environment: Environment): void {
+  sectionOf(environment, "azure");
   const { subnet, core, pools, slaves } = environment;
   const problems = commonProblems(environment);
   problems.unless(

@@ -1,6 +1,7 @@
 import { mesosAgentPort } from "@drover/lib/ports";
 import * as network from "@pulumi/azure-native/network";
 import * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
 import { doorPorts, resourceName } from "../settings";
 import { allZones, idOf, placed, type Scope } from "./scope";
@@ -38,7 +39,7 @@ export function frontDoorBalancer(scope: Scope): FrontDoorBalancer {
   const part = "front-door";
   const { frontend, pool, probe: health } = parts(scope, part);
   const address = new network.PublicIPAddress(
-    "front-door-address",
+    childName(opts, "front-door-address"),
     {
       ...placed(scope, part),
       publicIpAddressName: resourceName(environment, part),
@@ -49,7 +50,7 @@ export function frontDoorBalancer(scope: Scope): FrontDoorBalancer {
     opts,
   );
   const balancer = new network.LoadBalancer(
-    part,
+    childName(opts, part),
     {
       ...placed(scope, part),
       loadBalancerName: resourceName(environment, part),
@@ -87,7 +88,7 @@ export function slaveBalancer(scope: Scope, subnetId: pulumi.Output<string>): Sl
   const part = "slaves";
   const { frontend, pool, probe: health } = parts(scope, part);
   const balancer = new network.LoadBalancer(
-    part,
+    childName(opts, part),
     {
       ...placed(scope, part),
       loadBalancerName: resourceName(environment, part),

@@ -1,5 +1,6 @@
 import { formattedTag, volumeTags } from "@drover/lib/block-volume";
 import * as compute from "@pulumi/azure-native/compute";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { importable, keptIf } from "../../retention";
 import { declaredVolume } from "../../storage/block-volume";
 import type { PlannedVolume } from "../../storage/declared-volumes";
@@ -11,7 +12,7 @@ export function managedDisk(scope: Scope, volume: PlannedVolume): compute.Disk {
   const { name, sizeGb, fs, type, zone, protect } = volume;
   const place = placed(scope, "block-volume");
   return new compute.Disk(
-    `volume-${name}`,
+    childName(opts, `volume-${name}`),
     {
       ...place,
       tags: { ...place.tags, ...volumeTags(environment.name, fs) },

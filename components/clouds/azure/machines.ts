@@ -1,6 +1,7 @@
 import * as compute from "@pulumi/azure-native/compute";
 import * as network from "@pulumi/azure-native/network";
 import type * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { defaultSizes } from "../../../stacks/clouds/azure";
 import type { PlannedCore } from "../../../stacks/environment";
 import { adminUser } from "../../../templates/cloud-init/user-data";
@@ -63,7 +64,7 @@ function virtualMachine(scope: Scope, machine: SingleMachine): compute.VirtualMa
   const { hostname, part, disk } = machine;
   const name = resourceName(environment, hostname);
   const nic = new network.NetworkInterface(
-    hostname,
+    childName(opts, hostname),
     {
       ...placed(scope, part),
       networkInterfaceName: name,
@@ -81,7 +82,7 @@ function virtualMachine(scope: Scope, machine: SingleMachine): compute.VirtualMa
     opts,
   );
   return new compute.VirtualMachine(
-    hostname,
+    childName(opts, hostname),
     {
       ...placed(scope, part),
       vmName: name,
@@ -121,7 +122,7 @@ export function bastionMachine(scope: Scope, subnetId: pulumi.Output<string>, us
   const { environment, settings, opts } = scope;
   const hostname = "bastion";
   const publicAddress = new network.PublicIPAddress(
-    "bastion-address",
+    childName(opts, "bastion-address"),
     {
       ...placed(scope, hostname),
       publicIpAddressName: resourceName(environment, hostname),
@@ -165,7 +166,7 @@ export function coreMachine(
   const { hostname } = planned;
   const zone = settings.zones.includes(planned.zone) ? planned.zone : undefined;
   const disk = new compute.Disk(
-    `${hostname}-data`,
+    childName(opts, `${hostname}-data`),
     {
       ...placed(scope, "core"),
       diskName: `${resourceName(environment, hostname)}-data`,
@@ -201,7 +202,7 @@ export function coreMachine(
 /** Where a region has no zones: racks of its own, as many as it has. */
 export function coreAvailabilitySet(scope: Scope): compute.AvailabilitySet {
   return new compute.AvailabilitySet(
-    "core",
+    childName(scope.opts, "core"),
     {
       ...placed(scope, "core"),
       availabilitySetName: resourceName(scope.environment, "core"),

@@ -1,6 +1,7 @@
 import * as network from "@pulumi/azure-native/network";
 import * as privatedns from "@pulumi/azure-native/privatedns";
 import * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { formatAddress, type Subnet } from "../../../stacks/addresses";
 import { doorPorts, resourceName } from "../settings";
 import { allZones, placed, type Scope } from "./scope";
@@ -45,7 +46,7 @@ interface Rule {
 /** Lets a rule's sources in; what no rule lets in from outside the network, Azure's own last rule keeps out. */
 function securityGroup(scope: Scope, part: string, rules: readonly Rule[]): network.NetworkSecurityGroup {
   return new network.NetworkSecurityGroup(
-    `${part}-access`,
+    childName(scope.opts, `${part}-access`),
     {
       ...placed(scope, "network"),
       networkSecurityGroupName: resourceName(scope.environment, `${part}-access`),
@@ -76,7 +77,7 @@ export function clusterNetwork(scope: Scope): ClusterNetwork {
   const closed = securityGroup(scope, "slaves", []);
 
   const natAddress = new network.PublicIPAddress(
-    "nat-address",
+    childName(opts, "nat-address"),
     {
       ...placed(scope, "network"),
       publicIpAddressName: name("nat"),
@@ -87,7 +88,7 @@ export function clusterNetwork(scope: Scope): ClusterNetwork {
     opts,
   );
   const nat = new network.NatGateway(
-    "nat",
+    childName(opts, "nat"),
     {
       ...placed(scope, "network"),
       natGatewayName: name("nat"),
@@ -106,7 +107,7 @@ export function clusterNetwork(scope: Scope): ClusterNetwork {
     defaultOutboundAccess: false,
   });
   const vnet = new network.VirtualNetwork(
-    "network",
+    childName(opts, "network"),
     {
       ...placed(scope, "network"),
       virtualNetworkName: name("network"),
@@ -125,12 +126,12 @@ function privateZone(scope: Scope, vnet: network.VirtualNetwork): void {
   const { environment, opts } = scope;
   const { tags, resourceGroupName } = placed(scope, "network");
   const zone = new privatedns.PrivateZone(
-    "names",
+    childName(opts, "names"),
     { resourceGroupName, tags, location: "Global", privateZoneName: `drover-${environment.name}.internal` },
     opts,
   );
   new privatedns.VirtualNetworkLink(
-    "names",
+    childName(opts, "names"),
     {
       resourceGroupName,
       tags,

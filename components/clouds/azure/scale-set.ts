@@ -1,5 +1,6 @@
 import * as compute from "@pulumi/azure-native/compute";
 import type * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { defaultSizes } from "../../../stacks/clouds/azure";
 import type { PlannedPool, PlannedSlave } from "../../../stacks/environment";
 import { placeholders } from "../../../templates/cloud-init/placeholders";
@@ -165,7 +166,7 @@ export function slavePools(
   return planned.map(({ pool, args }) => {
     // Its name is fixed, so a replacement that was created first would overwrite it before its guard is asked.
     const opts = { ...scope.opts, dependsOn, deleteBeforeReplace: true };
-    const scaleSet = new compute.VirtualMachineScaleSet(partOf(pool), args, opts);
+    const scaleSet = new compute.VirtualMachineScaleSet(childName(scope.opts, partOf(pool)), args, opts);
     base.guards.guardDeletion(pool.name, scaleSet);
     return scaleSet;
   });

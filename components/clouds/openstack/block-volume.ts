@@ -1,5 +1,6 @@
 import { formattedTag, volumeTags } from "@drover/lib/block-volume";
 import * as blockstorage from "@pulumi/openstack/blockstorage";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { importable, keptIf } from "../../retention";
 import { declaredVolume } from "../../storage/block-volume";
 import type { PlannedVolume } from "../../storage/declared-volumes";
@@ -11,7 +12,7 @@ export function cinderVolume(scope: Scope, volume: PlannedVolume): blockstorage.
   const { environment, opts } = scope;
   const { name, sizeGb, fs, type, zone, protect } = volume;
   return new blockstorage.Volume(
-    `volume-${name}`,
+    childName(opts, `volume-${name}`),
     {
       name,
       size: sizeGb,

@@ -1,6 +1,7 @@
 import * as loadbalancer from "@pulumi/openstack/loadbalancer";
 import * as networking from "@pulumi/openstack/networking";
 import type * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { frontDoorAddress } from "../../../stacks/addresses";
 import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
 import type { FrontDoor } from "../../cloud";
@@ -21,7 +22,7 @@ function publicAddress(
   portId: pulumi.Input<string>,
 ): networking.FloatingIp {
   return new networking.FloatingIp(
-    "front-door-address",
+    childName(opts, "front-door-address"),
     {
       pool: settings.externalNetwork,
       portId,
@@ -42,7 +43,7 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
   const { environment, opts } = scope;
   const tags = tagsOfStack(environment, "front-door");
   const balancer = new loadbalancer.LoadBalancer(
-    "front-door",
+    childName(opts, "front-door"),
     {
       name: resourceName(environment, "front-door"),
       vipSubnetId: network.subnet.id,
@@ -54,7 +55,7 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
   for (const [protocol, port] of Object.entries(doorPorts(environment))) {
     const name = resourceName(environment, protocol);
     const listener = new loadbalancer.Listener(
-      `front-door-${protocol}`,
+      childName(opts, `front-door-${protocol}`),
       {
         name,
         loadbalancerId: balancer.id,
@@ -68,7 +69,7 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
       opts,
     );
     const pool = new loadbalancer.Pool(
-      `front-door-${protocol}`,
+      childName(opts, `front-door-${protocol}`),
       { name, listenerId: listener.id, protocol: "TCP", lbMethod: "LEAST_CONNECTIONS" },
       opts,
     );
@@ -79,9 +80,9 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
       monitorPort: ports.http,
       subnetId: network.subnet.id,
     }));
-    new loadbalancer.Members(`front-door-${protocol}`, { poolId: pool.id, members }, opts);
+    new loadbalancer.Members(childName(opts, `front-door-${protocol}`), { poolId: pool.id, members }, opts);
     new loadbalancer.Monitor(
-      `front-door-${protocol}`,
+      childName(opts, `front-door-${protocol}`),
       {
         name,
         poolId: pool.id,
@@ -103,7 +104,7 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
 export function virtualAddress(scope: Scope, network: ClusterNetwork): networking.Port {
   const { environment, opts } = scope;
   return new networking.Port(
-    "front-door",
+    childName(opts, "front-door"),
     {
       name: resourceName(environment, "front-door"),
       networkId: network.network.id,

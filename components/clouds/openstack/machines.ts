@@ -2,6 +2,7 @@ import * as blockstorage from "@pulumi/openstack/blockstorage";
 import * as compute from "@pulumi/openstack/compute";
 import * as networking from "@pulumi/openstack/networking";
 import type * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { bastionAddress, frontDoorAddress } from "../../../stacks/addresses";
 import { volumeZones } from "../../../stacks/clouds/openstack";
 import type { PlannedCore, PlannedPool, PlannedSlave } from "../../../stacks/environment";
@@ -67,7 +68,7 @@ export function bastionMachine(scope: Scope, base: MachineBase, userData: UserDa
   const { network } = base;
   const hostname = "bastion";
   const port = new networking.Port(
-    hostname,
+    childName(opts, hostname),
     {
       name: resourceName(environment, hostname),
       networkId: network.network.id,
@@ -78,7 +79,7 @@ export function bastionMachine(scope: Scope, base: MachineBase, userData: UserDa
     opts,
   );
   const instance = new compute.Instance(
-    hostname,
+    childName(opts, hostname),
     {
       ...instanceArgs(scope, base, { hostname }, hostname),
       flavorName: environment.machines.bastion.size,
@@ -89,7 +90,7 @@ export function bastionMachine(scope: Scope, base: MachineBase, userData: UserDa
     { ...opts, deleteBeforeReplace: true, ignoreChanges: pinned, dependsOn: network.router },
   );
   const address = new networking.FloatingIp(
-    "bastion-address",
+    childName(opts, "bastion-address"),
     {
       pool: settings.externalNetwork,
       portId: port.id,
@@ -115,7 +116,7 @@ export function coreMachine(
   const name = resourceName(environment, hostname);
   const keepalived = settings.loadBalancer === "keepalived";
   const port = new networking.Port(
-    hostname,
+    childName(opts, hostname),
     {
       name,
       networkId: network.network.id,
@@ -127,7 +128,7 @@ export function coreMachine(
     opts,
   );
   const volume = new blockstorage.Volume(
-    `${hostname}-data`,
+    childName(opts, `${hostname}-data`),
     {
       name: `${name}-data`,
       size: environment.machines.core.diskGb,
@@ -146,7 +147,7 @@ export function coreMachine(
     }),
   );
   const resource = new compute.Instance(
-    hostname,
+    childName(opts, hostname),
     {
       ...instanceArgs(scope, base, planned, "core"),
       flavorName: environment.machines.core.size,
@@ -177,7 +178,7 @@ export function slaveMachine(
   const { network, group } = base;
   const args = instanceArgs(scope, base, planned, `pool-${pool.name}`);
   return new compute.Instance(
-    planned.hostname,
+    childName(opts, planned.hostname),
     {
       ...args,
       metadata: { ...args.metadata, recipe: userData.recipe },

@@ -1,5 +1,6 @@
 import * as networking from "@pulumi/openstack/networking";
 import type * as pulumi from "@pulumi/pulumi";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { gatewayAddress, serviceAddresses } from "../../../stacks/addresses";
 import { doorPorts, resourceName } from "../settings";
 import { type Scope, tagsOfStack } from "./scope";
@@ -22,12 +23,12 @@ export function clusterNetwork(scope: Scope, resolvers: readonly string[]): Clus
   const { environment, settings, opts } = scope;
   const name = (part: string) => resourceName(environment, part);
   const network = new networking.Network(
-    "network",
+    childName(opts, "network"),
     { name: name("network"), adminStateUp: true, tags: tagsOfStack(environment, "network") },
     opts,
   );
   const subnet = new networking.Subnet(
-    "subnet",
+    childName(opts, "subnet"),
     {
       name: name("subnet"),
       networkId: network.id,
@@ -42,11 +43,15 @@ export function clusterNetwork(scope: Scope, resolvers: readonly string[]): Clus
   );
   const external = networking.getNetworkOutput({ name: settings.externalNetwork, external: true }, opts);
   const router = new networking.Router(
-    "router",
+    childName(opts, "router"),
     { name: name("router"), externalNetworkId: external.id, tags: tagsOfStack(environment, "network") },
     opts,
   );
-  const inside = new networking.RouterInterface("router-interface", { routerId: router.id, subnetId: subnet.id }, opts);
+  const inside = new networking.RouterInterface(
+    childName(opts, "router-interface"),
+    { routerId: router.id, subnetId: subnet.id },
+    opts,
+  );
   return { network, subnet, router: inside, ...securityGroups(scope) };
 }
 
@@ -55,7 +60,7 @@ function securityGroups(scope: Scope): Pick<ClusterNetwork, "cluster" | "front" 
   const { environment, opts } = scope;
   const group = (part: string, description: string) =>
     new networking.SecGroup(
-      part,
+      childName(opts, part),
       { name: resourceName(environment, part), description, tags: tagsOfStack(environment, "network") },
       opts,
     );
@@ -68,7 +73,7 @@ function securityGroups(scope: Scope): Pick<ClusterNetwork, "cluster" | "front" 
     rule: { port?: number; remoteGroupId?: pulumi.Input<string>; remoteIpPrefix?: string },
   ) =>
     new networking.SecGroupRule(
-      name,
+      childName(opts, name),
       {
         direction: "ingress",
         ethertype: "IPv4",

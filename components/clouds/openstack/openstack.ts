@@ -5,7 +5,8 @@ import * as images from "@pulumi/openstack/images";
 import type * as networking from "@pulumi/openstack/networking";
 import { Provider } from "@pulumi/openstack/provider";
 import * as pulumi from "@pulumi/pulumi";
-import { cinderFiles, type OpenStackSettings, serverGroups } from "../../../stacks/clouds/openstack";
+import { childName } from "../../../plugins/drover/sdk/names";
+import { cinderFiles, serverGroups } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
 import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
@@ -40,6 +41,7 @@ export interface OpenStackCloudArgs {
 
 /** Machines as OpenStack instances: Nova, Neutron, Cinder, and Octavia where there is one. */
 export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
+  static readonly check = check;
   readonly resolvers: readonly string[];
   readonly plansSlaves = true;
   readonly coreFixedBy?: string;
@@ -58,7 +60,6 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
 
   constructor(name: string, { environment }: OpenStackCloudArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = sectionOf(environment, "openstack");
-    check(environment, settings);
     super("drover:clouds:OpenStackCloud", name, {}, opts);
     this.environment = environment;
     this.resolvers = environment.dns.forwarders ?? [];
@@ -68,7 +69,11 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     }
     const { cloud, region, caFile } = settings;
     // What is not given here, the provider takes from clouds.yaml or the OS_… variables.
-    const provider = new Provider("openstack", { cloud, region, cacertFile: caFile }, { parent: this });
+    const provider = new Provider(
+      childName({ parent: this }, "openstack"),
+      { cloud, region, cacertFile: caFile },
+      { parent: this },
+    );
     this.scope = { environment, settings, opts: { parent: this, provider } };
 
     this.network = clusterNetwork(this.scope, this.resolvers);
@@ -151,18 +156,19 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     const name = resourceName(this.environment, "key");
     // Another key pair would take all machines with it. It opens nothing: the one account has its keys from user data.
     const opts = { ...this.scope.opts, ignoreChanges: ["publicKey"] };
-    this.keyPair ??= new compute.Keypair("key", { name, publicKey: sshPublicKey }, opts);
+    this.keyPair ??= new compute.Keypair(childName({ parent: this }, "key"), { name, publicKey: sshPublicKey }, opts);
     return { network: this.network, keyPair: this.keyPair, imageId: this.imageId };
   }
 
   private serverGroup(part: string, policy: string): compute.ServerGroup {
     const name = resourceName(this.environment, part);
-    return new compute.ServerGroup(part, { name, policies: [policy] }, this.scope.opts);
+    return new compute.ServerGroup(childName({ parent: this }, part), { name, policies: [policy] }, this.scope.opts);
   }
 }
 
 /** What OpenStack asks of an environment, all at once. */
-function check(environment: Environment, settings: OpenStackSettings): void {
+function check(environment: Environment): void {
+  const settings = sectionOf(environment, "openstack");
   const { machines, pools, dns, registry } = environment;
   const problems = commonProblems(environment);
   const flavor = (role: string) =>

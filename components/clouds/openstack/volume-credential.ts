@@ -1,5 +1,6 @@
 import { ApplicationCredential } from "@pulumi/openstack/identity";
 import { generationsAt } from "../../../operations/rotation/steps";
+import { childName } from "../../../plugins/drover/sdk/names";
 import { resourceName } from "../settings";
 import type { Scope } from "./scope";
 import { volumeAccessRules } from "./volume-access";
@@ -7,7 +8,7 @@ import { volumeAccessRules } from "./volume-access";
 function credentialOf({ environment, settings, opts }: Scope, generation: number): ApplicationCredential {
   const name = generation === 0 ? "volumes" : `volumes-${generation}`;
   return new ApplicationCredential(
-    name,
+    childName(opts, name),
     {
       name: resourceName(environment, name),
       description: "Volumes of the cluster's tasks: create, attach, detach, delete",
