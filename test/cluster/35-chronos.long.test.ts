@@ -19,24 +19,28 @@ interface Job {
   errorCount: number;
 }
 
-const ask = async (method: string, path: string, body?: unknown) => {
-  const answer = await cluster.frontDoor.request("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
-  expect(answer.status, answer.body).toBeLessThan(300);
-  return answer.body;
+const request = async (method: string, path: string, body?: unknown) => {
+  const response = await cluster.frontDoor.request("chronos", `/v1/scheduler/${path}`, {
+    method,
+    body,
+    password: true,
+  });
+  expect(response.status, response.body).toBeLessThan(300);
+  return response.body;
 };
 
 /** After a leader stops, the election can take until its 10 s session expires. */
-const answers = () =>
-  until("Chronos behind the front door", 30, async () => {
-    // /ping would succeed without a leader.
-    const answer = await cluster.frontDoor.request("chronos", "/v1/scheduler/jobs", { password: true });
-    ensure(answer.status === 200, answer);
-    return true;
+const leaderRunsOn = (machines: RegExp) =>
+  until(`a Chronos leader on ${machines}`, 60, async () => {
+    // The previous leader keeps responding until it has been stopped.
+    const { leader } = JSON.parse(await request("GET", "leader"));
+    ensure(machines.test(cluster.hostnameOf(leader.split(":")[0])), leader);
+    return request("GET", "jobs");
   });
 
 const hasRun = (name: string, count: number) =>
   until(`${count} runs of ${name}`, 60, async () => {
-    const jobs = JSON.parse(await ask("GET", "jobs")) as Job[];
+    const jobs = JSON.parse(await request("GET", "jobs")) as Job[];
     const job = jobs.find((each) => each.name === name);
     ensure(job !== undefined && job.successCount >= count, jobs);
     return job;
@@ -44,7 +48,7 @@ const hasRun = (name: string, count: number) =>
 
 it("shell and container jobs posted through the load balancer run on slaves", async () => {
   const small = { cpus: 0.1, mem: 32, disk: 1 };
-  await ask("POST", "iso8601", {
+  await request("POST", "iso8601", {
     name: "in-shell",
     command: "test $HOST",
     // Longer than the wait for an offer, so that runs do not overlap.
@@ -54,9 +58,9 @@ it("shell and container jobs posted through the load balancer run on slaves", as
   });
   const container = { type: "DOCKER", image: "nginx:latest", network: "BRIDGE" };
   const docker = { name: "in-docker", command: "nginx -v", schedule: "R/2035-01-01T00:00:00Z/P1D", container };
-  await ask("POST", "iso8601", { ...docker, ...small });
-  await ask("POST", "dependency", { name: "after", command: "true", parents: ["in-docker"], ...small });
-  await ask("PUT", "job/in-docker");
+  await request("POST", "iso8601", { ...docker, ...small });
+  await request("POST", "dependency", { name: "after", command: "true", parents: ["in-docker"], ...small });
+  await request("PUT", "job/in-docker");
   for (const name of ["in-docker", "after"]) expect(await hasRun(name, 1)).toMatchObject({ errorCount: 0 });
   expect(await hasRun("in-shell", 2)).toMatchObject({ errorCount: 0 });
 });
@@ -67,14 +71,14 @@ it("Chronos keeps its jobs and host name when it moves to Marathon and back", as
   const { tasks } = await cluster.frontDoor.marathon<{ tasks: { host: string }[] }>("/v2/apps/chronos/tasks");
   expect(tasks).toHaveLength(3);
   for (const { host } of tasks) expect(cluster.hostnameOf(host)).toMatch(/^slave-/);
-  await answers();
+  await leaderRunsOn(/^slave-/);
   expect((await cluster.frontDoor.request("chronos", "/ping")).status).toBe(401);
-  await ask("PUT", "job/in-docker");
+  await request("PUT", "job/in-docker");
   await hasRun("in-docker", 2);
   writeFileSync(configFile(stack), config);
   const back = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack]));
   console.log(`to Marathon: ${moved.seconds.toFixed(1)} s, back: ${back.seconds.toFixed(1)} s`);
-  await answers();
-  await ask("PUT", "job/in-docker");
+  await leaderRunsOn(/^ops/);
+  await request("PUT", "job/in-docker");
   await hasRun("in-docker", 3);
 });
