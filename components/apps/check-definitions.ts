@@ -6,8 +6,8 @@ import { refused } from "../../stacks/refused";
 import { type Declared, declaredApps } from "./declared-apps";
 
 /**
- * Asks what a preview would. An update without one asks only when it is an app's turn, after the cluster has changed.
- * @throws Error with a line for each wrong field: key of the environment, file and path
+ * Validates the declared apps as a preview would. Without a preview, Pulumi does so only after the cluster has changed.
+ * @throws Error with the key, file and path of each invalid field
  */
 export function checkDefinitions(environment: Environment): void {
   const { apps, groups, jobs } = declaredApps(environment);

@@ -1,25 +1,26 @@
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Kind } from "@drover/lib/definitions/exported";
+import { DefinitionError, type Fields, formatProblem } from "@drover/lib/definitions/problem";
+import type { DefinitionFile } from "@drover/lib/definitions/read";
+import { readDefinitionFile } from "@drover/lib/definitions/read-file";
 import { projectRoot } from "@drover/lib/roots";
 import { refused } from "../../stacks/refused";
 
-/** A definition as its file has it. What it is shows in its fields. */
-export type FileContent = Record<string, unknown>;
-
-/** Reads the file of an app. @throws Error that names the key of the environment */
-export function readDefinition(name: string, file: string): FileContent {
-  const wrong = (why: string) => new Error(refused(`apps.${name}.definition`, file, why));
-  let text: string;
+/** Reads the file of an entry in `drover:apps`. @throws Error that names the key, file, line and field */
+export function readDefinition(key: string, file: string, warn: (line: string) => void): { kind: Kind; value: Fields } {
+  const line = (reason: string): string => refused(`apps.${key}.definition`, file, reason);
+  let content: DefinitionFile;
   try {
-    text = readFileSync(join(projectRoot, file), "utf8");
-  } catch {
-    throw wrong("there is no such file below the repository's root");
-  }
-  try {
-    const content: unknown = JSON.parse(text);
-    if (typeof content === "object" && content !== null && !Array.isArray(content)) return content as FileContent;
+    content = readDefinitionFile(join(projectRoot, file), { name: file });
   } catch (error) {
-    throw wrong(`the file is no JSON: ${(error as Error).message}`);
+    if (!(error instanceof DefinitionError)) throw error;
+    const reasons = error.problems.map((each) => (each.line ? formatProblem(file, each) : each.message));
+    throw new Error(reasons.map(line).join("\n"));
   }
-  throw wrong("the file must hold one object: an app, a group or a job");
+  const [definition, ...others] = content.definitions;
+  if (!definition || others.length > 0) {
+    throw new Error(line("the file must hold one app, group or job. Give each its own key, or put apps in a group"));
+  }
+  for (const warning of content.warnings) warn(formatProblem(file, warning));
+  return definition;
 }

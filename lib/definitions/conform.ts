@@ -1,0 +1,111 @@
+import type * as z from "zod";
+import { nearest } from "../nearest";
+import { isFields, type Path } from "./problem";
+
+type Schema = z.core.$ZodType;
+type SchemaDefinition = z.core.$ZodTypes["_zod"]["def"];
+
+export interface ConformContext {
+  spellingOf(path: Path): string | undefined;
+  warn(path: Path, message: string): void;
+}
+
+/** Names from other tools that are too far from the right one for an edit distance. */
+const synonyms = new Map(
+  Object.entries({
+    memory: ["mem"],
+    replicas: ["instances"],
+    count: ["instances"],
+    command: ["cmd"],
+    cmd: ["command"],
+    args: ["arguments"],
+    arguments: ["args"],
+    environment: ["env", "environmentVariables"],
+    environmentVariables: ["env", "environment"],
+    env: ["environment", "environmentVariables"],
+    name: ["id"],
+    id: ["name"],
+    cron: ["schedule"],
+    timezone: ["scheduleTimeZone"],
+    user: ["runAsUser"],
+  }),
+);
+
+const flags = new Map(Object.entries({ true: true, yes: true, on: true, false: false, no: false, off: false }));
+
+/** The schema that describes the input, without optional, default, lazy and transforming wrappers. */
+function unwrap(schema: Schema): SchemaDefinition {
+  const { def } = (schema as z.core.$ZodTypes)._zod;
+  if ("innerType" in def) return unwrap(def.innerType);
+  if (def.type === "lazy") return unwrap(def.getter());
+  if (def.type === "pipe") return unwrap(def.in._zod.def.type === "transform" ? def.out : def.in);
+  return def;
+}
+
+/**
+ * Converts scalars to the type that the schema expects, where that is unambiguous: `8080` to a string, `"2"` to a number.
+ * Drops nulls, as the APIs do. Unknown fields are reported and kept. Invalid values are left for validation.
+ */
+export function conform(schema: Schema, value: unknown, path: Path, context: ConformContext): unknown {
+  const def = unwrap(schema);
+  const child = (inner: Schema | undefined, each: unknown, key: string | number): unknown =>
+    inner ? conform(inner, each, [...path, key], context) : each;
+  switch (def.type) {
+    case "object":
+    case "record": {
+      if (!isFields(value)) return value;
+      const given = Object.entries(value).filter(([, each]) => each !== null);
+      const entries = given.map(([key, each]) => {
+        if (def.type === "record") return [key, child(def.valueType, each, key)];
+        if (Object.hasOwn(def.shape, key)) return [key, child(def.shape[key], each, key)];
+        reportUnknown([...path, key], each, Object.keys(def.shape), context);
+        return [key, each];
+      });
+      return Object.fromEntries(entries);
+    }
+    case "array":
+    case "tuple":
+      if (!Array.isArray(value)) return value;
+      return value.map((each, index) => child(def.type === "array" ? def.element : def.items[index], each, index));
+    case "union": {
+      const isObject = (option: Schema): boolean => unwrap(option).type === "object";
+      if (isFields(value)) {
+        const fits = (option: Schema): boolean => {
+          const inner = unwrap(option);
+          return inner.type === "object" && Object.keys(inner.shape).some((key) => key in value);
+        };
+        const option = def.options.find(fits) ?? def.options.find(isObject);
+        return option ? conform(option, value, path, context) : value;
+      }
+      const option = def.options.find((each) => ["string", "number", "boolean"].includes(unwrap(each).type));
+      return option ? conform(option, value, path, context) : value;
+    }
+    case "string":
+      return ["number", "boolean"].includes(typeof value) ? (context.spellingOf(path) ?? String(value)) : value;
+    case "number":
+      return typeof value === "string" && isPlainNumber(value.trim()) ? Number(value) : value;
+    case "boolean":
+      return typeof value === "string" ? (flags.get(value.trim().toLowerCase()) ?? value) : value;
+    case "enum":
+      return typeof value === "string" ? value.trim() : value;
+    default:
+      return value;
+  }
+}
+
+/** `"1.024"` is not plain: it is a thousand and twenty-four in much of the world. */
+function isPlainNumber(text: string): boolean {
+  return /^[+-]?(\d+(\.\d+)?|\.\d+)(e[+-]?\d+)?$/i.test(text) && !/^[1-9]\d{0,2}\.\d{3}$/.test(text);
+}
+
+function reportUnknown(path: Path, value: unknown, known: readonly string[], { warn }: ConformContext): void {
+  const name = String(path.at(-1)).trim().slice(0, 64);
+  // Editors and YAML anchors use these by convention.
+  if (name === "$schema" || name.startsWith("x-")) return;
+  const alias = synonyms.get(nearest(name, [...synonyms.keys()]) ?? "")?.find((each) => known.includes(each));
+  const meant = synonyms.get(name)?.find((each) => known.includes(each)) ?? nearest(name, known) ?? alias;
+  // Exports of other Marathon releases contain fields that are empty and have no effect.
+  const isEmpty = value === "" || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
+  if (isEmpty) return;
+  warn(path, meant ? `unknown field, ignored. Did you mean ${meant}?` : "unknown field, ignored");
+}

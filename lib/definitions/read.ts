@@ -1,0 +1,107 @@
+import type * as z from "zod";
+import { jobSchema } from "../chronos/job-schema";
+import { newAppSchema } from "../marathon/model/app-schema";
+import { groupSchema } from "../marathon/model/group-request";
+import { podSchema } from "../marathon/model/pod-schema";
+import { conform } from "./conform";
+import { decodeText } from "./decode";
+import { explainIssue } from "./explain";
+import { type Kind, kindOf, withoutState } from "./exported";
+import { DefinitionError, type Fields, fieldName, isFields, type Path, type Problem } from "./problem";
+import { limits, parseText, type Source } from "./syntax";
+
+/** An app, group, pod or job with a valid shape. Rules that span fields are checked by Marathon and Chronos. */
+export interface Definition {
+  kind: Kind;
+  /** Ready to be sent to the API. */
+  value: Fields;
+  /** Attaches the field's name and line to a message. */
+  problemAt(path: Path, message: string): Problem;
+}
+
+export interface DefinitionFile {
+  file: string;
+  definitions: Definition[];
+  warnings: Problem[];
+}
+
+/** The defaults do not matter, because only the validation's errors are used. */
+export const jobDefaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
+
+const schemas: Record<Kind, z.ZodType> = {
+  app: newAppSchema,
+  group: groupSchema,
+  pod: podSchema,
+  job: jobSchema(jobDefaults),
+};
+
+/**
+ * Reads apps, groups, pods and jobs as people save them: JSON or YAML, alone or in lists, written by hand or exported.
+ * @param file the name for messages
+ * @param options.strict treats warnings as errors
+ * @throws DefinitionError
+ */
+export function readDefinitions(file: string, content: Uint8Array | string, { strict = false } = {}): DefinitionFile {
+  if (content.length > limits.jsonBytes) throw tooLarge(file);
+  const decoded = typeof content === "string" ? { text: content, warnings: [] } : decodeText(content);
+  const parsed = parseText(file, decoded.text);
+  const warnings = [...decoded.warnings, ...parsed.warnings];
+  const errors: Problem[] = [];
+  const definitions = parsed.sources.flatMap((source) =>
+    entriesIn(source.value, []).flatMap(({ value, path }) => readEntry(source, value, path, errors, warnings)),
+  );
+  if (errors.length === 0 && definitions.length === 0) errors.push({ message: "the file contains no definition" });
+  if (errors.length === 0 && !(strict && warnings.length > 0)) return { file, definitions, warnings };
+  // A misspelt field often explains a missing one.
+  throw new DefinitionError(file, [...errors, ...warnings]);
+}
+
+export function tooLarge(file: string): DefinitionError {
+  return new DefinitionError(file, [{ message: `files are limited to ${limits.jsonBytes / 2 ** 20} MiB` }]);
+}
+
+/** Unpacks lists, and the envelopes of API responses. */
+function entriesIn(value: unknown, path: Path): { value: unknown; path: Path }[] {
+  if (Array.isArray(value)) return value.flatMap((each, index) => entriesIn(each, [...path, index]));
+  if (!isFields(value)) return [{ value, path }];
+  const [only = "", ...others] = Object.keys(value);
+  if (others.length === 0 && ["app", "apps", "*", "jobs"].includes(only))
+    return entriesIn(value[only], [...path, only]);
+  const isPodStatus = isFields(value.spec) && "id" in value.spec && "containers" in value.spec;
+  return isPodStatus ? [{ value: value.spec, path: [...path, "spec"] }] : [{ value, path }];
+}
+
+function readEntry(source: Source, entry: unknown, base: Path, errors: Problem[], warnings: Problem[]): Definition[] {
+  const problemAt = (path: Path, message: string): Problem => {
+    const field = fieldName([...base, ...path]);
+    return { line: source.lineOf(inSource(source.value, [...base, ...path])), ...(field && { field }), message };
+  };
+  const kind = isFields(entry) ? kindOf(entry) : undefined;
+  if (!isFields(entry) || kind === undefined) {
+    errors.push(problemAt([], 'expected an app, group or pod with an "id", or a job with a "name" and a "command"'));
+    return [];
+  }
+  if (kind === "app" && isFields(entry.run)) {
+    errors.push(problemAt(["run"], "Metronome jobs are not supported. Rewrite this as a Chronos job"));
+    return [];
+  }
+  const value = conform(schemas[kind], withoutState(kind, entry), [], {
+    spellingOf: (path) => source.spellingOf(inSource(source.value, [...base, ...path])),
+    warn: (path, message) => warnings.push(problemAt(path, message)),
+  }) as Fields;
+  for (const issue of schemas[kind].safeParse(value).error?.issues ?? []) {
+    for (const { path, message } of explainIssue(issue, value)) errors.push(problemAt(path, message));
+  }
+  return [{ kind, value, problemAt }];
+}
+
+/** Adds the `spec` that an exported group has around each pod. */
+function inSource(root: unknown, path: Path): Path {
+  let value = root;
+  return path.flatMap((part, index) => {
+    value = Object(value)[part];
+    if (path[index - 1] !== "pods" || !isFields(value) || !isFields(value.spec)) return [part];
+    value = value.spec;
+    return [part, "spec"];
+  });
+}
