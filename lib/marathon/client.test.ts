@@ -107,7 +107,7 @@ test("the event stream follows the redirect to the leader with its credentials a
   await vi.waitFor(() => expect(events.map((event) => event.timestamp)).toEqual(["1", "2"]), 5_000);
   stream.close();
   expect(connected).toHaveBeenCalledTimes(2);
-  expect(breaks[0]).toContain("nothing heard from");
+  expect(breaks[0]).toContain("no response from");
 });
 
 test("an app's id does not lead out of /v2/apps", async () => {

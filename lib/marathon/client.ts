@@ -8,6 +8,7 @@ export type AppEmbed =
   | "apps.deployments"
   | "apps.lastTaskFailure"
   | "apps.failures"
+  | "apps.failureHistory"
   | "apps.taskStats"
   | "apps.readiness";
 

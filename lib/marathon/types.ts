@@ -278,6 +278,18 @@ export interface TaskFailure {
   version: string;
 }
 
+/** A run of unrequested task exits with one configuration. A Drover extension: `embed=apps.failureHistory`. */
+export interface FailureHistory {
+  configVersion: string;
+  count: number;
+  /** The time of the first exit. */
+  since: string;
+  /** The run has ended if no task exits before this time. */
+  expiresAt: string;
+  /** The last five, newest first. */
+  recent: TaskFailure[];
+}
+
 export interface ReadinessCheckResult {
   name: string;
   taskId: string;
@@ -294,6 +306,7 @@ export interface App extends AppDefinition {
   deployments: { id: string }[];
   tasks?: Task[];
   lastTaskFailure?: TaskFailure;
+  failureHistory?: FailureHistory;
   readinessCheckResults?: ReadinessCheckResult[];
   taskStats?: Record<string, unknown>;
 }
