@@ -15,9 +15,9 @@ const files = execFileSync("git", ["ls-files", "apps/*/*.json", ":!apps/chronos"
   .trim()
   .split("\n");
 
-function declare(definition: string): void {
+function declare(definition: string, first = "one", second = first): void {
   const one = { definition, variables: {}, secrets: {}, timeoutSeconds: 60, rollBack: false };
-  checkDefinitions({ ...stackEnvironment("workloads"), apps: { one } });
+  checkDefinitions({ ...stackEnvironment("workloads"), apps: { [first]: one, [second]: one } });
 }
 
 test.each(files)("%s can be declared unchanged", (file) => declare(file));
@@ -40,8 +40,15 @@ test.each<[string, Record<string, unknown>]>([
 });
 
 test("rejects a file that is not a definition, naming the key, file and path", () => {
-  expect(() => declare("package.json")).toThrow('drover:apps.one.definition: "package.json" is not allowed; /');
+  expect(() => declare("package.json")).toThrow(
+    'drover:apps.one.definition: "package.json" is not allowed; package.json:1: expected',
+  );
 });
+
+test.each(["apps/demo-nginx/app.json", "apps/kafka/group.json", "apps/chronos-jobs/nightly-script.json"])(
+  "rejects %s under two keys",
+  (file) => expect(() => declare(file, "one", "two")).toThrow("is already declared by drover:apps.one"),
+);
 
 test("the pod is valid for Marathon, and declaring it points to /v2/pods", () => {
   expect(putGroup(empty, { pods: [JSON.parse(readFileSync(pod, "utf8"))] }).specs.size).toBe(1);

@@ -29,6 +29,8 @@ export async function bundleInMemory(entry: string, base: string, options: Build
     minifySyntax: true,
     keepNames: true,
     external: optionalNatives,
+    // Its CommonJS build hides its imports from bundlers.
+    alias: { "jsonc-parser": "jsonc-parser/lib/esm/main.js" },
     loader: { ".css": "text", ".html": "text", ".svg": "text" },
     plugins: [leaveOutUnusedParts, browserPrograms(inner)],
     logLevel: "silent",

@@ -51,7 +51,7 @@ const limits = z.strictObject({
 
 const app = z.strictObject({
   /** JSON file of an app, a group or a job, relative to the repository's root. */
-  definition: z.string().regex(/^[^/].*\.json$/, "the path of a .json file from the repository's root"),
+  definition: z.string().regex(/^[^/].*\.(jsonc?|ya?ml)$/, "the path of a JSON or YAML file from the project's root"),
   /** Environment variables, which override the file's. */
   variables: z.record(z.string(), z.string()).default({}),
   /** Secret variables. Set them with `pulumi config set --secret --path`. */

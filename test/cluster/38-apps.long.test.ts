@@ -81,9 +81,9 @@ it("preview and `up` reject an invalid definition and change nothing", async () 
   declare({ web: web({ cpus: "much" }), job });
   const { code, output } = await preview();
   expect(code).not.toBe(0);
-  expect(output).toContain("/cpus: error.expected.jsnumber");
+  expect(output).toContain("cpus: must be a number");
   const refused = await npm("up");
-  expect(refused.output).toMatch(/drover:apps.web.definition: .*\/cpus: /);
+  expect(refused.output).toMatch(/drover:apps.web.definition: .*: cpus: must be /);
   expect(refused.output).not.toContain("pulumi up");
   expect(await found()).toMatchObject({ cpus: 0.1 });
 });

@@ -1,3 +1,4 @@
+import type { JobDefaults } from "@drover/lib/chronos/job-schema";
 import { HttpError, json, text } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
 import { isSealed, unseal } from "@drover/lib/sealed-secret";
@@ -6,7 +7,6 @@ import type { Leader } from "../leader/leader";
 import { requirementFailed, unknownJob } from "../model/bad-request";
 import { isScheduled, type Job, lastState, parentsOf } from "../model/job";
 import { readDependentJob, readScheduledJob } from "../model/job-request";
-import type { JobDefaults } from "../model/job-schema";
 import { jobView, listedJobView } from "../model/job-view";
 import { currentState, type JobRecord } from "../model/run";
 import { parseTaskId } from "../model/task-id";

@@ -35,7 +35,7 @@ function histogramView(statistics: Statistics, name: string): Record<string, num
 }
 
 function reportView(jobName: string, report: RunReport) {
-  const { taskId, agentId, startedAtMs, endedAtMs, status, elementsProcessed } = report;
+  const { taskId, agentId, startedAtMs, endedAtMs, status, message, elementsProcessed } = report;
   const isTimed = startedAtMs !== undefined && endedAtMs !== undefined;
   return {
     taskId,
@@ -45,6 +45,7 @@ function reportView(jobName: string, report: RunReport) {
     endTime: time(endedAtMs),
     ...(isTimed ? { duration: duration(endedAtMs - startedAtMs) } : {}),
     status,
+    ...(message === undefined ? {} : { message }),
     ...(elementsProcessed === undefined ? {} : { numElementsProcessed: elementsProcessed }),
   };
 }

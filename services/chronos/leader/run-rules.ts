@@ -14,6 +14,9 @@ export interface RetryRules {
   historyLimit: number;
 }
 
+/** The history shares one ZooKeeper node with the rest of a job's state. */
+const maxMessageLength = 1_000;
+
 /** Queues a run. It is dropped if the job is already queued, is running and not concurrent, or is disabled. */
 export function enqueued(record: JobRecord, run: Run, nowMs: number): JobRecord {
   const { job, activity } = record;
@@ -100,9 +103,11 @@ export function failed(
   run: ActiveRun,
   nowMs: number,
   rules: RetryRules,
+  message?: string,
 ): { record: JobRecord; isFinal: boolean } {
   const rest = withoutActive(record, run);
-  const activity = reported(rest.activity, reportOf(run, "Fail", nowMs), rules.historyLimit);
+  const report = { ...reportOf(run, "Fail", nowMs), ...(message && { message: message.slice(0, maxMessageLength) }) };
+  const activity = reported(rest.activity, report, rules.historyLimit);
   const { job } = record;
   const isClean =
     job.lastError === "" || (job.lastSuccess !== "" && Date.parse(job.lastSuccess) >= Date.parse(job.lastError));

@@ -88,7 +88,7 @@ export class TaskTracker {
       draft.put(requeued(record, run, Date.now()));
     } else {
       this.options.log.warn({ taskId: run.taskId, state: status.state, message: status.message }, "task failed");
-      this.conclude(draft, name, run, false);
+      this.conclude(draft, name, run, false, status.message || status.state);
     }
   }
 
@@ -98,7 +98,7 @@ export class TaskTracker {
     else draft.put(killed(record, run, Date.now(), this.options.rules.historyLimit));
   }
 
-  private conclude(draft: Draft, name: string, run: ActiveRun, isSuccess: boolean): void {
+  private conclude(draft: Draft, name: string, run: ActiveRun, isSuccess: boolean, message?: string): void {
     const { rules, statistics } = this.options;
     const record = draft.get(name);
     if (record === undefined) return;
@@ -109,7 +109,7 @@ export class TaskTracker {
       triggerChildren(draft, name, nowMs);
       return;
     }
-    const outcome: { record: JobRecord; isFinal: boolean } = failed(record, run, nowMs, rules);
+    const outcome: { record: JobRecord; isFinal: boolean } = failed(record, run, nowMs, rules, message);
     draft.put(outcome.record);
     if (!outcome.isFinal) return;
     statistics.failed(name);

@@ -1,10 +1,10 @@
+import { type JobDefaults, jobSchema, type PostedJob } from "@drover/lib/chronos/job-schema";
 import { confinementViolations, type HostAccess } from "@drover/lib/framework/confinement";
 import { HttpError } from "@drover/lib/http/reply";
 import { nearest } from "@drover/lib/nearest";
 import { requirementFailed } from "./bad-request";
 import { cronProblem, isCron } from "./cron";
 import type { DependentJob, ScheduledJob } from "./job";
-import { type JobDefaults, jobSchema, type PostedJob } from "./job-schema";
 import { earliestStart, parseSchedule, withPaddedStart } from "./schedule";
 import { findZone } from "./time-zone";
 

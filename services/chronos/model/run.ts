@@ -56,6 +56,8 @@ export interface RunReport {
   startedAtMs?: number;
   endedAtMs?: number;
   status: "Running" | "Success" | "Fail";
+  /** Why the run failed, such as its exit code. */
+  message?: string;
   elementsProcessed?: number;
 }
 

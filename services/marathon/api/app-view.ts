@@ -9,6 +9,7 @@ export interface AppEmbeds {
   deployments: boolean;
   tasks: boolean;
   lastTaskFailure: boolean;
+  failureHistory: boolean;
   readiness: boolean;
   taskStats: boolean;
 }
@@ -32,6 +33,7 @@ function embedsAfter(prefix: RegExp, query: URLSearchParams): AppEmbeds {
     deployments: given.has("deployments") || tasks,
     tasks,
     lastTaskFailure: given.has("lastTaskFailure") || given.has("failures"),
+    failureHistory: given.has("failureHistory"),
     readiness: given.has("readiness"),
     taskStats: given.has("taskStats"),
   };
@@ -39,12 +41,14 @@ function embedsAfter(prefix: RegExp, query: URLSearchParams): AppEmbeds {
 
 export function appView(leader: Leader, app: AppDefinition, embeds: AppEmbeds): Partial<App> {
   const failure = leader.tracker.failures.get(app.id);
+  const failureHistory = leader.tracker.histories.get(app.id);
   return {
     ...definitionView(app),
     ...(embeds.counts ? taskCounts(leader, leader.instances.ofApp(app.id)) : {}),
     ...(embeds.deployments ? { deployments: leader.state.deploymentsOf(app.id).map(({ id }) => ({ id })) } : {}),
     ...(embeds.tasks ? { tasks: taskViews(leader, app.id) } : {}),
     ...(embeds.lastTaskFailure && failure ? { lastTaskFailure: failure } : {}),
+    ...(embeds.failureHistory && failureHistory ? { failureHistory } : {}),
     ...(embeds.readiness ? { readinessCheckResults: leader.readiness.resultsOf(app.id) } : {}),
     ...(embeds.taskStats ? { taskStats: taskStats(leader, app) } : {}),
   };

@@ -180,6 +180,7 @@ export class AppController {
   private forget(id: string): void {
     this.context.queue.forget(id);
     this.context.tracker.failures.delete(id);
+    this.context.tracker.histories.delete(id);
     this.context.events.publish("remove_health_check_event", { appId: id });
     this.context.events.publish("app_terminated_event", { appId: id });
   }

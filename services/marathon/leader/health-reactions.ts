@@ -3,6 +3,7 @@ import type { HealthCheck } from "@drover/lib/marathon/types";
 import type { Health } from "../health/health";
 import type { HealthListener } from "../health/health-monitor";
 import type { LeaderContext } from "./context";
+import { checkName } from "./task-failure";
 
 /** Reacts to health check results: publishes events, advances deployments and replaces unhealthy tasks. */
 export class HealthReactions implements HealthListener {
@@ -26,11 +27,11 @@ export class HealthReactions implements HealthListener {
   onFailureLimit(instance: Instance, check: HealthCheck, health: Health): void {
     const { definitions, queue, events, log, tracker, watch } = this.context;
     const { id: instanceId, taskId, appId, version, host, agentId: slaveId } = instance;
-    const reason = `${check.protocol} health check failed ${health.consecutiveFailures} times: ${health.lastFailureCause}`;
+    const reason = `${checkName(check)} failed ${health.consecutiveFailures} times: ${health.lastFailureCause}`;
     log.warn({ taskId, reason }, "killing an unhealthy task");
     events.publish("unhealthy_instance_kill_event", { appId, taskId, instanceId, version, reason, host, slaveId });
     const app = definitions.of(instance);
     if (app) queue.rateLimiter.failed(app, Date.now());
-    watch(tracker.stop(instance));
+    watch(tracker.stopUnhealthy(instance, reason));
   }
 }

@@ -9,12 +9,13 @@ import {
   withStatus,
 } from "@drover/lib/marathon/model/instance";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
-import type { TaskFailure } from "@drover/lib/marathon/types";
+import type { FailureHistory, TaskFailure } from "@drover/lib/marathon/types";
 import type { TaskStatus } from "@drover/lib/mesos/types";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
+import { type StoredFailure, withFailure } from "./failure-history";
 import { hasEmptyVolumes, reservedAfter } from "./reservations";
-import { failureOf } from "./task-failure";
+import { exitOf, failureStates } from "./task-failure";
 import { isDueForExpunge } from "./timeouts";
 
 /** How long proxies get to stop routing to a task before it is killed. */
@@ -23,13 +24,17 @@ const drainMs = 1_000;
 /** Tracks every task from launch to termination, in memory and in the store. */
 export class InstanceTracker {
   readonly failures = new Map<string, TaskFailure>();
+  readonly histories = new Map<string, FailureHistory>();
 
   constructor(private readonly context: LeaderContext) {}
 
   /** Loads the previous leader's instances. */
-  restore(instances: readonly Instance[], failures: readonly TaskFailure[]): void {
+  restore(instances: readonly Instance[], failures: readonly StoredFailure[]): void {
     for (const instance of instances) this.context.instances.put(instance);
-    for (const failure of failures) this.failures.set(failure.appId, failure);
+    for (const { history, ...failure } of failures) {
+      this.failures.set(failure.appId, failure);
+      if (history) this.histories.set(failure.appId, history);
+    }
     for (const instance of instances) {
       if (instance.goal === "stop") this.kill(instance);
       if (instance.state !== "RESERVED") this.watchHealth(instance);
@@ -151,10 +156,38 @@ export class InstanceTracker {
     this.publishStatus({ ...instance, state: status.state }, status);
     this.publishChange({ ...instance, state: status.state }, conditionOf(status.state));
     this.onResourcesFreed();
-    const failure = failureOf(instance, app, status, now);
-    if (failure) this.failures.set(instance.appId, failure);
+    const recorded = this.recordExit(instance, app, status);
     const kept = reserved ? store.saveInstance(reserved) : store.removeInstance(instance.id);
-    await Promise.all([released, kept, failure ? store.saveFailure(failure) : undefined]);
+    await Promise.all([released, kept, recorded]);
+  }
+
+  /** Kills a task that fails its health check, and records that as its failure. */
+  async stopUnhealthy(instance: Instance, message: string): Promise<void> {
+    const status: TaskStatus = { task_id: { value: instance.taskId }, state: "TASK_KILLED", healthy: false, message };
+    const exit = exitOf(instance, undefined, status, new Date());
+    await Promise.all([instance.goal === "run" && this.record(instance, exit, true, true), this.stop(instance)]);
+  }
+
+  private async recordExit(instance: Instance, spec: RunSpec | undefined, status: TaskStatus): Promise<void> {
+    const isUnrequested = instance.goal === "run";
+    const isUnhealthy = isUnrequested && status.state === "TASK_KILLED" && status.healthy === false;
+    // A lost slave is not the app's fault, so it does not count as a restart.
+    const hasExited = isUnrequested && ["TASK_FAILED", "TASK_ERROR", "TASK_FINISHED"].includes(status.state);
+    const exit = exitOf(instance, spec, status, new Date());
+    await this.record(instance, exit, isUnhealthy || failureStates.includes(status.state), isUnhealthy || hasExited);
+  }
+
+  /** The history is stored with `lastTaskFailure`, so a successful exit costs no write. */
+  private async record(instance: Instance, exit: TaskFailure, isFailed: boolean, isRestart: boolean): Promise<void> {
+    const { appId } = instance;
+    if (isRestart) {
+      const backoff = this.context.definitions.of(instance)?.maxLaunchDelaySeconds ?? 0;
+      this.histories.set(appId, withFailure(this.histories.get(appId), exit, instance.configVersion, backoff));
+    }
+    if (!isFailed) return;
+    this.failures.set(appId, exit);
+    const stored: StoredFailure = { ...exit, history: this.histories.get(appId) };
+    await this.context.store.saveFailure(stored);
   }
 
   /** Offers that were declined earlier may fit now. */

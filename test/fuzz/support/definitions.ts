@@ -1,9 +1,9 @@
+import { jobSchema } from "@drover/lib/chronos/job-schema";
 import { appSchema } from "@drover/lib/marathon/model/app-schema";
 import { groupSchema } from "@drover/lib/marathon/model/group-request";
 import { podSchema } from "@drover/lib/marathon/model/pod-schema";
 import { almostValid, mutated } from "@drover/lib/test/schema-arbitrary";
 import * as z from "zod";
-import { jobSchema } from "../../../services/chronos/model/job-schema";
 import { mostly } from "./fuzz";
 
 // Request bodies. They share a few names, so that later requests hit objects that earlier ones created.
