@@ -4,14 +4,14 @@ import { scripts } from "../package.json";
 import { readArgs } from "./init/questions";
 import { program } from "./program";
 
-/** What a page has of `drover …` and `npm run …`, in blocks and between backticks, up to where the shell takes over. */
+/** The `drover …` and `npm run …` commands in a page, up to the first shell operator. */
 function commandsIn(page: string): string[] {
   const text = readFileSync(page, "utf8").replace(/<[\w -]+>|…/g, "some");
   const found = text.matchAll(/(?:^|`|\(|&& |\$ )(?:\.\/|npx )?((?:drover|npm run) [^`#|&;>)\n]+)/gm);
   return [...found].map(([, line = ""]) => line.trim());
 }
 
-/** Only the command and its flags: arguments name environments and apps that the reader has made. */
+/** Checks only the command and its flags, because arguments name the reader's own environments and apps. */
 function isKnown(line: string): boolean {
   const [name = "", ...words] = line.replace(/^(drover|npm run( -s)?) /, "").split(/ +/);
   if (name === "some") return true;
@@ -21,11 +21,14 @@ function isKnown(line: string): boolean {
   // Flags before `--` are npm's own.
   if (byNpm && words.length > 0 && words.shift() !== "--") return false;
   if (name === "init") return words.length === 0 || Boolean(readArgs(words));
-  for (const option of command.options) option.argParser((text) => text);
+text);
+  return command.parseOptions =>   const target = command.commands.find((each) => each.name() === words[0]) ?? command;
+  for (const option of target.options) option.argParser((text) => text);
+  return target.parseOptions => text);
   return command.parseOptions(words).unknown.every((word) => word === "--help");
 }
 
-it("every command in the README and in docs/ is one that there is, with flags that it has", () => {
+it("every command and flag in the README and docs/ exists", () => {
   expect(["drover dwon", "drover down --yess", "npm run down --yes"].filter(isKnown)).toEqual([]);
   const docs = readdirSync("docs", { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".md"));
   const lines = ["README.md", ...docs.map((file) => `docs/${file}`)].flatMap(commandsIn);

@@ -1,20 +1,19 @@
 import type { Command } from "commander";
 import { shellWord } from "../operations/ssh/shell";
 
-/** What may follow a command: its options, what its arguments are chosen from, and `$environments` where it takes one. */
+/** The words that may follow a command: subcommands, options, argument choices and `$environments`. */
 function wordsAfter(command: Command): string {
   const options = command.createHelp().visibleOptions(command);
   const flags = options.flatMap(({ short, long }) => [short, long]).filter((flag) => flag !== undefined);
   const values = command.registeredArguments.flatMap((argument) =>
-    argument.name() === "environment" ? "$environments" : (argument.argChoices ?? []),
+    argument.name() === "environment" || command.name() === "use" ? "$environments" : (argument.argChoices ?? []),
   );
-  return [...flags, ...values].join(" ");
+  return [...command.commands.map((subcommand) => subcommand.name()), ...flags, ...values].join(" ");
 }
 
 /**
- * Completion of a program's commands, options and environments, for bash and zsh. The environments are those that there
- * are when somebody completes.
- * @param stacks the folder of the environments' files
+ * The completion script for bash or zsh. It lists the environments at completion time.
+ * @param stacks the directory of the environment files
  */
 export function completionScript(program: Command, shell: "bash" | "zsh", stacks: string): string {
   const commands = program.createHelp().visibleCommands(program);

@@ -1,18 +1,23 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { keyFile, sshFolder } from "../components/machines/ssh-options";
+import { SshConnection } from "../operations/ssh/connection";
 import { main } from "./main";
 
-/** A cluster whose front door is away, and all that is behind it: nobody listens at port 1. */
-vi.mock("./cluster/outputs", () => {
+/** A load balancer that drops every connection. */
+{
+  const url = "https://ci.localhost:1"; => vi.mock("./cluster/outputs", async () => {
+  const server = (await import("node:net")).createServer((socket) => socket.resetAndDestroy()).unref();
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const url = `https://ci.localhost:${(server.address() as AddressInfo).port}`; => {
   const url = "https://ci.localhost:1";
   const outputs = {
     endpoints: { frontDoor: url, mesos: url, marathon: url, chronos: url },
     frontDoorAddress: "127.0.0.1",
     credentials: { username: "admin", password: "" },
-    // Where this computer has an SSH server, nobody is let in without a key.
     machines: [{ hostname: "slave-000", role: "slave", address: "127.0.0.1", instance: "0" }],
     ssh: { user: "nobody", privateKey: "" },
   };
@@ -22,22 +27,29 @@ vi.mock("./pulumi/deployment", async (original) => ({
   ...(await original<object>()),
   exportState: async () => ({ deployment: { resources: [] } }),
 }));
-/** Not in the place of a real cluster's key. */
+/** Does not overwrite a real cluster's key. */
 vi.mock("../components/machines/ssh-options", async (original) => ({
   ...(await original<object>()),
-  keyFile: () => `${sshFolder}/half-dead`,
+  keyFile: () => `${sshFolder}/unreachable`,
 }));
 
-let printed: string;
+{ => let printed: string;
+let folder: string;
 beforeEach(() => {
+  // Neither the host's Docker nor its SSH server is contacted.
+  folder = mkdtempSync(join(tmpdir(), "drover-unreachable-"));
+  writeFileSync(join(folder, "ssh"), "#!/bin/sh\nexit 255\n", { mode: 0o755 });
+  vi.stubEnv("PATH", folder);
+  vi.spyOn(SshConnection, "connect").mockRejectedValue(new Error("unreachable")); => 
   printed = "";
   vi.spyOn(process.stderr, "write").mockImplementation((text) => {
     printed += text;
     return true;
-  });
-});
+  }););
 afterEach(() => {
   vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+  rmSync(folder, { recursive: true });
   process.exitCode = undefined;
 });
 
@@ -54,14 +66,14 @@ it.each([
   "run backup -e ci",
   "push web:2 -e ci",
   "verify ci",
-])("`drover %s` says that the front door is away, and what tells more", async (line) => {
+])("`drover %s` reports an unreachable load balancer and suggests `drover status`", async (line) => {
   await main(line.split(" "));
-  expect(printed).toContain("connect ECONNREFUSED 127.0.0.1:1");
-  expect(printed).toContain("`drover status ci` says what of the cluster is not well.");
+  expect(printed).toMatch(/ECONNRESET|EPIPE|socket disconnected/);
+  expect(printed).toContain("To see what is unhealthy, run: drover status ci");
   expect(process.exitCode).toBe(1);
 });
 
-it("`drover ssh` does without the front door, and ends as ssh does when the machine is away", async () => {
+it("`drover ssh` needs no load balancer, and exits with ssh's code", async () => {
   onTestFinished(() => rmSync(keyFile("ci"), { force: true }));
   await main(["ssh", "ci/slave-000", "true"]);
   expect(process.exitCode).toBe(255);
@@ -70,14 +82,7 @@ it("`drover ssh` does without the front door, and ends as ssh does when the mach
   expect(process.exitCode).toBe(1);
 });
 
-it("`drover diagnose` names what is away, and keeps the rest", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "drover-half-dead-"));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true });
-    vi.unstubAllEnvs();
-  });
-  // This computer's Docker is not asked.
-  vi.stubEnv("PATH", folder);
+it("`drover diagnose` lists what is unreachable, and still writes the archive", async () => {
   vi.spyOn(process, "cwd").mockReturnValue(folder);
   const result = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   await main(["diagnose", "ci"]);

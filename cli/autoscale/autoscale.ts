@@ -41,18 +41,18 @@ async function adjust(stack: string, { min, max, coolDown, dryRun }: AutoscaleOp
   const other = environment.pools.find(({ name, slaves }) => name !== firstPool && slaves.length > 0);
   if (other) {
     throw new Error(
-      `${stack} also has the pool ${other.name}, and Marathon's queue does not tell which pool is waited for. Set the numbers in the environment's file yourself`,
+      `cannot autoscale ${stack}: it also has the pool ${other.name}, and Marathon's queue does not show which pool an app is waiting for. Scale it in the environment file instead.`,
     );
   }
   const slaves = environment.slaves.length;
   const applied = (await runningOutputs(stack)).slaves;
-  const noted = unfinishedScaling(stack);
-  const own = noted?.to === slaves && noted.plan ? noted : undefined;
-  // A run was killed while it emptied slaves, or somebody has written another number since.
-  if (noted && !own && !dryRun) await reactivate(stack);
+  const recorded = unfinishedScaling(stack);
+  const own = recorded?.to === slaves && recorded.plan ? recorded : undefined;
+  // A run was killed while it evacuated slaves, or the number in the file has been edited since.
+  if (recorded && !own && !dryRun) await reactivate(stack);
   if (own || applied < slaves) {
-    // Or what waits would be counted again at every run, and a slave that was to go would stay.
-    say(`${stack}: the update to ${slaves} slaves has to be finished first`);
+    // Otherwise every run would count the waiting tasks again, and a slave that should be removed would stay.
+    say(`${stack}: the update to ${slaves} slaves must be finished first`);
     if (dryRun) return 0;
     return own ? resume(stack, own) : resize(stack, applied, slaves);
   }
@@ -63,15 +63,15 @@ async function adjust(stack: string, { min, max, coolDown, dryRun }: AutoscaleOp
   });
   const { waiting, used } = demand;
   say(
-    `${stack}: ${slaves} slaves, ${used.cpus.toFixed(1)} cpus and ${used.mem} MB used, ${waiting.cpus.toFixed(1)} cpus and ${waiting.mem} MB waited for: ${wanted === slaves ? "that is right" : `to be ${wanted}`}`,
+    `${stack}: ${slaves} slaves, ${used.cpus.toFixed(1)} cpus and ${used.mem} MB used, ${waiting.cpus.toFixed(1)} cpus and ${waiting.mem} MB pending: ${wanted === slaves ? "no change" : `scaling to ${wanted}`}`,
   );
   if (wanted === slaves || dryRun) return 0;
   // Retrying a cancelled scale-in at every run would keep moving tasks.
-  const abandonedMs = wanted < slaves ? (noted?.abandonedMs ?? 0) : 0;
+  const abandonedMs = wanted < slaves ? (recorded?.abandonedMs ?? 0) : 0;
   const quietSeconds = Math.min(await secondsSinceUpdate(stack), (Date.now() - abandonedMs) / 1000);
   if (quietSeconds < coolDown) {
     say(
-      `${stack}: nothing is done, since the last update was ${quietSeconds.toFixed(0)} s ago (--cool-down ${coolDown})`,
+      `${stack}: not scaling, because the last update was ${quietSeconds.toFixed(0)} s ago (--cool-down ${coolDown})`,
     );
     return 0;
   }

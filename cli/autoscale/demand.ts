@@ -10,15 +10,15 @@ interface MesosState {
 }
 
 /**
- * Slaves go from the end, and an update would refuse to remove one with persistent volumes. While one is drained or away
- * none goes: the rest may be all that works, and nobody can tell what is on its disk.
+ * How many slaves must stay. Slaves are removed from the end, and never with persistent volumes. While any slave is
+ * drained or unreachable all stay: its volumes are unknown, and the others may be the only working ones.
  */
 async function heldOf({ name, outputs, link }: Cluster, slaves: readonly Member[]): Promise<number> {
   const mesos = new MesosOperator(link.dial, coreTargets(name, outputs));
   const active = await mesos.activeAgents();
   const out = slaves.filter(({ address }) => !active.has(address)).map(({ hostname }) => hostname);
   if (out.length > 0) {
-    say(`${name}: no slave is taken away while Mesos can give no tasks to ${out.join(", ")}`);
+    say(`${name}: not scaling in while slaves are inactive: ${out.join(", ")}`);
     return slaves.length;
   }
   const withVolumes = await mesos.withVolumes();
@@ -34,7 +34,7 @@ export async function demandOf(cluster: Cluster, slaves: readonly Member[]): Pro
   ]);
   const active = state.slaves.filter((slave) => slave.active);
   const [first] = active;
-  if (!first) throw new Error("no slave is alive, so nobody can tell what one offers: see `drover status`");
+  if (!first) throw new Error("no slave is active, so a slave's capacity is unknown. Run: drover status");
   const used = (of: keyof Resources) => active.reduce((sum, slave) => sum + slave.used_resources[of], 0);
   return {
     slaves: slaves.length,

@@ -1,6 +1,6 @@
-import { setTimeout as delay } from "node:timers/promises";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
+import { poll } from "@drover/lib/poll";
 import { MesosOperator } from "../../operations/drain/mesos-operator";
 import { moveApps, tasksOn } from "../../operations/drain/tasks";
 import { describeVolume, readVolumeInventory, volumesOnSlave } from "../../operations/drain/volume-inventory";
@@ -9,8 +9,6 @@ import type { Member } from "../../operations/ready/checks";
 import type { Cluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
 import { say } from "../terminal/progress";
-
-const pollMs = 1_000;
 
 /** Completes "no other slave …". */
 const lacking: Partial<Record<RejectReason, string>> = {
@@ -78,9 +76,8 @@ export class Evacuation {
     const moving = (await this.workloads()).filter(({ instances }) =>
       instances.some(({ host }) => this.addresses.has(host)),
     );
-    const deadline = Date.now() + timeoutSeconds * 1000;
     let reported = "";
-    for (;;) {
+    const isEmpty = async () => {
       const tasks = await Promise.all(
         present.map(async ({ slave, agent }) => {
           await moveApps(this.cluster.marathon, agent.id);
@@ -88,13 +85,12 @@ export class Evacuation {
         }),
       );
       const waiting = [...new Set(tasks.flat()), ...this.notRecovered(moving, await this.workloads())].join(", ");
-      if (waiting === "") return;
-      if (Date.now() >= deadline) {
-        throw new Error(`still waiting for ${waiting} after ${timeoutSeconds} s (drover:drainTimeoutSeconds)`);
-      }
-      if (waiting !== reported) say(`${this.cluster.name}: waiting for ${waiting}`);
+      if (waiting !== "" && waiting !== reported) say(`${this.cluster.name}: waiting for ${waiting}`);
       reported = waiting;
-      await delay(pollMs);
+      return waiting === "";
+    };
+    if (!(await poll(isEmpty, { timeoutMs: timeoutSeconds * 1000, intervalMs: 1_000 }))) {
+      throw new Error(`still waiting for ${reported} after ${timeoutSeconds} s (drover:drainTimeoutSeconds)`);
     }
   }
 

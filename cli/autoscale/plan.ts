@@ -40,7 +40,7 @@ export async function previewWith(stack: string, slaves: number): Promise<Step[]
     copyFileSync(configFile(stack), copy);
     await setSlaves(stack, slaves, copy);
     const steps: Step[] = await previewSteps(stack, ["--config-file", copy]);
-    // Without the resources' inputs, which do not belong in the note of a change. The settings resource only mirrors the file.
+    // The record of a scaling must not hold the resources' inputs. The settings resource only mirrors the file.
     return steps
       .filter(({ urn }) => parseUrn(urn).type !== settingsType)
       .map(({ op, urn, diffReasons }) => ({ op, urn, diffReasons }));
@@ -64,7 +64,7 @@ export function unplanned(steps: readonly Step[], plan: readonly Step[]): Step[]
   });
 }
 
-/** The refusal for changes that somebody else has prepared. */
+/** The error for changes that somebody else has prepared. */
 export function pendingChanges(stack: string, changes: readonly string[]): Error {
   return new Error(
     `cannot autoscale ${stack}: other changes are pending (${summarize(changes)})\n` +

@@ -2,10 +2,10 @@ import type { Member } from "../../operations/ready/checks";
 import { operationFiles, readIfExists, replaceFile } from "../pulumi/shared-records";
 import type { Step } from "./plan";
 
-// A smaller number in an environment's file may be an edit that is not meant yet, and a stack's outputs have the new
-// number before slaves go. So only a file tells that autoscale's own change is not finished.
+// A smaller number in the environment file may be somebody's unapplied edit, and the stack's outputs change before
+// slaves are removed. So only this record shows that autoscale's own change is unfinished.
 
-/** A change of the number of slaves that autoscale has begun. */
+/** A change of the number of slaves that autoscale has started. */
 export interface Scaling {
   to: number;
   /** The slaves that a scale-in removes. They may be out of service. */
@@ -27,12 +27,12 @@ export function recordScaling(stack: string, change: Scaling): void {
 export function unfinishedScaling(stack: string): Scaling | undefined {
   const text = readIfExists(fileOf(stack));
   if (!text) return undefined;
-  const noted = JSON.parse(text) as Scaling | number;
-  // Earlier releases noted only the number. With an empty plan, `drover up` has to finish that change.
-  return typeof noted === "number" ? { to: noted, leaving: [], plan: [] } : noted;
+  const recorded = JSON.parse(text) as Scaling | number;
+  // Earlier releases recorded only the number. With an empty plan, `drover up` has to finish that change.
+  return typeof recorded === "number" ? { to: recorded, leaving: [], plan: [] } : recorded;
 }
 
-/** When the change is done, somebody has written another number, or the cluster has gone. */
+/** Call it when the change is finished or superseded. */
 export function forgetScaling(stack: string): void {
   replaceFile(fileOf(stack), undefined);
 }

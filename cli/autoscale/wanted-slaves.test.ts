@@ -19,7 +19,7 @@ it.each([
   expect(wantedSlaves(demand(change), { min: 2, max: 9 })).toBe(wanted);
 });
 
-it("only what lacks room counts: a constraint that no slave meets is not met by one more", () => {
+it("ignores instances that wait for a constraint", () => {
   const entry = (reason: string, count: number) =>
     ({
       ...{ count, app: { cpus: 2, mem: 100 } },
@@ -34,7 +34,7 @@ it("only what lacks room counts: a constraint that no slave meets is not met by 
   });
 });
 
-it("a pod waits for what its containers and their executor need", () => {
+it("counts a pod's containers and its executor", () => {
   const resources = { cpus: 1, mem: 100 };
   const entry = {
     count: 2,

@@ -7,31 +7,31 @@ export interface Resources {
 }
 
 export interface Demand {
-  /** How many slaves there are. */
+  /** The current number. */
   slaves: number;
-  /** How many of the first must stay, whatever is used. */
+  /** The minimum number, regardless of load. */
   held: number;
-  /** What one of them offers. */
+  /** The capacity of one slave. */
   slave: Resources;
-  /** What tasks use on all of them. */
+  /** The total that tasks use. */
   used: Resources;
-  /** What instances wait for because no slave has it free. */
+  /** The total that pending instances need. */
   waiting: Resources;
 }
 
-/** Slaves are taken away only while the rest would be used no more than this. */
-const fullShare = 0.8;
+/** Scale in only if the utilization of the remaining slaves stays below this. */
+const maxUtilization = 0.8;
 
 const shortages: ReadonlySet<string> = new Set(["InsufficientCpus", "InsufficientMemory"]);
 
-/** Of one instance. */
+/** The resources of one instance. */
 function needsOf({ app, pod }: QueueEntry): Resources {
   const parts = pod ? [pod.executorResources, ...pod.containers.map(({ resources }) => resources)] : [app];
   const sum = (of: keyof Resources) => parts.reduce((all, part) => all + (part?.[of] ?? 0), 0);
   return { cpus: sum("cpus"), mem: sum("mem") };
 }
 
-/** What Marathon would start if only slaves had it free. What waits for another reason, no slave more would help. */
+/** The resources of instances that are pending for lack of CPU or memory. More slaves would not help the others. */
 export function waitingFor(queue: readonly QueueEntry[], slave: Resources): Resources {
   const sum = { cpus: 0, mem: 0 };
   for (const entry of queue) {
@@ -45,14 +45,17 @@ export function waitingFor(queue: readonly QueueEntry[], slave: Resources): Reso
   return sum;
 }
 
-/** How many slaves there should be: as many more as what waits needs, or one less, within the limits; never fewer than are held. */
+/**
+ * The target number: enough for the pending instances, or one fewer at low load, within the limits and at least
+ * `held`.
+ */
 export function wantedSlaves(
   { slaves, held, slave, used, waiting }: Demand,
   limits: { min: number; max: number },
 ): number {
   const slavesFor = ({ cpus, mem }: Resources) => Math.max(cpus / slave.cpus, mem / slave.mem);
   const missing = Math.ceil(slavesFor(waiting));
-  const enough = Math.ceil(slavesFor(used) / fullShare);
+  const enough = Math.ceil(slavesFor(used) / maxUtilization);
   const wanted = missing > 0 ? slaves + missing : Math.min(slaves, Math.max(slaves - 1, enough));
   return Math.max(held, Math.min(limits.max, Math.max(limits.min, wanted)));
 }

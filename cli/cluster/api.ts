@@ -4,59 +4,63 @@ import { MarathonClient } from "@drover/lib/marathon/client";
 import { type Answer, type ConnectionOptions, exchange, open, readText } from "@drover/lib/marathon/connection";
 import { wordsOf } from "@drover/lib/marathon/error";
 
-/** Services that answer behind the front door, as the stack's endpoints call them. */
+/** The services behind the load balancer, by their name in the stack's `endpoints`. */
 export type Service = "frontDoor" | "mesos" | "marathon" | "chronos";
 
-/** A service behind the front door gives no answer, or none that is its own. */
+/** A service is unreachable, or responded with a server error. */
 export class ServiceUnavailableError extends Error {}
 
-/** Silence after which an answer is no longer waited for, in milliseconds. */
-const silenceLimitMs = 10_000;
+/** An idle timeout. */
+const defaultTimeoutMs = 10_000;
 
-const away = ({ message }: Error) => Promise.reject(new ServiceUnavailableError(message));
+const unavailable = ({ message }: Error) => Promise.reject(new ServiceUnavailableError(message));
 
-/** A running cluster as far as it is reached through its front door, which takes no state. */
+/** A cluster's public APIs, which can be used without its state. */
 export class ClusterApi {
   readonly marathon: MarathonClient;
-  readonly link: { dial: Dial } = { dial: () => Promise.reject(new Error("machines are reached with the state only")) };
+  readonly link: { dial: Dial } = {
+    dial: () => Promise.reject(new Error("reaching machines requires the Pulumi state")),
+  };
 
   constructor(
     readonly name: string,
     readonly endpoints: Readonly<Record<string, string>>,
-    private readonly way: ConnectionOptions,
-    private readonly timeoutMs = silenceLimitMs,
+    private readonly connection: ConnectionOptions,
+    private readonly timeoutMs = defaultTimeoutMs,
   ) {
-    this.marathon = new MarathonClient({ ...way, timeoutMs });
+    this.marathon = new MarathonClient({ ...connection, timeoutMs });
   }
 
-  /** Asks a service behind the front door, and gives its JSON, or undefined where it answers nothing. */
-  async request<T>(service: Service, path: string, question: { method?: string; body?: unknown } = {}) {
-    const body = await readText(await this.open(service, path, question)).catch(away);
+  /** Sends a request and returns the JSON response, or undefined if it is empty. */
+  async request<T>(service: Service, path: string, options: { method?: string; body?: unknown } = {}) {
+    const body = await readText(await this.open(service, path, options)).catch(unavailable);
     return (body === "" ? undefined : JSON.parse(body)) as T;
   }
 
-  /** The same for an answer that is read as it comes. */
+  /** Sends a request and returns the response as a stream. */
   async open(
     service: Service,
     path: string,
     { method = "GET", body, timeoutMs = this.timeoutMs }: { method?: string; body?: unknown; timeoutMs?: number },
   ): Promise<IncomingMessage> {
-    const answer = await open(new URL(path, this.endpoints[service]), this.way, { method, body, timeoutMs }).catch(
-      away,
-    );
-    const status = answer.statusCode ?? 0;
-    if (status < 400) return answer;
-    const text = `${service} answers ${status} to ${method} ${path}: ${wordsOf(await readText(answer).catch(away))}`;
+    const response = await open(new URL(path, this.endpoints[service]), this.connection, {
+      method,
+      body,
+      timeoutMs,
+    }).catch(unavailable);
+    const status = response.statusCode ?? 0;
+    if (status < 400) return response;
+    const text = `${service} returned ${status} for ${method} ${path}: ${wordsOf(await readText(response).catch(unavailable))}`;
     throw Object.assign(status >= 500 ? new ServiceUnavailableError(text) : new Error(text), { status });
   }
 
-  /** A page of an app at the front door, as anybody would get it. */
+  /** Requests an app's URL without credentials. */
   getPublic(url: string): Promise<Answer> {
-    const { urls, ca, lookup } = this.way;
+    const { urls, ca, lookup } = this.connection;
     return exchange(new URL(url), { urls, ca, lookup }, { method: "GET", timeoutMs: this.timeoutMs });
   }
 
-  /** The name of the machine that has an address; the address itself where no name is known. */
+  /** The name of the machine with this address, or the address if it is unknown. */
   machineName(address: string): string {
     return address;
   }

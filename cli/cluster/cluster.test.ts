@@ -6,7 +6,7 @@ import { createCertificateAuthority, issueServerCertificate } from "../../operat
 import type { Outputs } from "../pulumi/stack";
 import { Cluster } from "./cluster";
 
-it("asks by the cluster's own names, certificate and password, which no resolver and no store needs to know", async () => {
+it("connects with the cluster's address, CA and password, without DNS or the system's trust store", async () => {
   const authority = await createCertificateAuthority("test");
   const { serverCertificate, serverKey } = await issueServerCertificate(authority, "test.invalid");
   const server = createServer({ cert: serverCertificate, key: serverKey }, ({ method, url, headers }, response) => {

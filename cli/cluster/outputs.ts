@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { binDir } from "../host/paths";
 import { savedLogin } from "../login/saved-login";
 import { isBackendShared } from "../pulumi/backend";
+import { missingStateHint } from "../pulumi/conflicts";
 import { outputsIn, tryExportState } from "../pulumi/deployment";
 import { trySyncRecords } from "../pulumi/shared-records";
 import type { Outputs } from "../pulumi/stack";
@@ -16,7 +17,10 @@ export async function runningOutputs(stack: string): Promise<Outputs> {
   if (!state && savedLogin(stack)) {
     throw new Error(`this command needs the state of ${stack}, which is not here. A login covers apps and jobs only.`);
   }
-  if (!state) throw new Error(`there is no cluster ${stack}. Create it with: drover up ${stack}`);
+  if (!state)
+    throw new Error(
+      `this project has no state of ${stack}.\nTo create the cluster, run: drover up ${stack}\nIf it is already running, ${missingStateHint}.`,
+    );
   const outputs = outputsIn(state);
   if (!outputs.ssh) throw new Error(`${stack} is not complete. Finish it with: drover up ${stack}`);
   return outputs;

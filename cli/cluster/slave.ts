@@ -2,7 +2,7 @@ import type { SshTarget } from "../../operations/ssh/connection";
 import type { Cluster } from "./cluster";
 import { type Login, sshTarget } from "./ssh-targets";
 
-/** A slave by its name. @throws Error that names those there are */
+/** Finds a slave by name. @throws Error that lists the slaves */
 export async function findSlave(cluster: Cluster, hostname: string): Promise<SshTarget> {
   const { name, outputs } = cluster;
   const planned = outputs.machines.filter(({ role }) => role === "slave");
@@ -13,7 +13,7 @@ export async function findSlave(cluster: Cluster, hostname: string): Promise<Ssh
   throw new Error(`${name} has no slave ${JSON.stringify(hostname)}; it has ${known || "none"}`);
 }
 
-/** How to log in to every slave that Mesos knows, also to those of scale sets, which the program gave no name. */
+/** The SSH details of every registered slave, including members of scale sets, which are not in the outputs. */
 export async function slaveLogins(cluster: Cluster): Promise<Login[]> {
   const { slaves } = await cluster.request<{ slaves: { hostname: string; attributes: { machine?: string } }[] }>(
     "mesos",
@@ -21,13 +21,13 @@ export async function slaveLogins(cluster: Cluster): Promise<Login[]> {
   );
   return slaves.map(({ hostname: address, attributes }) => {
     const known = cluster.outputs.machines.find((machine) => machine.address === address);
-    // What it calls itself is no other machine's name, ever, so that its host key can be kept by it.
+    // A scale set never reuses a member's name, so the name can identify its host key.
     const name = attributes.machine ?? address;
     return known ?? { hostname: name, address, instance: name };
   });
 }
 
-/** How to log in to the slave with an address. */
+/** The SSH details of the slave with this address. */
 export async function slaveLogin(cluster: Cluster, address: string): Promise<Login> {
   const known = cluster.outputs.machines.find((machine) => machine.address === address);
   const login = known ?? (await slaveLogins(cluster)).find((slave) => slave.address === address);

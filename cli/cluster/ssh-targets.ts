@@ -4,15 +4,15 @@ import type { SshTarget } from "../../operations/ssh/connection";
 import { root } from "../host/paths";
 import type { Outputs } from "../pulumi/stack";
 
-/** What SSH needs to know of a machine. */
+/** What SSH needs to identify a machine. */
 export interface Login {
   hostname: string;
   address: string;
-  /** The cloud's id of this very instance. */
+  /** The cloud's id of the instance. */
   instance: string;
 }
 
-/** A machine, as the project's own SSH client reaches it. */
+/** A machine as a target for Drover's SSH client. */
 export function sshTarget(stack: string, { ssh, bastion }: Outputs, machine: Login): SshTarget {
   const target = ({ hostname, address, instance }: Login) => ({
     hostname,

@@ -6,13 +6,13 @@ import { runInTerminal } from "../terminal/run";
 import type { Login } from "./ssh-targets";
 
 export interface TerminalCommand {
-  /** A line for the machine's shell; without it, a shell. */
+  /** A shell command line. Default: an interactive shell. */
   line?: string;
-  /** Give the command a terminal of its own, as a shell has. */
+  /** Allocate a pseudo-terminal for the command. */
   hasTerminal?: boolean;
 }
 
-/** Runs the system's `ssh` to a machine with this process's terminal, and gives the exit code of what ran there. */
+/** Runs the system's `ssh` in this terminal, and returns the remote exit code. */
 export function sshInTerminal(
   stack: string,
   { ssh, bastion }: Outputs,

@@ -1,23 +1,18 @@
 import type { Command } from "commander";
-import type * as Autoscaling from "../autoscale/autoscale";
+import { autoscale } from "../autoscale/autoscale";
 import { environmentArgument, examples, exitsWith, wholeNumber } from "../command-line";
 
 export function addAutoscale(drover: Command): void {
   drover
     .command("autoscale")
     .description(
-      "Adjust the number of slaves to the load, once: for cron. It changes only `slaves` in the environment's file, refuses while other changes are pending, and keeps slaves whose tasks cannot move.",
+      "Adjust the number of slaves to the load once, for use with cron. It changes only `slaves` in the environment file, stops if other changes are pending, and keeps slaves whose tasks cannot move.",
     )
     .addArgument(environmentArgument())
-    .requiredOption("--max <slaves>", "never more", wholeNumber)
-    .option("--min <slaves>", "never fewer", wholeNumber, 1)
-    .option("--cool-down <seconds>", "after any update, wait so long", wholeNumber, 300)
-    .option("--dry-run", "only say what would be done")
+    .requiredOption("--max <slaves>", "maximum number of slaves", wholeNumber)
+    .option("--min <slaves>", "minimum number of slaves", wholeNumber, 1)
+    .option("--cool-down <seconds>", "minimum time since the last update", wholeNumber, 300)
+    .option("--dry-run", "print the decision and change nothing")
     .addHelpText("after", examples("autoscale --max 10 --dry-run", "autoscale prod --min 3 --max 40"))
-    .action(
-      exitsWith((stack: string, options: Autoscaling.AutoscaleOptions) =>
-        // Loaded only here: Pulumi's library and Marathon's rules would slow the start of every command.
-        (require("../autoscale/autoscale") as typeof Autoscaling).autoscale(stack, options),
-      ),
-    );
+    .action(exitsWith(autoscale));
 }

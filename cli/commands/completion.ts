@@ -1,15 +1,14 @@
-import { join } from "node:path";
 import { Argument, type Command } from "commander";
 import { completionScript } from "../completion";
-import { root } from "../host/paths";
+import { stacksDir } from "../environments";
 
 export function addCompletion(drover: Command): void {
   drover
     .command("completion")
-    .description("Print the completion of commands, options and environments for a shell.")
+    .description("Print a shell script that completes commands, options and environments.")
     .addArgument(new Argument("<shell>").choices(["bash", "zsh"]))
     .addHelpText("after", "\nExample, also for ~/.bashrc:\n  $ source <(drover completion bash)")
     .action((shell: "bash" | "zsh") => {
-      process.stdout.write(completionScript(drover, shell, join(root, "stacks")));
+      process.stdout.write(completionScript(drover, shell, stacksDir));
     });
 }

@@ -12,7 +12,7 @@ export function addDiagnose(drover: Command): void {
   drover
     .command("diagnose")
     .description(
-      "Write states, logs and versions of a cluster into one archive, without its secrets, to look at or to send to somebody who helps. Works with whatever still answers.",
+      "Collect a cluster's state, logs and versions into one archive, without its secrets. Unreachable parts are listed as missing.",
     )
     .addArgument(environmentArgument())
     .addHelpText("after", examples("diagnose", "diagnose ci"))
@@ -21,17 +21,20 @@ export function addDiagnose(drover: Command): void {
 
 async function diagnose(stack: string): Promise<number> {
   const outputs = await runningOutputs(stack).catch((error: Error) => error);
-  const isThere = !(outputs instanceof Error);
-  // Nothing is read of a cluster whose secrets are not known.
-  const notes = new Diagnostics(withoutSecrets(isThere ? secretsIn(await exportState(stack)) : []));
-  if (isThere) say(`${stack}: asking its machines and services, for ${limitMs / 1000} s at most`);
-  else notes.addMissing("the cluster", outputs);
-  await Promise.all([collectFromHost(stack, notes), isThere && collectFromCluster(stack, outputs, notes)]);
+  const isRunning = !(outputs instanceof Error);
+  // Without the state its secrets cannot be redacted, so nothing is read from the cluster.
+  const diagnostics = new Diagnostics(withoutSecrets(isRunning ? secretsIn(await exportState(stack)) : []));
+  if (isRunning) say(`${stack}: querying machines and services (timeout: ${limitMs / 1000} s)`);
+  else diagnostics.addMissing("the cluster", outputs);
+  await Promise.all([
+    collectFromHost(stack, diagnostics),
+    isRunning && collectFromCluster(stack, outputs, diagnostics),
+  ]);
   const folder = `drover-${stack}-${new Date().toISOString().slice(0, 19).replace(/\D/g, "")}`;
   const file = resolve(`${folder}.tar.gz`);
-  await notes.write(file, folder);
-  for (const missing of notes.missing) say(`missing: ${missing.split("\n")[0]}`);
-  say("the cluster's own secrets are not in it; what apps log and have in their command lines is yours to look at");
+  await diagnostics.write(file, folder);
+  for (const missing of diagnostics.missing) say(`missing: ${missing.split("\n")[0]}`);
+  say("the cluster's secrets are redacted; review the apps' logs and command lines before you share the archive");
   process.stdout.write(`${file}\n`);
   return 0;
 }

@@ -41,33 +41,33 @@ beforeEach(() => {
 });
 afterAll(() => rmSync(stateDir, { recursive: true }));
 
-/** What a replacement whose `up` does this leaves for the next one. */
+/** Runs `replace` with this update, and returns what remains for the next update. */
 async function leftBy(update: () => Promise<number>) {
   vi.mocked(up).mockImplementation(update);
   const drover = new Command();
   addReplace(drover);
   await drover.parseAsync(["replace", "ops110", "-e", "ci", "--yes"], { from: "user" }).catch(() => {});
-  return { isOrdered: machineToReplace("ci", stateOf(machine)) !== undefined, isMarked };
+  return { isRequested: machineToReplace("ci", stateOf(machine)) !== undefined, isMarked };
 }
 
 it.each([
   ["its own checks", () => Promise.reject(new Error("the disk is full"))],
   ["a policy", async () => 1],
-])("order and mark are withdrawn when `up` is stopped by %s", async (_, update) => {
-  expect(await leftBy(update)).toEqual({ isOrdered: false, isMarked: false });
+])("withdraws the request and the erase marker when `up` is stopped by %s", async (_, update) => {
+  expect(await leftBy(update)).toEqual({ isRequested: false, isMarked: false });
 });
 
 it.each([
-  ["has gone", stateOf(machine, { ...guard, pendingReplacement: true })],
+  ["was deleted", stateOf(machine, { ...guard, pendingReplacement: true })],
   [
-    "was cut off",
+    "was being deleted",
     { deployment: { resources: [machine, guard], pending_operations: [{ type: "deleting", resource: guard }] } },
   ],
-])("they stay when the machine's guard %s, also after a second attempt that is refused", async (_, state) => {
+])("keeps both when the machine's guard %s, even after a rejected second attempt", async (_, state) => {
   const begin = async () => {
     vi.mocked(exportState).mockResolvedValue(state);
     return 1;
   };
-  expect(await leftBy(begin)).toEqual({ isOrdered: true, isMarked: true });
-  expect(await leftBy(async () => 1)).toEqual({ isOrdered: true, isMarked: true });
+  expect(await leftBy(begin)).toEqual({ isRequested: true, isMarked: true });
+  expect(await leftBy(async () => 1)).toEqual({ isRequested: true, isMarked: true });
 });

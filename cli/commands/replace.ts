@@ -22,15 +22,15 @@ export function addReplace(drover: Command): void {
   const command = drover.command("replace");
   command
     .description(
-      "Make a machine again, empty: a slave once its tasks run elsewhere, a core machine only while the others are healthy without it. Say what is lost, and ask.",
+      "Recreate a machine and erase its data. A slave is drained first. A core machine is replaced only while the others are healthy without it. Lists what is lost, and prompts.",
     )
-    .argument("<machine>", "its name")
+    .argument("<machine>", "the machine's name")
     .addOption(environmentOption())
-    .option("-y, --yes", "do not ask")
+    .option("-y, --yes", "do not prompt")
     .addHelpText("after", examples("replace slave-001", "replace ops110 --yes"))
     .action(async (hostname: string, { environment, yes = false }: { environment: string; yes?: boolean }) => {
       if (!yes && !process.stdin.isTTY) {
-        command.error(`error: without a terminal to ask on, say --yes to replace ${hostname}`);
+        command.error(`error: cannot prompt without a terminal; pass --yes to replace ${hostname}`);
       }
       await exitsWith(() => withStackLock(environment, () => replace(environment, hostname, yes)))();
     });
@@ -38,7 +38,7 @@ export function addReplace(drover: Command): void {
 
 type Machine = Outputs["machines"][number];
 
-/** @throws Error that names the machines there are */
+/** @throws Error that lists the machines */
 function findMachine(stack: string, { machines }: Outputs, hostname: string): Machine {
   const found = machines.find((machine) => machine.hostname === hostname);
   if (found) return found;
@@ -46,60 +46,61 @@ function findMachine(stack: string, { machines }: Outputs, hostname: string): Ma
   throw new Error(`${stack} has no machine ${JSON.stringify(hostname)}; it has ${known}`);
 }
 
-/** What dies with a machine. */
+/** What a replacement deletes. */
 const losses = {
-  core: "its copies of ZooKeeper's data, of the Mesos log and of the shared volume, which it gets again from the others",
-  slave: "what its tasks have left on it, sandboxes and local volumes; the tasks themselves start elsewhere first",
+  core: "its copies of ZooKeeper's data, of the Mesos log and of the shared volume, which it then copies from the other core machines",
+  slave: "its sandboxes and local volumes; its tasks move to other slaves first",
 };
 
-async function replace(stack: string, hostname: string, isSure: boolean): Promise<number> {
+async function replace(stack: string, hostname: string, skipsPrompt: boolean): Promise<number> {
   const outputs = await runningOutputs(stack);
   const machine = findMachine(stack, outputs, hostname);
   const isCore = machine.role === "core";
   const environment = stackEnvironment(stack);
   const quorum = (now: Outputs): Quorum => ({ core: coreTargets(stack, now), volume: copiedVolume(environment) });
   if (isCore) {
-    say(`${hostname}: looking whether the others are healthy without it`);
+    say(`${hostname}: checking that the other core machines are healthy without it`);
     await waitUntilStable(() => quorumProblems(quorum(outputs), hostname), 0).catch((error: Error) => {
-      throw new Error(`${hostname} cannot be replaced now, and nothing was done: ${error.message}`);
+      throw new Error(`${hostname} cannot be replaced now, so nothing was changed: ${error.message}`);
     });
   }
-  say(`${hostname}: this goes: ${losses[machine.role]}`);
+  say(`${hostname}: this deletes ${losses[machine.role]}`);
   for (const volume of isCore ? [] : await persistentVolumesOn(stack, outputs, machine)) {
     say(`${hostname}: the persistent volume ${describeVolume(volume)} is deleted`);
   }
-  if (!isSure && !(await isConfirmed(`Replace ${hostname}?`))) {
-    process.stderr.write("Nothing was done.\n");
+  if (!skipsPrompt && !(await isConfirmed(`Replace ${hostname} of ${stack}?`))) {
+    process.stderr.write("Nothing was changed.\n");
     return exitCodes.failed;
   }
-  const code = await makeAgain(stack, outputs, machine);
+  const code = await recreate(stack, outputs, machine);
   if (code !== 0 || !isCore) return code;
   const now = await runningOutputs(stack);
-  // Its guard takes the mark away last, and lets a machine go on which it has failed, since that may be dead.
+  // The guard removes the marker last. It lets a machine be deleted even if erasing failed, since that may be dead.
   if (await clearEraseMarker(sshTarget(stack, now, findMachine(stack, now, hostname)))) {
     throw new Error(
-      `${hostname} was made again, but its data disk could not be emptied. \`drover replace ${hostname}\` tries again`,
+      `${hostname} was recreated, but its data disk could not be erased. To retry, run: drover replace ${hostname} -e ${stack}`,
     );
   }
   await waitUntilStable(
     () => quorumProblems(quorum(now)),
     environment.readyTimeoutSeconds * 1000,
-    (wrong) => say(`${hostname}: ${wrong}`),
+    (problem) => say(`${hostname}: ${problem}`),
   );
-  say(`${hostname}: is in step with the others`);
+  say(`${hostname}: is in sync with the other core machines`);
   return 0;
 }
 
 /**
- * Orders the replacement, and runs the update. When that fails before the machine was touched the order is withdrawn: an
- * update for another purpose would carry it out days later. @returns the exit code
+ * Records the replacement and runs the update. If that fails before the machine is touched, the request is withdrawn:
+ * an unrelated update would otherwise carry it out days later.
+ * @returns the exit code
  */
-async function makeAgain(stack: string, outputs: Outputs, machine: Machine): Promise<number> {
+async function recreate(stack: string, outputs: Outputs, machine: Machine): Promise<number> {
   const { hostname } = machine;
   const marked = machine.role === "core" ? sshTarget(stack, outputs, machine) : undefined;
   const before = await exportState(stack);
-  // An earlier attempt may have stopped or emptied it.
-  const wasOrdered = machineToReplace(stack, before) === machineIn(before, hostname);
+  // An earlier attempt may have stopped or erased it.
+  const wasRequested = machineToReplace(stack, before) === machineIn(before, hostname);
   requestReplacement(stack, machine);
   let code: number | undefined;
   try {
@@ -108,11 +109,11 @@ async function makeAgain(stack: string, outputs: Outputs, machine: Machine): Pro
     code = await up(stack, { check: false });
     return code;
   } finally {
-    if (code !== 0 && !wasOrdered && !hasRemovalStarted(before, await exportState(stack), hostname)) {
+    if (code !== 0 && !wasRequested && !hasRemovalStarted(before, await exportState(stack), hostname)) {
       forgetReplacement(stack);
       if (marked) await clearEraseMarker(marked);
-      const undrain = marked ? "" : `. If its drain had begun, \`drover undrain ${hostname}\` brings it back`;
-      say(`${hostname} was not replaced, and no later update will do it: \`drover replace\` asks again${undrain}`);
+      const undrain = marked ? "" : `. If its drain had started, run: drover undrain ${hostname} -e ${stack}`;
+      say(`${hostname} was not replaced, and no later update will replace it${undrain}`);
     }
   }
 }

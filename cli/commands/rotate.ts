@@ -14,23 +14,23 @@ export function addRotate(drover: Command): void {
   drover
     .command("rotate")
     .description(
-      "Change the cluster's authority, certificates, keys and passwords, one of three steps a run: accept new ones, use them, refuse the old ones. A step that was cut off is finished instead.",
+      "Rotate the cluster's CA, certificates, keys and passwords. Each run takes one of three steps: accept the new secrets, use them, revoke the old ones. An interrupted step is finished first.",
     )
     .addArgument(environmentArgument())
     .addHelpText("after", examples("rotate", "rotate prod"))
     .action(exitsWith((stack: string) => withStackLock(stack, () => rotate(stack))));
 }
 
-/** What is so after a step, and what a user has to do before the next. */
+/** The result of a step, and what the user must do before the next one. */
 function afterStep(stack: string, step: number): string {
   const again = `\`drover rotate ${stack}\``;
   switch (step % stepsOfRotation) {
     case 1:
-      return `step 1 of 3 is done: new secrets are accepted. Give clients both authorities (\`pulumi stack output caCertificate -s ${stack}\`); then ${again} puts the new ones to use`;
+      return `step 1 of 3 is done: new secrets are accepted. Give clients both CA certificates (\`pulumi stack output caCertificate -s ${stack}\`), then run ${again} to use the new secrets`;
     case 2:
-      return `step 2 of 3 is done: the new secrets are in use, and the old ones still work. Give users the new password; then ${again} ends the old ones`;
+      return `step 2 of 3 is done: the new secrets are in use, and the old ones still work. Give users the new password, then run ${again} to revoke the old secrets`;
     default:
-      return "step 3 of 3 is done: only the new secrets work. Have clients forget the old authority";
+      return "step 3 of 3 is done: only the new secrets work. Remove the old CA certificate from clients";
   }
 }
 
@@ -40,9 +40,9 @@ async function rotate(stack: string): Promise<number> {
   await runningOutputs(stack);
   const state = await exportState(stack);
   const progress = rotationIn(state);
-  if (!progress) throw new Error(`${stack} has no secrets yet; \`npm run up -- ${stack}\` makes them`);
+  if (!progress) throw new Error(`${stack} has no secrets yet. Run \`drover up ${stack}\` first.`);
   const step = nextStep(progress);
-  // Before the file is changed: with a step in it that is refused, every `up` would be.
+  // Checked before the file is changed, because a rejected step in the file would block every `up`.
   await assertRotationStepIsSafe(stack, step, state);
   await pulumi(["config", "set", "drover:rotation", String(step), "-s", stack]);
   const code = await up(stack, { check: false });

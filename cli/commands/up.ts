@@ -31,15 +31,16 @@ import { kernelDevices } from "../steps/kernel-devices";
 import { runStep } from "../steps/step";
 import { say } from "../terminal/progress";
 
-/** How long the front door may take to answer, in milliseconds. */
-const doorLimitMs = 3_000;
+const probeTimeoutMs = 3_000;
 
 export function addUp(drover: Command): void {
   drover
     .command("up")
-    .description("Bring a cluster up, or change it to what its file says; set up what is missing for that.")
+    .description(
+      "Create a cluster, or update it to match its environment file. Installs missing tools and builds missing images first.",
+    )
     .addArgument(environmentArgument())
-    .option("--no-check", "do not look at a cloud's account before a first start")
+    .option("--no-check", "skip the check of the cloud account before the first update")
     .addOption(deleteDataOption())
     .addHelpText("after", examples("up", "up ci", "up prod --delete-data volume:pgdata"))
     .action(exitsWith(up));
@@ -54,7 +55,7 @@ export function deleteDataOption(): Option {
 }
 
 export interface UpOptions {
-  /** Look at a cloud's account before a first start. */
+  /** Check the cloud account before the first update. */
   check: boolean;
   /** Data that may be deleted without asking, in addition to drover:policy.deleteData. */
   deleteData?: readonly DataName[];
@@ -64,7 +65,7 @@ export interface UpOptions {
   beforeUpdate?: () => Promise<void>;
 }
 
-/** Brings a cluster to what its file says. @returns the exit code */
+/** Creates or updates a cluster. @returns the exit code */
 export function up(stack: string, options: UpOptions): Promise<number> {
   return withStackLock(stack, () => update(stack, options));
 }
@@ -82,8 +83,8 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   const found = await openStack(stack);
   const [exists, state] = [found !== undefined, found ?? {}];
   await assertRotationStepIsSafe(stack, environment.rotation, state);
-  // Before anything that takes long. Of a cluster that is there, quotas have a part already.
-  if (check && !isProvisioned(state)) await checkAccount(environment, "nothing was made");
+  // Before the slow steps. An existing cluster is skipped, because it already counts against the quotas.
+  if (check && !isProvisioned(state)) await checkAccount(environment, "nothing was created");
   if (isLocal) {
     await assertNoConflictingCluster(environment, state, exists);
     await checkPorts(stack, localPorts(environment));
@@ -114,7 +115,7 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   await handOverState(environment);
   if (code !== 0) {
     process.stderr.write(
-      `\n${stack} is not complete. What was made stays; \`npm run up -- ${stack}\` goes on from here, \`npm run down -- ${stack}\` removes it.\n`,
+      `\n${stack} is not complete. The resources that were created remain. Fix the error above, then resume with: drover up ${stack}\n`,
     );
     const hint = isLocal ? appArmorHintHere() : undefined;
     if (hint) process.stderr.write(`${hint}\n`);
@@ -122,7 +123,7 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   }
   forgetReplacement(stack);
   const values = await outputs(stack);
-  const door = await frontDoorState(values, doorLimitMs);
+  const door = await frontDoorState(values, probeTimeoutMs);
   process.stdout.write(renderClosingBlock(stack, values, `front door ${door.text}`));
   return 0;
 }

@@ -11,32 +11,31 @@ export function addVerify(drover: Command): void {
   drover
     .command("verify")
     .description(
-      "Try a cluster: deploy an app, reach it by name and by port, keep data, run a job, and remove all of it again: 1 when something fails.",
+      "Run a smoke test: deploy an app, reach it by name and by port, check that its data persists, run a job, and clean up. Exits with 1 if a step fails.",
     )
     .addArgument(environmentArgument())
-    .option("--json", "for programs: each step's name, ok, seconds, and error or null")
+    .option("--json", "print JSON: each step's name, ok, seconds, and error or null")
     .addHelpText("after", examples("verify", "verify ci --json"))
     .action(exitsWith(verify));
 }
 
-/** What `drover verify --json` tells of a step. */
+/** A step in the output of `drover verify --json`. */
 interface StepReport {
   name: string;
   ok: boolean;
   seconds: number;
-  /** What went wrong, or null. */
   error: string | null;
 }
 
 async function verify(environment: string, { json = false }: { json?: boolean }): Promise<number> {
   const { sharedVolume } = stackEnvironment(environment);
   const steps: StepReport[] = [];
-  // Programs get the whole list at the end; people see how far it is.
+  // With --json, standard output carries only the final list.
   const lines = json ? process.stderr : process.stdout;
   const step = async (name: string, work: () => Promise<string>): Promise<boolean> => {
     const started = Date.now();
     const { ok, text } = await work().then(
-      (seen) => ({ ok: true, text: seen }),
+      (text) => ({ ok: true, text: text }),
       ({ message }: Error) => ({ ok: false, text: message }),
     );
     lines.write(renderFindings([{ what: name, ok, text }], "by name".length));
@@ -44,16 +43,16 @@ async function verify(environment: string, { json = false }: { json?: boolean })
     return ok;
   };
   await withCluster(environment, async (cluster) => {
-    say(`${environment}: removing what an earlier run may have left`);
+    say(`${environment}: removing leftovers of an earlier run`);
     await cleanUp(cluster);
-    const trial = new SmokeTest(cluster, sharedVolume.enabled);
-    if (await step("app", () => trial.deploy())) {
-      await step("by name", () => trial.byName());
-      await step("by port", () => trial.byPort());
-      await step("data", () => trial.keepData());
+    const test = new SmokeTest(cluster, sharedVolume.enabled);
+    if (await step("app", () => test.deploy())) {
+      await step("by name", () => test.byName());
+      await step("by port", () => test.byPort());
+      await step("data", () => test.keepData());
     }
-    await step("job", () => trial.runJob());
-    await step("end", () => cleanUp(cluster).then(() => "nothing of it is left"));
+    await step("job", () => test.runJob());
+    await step("end", () => cleanUp(cluster).then(() => "cleaned up"));
   });
   if (json) process.stdout.write(`${JSON.stringify(steps, null, 2)}\n`);
   return steps.every(({ ok }) => ok) ? 0 : exitCodes.failed;

@@ -12,59 +12,63 @@ import type { Diagnostics } from "./diagnostics";
 import { collectFromMachine } from "./machine";
 import { collectFromServices } from "./services";
 
-/** After this time in milliseconds nothing more is asked of machines. */
+/** The timeout of the whole collection. */
 export const limitMs = 60_000;
 
-/** What one look at this computer may take, in milliseconds. */
+/** The timeout of one command on the host. */
 const localLimitMs = 10_000;
 
-/** The most slaves that are asked: of two hundred, those that are not well tell enough. */
-const mostSlaves = 12;
+/** In a large cluster, the unhealthy slaves and a few others are enough. */
+const maxSlaves = 12;
 
-/** Which versions are at work on this computer, what the cluster is to be, and what of it is here. */
-export async function collectFromHost(stack: string, notes: Diagnostics): Promise<void> {
+/** Collects the host's versions, the environment file and the local containers. */
+export async function collectFromHost(stack: string, diagnostics: Diagnostics): Promise<void> {
   const commands = {
     "here/clone.txt": ["git", "-C", root, "log", "-1", "--format=%H %cI"],
     "here/docker.txt": ["docker", "version"],
     "here/system.txt": ["uname", "-a"],
     "here/containers.txt": ["docker", "ps", "--all", "--filter", `label=drover.stack=${stack}`],
   };
-  const looks = Object.entries(commands).map(([file, [command = "", ...args]]) =>
-    notes.collect(file, localLimitMs, () => exec(command, args, { limitMs: localLimitMs })),
+  const results = Object.entries(commands).map(([file, [command = "", ...args]]) =>
+    diagnostics.collect(file, localLimitMs, () => exec(command, args, { limitMs: localLimitMs })),
   );
   const log = updateLog(stack);
   const drover = `drover ${version}, Node.js ${process.versions.node}\n`;
   await Promise.all([
-    ...looks,
-    notes.collect("here/pulumi.txt", localLimitMs, () => pulumi(["version"])),
-    notes.collect("here/drover.txt", localLimitMs, async () => drover),
-    notes.collect("here/environment.yaml", localLimitMs, async () => readFileSync(configFile(stack), "utf8")),
-    existsSync(log) && notes.collect("here/update.log", localLimitMs, async () => readFileSync(log, "utf8")),
+    ...results,
+    diagnostics.collect("here/pulumi.txt", localLimitMs, () => pulumi(["version"])),
+    diagnostics.collect("here/drover.txt", localLimitMs, async () => drover),
+    diagnostics.collect("here/environment.yaml", localLimitMs, async () => readFileSync(configFile(stack), "utf8")),
+    existsSync(log) && diagnostics.collect("here/update.log", localLimitMs, async () => readFileSync(log, "utf8")),
   ]);
 }
 
-/** The slaves to ask: those first that Mesos does not have. */
-async function slavesToAsk(cluster: Cluster): Promise<Login[]> {
+/** All slaves, starting with those that are not registered with Mesos. */
+async function slavesByPriority(cluster: Cluster): Promise<Login[]> {
   const registered = await slaveLogins(cluster).catch((): Login[] => []);
-  const there = new Set(registered.map(({ address }) => address));
-  const away = cluster.outputs.machines.filter(({ role, address }) => role === "slave" && !there.has(address));
-  return [...away, ...registered];
+  const addresses = new Set(registered.map(({ address }) => address));
+  const unregistered = cluster.outputs.machines.filter(
+    ({ role, address }) => role === "slave" && !addresses.has(address),
+  );
+  return [...unregistered, ...registered];
 }
 
-export async function collectFromCluster(stack: string, outputs: Outputs, notes: Diagnostics): Promise<void> {
+export async function collectFromCluster(stack: string, outputs: Outputs, diagnostics: Diagnostics): Promise<void> {
   const cluster = new Cluster(stack, outputs);
-  const until = Date.now() + limitMs;
-  const ask = (role: string) => (login: Login) =>
-    collectFromMachine(role, sshTarget(stack, outputs, login), notes, until);
+  const deadline = Date.now() + limitMs;
+  const collectAs = (role: string) => (login: Login) =>
+    collectFromMachine(role, sshTarget(stack, outputs, login), diagnostics, deadline);
   try {
-    const slaves = await slavesToAsk(cluster);
-    const rest = slaves.splice(mostSlaves).map(({ hostname }) => hostname);
-    if (rest.length > 0) notes.addMissing("slaves", new Error(`not asked: ${rest.join(", ")}`));
+    const slaves = await slavesByPriority(cluster);
+    const rest = slaves.splice(maxSlaves).map(({ hostname }) => hostname);
+    if (rest.length > 0) diagnostics.addMissing("slaves", new Error(`skipped: ${rest.join(", ")}`));
     await Promise.all([
-      notes.collect("status.json", limitMs, async () => JSON.stringify(await statusReport(stack, outputs), null, 2)),
-      collectFromServices(cluster, stackEnvironment(stack), notes),
-      ...outputs.machines.filter(({ role }) => role === "core").map(ask("core")),
-      ...slaves.map(ask("slave")),
+      diagnostics.collect("status.json", limitMs, async () =>
+        JSON.stringify(await statusReport(stack, outputs), null, 2),
+      ),
+      collectFromServices(cluster, stackEnvironment(stack), diagnostics),
+      ...outputs.machines.filter(({ role }) => role === "core").map(collectAs("core")),
+      ...slaves.map(collectAs("slave")),
     ]);
   } finally {
     cluster.close();

@@ -26,11 +26,11 @@ const state = {
   },
 } as State;
 
-it("knows the secrets of a state, and what is called the same and is none", () => {
+it("finds a state's secrets, except strings that also occur unencrypted", () => {
   expect(secretsIn(state)).toEqual(['pass"word', key, keyLine]);
 });
 
-it("what apps and jobs are given is left out of what services tell", () => {
+it("redacts the variables and secrets of apps and jobs", () => {
   const app = {
     id: "/web",
     env: { TOKEN: "t1" },
@@ -40,14 +40,14 @@ it("what apps and jobs are given is left out of what services tell", () => {
   expect(JSON.parse(withoutPrivateFields(JSON.stringify([app])))).toEqual([
     {
       id: "/web",
-      env: { TOKEN: "(left out)" },
-      labels: { HAPROXY_0_AUTH: "(left out)", HAPROXY_0_VHOST: "web" },
-      environmentVariables: [{ name: "PGUSER", value: "(left out)" }],
+      env: { TOKEN: "(redacted)" },
+      labels: { HAPROXY_0_AUTH: "(redacted)", HAPROXY_0_VHOST: "web" },
+      environmentVariables: [{ name: "PGUSER", value: "(redacted)" }],
     },
   ]);
 });
 
-it("an archive has what was found, without secrets, and says what is missing", async () => {
+it("writes an archive without secrets that lists what is missing", async () => {
   const folder = mkdtempSync(join(tmpdir(), "drover-diagnosis-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const notes = new Diagnostics(withoutSecrets(secretsIn(state)));
@@ -61,7 +61,7 @@ it("an archive has what was found, without secrets, and says what is missing", a
   const file = join(folder, "found.tar.gz");
   await notes.write(file, "found");
   const unpacked = (name: string) => execFileSync("tar", ["-xzOf", file, `found/${name}`], { encoding: "utf8" });
-  expect(unpacked("a/service.log")).toBe('login (left out)\n{"p":"(left out)"}\n  (left out)');
-  expect(unpacked("missing.txt")).toBe("slow.txt: no response within 0.01 s\nfailed.txt: no: (left out)\n");
+  expect(unpacked("a/service.log")).toBe('login (redacted)\n{"p":"(redacted)"}\n  (redacted)');
+  expect(unpacked("missing.txt")).toBe("slow.txt: no response within 0.01 s\nfailed.txt: no: (redacted)\n");
   expect(statSync(file).mode & 0o077).toBe(0);
 });

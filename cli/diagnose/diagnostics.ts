@@ -4,21 +4,21 @@ import { createGzip } from "node:zlib";
 import { pack } from "tar-stream";
 import { withTimeout } from "../../operations/ready/checks";
 
-/** The most that is kept of one text, in characters: its end. */
-const mostKept = 4_000_000;
+/** Longer texts are truncated to their end. */
+const maxCharacters = 4_000_000;
 
-/** What a diagnosis finds: texts by the name of their file, and what could not be had. */
+/** The content of a diagnostics archive: texts by file name, and what could not be collected. */
 export class Diagnostics {
   readonly texts = new Map<string, string>();
   readonly missing: string[] = [];
 
   constructor(private readonly withoutSecrets: (text: string) => string) {}
 
-  /** Keeps what `look` finds. What fails, or takes longer than it may, is noted as missing, and never thrown. */
-  async collect(file: string, limitMs: number, look: () => Promise<string>): Promise<void> {
+  /** Stores the result of `read`. A failure or timeout is recorded as missing, and never thrown. */
+  async collect(file: string, limitMs: number, read: () => Promise<string>): Promise<void> {
     try {
-      const text = await withTimeout(file, look(), limitMs);
-      this.texts.set(file, this.withoutSecrets(text.slice(-mostKept)));
+      const text = await withTimeout(file, read(), limitMs);
+      this.texts.set(file, this.withoutSecrets(text.slice(-maxCharacters)));
     } catch (error) {
       this.addMissing(file, error as Error);
     }
@@ -28,7 +28,7 @@ export class Diagnostics {
     this.missing.push(this.withoutSecrets(message.startsWith(file) ? message : `${file}: ${message}`));
   }
 
-  /** Writes all of it as one .tar.gz, which only its owner may read. */
+  /** Writes a .tar.gz that only its owner can read. */
   async write(file: string, folder: string): Promise<void> {
     const archive = pack();
     const missing = this.missing.length > 0 ? this.missing.join("\n") : "Nothing is missing.";

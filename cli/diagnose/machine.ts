@@ -4,21 +4,20 @@ import { shellCommand, shellWord } from "../../operations/ssh/shell";
 import { machineLog } from "../logs/machine-log";
 import type { Diagnostics } from "./diagnostics";
 
-/** Lines that are taken of each log. */
+/** The number of lines collected from each log. */
 const lines = 2_000;
 
-/** Limits in milliseconds: of a connection, and of one command. */
-const connectLimitMs = 10_000;
-const commandLimitMs = 10_000;
+const connectTimeoutMs = 10_000;
+const commandTimeoutMs = 10_000;
 
-/** One script of several commands, each with its output below it. One that fails does not keep the others away. */
+/** A script that prints each command and its output, and continues after a failure. */
 function transcript(commands: readonly string[]): string {
   return [...commands.map((command) => `echo ${shellWord(`\n$ ${command}`)}\n${command} 2>&1`), "true"].join("\n");
 }
 
 const general = ["uptime", "free --mega", "df --human-readable", "systemctl --failed --no-pager", "docker ps --all"];
 
-/** HAProxy's own view of its servers, by the socket that it shares with the edge. */
+/** HAProxy's statistics, read from the socket that it shares with the route controller. */
 const proxyState = `sudo python3 -c ${shellWord(
   'import socket; s = socket.socket(socket.AF_UNIX); s.connect("/run/drover-haproxy/stats.sock"); s.sendall(b"show info; show stat\\n"); print(s.makefile().read())',
 )}`;
@@ -26,10 +25,10 @@ const proxyState = `sudo python3 -c ${shellWord(
 const journalOf = (unit: string) =>
   shellCommand(["sudo", "journalctl", "--no-pager", `--lines=${lines}`, `--unit=${unit}`]);
 
-/** What a slave's units write; what its tasks write is not asked for. */
+/** Task logs are not collected. */
 const slaveUnits = ["mesos-agent", "volumes", "edge", "haproxy"];
 
-/** What every machine is asked, by the file that its answer goes to. */
+/** The commands for every machine, by output file. */
 const common = {
   "machine.txt": transcript(general),
   "proxy.txt": proxyState,
@@ -38,7 +37,7 @@ const common = {
 
 const slaveCommands = Object.fromEntries(slaveUnits.map((unit) => [`${unit}.log`, journalOf(unit)]));
 
-/** @param containers names of those on the machine: only services of the cluster run there */
+/** @param containers the machine's containers; on a core machine they are all cluster services */
 function coreCommands(address: string, containers: readonly string[]): Record<string, string> {
   const zooKeeper = `exec 3<>/dev/tcp/${address}/${zooKeeperPort}; echo mntr >&3; cat <&3`;
   const gluster = ["peer status", "volume info", "volume status"].map((words) => `sudo gluster --mode=script ${words}`);
@@ -51,35 +50,35 @@ function coreCommands(address: string, containers: readonly string[]): Record<st
 }
 
 /**
- * Asks a machine for its state and its logs, one thing after the other: its SSH server allows only some at once.
- * @param until when it has to end, in milliseconds since 1970
+ * Collects a machine's state and logs sequentially, because sshd limits concurrent sessions.
+ * @param deadline in milliseconds since the epoch
  */
 export async function collectFromMachine(
   role: string,
   target: SshTarget,
-  notes: Diagnostics,
-  until: number,
+  diagnostics: Diagnostics,
+  deadline: number,
 ): Promise<void> {
   const { hostname, address } = target;
   try {
-    const connection = await SshConnection.connect(target, connectLimitMs);
-    const take = async (commands: Readonly<Record<string, string>>) => {
+    const connection = await SshConnection.connect(target, connectTimeoutMs);
+    const collect = async (commands: Readonly<Record<string, string>>) => {
       for (const [file, command] of Object.entries(commands)) {
-        const limitMs = Math.max(1, Math.min(commandLimitMs, until - Date.now()));
-        await notes.collect(`${hostname}/${file}`, limitMs, () => connection.exec(command, limitMs));
+        const limitMs = Math.max(1, Math.min(commandTimeoutMs, deadline - Date.now()));
+        await diagnostics.collect(`${hostname}/${file}`, limitMs, () => connection.exec(command, limitMs));
       }
     };
     try {
-      await take(common);
-      if (role === "slave") await take(slaveCommands);
+      await collect(common);
+      if (role === "slave") await collect(slaveCommands);
       else {
-        const list = await connection.exec("docker ps --all --format '{{.Names}}'", commandLimitMs);
-        await take(coreCommands(address, list.split("\n").filter(Boolean)));
+        const list = await connection.exec("docker ps --all --format '{{.Names}}'", commandTimeoutMs);
+        await collect(coreCommands(address, list.split("\n").filter(Boolean)));
       }
     } finally {
       connection.close();
     }
   } catch (error) {
-    notes.addMissing(hostname, error as Error);
+    diagnostics.addMissing(hostname, error as Error);
   }
 }

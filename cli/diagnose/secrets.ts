@@ -1,62 +1,62 @@
 import { resourcesIn, type State } from "../pulumi/deployment";
 
-/** Shorter ones cannot be told from ordinary words. */
-const shortest = 6;
+/** Shorter secrets cannot be distinguished from ordinary words. */
+const minLength = 6;
 
 /** A line of a key, or a token: one long word. */
 const longWord = /^\S{16,}$/;
 
-/** All texts in a value, however deep. */
+/** All strings in a value, at any depth. */
 function textsIn(value: unknown): string[] {
   if (typeof value === "string") return [value];
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }
 
-/** A text, and of several lines those that are secret by themselves: what prints a key may break or indent its lines. */
+/** A secret and its significant lines, because a log may wrap or indent a key. */
 function partsOf(text: string): string[] {
   const lines = text.split("\n").map((line) => line.trim());
   return lines.length === 1 ? [text] : [text, ...lines.filter((line) => longWord.test(line))];
 }
 
-/** What a stack's state keeps secret. A text that it also has in clear is none: users' names, paths of files. */
+/** The secrets in a state. Strings that also occur unencrypted, such as user names and paths, do not count. */
 export function secretsIn(state: State): string[] {
-  const open: string[] = [];
+  const unencrypted: string[] = [];
   const secret = new Set<string>();
-  const look = (value: unknown): void => {
+  const visit = (value: unknown): void => {
     const { plaintext } = (value ?? {}) as { plaintext?: unknown };
-    if (typeof value === "string") open.push(value);
+    if (typeof value === "string") unencrypted.push(value);
     else if (typeof plaintext === "string") {
       for (const part of textsIn(JSON.parse(plaintext)).flatMap(partsOf)) secret.add(part);
-    } else if (typeof value === "object" && value !== null) Object.values(value).forEach(look);
+    } else if (typeof value === "object" && value !== null) Object.values(value).forEach(visit);
   };
-  look(resourcesIn(state));
-  const shown = open.join("\n");
-  return [...secret].filter((text) => text.length >= shortest && !shown.includes(text));
+  visit(resourcesIn(state));
+  const shown = unencrypted.join("\n");
+  return [...secret].filter((text) => text.length >= minLength && !shown.includes(text));
 }
 
-const leftOut = "(left out)";
+const redacted = "(redacted)";
 
-/** Fields whose values may be anybody's secrets: what apps and jobs are given, and what is called so. */
+/** Fields that may hold users' secrets. */
 const privateFields = /^(env|environment|environmentVariables|parameters)$|passw|secret|token|credential|_AUTH$/i;
 
-/** A value without its texts, but for names. */
+/** Redacts everything in a value except names. */
 function blank(value: unknown, key = ""): unknown {
   if (Array.isArray(value)) return value.map((each) => blank(each));
   if (typeof value === "object" && value !== null) {
     return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, blank(each, name)]));
   }
-  return key === "name" || key === "key" ? value : leftOut;
+  return key === "name" || key === "key" ? value : redacted;
 }
 
-/** An answer of a service, easy to read, without what its apps are given. */
+/** Formats a service's JSON response, with private fields redacted. */
 export function withoutPrivateFields(json: string): string {
   return JSON.stringify(JSON.parse(json), (key, value) => (privateFields.test(key) ? blank(value) : value), 1);
 }
 
-/** Gives a function that takes secrets out of texts, also as JSON writes them. */
+/** Returns a function that redacts the secrets, also in their JSON-escaped form. */
 export function withoutSecrets(secrets: readonly string[]): (text: string) => string {
   const written = new Set(secrets.flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1)]));
-  // The longest first: another one may be a part of it.
+  // Longest first, because one secret may contain another.
   const sorted = [...written].sort((a, b) => b.length - a.length);
-  return (text) => sorted.reduce((rest, secret) => rest.replaceAll(secret, leftOut), text);
+  return (text) => sorted.reduce((rest, secret) => rest.replaceAll(secret, redacted), text);
 }

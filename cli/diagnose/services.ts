@@ -5,13 +5,13 @@ import type { Cluster } from "../cluster/cluster";
 import type { Diagnostics } from "./diagnostics";
 import { withoutPrivateFields } from "./secrets";
 
-/** With the time that it takes to find a core machine to ask through, when the first ones are gone. */
-const answerLimitMs = 25_000;
+/** Includes the time to find a reachable core machine to tunnel through. */
+const timeoutMs = 25_000;
 
 const embed = ["tasks", "counts", "deployments", "lastTaskFailure"].map((part) => `embed=apps.${part}`).join("&");
 
-/** What the services tell of themselves, by the file that it goes to: port and path. */
-const questions: Readonly<Record<string, readonly [number, string]>> = {
+/** The port and path of each endpoint, by output file. */
+const endpoints: Readonly<Record<string, readonly [number, string]>> = {
   "mesos.json": [mesosMasterPort, "/state"],
   "marathon.json": [marathonPort, "/v2/info"],
   "apps.json": [marathonPort, `/v2/apps?${embed}`],
@@ -20,27 +20,27 @@ const questions: Readonly<Record<string, readonly [number, string]>> = {
   "jobs.json": [chronosPort, "/v1/scheduler/jobs"],
 };
 
-/** Asks Mesos, Marathon and Chronos beside the front door, which may be what is broken: whoever answers first will do. */
+/** Queries Mesos, Marathon and Chronos directly, because the load balancer may be broken. The first response wins. */
 export async function collectFromServices(
   cluster: Cluster,
   { core, chronos }: Environment,
-  notes: Diagnostics,
+  diagnostics: Diagnostics,
 ): Promise<void> {
   const isInCore = (port: number) => port !== chronosPort || chronos.placement === "core";
-  const ask = async (port: number, path: string) => {
+  const query = async (port: number, path: string) => {
     if (!isInCore(port)) return JSON.stringify(await cluster.request("chronos", path));
-    const answers = core.map(async ({ hostname, address }) => {
-      const { status, body } = await get(cluster.link.dial, address, port, path, answerLimitMs);
-      if (status !== 200) throw new Error(`${hostname} answers ${status}`);
+    const responses = core.map(async ({ hostname, address }) => {
+      const { status, body } = await get(cluster.link.dial, address, port, path, timeoutMs);
+      if (status !== 200) throw new Error(`${hostname} returned ${status}`);
       return body;
     });
-    return Promise.any(answers).catch(({ errors }: AggregateError) => {
+    return Promise.any(responses).catch(({ errors }: AggregateError) => {
       throw new Error(errors.map((error: Error) => error.message).join("; "));
     });
   };
   await Promise.all(
-    Object.entries(questions).map(([file, [port, path]]) =>
-      notes.collect(file, answerLimitMs, async () => withoutPrivateFields(await ask(port, path))),
+    Object.entries(endpoints).map(([file, [port, path]]) =>
+      diagnostics.collect(file, timeoutMs, async () => withoutPrivateFields(await query(port, path))),
     ),
   );
 }

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { environmentIn } from "../host/preflight";
 import { dataRetention } from "./data-retention";
 
-/** The fate of a shipped environment's data, with other settings. */
+/** The data retention of a shipped environment with some settings changed. */
 function fate(stack: string, more: Record<string, unknown> = {}, there: string[] = []) {
   const text = readFileSync(`stacks/Pulumi.${stack}.yaml`, "utf8");
   const added = Object.entries(more).map(([key, value]) => `  drover:${key}: ${JSON.stringify(value)}\n`);
@@ -14,41 +14,43 @@ const disk = "drover-ci-ops100-data";
 const store = "drover-ci-block-store";
 const pgdata = { pgdata: { sizeGb: 1 } };
 
-it("a test cluster's data goes, by name", () => {
+it("names the data that a test cluster loses", () => {
   expect(fate("ci", { blockVolumes: pgdata }, [disk, store])).toEqual({
     kept: new Set(),
     stays: false,
-    lines: [`the data goes too, for good: ${disk} (ZooKeeper, shared volume); ${store} (block volumes: pgdata)`],
+    lines: [`data that is permanently deleted: ${disk} (ZooKeeper, shared volume); ${store} (block volumes: pgdata)`],
   });
   expect(fate("ci").lines).toEqual([]);
 });
 
-it("what is protected stays, and all of production's", () => {
+it("keeps protected volumes, and all data in production", () => {
   const isProtected = { pgdata: { sizeGb: 1, protect: true } };
   expect(fate("ci", { blockVolumes: isProtected }, [disk, store]).kept).toEqual(new Set([store]));
   const production = fate("ci", { purpose: "production" }, [disk, store]);
   expect(production.kept).toEqual(new Set([disk, store]));
-  expect(production.lines).toEqual([`the data stays: ${disk}, ${store}; \`docker volume rm\` removes it for good`]);
+  expect(production.lines).toEqual([
+    `data that is kept: ${disk}, ${store}; \`docker volume rm\` deletes it permanently`,
+  ]);
 });
 
-it("on a cloud, volumes that tasks made are spoken of, too", () => {
+it("mentions volumes that tasks created on a cloud", () => {
   const { lines } = fate("azure-test", { blockVolumes: pgdata });
   expect(lines).toEqual([
-    "the data goes too, for good: data disks of the core machines (ZooKeeper, shared volume), declared block volumes: pgdata",
+    "data that is permanently deleted: data disks of the core machines (ZooKeeper, shared volume), declared block volumes: pgdata",
     "block volumes that tasks made go with the resource group",
   ]);
   expect(fate("azure").lines).toEqual([
-    "the data stays: data disks of the core machines (ZooKeeper, shared volume), block volumes",
+    "data that is kept: data disks of the core machines (ZooKeeper, shared volume), block volumes",
   ]);
   const some = { ...pgdata, ledger: { sizeGb: 1, protect: true } };
   expect(fate("azure-test", { blockVolumes: some }).lines).toEqual([
     ...lines.slice(0, 1),
-    "declared block volumes that are protected stay: ledger",
+    "protected block volumes are kept: ledger",
     "block volumes that tasks made stay, with the resource group",
   ]);
 });
 
-it("what stays in a cloud counts as left, so that nobody is told that nothing is", () => {
+it("reports data that is retained in a cloud", () => {
   const production = environmentIn("openstack", readFileSync("stacks/Pulumi.openstack.yaml", "utf8"));
   expect(dataRetention({ ...production, purpose: "test" }, new Set())).toMatchObject({
     stays: true,
@@ -72,7 +74,7 @@ it("follows the state when the file was edited after the last update", () => {
   expect(dataRetention(file("production"), there, state(false))).toEqual({
     kept: new Set(),
     stays: false,
-    lines: [`the data goes too, for good: ${disk} (ZooKeeper, shared volume); ${store} (block volumes: pgdata)`],
+    lines: [`data that is permanently deleted: ${disk} (ZooKeeper, shared volume); ${store} (block volumes: pgdata)`],
   });
   // A first update that failed early has not yet adopted the volumes that an earlier stack retained.
   expect(dataRetention(file("production"), there, state(true).slice(0, 1)).kept).toEqual(there);

@@ -4,13 +4,13 @@ import type { Environment } from "../../stacks/environment";
 import { accountOf } from "../init/clouds";
 import { nameOf, type StateResource } from "../pulumi/deployment";
 
-/** What becomes of a cluster's data when the cluster goes. */
+/** What happens to a cluster's data when the cluster is destroyed. */
 export interface DataRetention {
-  /** Docker volumes that stay. */
+  /** The Docker volumes that are retained. */
   kept: ReadonlySet<string>;
-  /** True when something stays, here or in the cloud. */
+  /** True when any data is retained, on the host or in the cloud. */
   stays: boolean;
-  /** For whoever takes the cluster down. */
+  /** The explanation for the user. */
   lines: readonly string[];
 }
 
@@ -18,18 +18,18 @@ function listed(names: readonly string[]): string {
   return names.length > 0 ? `: ${names.join(", ")}` : "";
 }
 
-const staysLine = (volumes: readonly string[]): string =>
-  `the data stays: ${volumes.join(", ")}; \`docker volume rm\` removes it for good`;
+const keptLine = (volumes: readonly string[]): string =>
+  `data that is kept: ${volumes.join(", ")}; \`docker volume rm\` deletes it permanently`;
 
-/** Machines on this computer: their disks, and the store that block volumes are in, are Docker volumes. */
-function onDocker(environment: Environment, there: ReadonlySet<string>): DataRetention {
+/** On Docker, data disks and the store of block volumes are Docker volumes. */
+function onDocker(environment: Environment, existing: ReadonlySet<string>): DataRetention {
   const { name, core, purpose } = environment;
-  const disks = core.map(({ hostname }) => dataDisk(name, hostname)).filter((disk) => there.has(disk));
-  const stores = [blockStore(name)].filter((store) => there.has(store));
+  const disks = core.map(({ hostname }) => dataDisk(name, hostname)).filter((disk) => existing.has(disk));
+  const stores = [blockStore(name)].filter((store) => existing.has(store));
   const declared = plannedVolumes(environment).map((volume) => volume.name);
   const [keepsDisks, keepsStores] = [purpose === "production", keepsBlockVolumes(environment)];
   const kept = [...(keepsDisks ? disks : []), ...(keepsStores ? stores : [])];
-  const gone = [
+  const deleted = [
     ...(!keepsDisks && disks.length > 0 ? [`${disks.join(", ")} (ZooKeeper, shared volume)`] : []),
     ...(!keepsStores && stores.length > 0 ? [`${stores.join(", ")} (block volumes${listed(declared)})`] : []),
   ];
@@ -37,30 +37,30 @@ function onDocker(environment: Environment, there: ReadonlySet<string>): DataRet
     kept: new Set(kept),
     stays: kept.length > 0,
     lines: [
-      ...(gone.length > 0 ? [`the data goes too, for good: ${gone.join("; ")}`] : []),
-      ...(kept.length > 0 ? [staysLine(kept)] : []),
+      ...(deleted.length > 0 ? [`data that is permanently deleted: ${deleted.join("; ")}`] : []),
+      ...(kept.length > 0 ? [keptLine(kept)] : []),
     ],
   };
 }
 
-function retentionOf(environment: Environment, there: ReadonlySet<string>): DataRetention {
+function retentionOf(environment: Environment, existing: ReadonlySet<string>): DataRetention {
   const account = accountOf(environment);
-  if (!account) return onDocker(environment, there);
+  if (!account) return onDocker(environment, existing);
   const disks = "data disks of the core machines (ZooKeeper, shared volume)";
   if (environment.purpose === "production") {
-    return { kept: new Set(), stays: true, lines: [`the data stays: ${disks}, block volumes`] };
+    return { kept: new Set(), stays: true, lines: [`data that is kept: ${disks}, block volumes`] };
   }
   const declared = plannedVolumes(environment);
   const kept = declared.filter(({ protect }) => protect).map((volume) => volume.name);
-  const gone = declared.filter(({ protect }) => !protect).map((volume) => volume.name);
-  const volumes = gone.length > 0 ? `, declared block volumes${listed(gone)}` : "";
+  const deleted = declared.filter(({ protect }) => !protect).map((volume) => volume.name);
+  const volumes = deleted.length > 0 ? `, declared block volumes${listed(deleted)}` : "";
   const ofTasks = account.volumesOfTasks?.(environment);
   return {
     kept: new Set(),
     stays: kept.length > 0 || ofTasks?.stay === true,
     lines: [
-      `the data goes too, for good: ${disks}${volumes}`,
-      ...(kept.length > 0 ? [`declared block volumes that are protected stay${listed(kept)}`] : []),
+      `data that is permanently deleted: ${disks}${volumes}`,
+      ...(kept.length > 0 ? [`protected block volumes are kept${listed(kept)}`] : []),
       ...(ofTasks ? [ofTasks.text] : []),
     ],
   };
@@ -82,22 +82,22 @@ export function asRecorded(environment: Environment, resources: readonly StateRe
 }
 
 /**
- * @param there names of the Docker volumes on this computer
+ * @param existing names of the Docker volumes on the host
  * @param resources the stack's state; empty when there is none
  */
 export function dataRetention(
   environment: Environment,
-  there: ReadonlySet<string>,
+  existing: ReadonlySet<string>,
   resources: readonly StateResource[] = [],
 ): DataRetention {
-  const recorded = retentionOf(asRecorded(environment, resources), there);
-  // What an earlier stack retained is in no state, and only the file tells that it is production's.
-  const unrecorded = [...there].filter((name) => !resources.some(({ id }) => id === name));
+  const recorded = retentionOf(asRecorded(environment, resources), existing);
+  // Volumes that an earlier stack retained are in no state. Only the file shows that they hold production data.
+  const unrecorded = [...existing].filter((name) => !resources.some(({ id }) => id === name));
   const earlier = retentionOf(environment, new Set(unrecorded)).kept;
   if ([...earlier].every((name) => recorded.kept.has(name))) return recorded;
   const rest = retentionOf(
     asRecorded(environment, resources),
-    new Set([...there].filter((name) => !earlier.has(name))),
+    new Set([...existing].filter((name) => !earlier.has(name))),
   );
-  return { kept: new Set([...rest.kept, ...earlier]), stays: true, lines: [...rest.lines, staysLine([...earlier])] };
+  return { kept: new Set([...rest.kept, ...earlier]), stays: true, lines: [...rest.lines, keptLine([...earlier])] };
 }

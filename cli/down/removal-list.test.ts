@@ -9,7 +9,7 @@ const resource = (type: string, name: string, more: Partial<StateResource> = {})
   ...more,
 });
 
-it("names what goes by its kind, without what only the state has, goes with a machine, or stays", () => {
+it("groups deleted resources by type, and omits logical, dependent and retained ones", () => {
   const container = "docker:index/container:Container";
   const resources = [
     resource("pulumi:providers:docker", "ops100"),
@@ -23,6 +23,6 @@ it("names what goes by its kind, without what only the state has, goes with a ma
   const left = [{ kind: "network", id: "1", name: "drover-ci-network", stack: "ci", clone: "" } as const];
   expect(removalList(resources, left)).toEqual([
     "Container: ops100, slave-000",
-    "network left by a killed update: drover-ci-network",
+    "network not in the state: drover-ci-network",
   ]);
 });

@@ -16,9 +16,9 @@ export interface FoundVolumes {
 /** A broken cluster must not hold up its own removal. */
 const timeoutMs = 15_000;
 
-async function answerOrError<T>(ask: () => Promise<T>): Promise<T | Error> {
-  const late = delay(timeoutMs, new Error(`no answer within ${timeoutMs / 1000} s`), { ref: false });
-  return Promise.race([ask().catch((error: Error) => error), late]);
+async function resultOrError<T>(query: () => Promise<T>): Promise<T | Error> {
+  const late = delay(timeoutMs, new Error(`no response within ${timeoutMs / 1000} s`), { ref: false });
+  return Promise.race([query().catch((error: Error) => error), late]);
 }
 
 /** Asks the volume driver, Mesos and Marathon. Never throws. */
@@ -28,12 +28,12 @@ export async function findVolumes(stack: string, outputs: Outputs): Promise<Foun
     return { block: incomplete, persistent: incomplete };
   }
   const [block, persistent] = await Promise.all([
-    answerOrError(async () => {
+    resultOrError(async () => {
       const cluster = new Cluster(stack, outputs, timeoutMs);
       const report = await cluster.request<VolumeReport>("frontDoor", "/api/volumes").finally(() => cluster.close());
       return report.volumes;
     }),
-    answerOrError(async () => {
+    resultOrError(async () => {
       const core = coreTargets(stack, outputs);
       return withMarathon(core, ({ marathon, link }) =>
         readVolumeInventory(new MesosOperator(link.dial, core, 0), marathon),

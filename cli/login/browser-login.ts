@@ -7,39 +7,43 @@ import { Router } from "@drover/lib/http/router";
 import { listen } from "@drover/lib/http/server";
 import { type ConnectionOptions, exchange } from "@drover/lib/marathon/connection";
 
-const limitMinutes = 5;
+const timeoutMinutes = 5;
 const timeoutMs = 10_000;
 
 /**
- * Gets a session by a browser of this computer, which logs in at the cluster's provider and brings a code to a port here.
- * @param show is given the address that the browser has to open; it is no secret
+ * Logs in through a browser on this host, which delivers an authorization code to a loopback port.
+ * @param show receives the URL to open, which is not secret
  */
 export async function logInByBrowser(
   frontDoor: string,
-  way: ConnectionOptions,
+  connection: ConnectionOptions,
   show: (address: string) => void,
 ): Promise<User & { token: string }> {
-  const ask = (path: string, headers = {}) =>
-    exchange(new URL(oidcPath + path, frontDoor), { ...way, headers }, { method: "GET", timeoutMs });
-  const { status } = await ask("").catch(({ message }: Error) => {
-    throw new Error(`${frontDoor} cannot be asked: ${message}\n--ca names its authority, --address where it is.`);
+  const get = (path: string, headers = {}) =>
+    exchange(new URL(oidcPath + path, frontDoor), { ...connection, headers }, { method: "GET", timeoutMs });
+  const { status } = await get("").catch(({ message }: Error) => {
+    throw new Error(
+      `cannot reach ${frontDoor}: ${message}\nPass --ca for its CA certificate, or --address for its IP address.`,
+    );
   });
-  if (status !== 204) throw new Error(`${frontDoor} offers no login at a provider (${status}): it needs drover:oidc`);
+  if (status !== 204) throw new Error(`${frontDoor} offers no single sign-on (HTTP ${status}). Configure drover:oidc.`);
 
   const verifier = randomBytes(32).toString("base64url");
-  const news = new EventEmitter();
+  const events = new EventEmitter();
   const router = new Router().on("GET", "/", async ({ query }) => {
-    const answer = await ask("/token", { [proofHeader]: `${query.get("code")} ${verifier}` });
-    if (answer.status !== 200) return text(answer.body, answer.status);
-    news.emit("session", JSON.parse(answer.body));
-    return text("The command is logged in. This page can be closed.\n");
+    const response = await get("/token", { [proofHeader]: `${query.get("code")} ${verifier}` });
+    if (response.status !== 200) return text(response.body, response.status);
+    events.emit("session", JSON.parse(response.body));
+    return text("You are logged in. You can close this page.\n");
   });
   const server = await listen(router.handle, 0, "127.0.0.1");
   try {
     show(`${frontDoor}${oidcPath}/start?port=${server.port}&challenge=${pkceChallenge(verifier)}`);
-    const [session] = await once(news, "session", { signal: AbortSignal.timeout(limitMinutes * 60_000) }).catch(() => {
-      throw new Error(`nobody has logged in within ${limitMinutes} minutes`);
-    });
+    const [session] = await once(events, "session", { signal: AbortSignal.timeout(timeoutMinutes * 60_000) }).catch(
+      () => {
+        throw new Error(`the login timed out after ${timeoutMinutes} minutes`);
+      },
+    );
     return session;
   } finally {
     await server.close();

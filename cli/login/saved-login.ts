@@ -4,17 +4,17 @@ import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import type { ConnectionOptions } from "@drover/lib/marathon/connection";
 import { stateDir } from "../host/paths";
 
-/** Where a front door is, for who has no state to tell it. */
+/** How to reach a cluster without its state. */
 export interface ClusterAddress {
-  /** As the stack's outputs have them. */
+  /** As in the stack's outputs. */
   endpoints: Record<string, string>;
-  /** PEM. Default: the system's authorities. */
+  /** PEM. Default: the system's CAs. */
   ca?: string;
-  /** Default: what the resolver says. */
+  /** Default: resolved by DNS. */
   address?: string;
 }
 
-/** What `drover login` keeps. */
+/** What `drover login` stores. */
 export interface SavedLogin extends ClusterAddress {
   token: string;
 }

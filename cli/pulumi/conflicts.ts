@@ -3,28 +3,32 @@ import type { State } from "./deployment";
 import type { DockerObject } from "./engines";
 import { compareWithHost, type Differences, summarize } from "./recovery";
 
-const listed = (things: readonly DockerObject[]) => summarize(things.map(({ kind, name }) => `${kind} ${name}`));
+/** For a cluster that runs although the backend has no state of it. Destroying it is never the advice. */
+export const missingStateHint =
+  "select the backend that holds its state (see `drover state`), or run: drover recover <backup>";
+
+const listed = (objects: readonly DockerObject[]) => summarize(objects.map(({ kind, name }) => `${kind} ${name}`));
 
 /**
- * Why a stack must not be brought up beside what is on this computer already; undefined when it may.
- * @param exists whether the clone's state has the stack
+ * Why a stack conflicts with the Docker objects on this host, or undefined if it does not.
+ * @param exists whether the backend has the stack
  */
 export function conflict(
   { name }: Pick<Environment, "name">,
-  { left, others }: Differences,
+  { unrecorded, foreign }: Differences,
   exists: boolean,
 ): string | undefined {
-  const [first] = others;
+  const [first] = foreign;
   if (first) {
-    const owner = first.clone === "" ? "an older version of Drover" : `the clone whose state is in ${first.clone}`;
-    return `another ${name} is on this computer, made by ${owner}: ${listed(others)}. Nothing was changed. Take it down there, or give yours a name of its own: copy stacks/Pulumi.${name}.yaml to stacks/Pulumi.<name>.yaml, change the domain, the ports of the front door and the subnet in it, and run \`npm run up -- <name>\`.`;
+    const owner = first.clone === "" ? "an older version of Drover" : `the project whose state is in ${first.clone}`;
+    return `another ${name} is on this host, created by ${owner}: ${listed(foreign)}. Nothing was changed.\nFor a separate cluster, run: drover init --cloud docker <name>\nTo operate that cluster from here, ${missingStateHint}.`;
   }
-  const running = left.filter(({ kind }) => kind !== "volume");
+  const running = unrecorded.filter(({ kind }) => kind !== "volume");
   if (exists || running.length === 0) return undefined;
-  return `${name} is on this computer, and this clone's state knows nothing of it: ${listed(running)}. Nothing was changed. If its state is in another backend, set PULUMI_BACKEND_URL as it was; else \`npm run down -- ${name}\` removes it.`;
+  return `${name} is running on this host, but this project has no state of it: ${listed(running)}. Nothing was changed.\nTo operate it, ${missingStateHint}.`;
 }
 
-/** Throws when something on this computer has the stack's name and is not of its state. */
+/** @throws Error when this host has a cluster of the same name that is not in the stack's state */
 export async function assertNoConflictingCluster(
   environment: Environment,
   state: State,

@@ -6,25 +6,23 @@ import { ExecError } from "../host/exec";
 import { projectName } from "./backend";
 import { type Outputs, pulumi } from "./stack";
 
-/** A resource as a stack's state has it. */
 export interface StateResource {
   urn: string;
   type: string;
   id?: string;
-  /** `<urn>::<id>` of the provider that it was made with. */
+  /** `<urn>::<id>` of its provider. */
   provider?: string;
   /** When Pulumi last changed it. */
   modified?: string;
   protect?: boolean;
-  /** Stays where it is when the stack goes. */
   retainOnDelete?: boolean;
-  /** Was removed, and is not made again yet. */
+  /** Deleted, and not yet recreated. */
   pendingReplacement?: boolean;
   inputs?: Record<string, unknown>;
   outputs?: Record<string, unknown>;
   dependencies?: string[];
   propertyDependencies?: Record<string, string[]>;
-  /** What takes it along when it goes. */
+  /** The URN of the resource whose deletion also deletes this one. */
   deletedWith?: string;
 }
 
@@ -34,14 +32,14 @@ export interface PendingOperation {
   resource: StateResource;
 }
 
-/** A stack's state as `pulumi stack export` gives it: what is used here, and the rest as it is. */
+/** The output of `pulumi stack export`. Fields that are not listed are preserved. */
 export interface State {
   version?: number;
   deployment?: {
     manifest?: { time: string };
     secrets_providers?: { type: string };
     resources?: StateResource[];
-    /** What an update was about to do when it was cut off. */
+    /** The operations that were in progress when an update was interrupted. */
     pending_operations?: PendingOperation[];
   };
 }
@@ -116,7 +114,7 @@ export function protectedIn(state: State): string[] {
     .map(nameOf);
 }
 
-/** The state without some of its resources, by URN, without what refers to them, and without half-done operations. */
+/** Removes resources by URN, together with all references to them and all pending operations. */
 export function withoutResources(state: State, gone: ReadonlySet<string>): State {
   const stay = (urns: readonly string[] = []) => urns.filter((urn) => !gone.has(urn));
   // Dependencies pass through a removed resource: a lost slave's Drain must still be deleted before the slave's disk.

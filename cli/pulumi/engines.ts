@@ -3,47 +3,47 @@ import { exec } from "../host/exec";
 import { root } from "../host/paths";
 import { nameOf, resourcesIn, type State } from "./deployment";
 
-/** A Docker engine that a stack has things on: this computer's, or a core machine's. */
+/** A Docker engine that a stack uses: the host's, or a core machine's. */
 export interface Engine {
-  /** Undefined for this computer. */
+  /** Undefined for the host. */
   machine?: string;
-  /** Runs the Docker CLI against it and gives its standard output. */
+  /** Runs the Docker CLI against it and returns its standard output. */
   docker(args: readonly string[]): Promise<string>;
-  /** What the state has there: URNs by Docker's ids; of a volume, its name is the id. */
+  /** The URNs of the state's resources on this engine, by Docker id. A volume's id is its name. */
   known: Map<string, string>;
 }
 
-/** Limits in milliseconds. A machine that is gone shall not hold up the update that makes it again. */
-const localLimitMs = 60_000;
-const machineLimitMs = 20_000;
+/** A missing machine must not delay the update that recreates it for long. */
+const localTimeoutMs = 60_000;
+const machineTimeoutMs = 20_000;
 
-/** A provider's input: Pulumi keeps what is no text as JSON, and wraps a secret. */
+/** Decodes a provider's input. Pulumi stores lists as JSON text, and may wrap them as secrets. */
 function inputOf<T>(value: unknown): T | undefined {
   const clear = (value as { plaintext?: string } | undefined)?.plaintext;
   const text = clear === undefined ? value : (JSON.parse(clear) as unknown);
   return (typeof text === "string" && text.startsWith("[") ? JSON.parse(text) : text) as T | undefined;
 }
 
-function thisComputer(): Engine {
-  return { docker: (args) => exec("docker", args, { limitMs: localLimitMs }), known: new Map() };
+function hostEngine(): Engine {
+  return { docker: (args) => exec("docker", args, { limitMs: localTimeoutMs }), known: new Map() };
 }
 
-/** The engine of a machine, reached as the stack's own provider for it does. */
+/** A machine's engine, reached with the SSH options of the stack's provider for it. */
 function machineEngine(machine: string, host: string, sshOpts: readonly string[]): Engine {
   const { username, hostname } = new URL(host);
   const ssh = (command: string) => ["-F", "none", ...sshOpts, `${username}@${hostname}`, command];
   return {
     machine,
-    docker: (args) => exec("ssh", ssh(shellCommand(["docker", ...args])), { cwd: root, limitMs: machineLimitMs }),
+    docker: (args) => exec("ssh", ssh(shellCommand(["docker", ...args])), { cwd: root, limitMs: machineTimeoutMs }),
     known: new Map(),
   };
 }
 
 const onEngines = /^docker:index\/(container|network|volume):/;
 
-/** The engines that a state names, this computer's first. */
+/** The engines in a state, starting with the host's. */
 export function enginesIn(state: State): [Engine, ...Engine[]] {
-  const here = thisComputer();
+  const local = hostEngine();
   const machines = new Map<string, Engine>();
   for (const resource of resourcesIn(state)) {
     const { type, urn, id = "", provider = "" } = resource;
@@ -54,22 +54,21 @@ export function enginesIn(state: State): [Engine, ...Engine[]] {
         machineEngine(nameOf(resource), host, inputOf<string[]>(resource.inputs?.sshOpts) ?? []),
       );
     }
-    if (onEngines.test(type)) (machines.get(provider) ?? here).known.set(id, urn);
+    if (onEngines.test(type)) (machines.get(provider) ?? local).known.set(id, urn);
   }
-  return [here, ...machines.values()];
+  return [local, ...machines.values()];
 }
 
 export const kinds = ["container", "network", "volume"] as const;
 export type Kind = (typeof kinds)[number];
 
-/** Something on a Docker engine. */
 export interface DockerObject {
   kind: Kind;
   id: string;
   name: string;
-  /** The stack that it belongs to; empty when it is none of Drover's. */
+  /** The stack that it belongs to; empty if Drover did not create it. */
   stack: string;
-  /** State folder of the clone that made it; empty on machines, and when an older version did. */
+  /** The state directory of the project that created it. Empty on machines and for older releases. */
   clone: string;
 }
 
@@ -93,10 +92,10 @@ export async function listObjects(engine: Engine, kind: Kind): Promise<DockerObj
   });
 }
 
-/** Removes things of an engine: containers first, since they hold on to the others. */
-export async function removeObjects(engine: Engine, things: readonly DockerObject[]): Promise<void> {
+/** Removes containers first, since they keep networks and volumes in use. */
+export async function removeObjects(engine: Engine, objects: readonly DockerObject[]): Promise<void> {
   for (const kind of kinds) {
-    const ids = things.filter((thing) => thing.kind === kind).map(({ id }) => id);
+    const ids = objects.filter((object) => object.kind === kind).map(({ id }) => id);
     if (ids.length > 0) await engine.docker([...remove[kind], ...ids]);
   }
 }

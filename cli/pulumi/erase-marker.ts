@@ -2,27 +2,27 @@ import { eraseMarkerFile } from "../../operations/quorum/stores";
 import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
 import { say } from "../terminal/progress";
 
-const commandLimitMs = 10_000;
+const timeoutMs = 10_000;
 
-async function on(machine: SshTarget, command: string): Promise<string> {
+async function runOn(machine: SshTarget, command: string): Promise<string> {
   const connection = await SshConnection.connect(machine);
-  return connection.exec(command, commandLimitMs).finally(() => connection.close());
+  return connection.exec(command, timeoutMs).finally(() => connection.close());
 }
 
-/** The disk outlives its machine: whoever empties it must be told before the machine goes. */
+/** The data disk outlives its machine, so the request to erase it is stored on the disk itself. */
 export async function markForErase(machine: SshTarget): Promise<void> {
-  await on(machine, `sudo touch ${eraseMarkerFile}`).catch((error: Error) =>
-    say(`${machine.hostname} does not answer, so what is on its data disk comes back with it: ${error.message}`),
+  await runOn(machine, `sudo touch ${eraseMarkerFile}`).catch((error: Error) =>
+    say(`${machine.hostname} is unreachable, so its data disk will not be erased: ${error.message}`),
   );
 }
 
-/** Takes the mark away, so that no later replacement empties the disk unasked. @returns true when one was there */
+/** Removes the marker, so that no later replacement erases the disk. @returns whether it existed */
 export async function clearEraseMarker(machine: SshTarget): Promise<boolean> {
   try {
-    return (await on(machine, `sudo rm -fv ${eraseMarkerFile}`)) !== "";
+    return (await runOn(machine, `sudo rm -fv ${eraseMarkerFile}`)) !== "";
   } catch (error) {
     say(
-      `${machine.hostname} does not answer (${(error as Error).message}). If it has the file ${eraseMarkerFile}, remove it, or its data disk is emptied when it is next made again`,
+      `${machine.hostname} is unreachable (${(error as Error).message}). If it has the file ${eraseMarkerFile}, remove that file, or its next replacement erases its data disk`,
     );
     return false;
   }

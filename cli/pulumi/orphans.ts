@@ -20,7 +20,7 @@ function isRefused(address: string): Promise<boolean> {
   });
 }
 
-/** The arguments that a process was started with; none when it has ended meanwhile. */
+/** A process's command line; empty if it has exited. */
 function argsOf(pid: string): string[] {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8")

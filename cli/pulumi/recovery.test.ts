@@ -5,7 +5,7 @@ import { type DockerObject, enginesIn } from "./engines";
 import { describeInterrupted, differences, withoutMachine } from "./recovery";
 
 const here = "/home/ann/drover/.drover";
-const thing = (kind: DockerObject["kind"], name: string, clone = here, stack = "local"): DockerObject => ({
+const object = (kind: DockerObject["kind"], name: string, clone = here, stack = "local"): DockerObject => ({
   kind,
   id: `id-${name}`,
   name,
@@ -30,7 +30,7 @@ const container = (name: string, at: string, more: Partial<StateResource> = {}):
 });
 const ops100 = urn(containerType, "ops100");
 const port = "openstack:networking/port:Port";
-/** One machine here, one service on it, as Pulumi writes them; and what has the machine's name, too, and is none. */
+/** A machine with one service, as Pulumi records them, and a port that shares the machine's name. */
 const state: State = {
   deployment: {
     resources: [
@@ -54,42 +54,42 @@ const state: State = {
   },
 };
 
-it("tells what a killed update has left from what another clone made, and from other stacks' things", () => {
-  const things = [
-    thing("container", "ops100"),
-    thing("container", "ops110"),
-    thing("volume", "data"),
-    thing("container", "slave-000", "/home/bob/drover/.drover"),
-    thing("network", "bridge", "", ""),
-    thing("container", "ci", here, "ci"),
+it("distinguishes unrecorded objects from those of other projects and stacks", () => {
+  const objects = [
+    object("container", "ops100"),
+    object("container", "ops110"),
+    object("volume", "data"),
+    object("container", "slave-000", "/home/bob/drover/.drover"),
+    object("network", "bridge", "", ""),
+    object("container", "ci", here, "ci"),
   ];
   const known = new Map([
     ["id-ops100", ops100],
     ["id-gone", "urn-gone"],
   ]);
-  const { left, others, lost, volumes } = differences("local", things, known, here);
-  expect(left.map(({ name }) => name)).toEqual(["ops110", "data"]);
-  expect(others.map(({ name }) => name)).toEqual(["slave-000"]);
-  expect(lost).toEqual(["urn-gone"]);
+  const { unrecorded, foreign, missing, volumes } = differences("local", objects, known, here);
+  expect(unrecorded.map(({ name }) => name)).toEqual(["ops110", "data"]);
+  expect(foreign.map(({ name }) => name)).toEqual(["slave-000"]);
+  expect(missing).toEqual(["urn-gone"]);
   expect(volumes).toEqual(["data"]);
 });
 
-it("a clone that was moved, or made by an older version, still knows its own", () => {
-  const { left, others } = differences(
+it("recognizes recorded objects that lack the project's label", () => {
+  const { unrecorded, foreign } = differences(
     "local",
-    [thing("container", "ops100", "")],
+    [object("container", "ops100", "")],
     new Map([["id-ops100", ops100]]),
     here,
   );
-  expect([...left, ...others]).toEqual([]);
+  expect([...unrecorded, ...foreign]).toEqual([]);
 });
 
-it("on a machine everything of the stack is the stack's own", () => {
-  const { left } = differences("local", [thing("container", "zookeeper", "")], new Map());
-  expect(left).toHaveLength(1);
+it("treats every object on a machine as the project's own", () => {
+  const { unrecorded } = differences("local", [object("container", "zookeeper", "")], new Map());
+  expect(unrecorded).toHaveLength(1);
 });
 
-it("finds what the state has on each engine", () => {
+it("assigns recorded resources to their engines", () => {
   const found = enginesIn(state).map(({ machine, known }) => [machine, [...known.keys()]]);
   expect(found).toEqual([
     [undefined, ["id-ops100"]],
@@ -97,7 +97,7 @@ it("finds what the state has on each engine", () => {
   ]);
 });
 
-it("takes a lost machine out of the state with all that refers to it, and knows what went with it", () => {
+it("removes a missing machine and all references to it from the state", () => {
   const without = withoutResources(state, new Set([ops100]));
   expect(without.deployment).not.toHaveProperty("pending_operations");
   const service = resourcesIn(without).find((resource) => nameOf(resource) === "zookeeper-ops100");
@@ -117,34 +117,36 @@ it("keeps a lost slave's Drain dependent on the slave's disk", () => {
   expect(resourcesIn(without)).toEqual([disk, { ...drain, dependencies: ["disk"] }]);
 });
 
-it("another clone's cluster of that name is named, with whose it is and what to do", () => {
-  const nothing = { left: [], others: [], lost: [], volumes: [] };
-  const others = [thing("container", "drover-local-ops100", "/home/bob/drover/.drover")];
-  const problem = conflict({ name: "local" }, { ...nothing, others }, false);
+it("names the owner of a conflicting cluster, and the remedies", () => {
+  const nothing = { unrecorded: [], foreign: [], missing: [], volumes: [] };
+  const foreign = [object("container", "drover-local-ops100", "/home/bob/drover/.drover")];
+  const problem = conflict({ name: "local" }, { ...nothing, foreign }, false);
   expect(problem).toContain(
-    "made by the clone whose state is in /home/bob/drover/.drover: container drover-local-ops100",
+    "created by the project whose state is in /home/bob/drover/.drover: container drover-local-ops100",
   );
-  expect(problem).toContain("copy stacks/Pulumi.local.yaml");
+  expect(problem).toContain("drover init");
   expect(conflict({ name: "local" }, nothing, false)).toBeUndefined();
 });
 
-it("what this clone runs and its state has forgotten is not removed by an update", () => {
-  const left = [thing("container", "drover-local-ops100")];
-  const seen = { left, others: [], lost: [], volumes: [] };
-  expect(conflict({ name: "local" }, seen, false)).toContain("this clone's state knows nothing of it");
+it("rejects an update when the cluster runs but its stack is missing", () => {
+  const unrecorded = [object("container", "drover-local-ops100")];
+  const seen = { unrecorded, foreign: [], missing: [], volumes: [] };
+  expect(conflict({ name: "local" }, seen, false)).toContain("this project has no state of it");
   expect(conflict({ name: "local" }, seen, true)).toBeUndefined();
-  const kept = { ...seen, left: [thing("volume", "drover-local-ops100-data")] };
+  const kept = { ...seen, unrecorded: [object("volume", "drover-local-ops100-data")] };
   expect(conflict({ name: "local" }, kept, false)).toBeUndefined();
 });
 
-it("says what to look for in a cloud that was making something when the update was killed", () => {
-  const told = (operation: string, type: string) =>
+it("names the cloud resource that an interrupted update may have created", () => {
+  const describe = (operation: string, type: string) =>
     describeInterrupted({
       type: operation,
       resource: { urn: `${type}::ops100`, type, inputs: { name: "drover-prod-ops100" } },
     });
   const instance = "openstack:compute/instance:Instance";
-  expect(told("creating", instance)).toContain('look there for the Instance "drover-prod-ops100"');
-  expect(told("deleting", instance)).toBe("was cut off while deleting ops100");
-  expect(told("creating", "docker:index/container:Container")).toBe("was cut off while creating ops100");
+  expect(describe("creating", instance)).toContain('Delete the Instance "drover-prod-ops100"');
+  expect(describe("deleting", instance)).toBe("an update was interrupted while deleting ops100");
+  expect(describe("creating", "docker:index/container:Container")).toBe(
+    "an update was interrupted while creating ops100",
+  );
 });

@@ -18,74 +18,74 @@ import { type DockerObject, type Engine, enginesIn, type Kind, kinds, listObject
 import { partialStateFiles } from "./file-backend";
 import { findOrphans, stopOrphans } from "./orphans";
 
-/** Where a stack's state and an engine do not agree. */
+/** How a Docker engine differs from a stack's state. */
 export interface Differences {
-  /** Names of the volumes that are the stack's. */
+  /** The names of the stack's volumes. */
   volumes: string[];
-  /** Made for the stack by this clone, and not in its state: an update was killed before it could write it down. */
-  left: DockerObject[];
-  /** Made for a stack of the same name by somebody else. */
-  others: DockerObject[];
-  /** URNs of what the state has, and the engine has not. */
-  lost: string[];
+  /** Created by this project but not in the state, for example because an update was killed. */
+  unrecorded: DockerObject[];
+  /** Created by another project for a stack of the same name. */
+  foreign: DockerObject[];
+  /** The URNs of recorded resources that no longer exist. */
+  missing: string[];
 }
 
 /**
- * Compares what is on an engine with what the state has there.
- * @param clone state folder of this clone; none on a machine, all of which is the stack's
+ * Compares an engine's objects with the state.
+ * @param clone this project's state directory; undefined on a machine, where everything belongs to the stack
  */
 export function differences(
   stack: string,
-  things: readonly DockerObject[],
+  objects: readonly DockerObject[],
   known: ReadonlyMap<string, string>,
   clone?: string,
 ): Differences {
   const isKnown = ({ id }: DockerObject) => known.has(id);
-  const isOurs = (thing: DockerObject) => isKnown(thing) || clone === undefined || thing.clone === clone;
-  const found = things.filter((thing) => isKnown(thing) || thing.stack === stack);
-  const there = new Set(things.map(({ id }) => id));
+  const isOurs = (object: DockerObject) => isKnown(object) || clone === undefined || object.clone === clone;
+  const found = objects.filter((object) => isKnown(object) || object.stack === stack);
+  const existing = new Set(objects.map(({ id }) => id));
   return {
-    volumes: found.filter((thing) => thing.kind === "volume" && isOurs(thing)).map(({ name }) => name),
-    left: found.filter((thing) => isOurs(thing) && !isKnown(thing)),
-    others: found.filter((thing) => !isOurs(thing)),
-    lost: [...known].flatMap(([id, urn]) => (there.has(id) ? [] : urn)),
+    volumes: found.filter((object) => object.kind === "volume" && isOurs(object)).map(({ name }) => name),
+    unrecorded: found.filter((object) => isOurs(object) && !isKnown(object)),
+    foreign: found.filter((object) => !isOurs(object)),
+    missing: [...known].flatMap(([id, urn]) => (existing.has(id) ? [] : urn)),
   };
 }
 
-async function look(stack: string, engine: Engine): Promise<Differences> {
+async function compare(stack: string, engine: Engine): Promise<Differences> {
   const wanted: readonly Kind[] = engine.machine === undefined ? kinds : ["container"];
-  const things = (await Promise.all(wanted.map((kind) => listObjects(engine, kind)))).flat();
-  return differences(stack, things, engine.known, engine.machine === undefined ? stateDir : undefined);
+  const objects = (await Promise.all(wanted.map((kind) => listObjects(engine, kind)))).flat();
+  return differences(stack, objects, engine.known, engine.machine === undefined ? stateDir : undefined);
 }
 
-/** What of a stack is on this computer and not in its state, and the other way round. */
+/** Compares the host's Docker engine with the state. */
 export function compareWithHost(stack: string, state: State): Promise<Differences> {
-  return look(stack, enginesIn(state)[0]);
+  return compare(stack, enginesIn(state)[0]);
 }
 
 /** "ops100 and 2 more" */
-export function summarize(names: readonly string[], most = 6): string {
-  const rest = names.length - most;
-  return rest > 0 ? `${names.slice(0, most).join(", ")} and ${rest} more` : names.join(", ");
+export function summarize(names: readonly string[], max = 6): string {
+  const rest = names.length - max;
+  return rest > 0 ? `${names.slice(0, max).join(", ")} and ${rest} more` : names.join(", ");
 }
 
-/** Removes what the state does not know; the default engine is this computer's. */
+/** Removes objects that are not in the state. The default engine is the host's. */
 export async function removeUnrecorded(
   stack: string,
-  things: readonly DockerObject[],
+  objects: readonly DockerObject[],
   engine = enginesIn({})[0],
 ): Promise<void> {
-  if (things.length === 0) return;
+  if (objects.length === 0) return;
   const where = engine.machine ? ` on ${engine.machine}` : "";
-  const names = things.map(({ kind, name }) => `${kind} ${name}`);
-  say(`${stack}: removing what a killed update has left${where}: ${summarize(names)}`);
-  await removeObjects(engine, things);
+  const names = objects.map(({ kind, name }) => `${kind} ${name}`);
+  say(`${stack}: removing leftovers of an interrupted update${where}: ${summarize(names)}`);
+  await removeObjects(engine, objects);
 }
 
-/** What a killed update has left, and what has disappeared since the last one. */
+/** What an interrupted update left behind, and what has disappeared since the last update. */
 interface Repair {
   /** Objects that the state does not know. */
-  leftovers: { engine: Engine; things: DockerObject[] }[];
+  leftovers: { engine: Engine; objects: DockerObject[] }[];
   /** URNs of resources that no longer exist. */
   gone: Set<string>;
 }
@@ -101,7 +101,7 @@ async function repair(
 ): Promise<{ state: State; gone: ReadonlySet<string> }> {
   const [suspected, orphans] = await Promise.all([inspect(unlocked), findOrphans()]);
   const files = partialStateFiles(stack);
-  const work = [suspected.leftovers.flatMap(({ things }) => things), [...suspected.gone], orphans, files];
+  const work = [suspected.leftovers.flatMap(({ objects }) => objects), [...suspected.gone], orphans, files];
   if ([...work, pendingIn(unlocked)].every(({ length }) => length === 0)) return { state: unlocked, gone: new Set() };
 
   const { state, gone } = await withBackendLock(stack, async () => {
@@ -109,7 +109,7 @@ async function repair(
     for (const file of files) rmSync(file, { force: true });
     const state = await exportState(stack);
     const { leftovers, gone } = await inspect(state);
-    for (const { engine, things } of leftovers) await removeUnrecorded(stack, things, engine);
+    for (const { engine, objects } of leftovers) await removeUnrecorded(stack, objects, engine);
     return { state, gone };
   });
   const repaired = withoutResources(state, gone);
@@ -129,66 +129,66 @@ const pendingIn = (state: State): PendingOperation[] => state.deployment?.pendin
 export async function repairBeforeUpdate(stack: string, exported: State): Promise<State> {
   const unreachable = new Set<string>();
   const { state, gone } = await repair(stack, exported, async (state) => {
-    const [here, ...machines] = enginesIn(state);
-    const { left, lost } = await look(stack, here);
-    const leftovers = [{ engine: here, things: left.filter(({ kind }) => kind !== "volume") }];
-    // On a cloud, where nothing is here, containers went with their machine.
-    const gone = new Set(here.known.size === 0 ? withoutMachine(state) : lost);
+    const [host, ...machines] = enginesIn(state);
+    const { unrecorded, missing } = await compare(stack, host);
+    const leftovers = [{ engine: host, objects: unrecorded.filter(({ kind }) => kind !== "volume") }];
+    // On a cloud the host has no objects, and containers disappear with their machine.
+    const gone = new Set(host.known.size === 0 ? withoutMachine(state) : missing);
     // A missing machine's disk brings its containers back when the machine is recreated.
-    const skipped = new Set([...lost.map((urn) => nameOf({ urn })), ...unreachable]);
+    const skipped = new Set([...missing.map((urn) => nameOf({ urn })), ...unreachable]);
     const inspectMachine = async (engine: Engine) => {
       const { machine = "" } = engine;
       if (skipped.has(machine)) return;
       try {
-        const found = await look(stack, engine);
-        leftovers.push({ engine, things: found.left });
-        for (const urn of found.lost) gone.add(urn);
+        const found = await compare(stack, engine);
+        leftovers.push({ engine, objects: found.unrecorded });
+        for (const urn of found.missing) gone.add(urn);
       } catch {
         unreachable.add(machine);
-        say(`${stack}: ${machine} does not answer, so nothing was looked for there`);
+        say(`${stack}: ${machine} is unreachable, so its containers were not checked`);
       }
     };
     await Promise.all(machines.map(inspectMachine));
     return { leftovers, gone };
   });
-  if (gone.size > 0) say(`${stack}: gone, and made again now: ${summarize([...gone].map((urn) => nameOf({ urn })))}`);
+  if (gone.size > 0)
+    say(`${stack}: recreating missing resources: ${summarize([...gone].map((urn) => nameOf({ urn })))}`);
   return state;
 }
 
 /** Removes unknown containers, which would keep volumes and the network in use, and forgets what no longer exists. */
 export async function repairBeforeDestroy(stack: string, exported: State): Promise<void> {
   await repair(stack, exported, async (state) => {
-    const [here] = enginesIn(state);
-    const { left, lost } = await look(stack, here);
+    const [host] = enginesIn(state);
+    const { unrecorded, missing } = await compare(stack, host);
     return {
-      leftovers: [{ engine: here, things: left.filter(({ kind }) => kind === "container") }],
-      gone: new Set([...lost, ...withoutMachine(withoutResources(state, new Set(lost)))]),
+      leftovers: [{ engine: host, objects: unrecorded.filter(({ kind }) => kind === "container") }],
+      gone: new Set([...missing, ...withoutMachine(withoutResources(state, new Set(missing)))]),
     };
   });
 }
 
-/** What to say of a half-done operation. A cloud goes on making what was ordered, and nothing here looks for it there. */
+/** Describes an interrupted operation. A cloud finishes creating a resource regardless, and Drover cannot find it. */
 export function describeInterrupted({ type, resource }: PendingOperation): string {
-  const told = `was cut off while ${type} ${nameOf(resource)}`;
-  if (type !== "creating" || /^(docker|drover|pulumi):/.test(resource.type)) return told;
+  const message = `an update was interrupted while ${type} ${nameOf(resource)}`;
+  if (type !== "creating" || /^(docker|drover|pulumi):/.test(resource.type)) return message;
   const given = resource.inputs?.name ?? resource.inputs?.description;
   const what = `${resource.type.split(":").pop()} "${typeof given === "string" ? given : nameOf(resource)}"`;
-  return `${told}. The cloud may have made it, unknown to the stack: look there for the ${what} made before now and delete it, or it stays on the bill and may be in the way`;
+  return `${message}. It may exist in the cloud although it is not in the state. Delete the ${what} from the interrupted update, or it will be billed and may cause a conflict`;
 }
 
-/** False for a stack that was only made, configured, or given its former volumes. */
+/** False for a stack that is empty, or has only imported volumes. */
 export function isProvisioned(state: State): boolean {
   return resourcesIn(state).some(({ type }) => !/^pulumi:|:(Volume|Disk)$/.test(type));
 }
 
-/** A machine; undefined when the state has none of that name. */
 export function machineIn(state: State, hostname: string): StateResource | undefined {
   return mainResources(resourcesIn(state)).find(
     (resource) => isMachineType(resource.type) && nameOf(resource) === hostname,
   );
 }
 
-/** URNs of containers on machines that the state no longer has: nobody can be asked to remove them. */
+/** The URNs of containers whose machine is no longer in the state, so that no engine can delete them. */
 export function withoutMachine(state: State): string[] {
   const [, ...machines] = enginesIn(state);
   const names = new Set(

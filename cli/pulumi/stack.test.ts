@@ -3,7 +3,7 @@ import { withoutEncryptionSalt } from "./stack";
 
 const salt = "encryptionsalt: v1:abc\n";
 
-it("the salt goes, unless secrets of the file could not be read without it", () => {
+it("removes the encryption salt unless the file has secrets", () => {
   const open = "config:\n  drover:slaves: 2\n";
   expect(withoutEncryptionSalt(salt + open)).toBe(open);
   for (const secret of ["\n    secure: v1:a:b", " {key: {secure: 'v1:a:b'}}"]) {

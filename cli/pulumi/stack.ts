@@ -32,7 +32,7 @@ export function configFile(stack: string): string {
   return join(root, "stacks", `Pulumi.${stack}.yaml`);
 }
 
-/** What the configuration file of a stack says. @throws ConfigurationError when it cannot be used */
+/** The validated settings of an environment. @throws ConfigurationError */
 export function stackEnvironment(stack: string): Environment {
   return environmentIn(stack, readFileSync(configFile(stack), "utf8"));
 }
@@ -47,15 +47,14 @@ export async function stackExists(stack: string): Promise<boolean> {
 }
 
 /**
- * The text of a stack's file without its encryption salt. That belongs to one state and one passphrase; without that
- * state it would make Pulumi ask for a passphrase that nobody has. It stays while the file has secrets, which cannot
- * be read without it; the next stack takes it over.
+ * Removes the encryption salt from an environment file. A salt belongs to one state and passphrase, so without that
+ * state Pulumi would demand a passphrase that nobody has. It stays if the file has secrets, which need it.
  */
 export function withoutEncryptionSalt(text: string): string {
   return /\bsecure: ["']?v1:/.test(text) ? text : text.replace(/^encryptionsalt: .*\n?/m, "");
 }
 
-/** Takes the encryption salt out of a stack's file that has no secrets. */
+/** Removes the encryption salt from an environment file that has no secrets. */
 export function dropEncryptionSalt(stack: string): void {
   const file = configFile(stack);
   const text = readFileSync(file, "utf8");
@@ -63,7 +62,7 @@ export function dropEncryptionSalt(stack: string): void {
   if (kept !== text) writeFileSync(file, kept);
 }
 
-/** Makes the stack when there is none. */
+/** Creates the stack unless it exists. */
 export async function initStack(stack: string): Promise<void> {
   if (await stackExists(stack)) return;
   dropEncryptionSalt(stack);
@@ -79,15 +78,14 @@ export async function outputs(stack: string): Promise<Outputs> {
 export interface Outputs {
   endpoints: Record<string, string>;
   machines: { hostname: string; role: "core" | "slave"; address: string; zone: string; instance: string }[];
-  /** How many there are to be; those of a scale set are not among the machines. */
+  /** The configured number. Members of scale sets are not in `machines`. */
   slaves: number;
-  /** The machine that SSH jumps through, where there is one. */
   bastion?: { hostname: string; address: string; instance: string } | null;
-  /** Where the names of all endpoints lead, whatever a resolver knows. */
+  /** The load balancer's IP address. */
   frontDoorAddress: string;
   zookeeper: string;
   dnsServers: string[];
-  /** The cluster's user; the viewer may only look. */
+  /** The admin, and the read-only viewer. */
   credentials: Login & { viewer: Login };
   caCertificate: string;
   ssh: { user: string; privateKey: string };

@@ -3,15 +3,15 @@ import { environmentOf } from "../../stacks/environment";
 import { policyPack, updateArgs } from "./update-args";
 
 const args = (config: Record<string, string>) => updateArgs(environmentOf("cluster", config)).slice(5);
-const looking = ["--policy-pack", policyPack];
+const withPolicies = ["--policy-pack", policyPack];
 
-it("looks first on a cloud, not in Docker, unless the environment says so", () => {
-  expect(args({ "drover:cloud": "azure" })).toEqual(looking);
-  expect(args({ "drover:cloud": "openstack" })).toEqual(looking);
+it("previews first on a cloud, and on Docker only if configured", () => {
+  expect(args({ "drover:cloud": "azure" })).toEqual(withPolicies);
+  expect(args({ "drover:cloud": "openstack" })).toEqual(withPolicies);
   expect(args({})).toEqual(["--skip-preview"]);
-  expect(args({ "drover:policy": '{"previewFirst":true}' })).toEqual(looking);
+  expect(args({ "drover:policy": '{"previewFirst":true}' })).toEqual(withPolicies);
 });
 
-it("workers are left when every slave holds one", () => {
+it("adds one worker for each slave", () => {
   expect(updateArgs(environmentOf("cluster", { "drover:slaves": "40" }))).toContain("--parallel=72");
 });

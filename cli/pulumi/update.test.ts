@@ -12,20 +12,20 @@ const begun = `Updating (local):
  +  pulumi:pulumi:Stack drover-local creating (9s) warning: something is old
 `;
 
-it("of an update that nobody watches, one line says how far it is and what it waits for", () => {
+it("summarizes an update's progress in one line", () => {
   expect(progressOf("Updating (local):\n")).toBe("");
   expect(progressOf(begun)).toBe("2 done; ready: 1 s of 300 s, waiting: slaves not registered yet: slave-000");
   expect(progressOf(`${begun} +  drover:index:ClusterReady ready created (5s) \n`)).toBe("3 done");
 });
 
-it("its end tells problems and counts, of the preview before it, too, and no resource that went well", () => {
+it("keeps the diagnostics and counts of the preview and the update, and omits successful steps", () => {
   const preview = "Previewing update (local):\n +  docker:index:Container ops100 create \nPolicies:\n    drover\n\n";
   const end = "Resources:\n    + 2 created\n";
   expect(summaryOf(preview + begun + end)).toBe(`Policies:\n    drover\n\n${end}`);
   expect(summaryOf("error: the stack is locked\n")).toBe("error: the stack is locked\n");
 });
 
-it("what still waits is named when a later one is over", () => {
+it("names a resource that is still waiting after a later one has finished", () => {
   const printed = [
     " ~  drover:index:GlusterVolume gv0 updating (2s) healing: 3 entries to go",
     " ~  drover:index:ClusterReady ready updating (0s) waiting for slaves",

@@ -4,31 +4,30 @@ import { stateDir } from "../host/paths";
 import { say } from "../terminal/progress";
 import { runPulumi } from "../terminal/run";
 
-/** Time between two lines that say how far an update is. */
-const newsMs = 5_000;
+const progressIntervalMs = 5_000;
 
-/** Where all is told of the last update of a stack that nobody watched in a terminal. */
+/** Pulumi's full output of the last update that ran without a terminal. */
 export function updateLog(stack: string): string {
   return join(stateDir, `update-${stack}.log`);
 }
 
-/** " +  docker:index:Container ops100 created (1s)", with what a resource says of itself while it is made behind it. */
+/** Matches " +  docker:index:Container ops100 created (1s)" and the resource's status message. */
 const row = /^ *[+~-]{1,2} +\S+ (\S+) ([a-z ]+) \([\d.]+s\) ?(.*)$/gm;
 
-/** How far an update is, by what Pulumi has printed: "31 done; ready: waiting for slaves". Empty before the first step. */
+/** Summarizes Pulumi's output as "31 done; ready: waiting for slaves". Empty before the first step. */
 export function progressOf(printed: string): string {
   const rows = [...printed.matchAll(row)].map(([, name = "", state = "", text = ""]) => ({ name, state, text }));
-  const isUnderWay = ({ state }: { state: string }) => /ing( |$)/.test(state);
-  const done = rows.filter((each) => !isUnderWay(each));
-  const waiting = rows.filter((each) => isUnderWay(each) && !done.some(({ name }) => name === each.name));
-  // Warnings come again at the end.
+  const isRunning = ({ state }: { state: string }) => /ing( |$)/.test(state);
+  const done = rows.filter((each) => !isRunning(each));
+  const waiting = rows.filter((each) => isRunning(each) && !done.some(({ name }) => name === each.name));
+  // Warnings are repeated in the summary.
   const last = waiting.findLast(({ text }) => text !== "" && !text.startsWith("warning: "));
   return [...(done.length > 0 ? [`${done.length} done`] : []), ...(last ? [`${last.name}: ${last.text}`] : [])].join(
     "; ",
   );
 }
 
-/** What Pulumi tells at the end of a preview and of an update: problems, policies, counts. */
+/** The summaries of a preview and an update: diagnostics, policies and counts. */
 export function summaryOf(printed: string): string {
   return printed
     .split(/^(?=(?:Previewing|Updating|Destroying) )/m)
@@ -36,23 +35,23 @@ export function summaryOf(printed: string): string {
     .join("");
 }
 
-/** Has Pulumi change a stack: live in a terminal, elsewhere with a line now and then, and all of it in a file. */
+/** Runs an update. Without a terminal it prints occasional progress lines, and logs the full output to a file. */
 export async function runUpdate(stack: string, args: readonly string[]): Promise<number> {
   const quietArgs = [...args, "--suppress-outputs"];
   if (process.stdout.isTTY) return runPulumi(quietArgs);
   const file = updateLog(stack);
   const log = openSync(file, "w", 0o600);
-  let told = "";
-  const news = setInterval(() => {
+  let reported = "";
+  const timer = setInterval(() => {
     const progress = progressOf(readFileSync(file, "utf8"));
-    if (progress !== told) say(`${stack}: ${progress}`);
-    told = progress;
-  }, newsMs);
+    if (progress !== reported) say(`${stack}: ${progress}`);
+    reported = progress;
+  }, progressIntervalMs);
   const code = await runPulumi(quietArgs, log).finally(() => {
-    clearInterval(news);
+    clearInterval(timer);
     closeSync(log);
   });
   process.stdout.write(summaryOf(readFileSync(file, "utf8")));
-  if (code !== 0) say(`${stack}: all that Pulumi said is in ${file}`);
+  if (code !== 0) say(`${stack}: Pulumi's full output is in ${file}`);
   return code;
 }

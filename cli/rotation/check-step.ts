@@ -9,7 +9,7 @@ import { rotationIn } from "./progress";
 /** An app or a pod, which has an id, or a job, which has a name. */
 type Definition = { id: string } | { name: string };
 
-/** Those that have a secret which only a key after the first of a ring opens. */
+/** The definitions with a secret that only an old key of the ring can unseal. */
 export function sealedWithOldKey(definitions: readonly Definition[], ring: string): string[] {
   const [, ...old] = keysIn(ring);
   const isOld = (text: string) => old.some((key) => unseal(key, text) !== undefined);
@@ -18,7 +18,7 @@ export function sealedWithOldKey(definitions: readonly Definition[], ring: strin
     .map((definition) => ("id" in definition ? definition.id : `the job ${definition.name}`));
 }
 
-function whoNeedsOldKey(stack: string): Promise<string[]> {
+function usersOfOldKey(stack: string): Promise<string[]> {
   return withCluster(stack, async (cluster) => {
     const ring = await readSecretsKey(coreTargets(stack, cluster.outputs));
     if (!ring) return [];
@@ -31,18 +31,18 @@ function whoNeedsOldKey(stack: string): Promise<string[]> {
   });
 }
 
-/** @throws Error when the step would lock out a part of the cluster, or leave secrets of apps that nobody can open */
+/** @throws Error when the step would lock out part of the cluster, or make secrets of apps unreadable */
 export async function assertRotationStepIsSafe(stack: string, wanted: number, state: State): Promise<void> {
   const progress = rotationIn(state);
   if (!progress || wanted <= progress.step) return;
   if (!progress.isDone) {
     throw new Error(
-      `drover:rotation cannot become ${wanted}: step ${progress.step} has not reached all of ${stack}. \`drover rotate ${stack}\` finishes it`,
+      `drover:rotation cannot become ${wanted}: step ${progress.step} has not reached all of ${stack}. Finish it with: drover rotate ${stack}`,
     );
   }
-  const left = wanted % stepsOfRotation === 0 ? await whoNeedsOldKey(stack) : [];
-  if (left.length === 0) return;
+  const dependents = wanted % stepsOfRotation === 0 ? await usersOfOldKey(stack) : [];
+  if (dependents.length === 0) return;
   throw new Error(
-    `the old secrets of ${stack} stay for now, since the old key has sealed secrets of ${left.join(", ")}. Seal their values again (POST /v2/secrets), deploy that, and run \`drover rotate ${stack}\``,
+    `cannot revoke the old secrets of ${stack}: the old key has sealed secrets of ${dependents.join(", ")}. Seal their values again (POST /v2/secrets), deploy them, and run \`drover rotate ${stack}\``,
   );
 }

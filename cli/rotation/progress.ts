@@ -1,10 +1,10 @@
 import { resourcesIn, type State } from "../pulumi/deployment";
 
-/** How far a cluster's secrets have come. */
+/** The progress of a cluster's secret rotation. */
 export interface RotationProgress {
-  /** The last step that an update has begun. */
+  /** The last step that an update has started. */
   step: number;
-  /** Whether it has reached all of the cluster. */
+  /** Whether that step has reached the whole cluster. */
   isDone: boolean;
 }
 
@@ -18,7 +18,7 @@ export function rotationIn(state: State): RotationProgress | undefined {
   return step === undefined ? undefined : { step, isDone: step === (stepOf("RotationDone") ?? 0) };
 }
 
-/** The step to take now: the state says it, and not the environment's file, which a run that failed has changed, too. */
+/** The step to take now. It follows the state, because a failed run has already changed the environment file. */
 export function nextStep({ step, isDone }: RotationProgress): number {
   return isDone ? step + 1 : step;
 }

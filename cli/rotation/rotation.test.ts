@@ -19,17 +19,17 @@ it.each([
   [1, undefined, 1],
   [1, 1, 2],
   [3, 2, 3],
-])("with step %s begun and %s done, step %s is taken", (begun, done, next) => {
+])("with step %s started and %s done, takes step %s", (begun, done, next) => {
   const progress = rotationIn(state(begun, done));
   expect(progress && nextStep(progress)).toBe(next);
 });
 
-it("a number raised by hand does not pass a step that was cut off", async () => {
+it("rejects a higher step while an interrupted one is unfinished", async () => {
   await expect(assertRotationStepIsSafe("prod", 2, state(1))).rejects.toThrow("step 1 has not reached all of prod");
   await assertRotationStepIsSafe("prod", 1, state(1));
 });
 
-it("names what would not start without the old key", () => {
+it("lists the definitions that need the old key", () => {
   const [fresh, old] = ["a".repeat(64), "b".repeat(64)];
   const ring = keyRing([fresh, old]);
   const definitions = [

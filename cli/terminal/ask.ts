@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline/promises";
 
-/** Asks on the terminal; only `yes` or `y` means yes. The end of the input, or Ctrl-C, means no. */
+/** Prompts for confirmation. Only `y` and `yes` confirm; end of input and Ctrl-C decline. */
 export async function isConfirmed(
   question: string,
   streams: { input: NodeJS.ReadableStream; output: NodeJS.WritableStream } = {

@@ -3,16 +3,15 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stateDir } from "../host/paths";
 
-/** Opens an address in the browser, where there is one. */
+/** Opens a URL in the browser, if there is one. */
 export function openBrowser(address: string): void {
   const browser = spawn("xdg-open", [address], { stdio: "ignore", detached: true });
   browser.on("error", () => {}).unref();
 }
 
 /**
- * Writes a page that leads to an address at once, for a secret one: command lines can be read by all users of a computer, a
- * file of one's own cannot.
- * @returns the file's name
+ * Writes a private page that redirects to a secret URL, because other users can read command lines.
+ * @returns the page's path
  */
 export async function writePageTo(address: URL, folder = stateDir): Promise<string> {
   const file = join(folder, "open.html");

@@ -5,8 +5,8 @@ import { pulumiEnv, toolPath } from "../pulumi/pulumi-env";
 import { runVariable, stopDescendantsIfKilled } from "../pulumi/watchdog";
 
 /**
- * Runs a command with this process's terminal and gives its exit code. Ctrl-C reaches it, and it ends in its own way.
- * @param output an open file that gets what it prints, in place of the terminal
+ * Runs a command in this terminal and returns its exit code. The command handles Ctrl-C itself.
+ * @param output a file descriptor that receives its output instead of the terminal
  */
 export function runInTerminal(
   command: string,

@@ -35,13 +35,13 @@ const definition: AppDefinition = {
   version: "2026-01-01T00:00:00.000Z",
 };
 
-/** An app of two healthy instances, as Marathon answers it, or what a test makes of it. */
+/** An app with two healthy instances, as Marathon returns it. */
 export function anApp(changes: Partial<App> = {}): App {
   const counts = { tasksStaged: 0, tasksRunning: 2, tasksHealthy: 2, tasksUnhealthy: 0 };
   return { ...definition, ...counts, deployments: [], ...changes };
 }
 
-/** One task of {@link anApp} that waits since a minute past midnight, and what offers lacked. */
+/** A pending task of {@link anApp}, queued at 00:01, with the reasons why offers were declined. */
 export function aQueueEntry(lacking: readonly RejectReason[], timeLeftSeconds = 0): QueueEntry {
   const refusals = lacking.map((reason) => ({ reason, declined: 1 }));
   return {

@@ -5,10 +5,10 @@ import { onTestFinished } from "vitest";
 import { Cluster } from "../cluster/cluster";
 import type { Outputs } from "../pulumi/stack";
 
-/** What a service answers to "GET /v2/apps/web", by that line without the query; a list answers in turn, its last for good. */
+/** Responses by method and path, such as "GET /v2/apps/web". They are used in order, and the last one repeats. */
 export type Answers = Record<string, { status?: number; body: unknown }[]>;
 
-/** A cluster whose front door is a small server, without TLS. `asked` has every request, with query and body. */
+/** A cluster backed by a small HTTP server. `asked` records every request with its query and body. */
 export async function mockCluster(answers: Answers): Promise<{ cluster: Cluster; asked: string[] }> {
   const asked: string[] = [];
   const server = createServer(async (request, response) => {

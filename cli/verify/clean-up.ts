@@ -9,9 +9,9 @@ import { allJobs } from "../jobs/jobs";
 import { testName } from "./test-app";
 
 /** A cloud may take half a minute to detach a volume. */
-const volumesLimitMs = 120_000;
+const volumesTimeoutMs = 120_000;
 
-/** Any slave can remove a volume that nobody uses. Containers of ended tasks still hold on to it on their own. */
+/** Any slave can remove an unused volume, but containers of finished tasks still reference it. */
 const removeVolumes = `for volume in $(docker volume ls --quiet --filter name=${testName}); do
   docker ps --all --quiet --filter volume="$volume" | xargs --no-run-if-empty docker rm --force
   docker volume rm "$volume" || failed=yes
@@ -19,7 +19,7 @@ done
 rm -rf ${sharedVolume.mountPoint}/${testName}
 [ -z "$failed" ]`;
 
-/** Removes whatever a verification has made, this one or one that was killed. */
+/** Removes everything that this run, or a killed one, has created. */
 export async function cleanUp(cluster: Cluster): Promise<void> {
   await removeApp(cluster.marathon, `/${testName}`);
   if ((await allJobs(cluster)).some(({ name }) => name === testName)) {
@@ -29,7 +29,7 @@ export async function cleanUp(cluster: Cluster): Promise<void> {
   if (!slave) return;
   const connection = await SshConnection.connect(sshTarget(cluster.name, cluster.outputs, slave));
   try {
-    await connection.exec(shellCommand(["sudo", "sh", "-c", removeVolumes]), volumesLimitMs);
+    await connection.exec(shellCommand(["sudo", "sh", "-c", removeVolumes]), volumesTimeoutMs);
   } finally {
     connection.close();
   }

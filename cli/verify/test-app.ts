@@ -1,24 +1,24 @@
 import type { AppRequest } from "@drover/lib/marathon/types";
 import { sharedVolume } from "@drover/lib/shared-volume";
 
-/** The name of all that a verification makes, and the beginning of its volume's. */
+/** The name of the test's app and job, and the prefix of its volume. */
 export const testName = "drover-verify";
 
-/** Writes the id of the first task into each volume, and serves them: a later task shows that they were kept. */
+/** Writes the first task's id into each volume and serves the volumes, so a later task can prove that they persisted. */
 const script = [
   `for volume in /verify/*; do [ -e "$volume/first" ] || echo "$MESOS_TASK_ID" >"$volume/first"; done`,
   "ln -s /verify /usr/share/nginx/html/verify",
   "exec nginx -g 'daemon off;'",
 ].join("\n");
 
-/** Where the test app shows the id of the first task that had a volume. */
+/** The URL path of the first task's id in a volume. */
 export function firstTaskPath(volume: string): string {
   return `/verify/${volume}/first`;
 }
 
 /**
- * A web server on a block volume, and on the shared one where there is one.
- * @param run names this run: a slave's Docker remembers a volume for as long as it has a container that used it
+ * A web server with a block volume, and with the shared volume if the cluster has one.
+ * @param run unique to this run, because Docker remembers a volume for as long as a container that used it exists
  */
 export function testApp(run: string, hasSharedVolume: boolean): AppRequest {
   const block = { name: `${testName}_${run}`, provider: "dvdi", options: { "dvdi/driver": "rexray" } };

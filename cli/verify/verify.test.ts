@@ -10,7 +10,7 @@ afterEach(() => {
   process.exitCode = undefined;
 });
 
-it("`drover verify --json` tells of each step that was tried, and why one failed", async () => {
+it("`drover verify --json` reports each step that ran, and why one failed", async () => {
   const job = { name: testName, state: "idle", schedule: "", lastSuccess: "2026-01-01T00:00:00Z", disabled: false };
   const { cluster } = await mockCluster({
     [`PUT /v2/apps/${testName}`]: [{ status: 422, body: { message: "no such volume driver" } }],
