@@ -21,11 +21,9 @@ function isKnown(line: string): boolean {
   // Flags before `--` are npm's own.
   if (byNpm && words.length > 0 && words.shift() !== "--") return false;
   if (name === "init") return words.length === 0 || Boolean(readArgs(words));
-text);
-  return command.parseOptions =>   const target = command.commands.find((each) => each.name() === words[0]) ?? command;
+  const target = command.commands.find((each) => each.name() === words[0]) ?? command;
   for (const option of target.options) option.argParser((text) => text);
-  return target.parseOptions => text);
-  return command.parseOptions(words).unknown.every((word) => word === "--help");
+  return target.parseOptions(words).unknown.every((word) => word === "--help");
 }
 
 it("every command and flag in the README and docs/ exists", () => {

@@ -8,12 +8,10 @@ import { SshConnection } from "../operations/ssh/connection";
 import { main } from "./main";
 
 /** A load balancer that drops every connection. */
-{
-  const url = "https://ci.localhost:1"; => vi.mock("./cluster/outputs", async () => {
+vi.mock("./cluster/outputs", async () => {
   const server = (await import("node:net")).createServer((socket) => socket.resetAndDestroy()).unref();
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const url = `https://ci.localhost:${(server.address() as AddressInfo).port}`; => {
-  const url = "https://ci.localhost:1";
+  const url = `https://ci.localhost:${(server.address() as AddressInfo).port}`;
   const outputs = {
     endpoints: { frontDoor: url, mesos: url, marathon: url, chronos: url },
     frontDoorAddress: "127.0.0.1",
@@ -33,19 +31,20 @@ vi.mock("../components/machines/ssh-options", async (original) => ({
   keyFile: () => `${sshFolder}/unreachable`,
 }));
 
-{ => let printed: string;
+let printed: string;
 let folder: string;
 beforeEach(() => {
   // Neither the host's Docker nor its SSH server is contacted.
   folder = mkdtempSync(join(tmpdir(), "drover-unreachable-"));
   writeFileSync(join(folder, "ssh"), "#!/bin/sh\nexit 255\n", { mode: 0o755 });
   vi.stubEnv("PATH", folder);
-  vi.spyOn(SshConnection, "connect").mockRejectedValue(new Error("unreachable")); => 
+  vi.spyOn(SshConnection, "connect").mockRejectedValue(new Error("unreachable"));
   printed = "";
   vi.spyOn(process.stderr, "write").mockImplementation((text) => {
     printed += text;
     return true;
-  }););
+  });
+});
 afterEach(() => {
   vi.restoreAllMocks();
   vi.unstubAllEnvs();
