@@ -49,10 +49,10 @@ it.each([
   ["down --yess", 2, "(Did you mean --yes?)"],
   ["down --yes cii", 2, 'there is no environment "cii", did you mean ci?'],
   ["down --yes ci local", 2, "too many arguments"],
-  ["down", 2, "without a terminal to ask on, say --yes to remove local"],
+  ["down", 2, "--yes to remove local"],
   ["--yes down", 2, "unknown option '--yes'"],
   ["dwon --yes", 2, "(Did you mean down?)"],
-  ["remove web", 2, "without a terminal to ask on, say --yes to remove web"],
+  ["remove web", 2, "--yes to remove web"],
   ["scale web some", 2, "it must be a whole number from 0"],
   ["apps -e cii", 2, 'there is no environment "cii", did you mean ci?'],
   ["ssh marss/ops100", 2, 'there is no environment "marss"'],
@@ -69,7 +69,7 @@ it.each([
 it.each(["dry_run", "stack"])("`npm run down --%s -- --yes` touches nothing either", async (flag) => {
   vi.stubEnv(`npm_config_${flag}`, "true");
   await main(["down", "--yes"]).finally(() => vi.unstubAllEnvs());
-  expect(printed).toContain("which npm has kept for itself");
+  expect(printed).toContain("which npm did not pass on");
   expect(existsSync(called)).toBe(false);
 });
 

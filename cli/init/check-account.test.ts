@@ -21,7 +21,9 @@ it("`up` of a shipped environment, which `init` never saw, stops at what the acc
   for (const name of ["SUBSCRIPTION_ID", "TENANT_ID", "CLIENT_ID", "CLIENT_SECRET"]) vi.stubEnv(`ARM_${name}`, "x");
   const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
 
-  await expect(up("azure-test", { check: true })).rejects.toThrow("azure-test would not come up, so nothing was made");
+  await expect(up("azure-test", { check: true })).rejects.toThrow(
+    "azure-test would not come up, so nothing was created",
+  );
   expect(printed).toHaveBeenCalledWith(expect.stringMatching(/NO +credentials +Trial, Disabled/));
   expect(setUpImages).not.toHaveBeenCalled();
   expect(initStack).not.toHaveBeenCalled();

@@ -38,7 +38,7 @@ it("losing a core machine fails at most the request in flight, and `up` recreate
   });
 
   const { output, changes } = await updated(`${lost} again`, npm("up"), updateLog(stack));
-  expect(output).toContain(`${stack}: gone, and made again now: ${lost}\n`);
+  expect(output).toContain(`${stack}: recreating missing resources: ${lost}\n`);
   expect(changes.filter((change) => !change.startsWith("updated "))).toEqual([`created Container ${lost}`]);
   const now = await runningContainers(stack);
   expect(Object.keys(now)).toEqual(Object.keys(before));

@@ -101,7 +101,7 @@ it("another checkout can neither create a second `ci` nor destroy this one", asy
   const before = await runningContainers("ci");
   try {
     const up = await npm("up", ["ci"], { env });
-    expect(up.output).toContain(`another ci is on this computer, made by the clone whose state is in ${stateDir}: `);
+    expect(up.output).toContain(`another ci is on this host, created by the project whose state is in ${stateDir}: `);
     expect(up.code).toBe(1);
     await succeeded(npm("down", ["ci", "--yes"], { env }));
     expect(await runningContainers("ci")).toEqual(before);

@@ -11,7 +11,7 @@ it("`drover down` lists what it deletes, and deletes nothing after a no", async 
   // `script` gives it a terminal.
   const { code, output } = await run("script", ["-qec", "./drover down", "/dev/null"], { input: "no\n" });
   expect(output).toMatch(/Container: front-door, ops100, ops110, ops120, slave-000, slave-001\s/);
-  expect(output).toContain("Take selftest down? [y/N]");
+  expect(output).toContain("Destroy selftest? [y/N]");
   expect(output).toContain("Nothing was removed.");
   expect(code).toBe(1);
   expect(before.length).toBeGreaterThan(5);

@@ -19,8 +19,8 @@ it("`autoscale` adds a slave for a pending task, and removes it when the task is
     async inject({ frontDoor }) {
       const path = "/v2/apps/large?force=true";
       await frontDoor.marathon(path, { method: "PUT", body: { cmd: "sleep 600", cpus: 4, mem: 32 } });
-      await expect.poll(() => autoscale("--dry-run"), { timeout: 30_000 }).toContain("to be 3");
-      expect(await autoscale("--cool-down=86400")).toContain("nothing is done");
+      await expect.poll(() => autoscale("--dry-run"), { timeout: 30_000 }).toContain("scaling to 3");
+      expect(await autoscale("--cool-down=86400")).toContain("not scaling, because");
       await autoscale("--cool-down=0");
       await until("the large task", 30, async () => {
         const { app } = await frontDoor.marathon<{ app: { tasksRunning: number } }>(path);
@@ -28,9 +28,9 @@ it("`autoscale` adds a slave for a pending task, and removes it when the task is
         return true;
       });
       await frontDoor.marathon(path, { method: "DELETE" });
-      await expect.poll(() => autoscale("--dry-run"), { timeout: 30_000 }).toContain("to be 2");
+      await expect.poll(() => autoscale("--dry-run"), { timeout: 30_000 }).toContain("scaling to 2");
       await succeeded(run("./drover", ["drain", "slave-002", "-e", stack]));
-      expect(await autoscale("--dry-run")).toMatch(/no slave is taken away while .* slave-002\n.*that is right/);
+      expect(await autoscale("--dry-run")).toMatch(/not scaling in while .* slave-002\n.*no change/);
       await succeeded(run("./drover", ["undrain", "slave-002", "-e", stack]));
       await autoscale("--cool-down=0");
       expect((await outputs(stack)).slaves).toBe(2);
@@ -96,5 +96,5 @@ it("`autoscale` cancels a scale-in when an app is not healthy elsewhere, and its
   expect(code).toBe(1);
   await expect.poll(tasks, { timeout: 120_000, interval: 1_000 }).toEqual(before);
   expect((await outputs(stack)).slaves).toBe(slaves);
-  expect((await tryAutoscale("--dry-run", `--max=${slaves}`)).output).not.toContain("no slave is taken away");
+  expect((await tryAutoscale("--dry-run", `--max=${slaves}`)).output).not.toContain("not scaling in");
 });

@@ -12,7 +12,7 @@ it("a core machine is replaced by an empty one, which syncs all data from the ot
       await cluster.on(hostname, "touch /disk/ssd/planted");
       const replace = ["replace", [hostname, "-e", stack, "--yes"], { timeoutSeconds: 900 }] as const;
       const { output } = await succeeded(npm(...replace));
-      expect(output).toContain(`${hostname}: is in step with the others`);
+      expect(output).toContain(`${hostname}: is in sync with the other core machines`);
       expect(await cluster.on(hostname, "ls /disk/ssd")).not.toMatch(/planted|come-back-empty/);
     },
     allowedFailures: 1,
@@ -40,7 +40,7 @@ it("a core machine that the quorum needs is not replaced", () =>
       const { code, output } = await npm("replace", [second, "-e", stack, "--yes"]);
       await cluster.powerOn(first);
       expect(code).toBe(1);
-      expect(output).toContain(`${second} cannot be replaced now, and nothing was done`);
+      expect(output).toContain(`${second} cannot be replaced now, so nothing was changed`);
     },
     allowedFailures: 1,
   }));
