@@ -1,12 +1,13 @@
 name: drover
-description: A Mesos cluster without pets
+description: Mesos clusters, provisioned by Drover
 runtime:
   name: nodejs
   options:
-    # tsx compiles as it loads, much faster than the SDK's own compiler; types are checked by `npm run check`.
+    # tsx starts much faster than the SDK's own compiler. `npm run check` checks the types.
     typescript: false
+    # quick-start.ts patches the SDK for speed, and can be removed. See docs/design/tooling.md.
     nodeargs: "--min-semi-space-size=32 --require tsx/cjs --require @drover/lib/pulumi/quick-start.ts"
-main: ./
+main: index.ts
 stackConfigDir: stacks
 plugins:
   providers:

@@ -2,13 +2,13 @@ import { CommanderError } from "commander";
 import { exitCodes } from "./command-line";
 import { program } from "./program";
 
-/** Runs `drover` with these arguments. A problem that the user can solve is told in one message, without a trace. */
+/** Runs `drover` with these arguments. Errors are printed as one message, without a stack trace. */
 export async function main(args: readonly string[]): Promise<void> {
   try {
     await program(args).parseAsync([...args], { from: "user" });
   } catch (error) {
     if (error instanceof CommanderError) {
-      // It has told what is wrong, or shown the help that was asked for.
+      // Commander has already printed the error or the help.
       process.exitCode = error.exitCode === 0 ? 0 : exitCodes.refused;
       return;
     }

@@ -24,7 +24,7 @@ function installNodeModules() {
   if (existsSync(installStamp) && readFileSync(installStamp, "utf8") === digest) return;
   const started = Date.now();
   process.stderr.write(`[  0.0s] node modules: installing (timeout ${installMinutes} min)\n`);
-  if (!run("npm", ["ci", "--no-audit", "--no-fund", "--loglevel=error"], installMinutes)) {
+  if (!run("npm", ["ci", "--include=dev", "--no-audit", "--no-fund", "--loglevel=error"], installMinutes)) {
     fail(`\`npm ci\` failed in ${root}. Check that the npm registry is reachable, then run the command again.`);
   }
   writeFileSync(installStamp, digest);

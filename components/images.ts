@@ -3,16 +3,16 @@ import { type ImageName, imageNamesOf } from "../stacks/settings/services";
 import type { LocalSetUp } from "./local-setup";
 
 /**
- * An image: the environment's own choice, else the one built here.
+ * The image from `drover:images`, or else Drover's own.
  * @throws Error when there is none
  */
 export function imageOf(name: ImageName, environment: Environment, local: LocalSetUp): string {
   const image = environment.images[name] ?? local.images[name];
-  if (!image) throw new Error(`there is no image ${name}; run \`npm run setup\`, or set drover:images.${name}`);
+  if (!image) throw new Error(`there is no image ${name}; run \`drover setup\`, or set drover:images.${name}`);
   return image;
 }
 
-/** Those of the environment's images that were built on this computer. */
+/** The environment's images that Drover builds. */
 export function builtImages(environment: Environment, local: LocalSetUp): string[] {
   const built = new Set(Object.values(local.images));
   return imageNamesOf(environment)

@@ -6,8 +6,10 @@ import { pulumiEnv } from "../pulumi/pulumi-env";
 export function addEnv(drover: Command): void {
   drover
     .command("env")
-    .description("Print shell lines that put `drover` and `pulumi` on PATH and point Pulumi at this clone's state.")
-    .addHelpText("after", '\nExample:\n  $ eval "$(npm run -s env)"')
+    .description(
+      "Print shell commands that put `drover` and `pulumi` on PATH and point Pulumi at this project's state.",
+    )
+    .addHelpText("after", '\nExample:\n  $ eval "$(drover env)"')
     .action(env);
 }
 

@@ -1,10 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
 import { Argument, type Command } from "commander";
-import type { LocalSetUp } from "../../components/local-setup";
 import { imageNames } from "../../stacks/settings/services";
 import { environmentOption, examples, exitsWith } from "../command-line";
-import { imagesFile } from "../host/paths";
+import { catalogue } from "../images/catalogue";
 import { pinImages } from "../images/pin";
+import { referencesOf } from "../images/references";
 import { configFile, stackEnvironment } from "../pulumi/stack";
 import { renderTable } from "../terminal/format";
 
@@ -23,8 +22,8 @@ export function addImages(drover: Command): void {
 async function images(action: "pin" | undefined, { environment }: { environment: string }): Promise<number> {
   if (action === "pin") await pin(environment);
   const overrides = stackEnvironment(environment).images;
-  const built = existsSync(imagesFile) ? (JSON.parse(readFileSync(imagesFile, "utf8")) as LocalSetUp).images : {};
-  const rows = imageNames.map((name) => [name, overrides[name] ?? built[name] ?? "not built yet; run: drover setup"]);
+  const own = await referencesOf(catalogue);
+  const rows = imageNames.map((name) => [name, overrides[name] ?? own[name] ?? ""]);
   process.stdout.write(renderTable(rows));
   return 0;
 }

@@ -1,14 +1,20 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
 import type { Command } from "commander";
-import { examples } from "../command-line";
+import { examples, parseEnvironment } from "../command-line";
+import { defaultEnvironment, environments } from "../environments";
+import { isCheckout, root } from "../host/paths";
 import { environmentIn } from "../host/preflight";
 import { checkAccount } from "../init/check-account";
 import { accounts } from "../init/clouds";
-import { EnvironmentFile } from "../init/environment-file";
+import { EnvironmentFile, template } from "../init/environment-file";
 import { environmentHere } from "../init/environment-here";
+import { checkProject, createProject, isProject } from "../init/project";
 import { type Asked, askRest, clouds, here, questions, readArgs } from "../init/questions";
 import { renderCost } from "../init/report";
-import { configFile, withoutEncryptionSalt } from "../pulumi/stack";
+import { configFile, stackEnvironment } from "../pulumi/stack";
+import { cloudSdkInstallation } from "../steps/cloud-plugin";
+import { workflowFile, workflowPath } from "../teams/workflow";
 
 const answers = questions.map(
   ({ flag, text, cloud }) => `  --${`${flag} <value>`.padEnd(25)}${text}${cloud ? ` (${cloud})` : ""}`,
@@ -18,44 +24,74 @@ export function addInit(drover: Command): void {
   const command: Command = drover.command("init");
   command
     .description(
-      "Write a new environment: for this computer with a subnet and ports that are free, for a cloud after a look at the account. Nothing is made there.",
+      "Create an environment file, and a Pulumi project if the folder has none. Without arguments, a new project gets the environment `local`. On Docker, a free subnet and ports are chosen. On a cloud, the account is checked but not changed.",
     )
-    .usage(`--cloud <${clouds.join("|")}> <name> [answers]`)
-    // Its options are its questions, which cli/init/ reads.
+    .usage(`[--cloud <${clouds.join("|")}> <name> [answers]] [--ci [name]]`)
+    // The options are the questions, which cli/init/ parses.
     .argument("[options...]")
+    .option("--ci", "also write a GitHub Actions workflow that previews and tests pull requests")
     .allowUnknownOption()
-    .addHelpText("after", `\nAnswers, asked for on a cloud unless given or --yes:\n${answers.join("\n")}`)
+    .addHelpText("after", `\nAnswers (on a cloud, missing ones are prompted for unless --yes):\n${answers.join("\n")}`)
     .addHelpText(
       "after",
-      examples(...clouds.map((cloud) => `init --cloud ${cloud} ${cloud === here ? "demo" : "prod"}`)),
+      examples(
+        "init",
+        "init --ci prod",
+        ...clouds.map((cloud) => `init --cloud ${cloud} ${cloud === here ? "demo" : "prod"}`),
+      ),
     )
-    .action(async (args: readonly string[]) => {
-      let asked: Asked;
+    .action(async (args: readonly string[], { ci = false }: { ci?: boolean }) => {
+      let request: Asked | string;
       try {
-        asked = readArgs(args);
+        request = parseRequest(args, ci);
       } catch (error) {
         command.error(`error: ${(error as Error).message}`);
       }
-      await init(asked);
+      await init(request, ci);
     });
 }
 
-/** Writes a new environment. Nothing is written when something is wrong. */
-async function init(asked: Asked): Promise<void> {
-  const { cloud, name, given } = asked;
-  const file = configFile(name);
-  if (existsSync(file)) throw new Error(`${file} is there already: choose another name, or edit the file`);
-  const yaml = await (cloud === here ? environmentHere(name, given) : environmentInCloud(asked));
-  environmentIn(name, yaml);
-  writeFileSync(file, yaml, { flag: "wx" });
-  process.stdout.write(
-    `stacks/Pulumi.${name}.yaml is written. Read it, then bring the cluster up: npm run up -- ${name}\n`,
-  );
+/** A new environment, or the name of an existing one if only the project or the workflow is missing. */
+function parseRequest(args: readonly string[], ci: boolean): Asked | string {
+  const [first] = environments();
+  if (first === undefined) return readArgs(args.length === 0 ? ["--cloud", here, "local"] : args);
+  if (ci && args.length <= 1 && !args[0]?.startsWith("-"))
+    return parseEnvironment(args[0] ?? defaultEnvironment().name);
+  // Environment files that were moved from a checkout need only the project around them.
+  return args.length === 0 && !isProject(root) ? first : readArgs(args);
 }
 
-/** The text of an environment in a cloud, by asking and by flags. The account is looked at: credentials, names, quotas. */
+/** Validates everything before it writes the first file. */
+async function init(request: Asked | string, ci: boolean): Promise<void> {
+  checkProject(root);
+  if (ci && existsSync(join(root, workflowPath)))
+    throw new Error(`${workflowPath} already exists. Edit it, or remove it first.`);
+  const name = typeof request === "string" ? request : request.name;
+  const yaml = typeof request === "string" ? undefined : await newEnvironment(request);
+  const environment = yaml === undefined ? stackEnvironment(name) : environmentIn(name, yaml);
+
+  const written = createProject(root);
+  const write = (path: string, text: string) => {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text, { flag: "wx" });
+    written.push(path);
+  };
+  if (yaml !== undefined) write(relative(root, configFile(name)), yaml);
+  if (ci) write(workflowPath, workflowFile(name).text);
+  const next = [cloudSdkInstallation(environment) ?? [], `${isCheckout ? "./drover" : "npx drover"} up ${name}`].flat();
+  process.stdout.write(`Wrote ${written.join(", ")}.\nReview the settings, then run: ${next.join(" && ")}\n`);
+}
+
+async function newEnvironment(asked: Asked): Promise<string> {
+  const { cloud, name, given } = asked;
+  const file = configFile(name);
+  if (existsSync(file)) throw new Error(`${file} already exists. Choose another name, or edit the file.`);
+  return cloud === here ? environmentHere(name, given) : environmentInCloud(asked);
+}
+
+/** Builds a cloud environment from flags and prompts, and checks the account's credentials, names and quotas. */
 async function environmentInCloud({ cloud, name, given, prices, check, yes }: Asked): Promise<string> {
-  const file = new EnvironmentFile(withoutEncryptionSalt(readFileSync(configFile(cloud), "utf8")), cloud, name);
+  const file = new EnvironmentFile(template(cloud), cloud, name);
   const open = file.questions.filter(({ flag }) => !given.has(flag));
   const ask = !yes && process.stdin.isTTY === true;
   const streams = { input: process.stdin, output: process.stderr };

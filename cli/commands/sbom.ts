@@ -16,9 +16,9 @@ export function addSbom(drover: Command): void {
   drover
     .command("sbom")
     .description(
-      "Write what is in each image to `.drover/sbom/`, as CycloneDX. Fail when a licence is not allowed, or its text is missing.",
+      "Write each image's software bill of materials to `.drover/sbom/` in CycloneDX format. Fails if a licence is not allowed or its text is missing.",
     )
-    .argument("[images...]", "default: all; those that are missing are built")
+    .argument("[images...]", "default: all; missing images are built")
     .addHelpText("after", examples("sbom", "sbom marathon kafka"))
     .action(exitsWith(sbom));
 }
@@ -26,7 +26,7 @@ export function addSbom(drover: Command): void {
 async function sbom(names: string[]): Promise<number> {
   const known = allImages().map(({ name }) => name);
   const unknown = names.find((name) => !known.includes(name));
-  if (unknown) throw new Error(`there is no image ${unknown}; there are ${known.join(", ")}`);
+  if (unknown) throw new Error(`unknown image ${unknown}; choose from ${known.join(", ")}`);
   await runStep(dockerEngine);
   const recipes = allImages().filter(({ name }) => names.length === 0 || names.includes(name));
   const folder = join(stateDir, "sbom");

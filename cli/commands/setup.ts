@@ -1,11 +1,25 @@
-import type { Command } from "commander";
-import { examples } from "../command-line";
-import { setUp } from "../setup";
+import { type Command, Option } from "commander";
+import { examples, parseEnvironment } from "../command-line";
+import { stackEnvironment } from "../pulumi/stack";
+import { setUp, setUpImages, setUpTools } from "../setup";
 
 export function addSetup(drover: Command): void {
   drover
     .command("setup")
-    .description("Set up what is missing on this computer: Docker, Pulumi, images. `up` does it, too.")
-    .addHelpText("after", examples("setup"))
-    .action(setUp);
+    .description("Install Docker and Pulumi if they are missing, and build the images. `drover up` does this too.")
+    .addOption(
+      new Option(
+        "--for <environment>",
+        "build only this environment's images, and install its cloud's plugin",
+      ).argParser(parseEnvironment),
+    )
+    .addHelpText("after", examples("setup", "setup --for prod"))
+    .action(setup);
+}
+
+async function setup(options: { for?: string }): Promise<void> {
+  if (options.for === undefined) return setUp();
+  const environment = stackEnvironment(options.for);
+  await setUpTools(environment.cloud === "docker");
+  await setUpImages(environment);
 }

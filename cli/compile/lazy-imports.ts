@@ -9,7 +9,7 @@ const placeholder = `function __lazy(load) {
   return new Proxy({}, {
     get: (_, key) => load()[key],
     has: (_, key) => key in load(),
-    ownKeys: () => Reflect.ownKeys(load()),
+    ownKeys: () => Object.keys(load()),
     getOwnPropertyDescriptor: (_, key) => ({ value: load()[key], enumerable: true, configurable: true }),
   });
 }`;

@@ -8,3 +8,16 @@ export const providerTarget: Target = shipped("provider", "plugins/drover/main.t
 
 /** The fallback for Pulumi's Docker plugin. */
 export const dockerPluginTarget: Target = shipped("docker-plugin", "offline/docker-plugin/main.ts", true);
+
+/** The entry points in the "exports" of package.json that have types. */
+export const libraryTargets: readonly Target[] = [
+  shipped("index", "components/index.ts", false),
+  shipped("policy", "policy/index.ts", false),
+  shipped("framework", "lib/mesos/index.ts", false),
+];
+
+/** Modules that Pulumi loads. A checkout runs them from source. */
+export const pulumiTargets: readonly Target[] = [
+  shipped("policy-pack", "policy/pack.ts", false),
+  shipped("quick-start", "lib/pulumi/quick-start.ts", false),
+];

@@ -9,23 +9,23 @@ const debian = { OperatingSystem: "Debian GNU/Linux 12 (bookworm)", SecurityOpti
 it.each([
   ["Docker Desktop", { OperatingSystem: "Docker Desktop" }, socket, undefined, "Docker Desktop runs containers in"],
   ["rootless", { ...debian, SecurityOptions: ["name=rootless"] }, socket, undefined, "this Docker engine is rootless"],
-  ["another computer", debian, "ssh://build@host", "ssh://build@host", "is another computer's"],
+  ["remote", debian, "ssh://build@host", "ssh://build@host", "is remote"],
   ["a context", debian, "unix:///home/ann/.docker/run/docker.sock", undefined, "run `docker context use default`"],
-])("machines cannot run on an engine that is %s: said with what to do", (_what, info, endpoint, chosen, words) => {
+])("rejects an unsuitable Docker engine: %s", (_what, info, endpoint, chosen, words) => {
   expect(engineProblem(info, endpoint, chosen)).toContain(words);
 });
 
-it("an engine of this computer will do, at its default socket or at DOCKER_HOST", () => {
+it("accepts a local engine at the default socket or at DOCKER_HOST", () => {
   expect(engineProblem(debian, socket)).toBeUndefined();
   expect(engineProblem(debian, "unix:///run/other.sock", "unix:///run/other.sock")).toBeUndefined();
 });
 
-it("another system than Linux is refused, with what to do", () => {
+it("rejects operating systems other than Linux", () => {
   expect(platformProblem("darwin")).toContain("this is macOS: use a Linux virtual machine");
   expect(platformProblem("linux")).toBeUndefined();
 });
 
-it("AppArmor is spoken of only where it binds a program of the machines", () => {
+it("mentions AppArmor only if a profile confines a program of the machines", () => {
   const ubuntu = ["abstractions", "unix-chkpwd", "usr.bin.man", "usr.sbin.named"];
   expect(appArmorHint(ubuntu, ["usr.sbin.named"])).toMatch(
     /unix_chkpwd.*: sudo aa-disable \/etc\/apparmor.d\/unix-chkpwd$/,
@@ -33,14 +33,14 @@ it("AppArmor is spoken of only where it binds a program of the machines", () => 
   expect(appArmorHint(["usr.bin.man"])).toBeUndefined();
 });
 
-it("sudo is told of when it will ask, and refused where nobody could answer", () => {
+it("uses a sudo prompt only on a terminal", () => {
   expect(rootAccess(0, false, false)).toBe("is root");
   expect(rootAccess(1000, true, false)).toBe("free");
   expect(rootAccess(1000, false, true)).toBe("asks");
   expect(rootAccess(1000, false, false)).toBe("refused");
 });
 
-it("images are built by BuildKit where its client is there, by the engine that has the base image", () => {
+it("uses the engine's default BuildKit builder if buildx is installed", () => {
   expect(builderSettings(true)).toMatchObject({ DOCKER_BUILDKIT: "1", BUILDX_BUILDER: "default" });
   expect(builderSettings(false)).toEqual({ DOCKER_BUILDKIT: "0" });
 });

@@ -8,22 +8,22 @@ export type EngineInfo = Pick<DockerInfo, "OperatingSystem" | "SecurityOptions">
 const defaultSocket = "unix:///var/run/docker.sock";
 
 const useLocal =
-  "Use a Docker engine of this computer's own (`sudo apt-get install docker.io`, then `docker context use default`), or a Linux virtual machine: docs/docker.md.";
+  "Use a local Docker engine (`sudo apt-get install docker.io`, then `docker context use default`), or a Linux virtual machine: docs/docker.md.";
 
 /**
- * Why machines cannot run as containers of a Docker engine: their addresses must be reached from this computer.
+ * Why machines cannot run on a Docker engine, if so. Their addresses must be reachable from the host.
  * @param endpoint where the Docker CLI finds the engine
  * @param chosen DOCKER_HOST
  */
 export function engineProblem(info: EngineInfo, endpoint: string, chosen?: string): string | undefined {
   if (info.OperatingSystem === "Docker Desktop") {
-    return `Docker Desktop runs containers in a virtual machine of its own, where the cluster's addresses cannot be reached. ${useLocal}`;
+    return `Docker Desktop runs containers in a virtual machine of its own, where the cluster's addresses are unreachable. ${useLocal}`;
   }
   if (info.SecurityOptions?.some((option) => option.startsWith("name=rootless"))) {
-    return `this Docker engine is rootless: its containers have a network of their own, where the cluster's addresses cannot be reached. ${useLocal}`;
+    return `this Docker engine is rootless: its containers are in a private network, so the cluster's addresses are unreachable. ${useLocal}`;
   }
   if (!endpoint.startsWith("unix://")) {
-    return `the Docker engine at ${endpoint} is another computer's, whose containers cannot be reached from here. ${useLocal}`;
+    return `the Docker engine at ${endpoint} is remote, so the cluster's addresses are unreachable. ${useLocal}`;
   }
   if (endpoint !== (chosen || defaultSocket)) {
     return `\`docker\` uses the engine at ${endpoint}, and Pulumi would use the one at ${defaultSocket}: run \`docker context use default\`, or set DOCKER_HOST=${endpoint}.`;
@@ -39,34 +39,34 @@ export async function checkEngine(): Promise<void> {
   if (problem) throw new Error(problem);
 }
 
-/** Why set-up cannot work on an operating system, as Node.js names it; undefined when it can. */
+/** Why Drover cannot run on a value of `process.platform`, if so. */
 export function platformProblem(platform: string): string | undefined {
   if (platform === "linux") return undefined;
   const name = platform === "darwin" ? "macOS" : platform;
-  return `Drover runs on Linux, and this is ${name}: use a Linux virtual machine with 8 GB of memory or more, and clone the repository in there: docs/docker.md.`;
+  return `Drover runs on Linux, and this is ${name}: use a Linux virtual machine with 8 GB of memory or more. See docs/docker.md.`;
 }
 
 /**
- * AppArmor's profiles, by file name in /etc/apparmor.d, of programs that machines run, too. Machines are unconfined, and
- * there a profile of the computer's own binds every program of its path, wherever that is.
+ * AppArmor profiles of programs that machines also run, by file name in /etc/apparmor.d. In an unconfined container, a
+ * host profile attaches to any program with a matching path.
  */
 const sharedPrograms: Readonly<Record<string, string>> = {
   "unix-chkpwd": "unix_chkpwd, which logins use",
   "usr.sbin.named": "named, the cluster's DNS server",
   "usr.sbin.haproxy": "haproxy, the cluster's proxies",
-  "usr.sbin.sshd": "sshd, by which machines are reached",
+  "usr.sbin.sshd": "sshd, which Drover connects to",
 };
 
-/** A line for who wonders why machines do not get ready; undefined when AppArmor cannot be the reason. */
+/** A hint for machines that do not become ready, if AppArmor could be the cause. */
 export function appArmorHint(profiles: readonly string[], disabled: readonly string[] = []): string | undefined {
   const found = profiles.filter((profile) => sharedPrograms[profile] && !disabled.includes(profile));
   if (found.length === 0) return undefined;
   const programs = found.map((profile) => sharedPrograms[profile]).join("; ");
   const commands = found.map((profile) => `sudo aa-disable /etc/apparmor.d/${profile}`).join("; ");
-  return `AppArmor's profiles of this computer also bind programs inside the machines: ${programs}. If \`sudo dmesg | grep DENIED\` names one, lift it: ${commands}`;
+  return `The host's AppArmor profiles also confine programs inside the machines: ${programs}. If \`sudo dmesg | grep DENIED\` names one, disable it: ${commands}`;
 }
 
-/** {@link appArmorHint} for this computer. */
+/** {@link appArmorHint} for the host. */
 export function appArmorHintHere(): string | undefined {
   const list = (folder: string) => (existsSync(folder) ? readdirSync(folder) : []);
   return appArmorHint(list("/etc/apparmor.d"), list("/etc/apparmor.d/disable"));

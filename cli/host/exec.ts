@@ -1,21 +1,20 @@
 import { type ChildProcess, spawn } from "node:child_process";
 
-/** What to do with one external command. */
 export interface ExecOptions {
   cwd?: string;
   /** Added to this process's environment. */
   env?: Record<string, string>;
-  /** Limit in milliseconds, after which the command and its children are killed. */
+  /** The timeout, after which the command and its children are killed. */
   limitMs: number;
   /** Called with every line the command prints, for progress. */
   onLine?: (line: string) => void;
   /** Text given to the command on standard input. */
   input?: string;
-  /** Leaves it this process's terminal and standard input. Default: a session of its own. */
+  /** Shares this process's terminal and standard input. By default the command gets its own session. */
   keepsTerminal?: boolean;
 }
 
-/** A command that could not be started, ended with a non-zero code, or passed its limit. */
+/** A command that could not be started, exited with a non-zero code, or timed out. */
 export class ExecError extends Error {
   constructor(
     message: string,
@@ -41,7 +40,7 @@ function killGroup(child: ChildProcess): void {
   }
 }
 
-/** Runs a command without a shell and gives its standard output. Throws {@link ExecError}. */
+/** Runs a command without a shell and returns its standard output. Throws {@link ExecError}. */
 export function exec(command: string, args: readonly string[], options: ExecOptions): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
@@ -77,7 +76,7 @@ export function exec(command: string, args: readonly string[], options: ExecOpti
     child.on("close", (code) => {
       clearTimeout(timer);
       if (code === 0) return resolve(out);
-      const why = timedOut ? `did not end within ${options.limitMs / 1000} s` : `ended with code ${code}`;
+      const why = timedOut ? `timed out after ${options.limitMs / 1000} s` : `exited with code ${code}`;
       reject(new ExecError(`\`${shown}\` ${why}:\n${tail(all)}`, code ?? undefined, all));
     });
     child.stdin?.on("error", () => {});
@@ -85,7 +84,7 @@ export function exec(command: string, args: readonly string[], options: ExecOpti
   });
 }
 
-/** The command's standard output, or undefined when it cannot be run or fails: for looking, not for doing. */
+/** The command's standard output, or undefined when it cannot be run or fails. For probes. */
 export async function tryExec(command: string, args: readonly string[], limitMs = 10_000): Promise<string | undefined> {
   try {
     return await exec(command, args, { limitMs });

@@ -18,7 +18,7 @@ afterEach(() => {
 it("waits while another apt-get holds the lock, and then installs", async () => {
   const lines = [
     "#!/bin/sh",
-    // `--version` is what finds out whether there is one.
+    // `--version` only probes for apt-get.
     `[ "$1" = --version ] || echo "$*" >>${bin}/called`,
     `case "$1" in install) mkdir ${bin}/ended 2>/dev/null || exit 0; echo "E: Could not get lock x" >&2; exit 100;; esac`,
   ];

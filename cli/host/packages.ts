@@ -1,32 +1,26 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { retry } from "@drover/lib/poll";
 import { say } from "../terminal/progress";
 import { tryExec } from "./exec";
 import { execAsRoot } from "./root";
 
 const minuteMs = 60_000;
 
-/** How often to try again while something else installs packages, as computers do by themselves after their start. */
-const lockedMs = 3_000;
-
-/** Runs apt-get, once nothing else does; waits for that for as long as the command may take. */
+/** Runs apt-get, and retries while its lock is held. Hosts often run unattended upgrades after they boot. */
 async function aptGet(limitMs: number, command: string, args: readonly string[]): Promise<void> {
-  const end = Date.now() + limitMs;
-  for (;;) {
-    try {
-      await execAsRoot("env", ["DEBIAN_FRONTEND=noninteractive", "apt-get", command, "-q", ...args], { limitMs });
-      return;
-    } catch (error) {
-      if (!(error as Error).message.includes("Could not get lock") || Date.now() > end) throw error;
-      say("waiting for another apt-get to end");
-      await delay(lockedMs);
-    }
-  }
+  const run = () =>
+    execAsRoot("env", ["DEBIAN_FRONTEND=noninteractive", "apt-get", command, "-q", ...args], { limitMs });
+  const retryIf = ({ message }: Error) => {
+    const isLocked = message.includes("Could not get lock");
+    if (isLocked) say("waiting for another apt-get to finish");
+    return isLocked;
+  };
+  await retry(run, { timeoutMs: limitMs, intervalMs: 3_000, retryIf });
 }
 
 /**
- * Installs packages of the distribution, which must be Debian or a relative.
- * @param what for the error where there is no apt-get
- * @param recommended whether what they recommend comes, too
+ * Installs packages with apt-get.
+ * @param what names the software in the error on a host without apt-get
+ * @param recommended whether to install recommended packages too
  */
 export async function installPackages(
   what: string,
@@ -34,7 +28,7 @@ export async function installPackages(
   recommended: "with recommended" | "only these",
 ): Promise<void> {
   if ((await tryExec("apt-get", ["--version"])) === undefined) {
-    throw new Error(`${what} cannot be found, and there is no apt-get to install it with: install it, and run again.`);
+    throw new Error(`${what} is missing, and this host has no apt-get. Install it, then run the command again.`);
   }
   await aptGet(5 * minuteMs, "update", []);
   const options = recommended === "only these" ? ["--no-install-recommends"] : [];

@@ -8,6 +8,11 @@ export { packageRoot };
 /** Whether Drover runs from its sources. An installed package has only compiled code. */
 export const isCheckout = existsSync(join(packageRoot, "cli", "main.ts"));
 
+/** @throws Error in an installed package */
+export function requireCheckout(command: string): void {
+  if (!isCheckout) throw new Error(`drover ${command} needs a checkout of Drover's repository`);
+}
+
 /** The project's root: the user's Pulumi.yaml, stacks/ and apps/. Drover's own files are under `packageRoot`. */
 export const root = projectRoot;
 

@@ -7,14 +7,14 @@ import { checkFreeDisk, checkPorts, environmentIn } from "./preflight";
 
 const withFree = (bytes: number) => (() => ({ bavail: bytes / 4096, bsize: 4096 })) as unknown as typeof statfsSync;
 
-it("refuses a disk with less than 10 GB free, and says how much there is", () => {
+it("rejects a disk with less than 10 GB free", () => {
   expect(() => checkFreeDisk("/data", withFree(9.9e9))).toThrow(
-    "not enough disk: 9.9 GB are free below /data, 10 GB are needed",
+    "not enough disk: 9.9 GB are free in /data, and 10 GB are needed",
   );
   expect(() => checkFreeDisk("/data", withFree(10.1e9))).not.toThrow();
 });
 
-it("reads an environment with secrets, and knows of each only that it is there", () => {
+it("reads an environment without decrypting its secrets", () => {
   const yaml = "config: { drover:certificate: { file: a.pem, key: { secure: v1:abc } } }";
   expect(environmentIn("test", yaml).certificate).toEqual({ file: "a.pem", key: "v1:abc" });
 });
@@ -24,21 +24,21 @@ it("names the port that is taken, the key and the command to change it", async (
   await once(holder, "listening");
   const { port } = holder.address() as AddressInfo;
   await expect(checkPorts("no-such-stack", { httpPort: port })).rejects.toThrow(
-    `port ${port} on 127.0.0.1 is taken. \`ss -ltnp 'sport = :${port}'\` shows by what; stop that, or choose another port: pulumi config set --path drover:frontDoor.httpPort <port> -s no-such-stack`,
+    `port ${port} on 127.0.0.1 is taken. \`ss -ltnp 'sport = :${port}'\` shows the process. Stop it, or choose another port: pulumi config set --path drover:frontDoor.httpPort <port> -s no-such-stack`,
   );
   holder.close();
   await once(holder, "close");
   await expect(checkPorts("no-such-stack", { httpPort: port })).resolves.toBeUndefined();
 });
 
-it("a port that the stack's own front door holds is free for it, another one is not", async () => {
+it("accepts only the ports that the stack's own load balancer holds", async () => {
   const stack = `preflight-${process.pid}`;
-  const door = `drover-${stack}-front-door`;
+  const balancer = `drover-${stack}-front-door`;
   const labels = ["--label", "drover.test=tools"];
   const image = await buildTestImage("haproxy");
-  await docker("run", "--detach", "--name", door, ...labels, "--publish", "127.0.0.1::80", image, "sleep", "60");
-  onTestFinished(async () => void (await docker("rm", "--force", door)));
-  const own = Number((await docker("port", door)).split(":").at(-1));
+  await docker("run", "--detach", "--name", balancer, ...labels, "--publish", "127.0.0.1::80", image, "sleep", "60");
+  onTestFinished(async () => void (await docker("rm", "--force", balancer)));
+  const own = Number((await docker("port", balancer)).split(":").at(-1));
   await expect(checkPorts(stack, { httpPort: own })).resolves.toBeUndefined();
   const holder = createServer().listen(0, "127.0.0.1");
   await once(holder, "listening");

@@ -5,7 +5,7 @@ import { readStackFile } from "../../stacks/file/read";
 import { dockerInfo } from "./docker-info";
 import { tryExec } from "./exec";
 
-/** What images, stores and two machines' disks need, with room for the users' own images. */
+/** Enough for the images, the image store, the machines' disks and some of the user's images. */
 const neededGb = 10;
 
 /** Throws when the disk has less than {@link neededGb} GB free for the caller. */
@@ -14,12 +14,12 @@ export function checkFreeDisk(folder: string, statfs: typeof statfsSync = statfs
   const freeGb = (bavail * bsize) / 1e9;
   if (freeGb < neededGb) {
     throw new Error(
-      `not enough disk: ${freeGb.toFixed(1)} GB are free below ${folder}, ${neededGb} GB are needed. Free some (\`docker system df\` shows what Docker holds), then run again.`,
+      `not enough disk: ${freeGb.toFixed(1)} GB are free in ${folder}, and ${neededGb} GB are needed. \`docker system df\` shows Docker's usage.`,
     );
   }
 }
 
-/** Where the Docker engine keeps its data, when that is on this computer. */
+/** The Docker engine's data directory. */
 export async function dockerFolder(): Promise<string> {
   return (await dockerInfo()).DockerRootDir;
 }
@@ -33,8 +33,8 @@ function warnOnce(warning: string): void {
 }
 
 /**
- * The environment that a stack's file describes, read as the program reads it. Secrets stay encrypted: no command needs
- * to know more than that they are set.
+ * The environment that a stack's file describes, read as the program reads it. Secrets stay encrypted: commands only
+ * need to know that they are set.
  * @param warn receives one line for each deprecated setting
  * @throws ConfigurationError
  */
@@ -43,7 +43,7 @@ export function environmentIn(stack: string, yaml: string, warn: (warning: strin
   return environmentOf(stack, source.config, { source, warn });
 }
 
-/** Whether nothing listens at a port of this computer. */
+/** Whether a port on the loopback interface is unused. */
 export function portIsFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
@@ -52,19 +52,19 @@ export function portIsFree(port: number): Promise<boolean> {
   });
 }
 
-/** Ports of this computer that a container holds; none when there is no such container, or it does not run. */
+/** The host ports that a container publishes. A missing or stopped container has none. */
 async function portsOf(container: string): Promise<number[]> {
   const lines = await tryExec("docker", ["port", container]);
   return (lines ?? "").split("\n").flatMap((line) => Number(line.match(/:(\d+)$/)?.[1]) || []);
 }
 
-/** Throws when a port of the front door is taken by something else than this stack's own front door. */
+/** @throws Error when a port is in use by anything but this stack's load balancer */
 export async function checkPorts(stack: string, ports: Readonly<Record<string, number>>): Promise<void> {
   const own = await portsOf(`drover-${stack}-front-door`);
   for (const [key, port] of Object.entries(ports)) {
     if (own.includes(port) || (await portIsFree(port))) continue;
     throw new Error(
-      `port ${port} on 127.0.0.1 is taken. \`ss -ltnp 'sport = :${port}'\` shows by what; stop that, or choose another port: pulumi config set --path drover:frontDoor.${key} <port> -s ${stack}`,
+      `port ${port} on 127.0.0.1 is taken. \`ss -ltnp 'sport = :${port}'\` shows the process. Stop it, or choose another port: pulumi config set --path drover:frontDoor.${key} <port> -s ${stack}`,
     );
   }
 }

@@ -1,12 +1,12 @@
 import { say } from "../terminal/progress";
 import { type ExecOptions, exec } from "./exec";
 
-/** How a command gets root's rights: as it is, through sudo, through sudo that asks for a password, or not at all. */
+/** How a command gets root privileges: directly, through passwordless sudo, through a sudo prompt, or not at all. */
 export type RootAccess = "is root" | "free" | "asks" | "refused";
 
 /**
  * @param isFree whether sudo runs commands without a password now
- * @param hasTerminal whether there is somebody to ask
+ * @param hasTerminal whether sudo can prompt
  */
 export function rootAccess(uid: number | undefined, isFree: boolean, hasTerminal: boolean): RootAccess {
   if (uid === 0) return "is root";
@@ -14,7 +14,7 @@ export function rootAccess(uid: number | undefined, isFree: boolean, hasTerminal
   return hasTerminal ? "asks" : "refused";
 }
 
-/** sudo remembers a password for the terminal it was given on, so it must keep it. */
+/** sudo caches a password per terminal, so the command must stay attached to it. */
 const attached = { keepsTerminal: true };
 
 async function sudoIsFree(): Promise<boolean> {
@@ -27,8 +27,8 @@ async function sudoIsFree(): Promise<boolean> {
 }
 
 /**
- * Runs a command as root and gives its standard output. Says before that sudo is going to ask for a password.
- * @throws Error with the command line to run by hand, where there is no terminal to ask on
+ * Runs a command as root and returns its standard output. Announces a password prompt first.
+ * @throws Error with the command to run manually, if sudo needs a password and there is no terminal
  */
 export async function execAsRoot(command: string, args: readonly string[], options: ExecOptions): Promise<string> {
   const uid = process.getuid?.();
@@ -37,9 +37,9 @@ export async function execAsRoot(command: string, args: readonly string[], optio
   const line = [command, ...args].join(" ");
   if (access === "refused") {
     throw new Error(
-      `root's rights are needed for \`${line}\`, and sudo asks for a password that nobody is there to give: run \`sudo ${line}\`, and this again, or all of it in a terminal.`,
+      `set-up needs root privileges, and sudo cannot prompt without a terminal. Use a terminal, or first run: sudo ${line}`,
     );
   }
-  if (access === "asks") say(`sudo asks for your password now, for \`${line}\``);
+  if (access === "asks") say(`sudo needs your password to run \`${line}\``);
   return exec("sudo", [command, ...args], { ...options, ...attached });
 }

@@ -1,10 +1,10 @@
 import { parseSubnet, type Subnet } from "../../stacks/addresses";
 import { exec } from "./exec";
 
-/** A network on this computer's Docker engine. */
+/** A network on the host's Docker engine. */
 interface UsedNetwork {
   name: string;
-  /** In CIDR form; those of IPv6 do not matter here. */
+  /** In CIDR notation. IPv6 subnets are ignored. */
   subnets: readonly string[];
 }
 
@@ -13,7 +13,7 @@ function overlap(one: Subnet, other: Subnet): boolean {
   return Math.floor(one.base / size) === Math.floor(other.base / size);
 }
 
-/** The network whose addresses a stack's subnet would share; undefined when none does. */
+/** The first network that overlaps the subnet. */
 export function overlapping(subnet: Subnet, networks: readonly UsedNetwork[]): UsedNetwork | undefined {
   return networks.find(({ subnets }) =>
     subnets.some((cidr) => {
@@ -23,7 +23,7 @@ export function overlapping(subnet: Subnet, networks: readonly UsedNetwork[]): U
   );
 }
 
-/** Throws when another Docker network has some of a stack's addresses. */
+/** @throws Error when another Docker network overlaps a stack's subnet */
 export async function checkSubnet(stack: string, subnet: Subnet): Promise<void> {
   const docker = (...args: string[]) => exec("docker", ["network", ...args], { limitMs: 10_000 });
   const ids = (await docker("ls", "--quiet", "--filter", "driver=bridge")).trim().split("\n");
@@ -36,6 +36,6 @@ export async function checkSubnet(stack: string, subnet: Subnet): Promise<void> 
   const taken = overlapping(subnet, others);
   if (!taken) return;
   throw new Error(
-    `the addresses ${subnet.cidr} are taken by the Docker network ${taken.name} (${taken.subnets.join(", ")}): choose others by \`pulumi config set --path drover:network.subnet <a.b.c.0/24> -s ${stack}\`, or remove that network.`,
+    `the addresses ${subnet.cidr} are taken by the Docker network ${taken.name} (${taken.subnets.join(", ")}). Remove that network, or choose another subnet: pulumi config set --path drover:network.subnet <a.b.c.0/24> -s ${stack}`,
   );
 }

@@ -1,13 +1,13 @@
 import type { Part } from "./part";
 
-/** A file that goes into images and comes from a package: fetched once, then kept in the cache. */
+/** A file from a package that goes into images. It is downloaded once, into the cache. */
 export interface FetchedFile {
-  /** In the build context. */
+  /** Its name in the build context. */
   name: string;
   /** Its package, whose hash goes into the images' tags. */
   part: Part;
-  /** On this computer, once it is fetched. Default: the Dockerfile sees to the text. */
+  /** The path of its licence after the download. Without one, the Dockerfile must add the licence. */
   licenceFile?: string;
-  /** Gives its path on this computer. */
+  /** @returns its path on the host */
   fetch(note: (text: string) => void): Promise<string>;
 }

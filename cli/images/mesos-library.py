@@ -1,4 +1,4 @@
-"""mesos-library.py <requirement> <sha256> <folder> [<index>]: fetches the egg and takes libmesos.so out of it."""
+"""mesos-library.py <requirement> <sha256> <folder> [<index>]: downloads the egg and extracts libmesos.so."""
 import hashlib
 import sys
 import zipfile
@@ -7,7 +7,7 @@ from pkg_resources import Requirement
 from setuptools.package_index import PackageIndex
 
 requirement, sha256, folder, *index = sys.argv[1:]
-# Python and platform are those of the egg, not of this computer: nothing of it is ever run by Python.
+# The Python version and platform are the egg's, not the host's. Python never runs its contents.
 egg = PackageIndex(*index, python=None, platform=None).fetch_distribution(Requirement.parse(requirement), folder)
 if egg is None:
     sys.exit(f"the index does not have {requirement}")

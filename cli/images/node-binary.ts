@@ -12,8 +12,8 @@ const target = join(cacheDir, `node-${nodeSha256.slice(0, 12)}`);
 const licenceFile = `${target}.LICENSE`;
 
 /**
- * The `node` that goes into images: from the npm package of the binary, so that no download site is needed and the
- * image does not depend on how the host's own Node.js was built. Kept in the cache.
+ * The `node` binary for images. It comes from an npm package, so that no other download site is needed and the images do
+ * not depend on the host's Node.js.
  */
 export const nodeBinary: FetchedFile = {
   name: "node",
@@ -21,7 +21,7 @@ export const nodeBinary: FetchedFile = {
   licenceFile,
   async fetch(note) {
     if (existsSync(target)) return target;
-    note(`fetching Node.js ${nodeVersion} for the images`);
+    note(`downloading Node.js ${nodeVersion} for the images`);
     await mkdir(cacheDir, { recursive: true });
     const work = await mkdtemp(join(cacheDir, "node-"));
     try {
@@ -29,9 +29,7 @@ export const nodeBinary: FetchedFile = {
       const bytes = await readFile(join(work, archive));
       const found = createHash("sha256").update(bytes).digest("hex");
       if (found !== nodeSha256) {
-        throw new Error(
-          `${name} has the SHA-256 ${found}, not that in cli/host/versions.ts: look which registry npm uses`,
-        );
+        throw new Error(`${name} has the SHA-256 ${found} instead of ${nodeSha256}. Check which registry npm uses.`);
       }
       await exec("tar", ["-xzf", archive, "package/bin/node", "package/LICENSE"], { cwd: work, limitMs: 60_000 });
       await rename(join(work, "package", "LICENSE"), licenceFile);

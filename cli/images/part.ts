@@ -1,22 +1,22 @@
-/** Software of others in an image that no package of Debian has brought. */
+/** Third-party software in an image that does not come from a Debian package. */
 export interface Part {
   /** Its package URL: `pkg:npm/ws@8.18.0`. */
   purl: string;
-  /** Of the package as it was published: `sha256:…` or `sha512:…`, in hexadecimal digits. */
+  /** The published package's checksum in hexadecimal: `sha256:…` or `sha512:…`. */
   hash: string;
   /** An SPDX expression. */
   licence: string;
 }
 
-/** Where images have licences, and tell of their parts in files `*.parts`. */
+/** Where images keep licences and `*.parts` files. */
 export const docFolder = "/usr/share/doc";
 
-/** A file `*.parts`: a line each, which a Dockerfile can read, too. */
+/** Renders a `*.parts` file. It has one line per part, so that a Dockerfile can read it too. */
 export function renderParts(parts: readonly Part[]): string {
   return parts.map(({ purl, hash, licence }) => `${purl} ${hash} ${licence}\n`).join("");
 }
 
-/** @throws Error with the line that is not as {@link renderParts} writes it */
+/** @throws Error that quotes a malformed line */
 export function parseParts(text: string): Part[] {
   return text
     .split("\n")
@@ -24,6 +24,8 @@ export function parseParts(text: string): Part[] {
     .map((line) => {
       const [, purl, hash, licence] = /^(pkg:\S+@\S+) (sha(?:256|512):[0-9a-f]+) (.+)$/.exec(line) ?? [];
       if (purl && hash && licence) return { purl, hash, licence };
-      throw new Error(`"${line}" in a file *.parts must be: a package URL with a version, a hash, a licence`);
+      throw new Error(
+        `invalid line in a *.parts file: "${line}". Expected a package URL with a version, a hash and a licence.`,
+      );
     });
 }

@@ -1,9 +1,9 @@
 import type { Plugin } from "esbuild";
 
-/** Parts of dockerode that nothing here calls: its own ssh client, and sessions of BuildKit with all of gRPC. */
+/** Parts of dockerode that Drover never calls: its SSH client, and BuildKit sessions, which load gRPC. */
 const unused = /docker-modem\/lib\/ssh\.js$|dockerode\/lib\/(session|buildkit)\.js$/;
 
-/** Leaves them out of a bundle: quicker starts, and 11 MB less in every process. */
+/** Omits them from a bundle, which then starts faster and uses 11 MB less memory. */
 export const leaveOutUnusedParts: Plugin = {
   name: "leave-out-unused-parts",
   setup(builder) {

@@ -4,46 +4,46 @@ import type { Finding } from "../terminal/format";
 
 /** One value that a new environment needs. */
 export interface Question {
-  /** The flag `--<flag>` that gives it without asking. */
+  /** The flag `--<flag>` that supplies it without a prompt. */
   flag: string;
   text: string;
   /** Where the value goes in the environment's file. */
   path: readonly string[];
-  /** What the file takes from the answer; text by default. */
+  /** Converts the answer for the file. By default it stays text. */
   value?: (answer: string) => unknown;
 }
 
-/** What an account may change in a new environment's file beside the answers. */
+/** The edits that a cloud can make to a new environment file, in addition to the answers. */
 export interface WritableFile {
   leaveOut(path: readonly string[]): void;
   spreadCore(zones: readonly string[]): void;
   setEncryptedTypes(types: readonly string[]): void;
 }
 
-/** Where the machines of an environment are to be, as `npm run up` looks at it before anything is made there. */
+/** The place where an environment's machines will run. `drover up` checks it before it creates anything. */
 export interface Account {
   /** The variables that hold its credentials in CI. */
   credentialVariables?: readonly string[];
-  /** What will be on the bill, as far as it is known before anything is there. */
+  /** The billable resources that are known in advance. */
   billed(environment: Environment): Billed[];
-  /** What becomes of block volumes that tasks made when the stack goes; no stack knows of them. Default: there are none. */
+  /** What happens to block volumes that tasks created when the stack is destroyed. They are not in its state. */
   volumesOfTasks?(environment: Environment): { stay: boolean; text: string };
   /**
-   * Looks at the account that the environment is for, and changes nothing.
-   * @throws Error when there are no credentials, they are refused, or the cloud does not answer
+   * Checks the environment's account without changing it.
+   * @throws Error when credentials are missing or rejected, or the cloud does not respond
    */
   check(environment: Environment): Promise<Finding[]>;
 }
 
-/** An account with a cloud, for which `npm run init` can write an environment. */
+/** A cloud account for which `drover init` can write an environment. */
 export interface CloudAccount extends Account {
-  /** What only this cloud needs to know. */
+  /** The questions that are specific to this cloud. */
   questions: readonly Question[];
-  /** Writes what follows from the answers, by flag, and from what is on this computer. */
+  /** Writes the settings that follow from the answers and from the host's credentials. */
   settle?(file: WritableFile, answers: ReadonlyMap<string, string>): void;
 }
 
-/** Answers with commas in them; an empty one is an empty list. */
+/** Splits a comma-separated answer. */
 export const list = (answer: string) =>
   answer
     .split(",")

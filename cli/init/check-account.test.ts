@@ -12,7 +12,7 @@ vi.mock("../pulumi/stack", async (original) => ({
   initStack: vi.fn(),
 }));
 
-it("`up` of a shipped environment, which `init` never saw, stops at what the account lacks", async () => {
+it("`up` checks the account of an environment that `init` did not create", async () => {
   const { url } = await testServer({
     "POST /x/oauth2/v2.0/token": { body: { access_token: "token" } },
     "GET /subscriptions/x": { body: { displayName: "Trial", state: "Disabled" } },

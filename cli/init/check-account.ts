@@ -3,15 +3,17 @@ import { renderFindings } from "../terminal/format";
 import { accountOf } from "./clouds";
 
 /**
- * Looks at the account that an environment is for, and says what it needs there.
- * @param untouched what is so when this throws: "nothing was written"
- * @throws Error when something is missing, after all of it was told
+ * Checks an environment's account, and prints the results.
+ * @param untouched the reassurance in the error, such as "nothing was written"
+ * @throws Error when a check fails, after all results are printed
  */
 export async function checkAccount(environment: Environment, untouched: string): Promise<void> {
   const findings = (await accountOf(environment)?.check(environment)) ?? [];
   if (findings.length === 0) return;
   const { name } = environment;
-  process.stdout.write(`What ${name} needs, and what there is:\n${renderFindings(findings)}\n`);
+  process.stdout.write(`Requirements of ${name}:\n${renderFindings(findings)}\n`);
   if (findings.every(({ ok }) => ok)) return;
-  throw new Error(`${name} would not come up, so ${untouched}. Change what is marked NO, or go on with --no-check.`);
+  throw new Error(
+    `${name} would not come up, so ${untouched}. Fix the lines marked NO, or skip the check with --no-check.`,
+  );
 }

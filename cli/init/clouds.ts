@@ -7,10 +7,10 @@ import { openStackAccount } from "./openstack/account";
 /** Clouds that have accounts, by name. */
 export const accounts: Readonly<Record<string, CloudAccount>> = { azure: azureAccount, openstack: openStackAccount };
 
-/** Machines that are there already are on nobody's bill. */
+/** Existing servers have no cloud bill. */
 const ownMachines: Account = { billed: () => [], check: checkOwnMachines };
 
-/** How to look at what an environment's machines are to be on; undefined where that is this computer. */
+/** The checks for an environment's cloud. Docker has none. */
 export function accountOf({ cloud }: Environment): Account | undefined {
   return cloud === "machines" ? ownMachines : accounts[cloud];
 }

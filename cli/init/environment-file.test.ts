@@ -39,7 +39,7 @@ describe("a new environment's file", () => {
     },
   );
 
-  it("differs from another in one line when one number differs", () => {
+  it("changes one line for one changed number", () => {
     const [three, five] = [written("azure", { slaves: "3" }), written("azure", { slaves: "5" })].map((text) =>
       text.split("\n"),
     );
@@ -48,7 +48,7 @@ describe("a new environment's file", () => {
     expect(three).toHaveLength(five?.length ?? 0);
   });
 
-  it("holds what was answered", () => {
+  it("contains the answers", () => {
     const text = written("openstack", {
       "ssh-from": "198.51.100.0/24, 203.0.113.9/32",
       "core-size": "c4",
@@ -60,7 +60,7 @@ describe("a new environment's file", () => {
     expect(policy.monthlyBudget).toBe(700);
   });
 
-  it("names no cloud where only the OS_… variables say which one, and spreads the core over the zones given", () => {
+  it("omits the cloud if only OS_ variables name it, and spreads the core over the given zones", () => {
     const folder = mkdtempSync(join(tmpdir(), "drover-init-"));
     writeFileSync(join(folder, "clouds.yaml"), "clouds: { unrelated: {} }");
     vi.spyOn(process, "cwd").mockReturnValue(folder);
@@ -83,7 +83,7 @@ describe("a new environment's file", () => {
     expect(core.map(({ zone }) => zone)).toEqual(["a", "b", "a"]);
   });
 
-  it("with a wrong answer is refused with the key and the value", () => {
+  it("rejects an invalid answer with its key and value", () => {
     expect(() => environmentIn("prod", written("azure", { slaves: "-1" }))).toThrow(
       "drover:slaves: -1 is not allowed; it must be: 0 or more",
     );
@@ -91,7 +91,7 @@ describe("a new environment's file", () => {
 });
 
 describe("the words of the command", () => {
-  it("are read", () => {
+  it("are parsed", () => {
     const asked = readArgs(["--cloud", "openstack", "--name", "prod", "--slaves=4", "--price", "m1.large=40", "--yes"]);
     expect(asked).toMatchObject({
       cloud: "openstack",
@@ -115,7 +115,7 @@ describe("the words of the command", () => {
     expect(() => readArgs(words)).toThrow(message);
   });
 
-  it("that are not given are asked for, with a default", async () => {
+  it("are prompted for with a default if missing", async () => {
     const input = new PassThrough();
     const output = new PassThrough().setEncoding("utf8");
     let shown = "";
@@ -127,13 +127,13 @@ describe("the words of the command", () => {
       output,
     });
     input.write("mesos.example.com\n");
-    await vi.waitFor(() => expect(shown).toContain("How many slaves [3]: "));
+    await vi.waitFor(() => expect(shown).toContain("Number of slaves [3]: "));
     input.write("\n");
     expect([...(await answers)]).toEqual([["domain", "mesos.example.com"]]);
   });
 });
 
-it("a cluster on this computer gets the next subnet and ports that nobody has", async () => {
+it("a cluster on Docker gets the next free subnet and ports", async () => {
   const { subnet, frontDoor } = environmentIn("local", shipped("local"));
   const used = { subnet, frontDoor, cloud: "docker" } as Environment;
   const networks = [networkOf("10.78.0.1/24"), networkOf("10.79.77.5/17")];
@@ -150,7 +150,7 @@ it("a cluster on this computer gets the next subnet and ports that nobody has", 
   }
 });
 
-it("the estimated cost has a date, names what has no price, and takes prices of one's own", () => {
+it("the estimated cost has a date, lists unpriced resources, and accepts custom prices", () => {
   const file = new EnvironmentFile(shipped("openstack"), "openstack", "prod");
   file.setPrices({ "m1.xlarge": 100, "m1.large": 50, "volume GB": 0.1 });
   const cost = renderCost(environmentIn("prod", file.toString()));

@@ -1,8 +1,17 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { type Document, isMap, isScalar, parseDocument } from "yaml";
+import { packageRoot } from "../host/paths";
+import { withoutEncryptionSalt } from "../pulumi/stack";
 import type { Question } from "./account";
 import { questions } from "./questions";
 
-/** The shipped environment that a new one of its cloud starts from, comments and all. */
+/** The text of an environment that ships with Drover. */
+export function template(name: string): string {
+  return withoutEncryptionSalt(readFileSync(join(packageRoot, "stacks", `Pulumi.${name}.yaml`), "utf8"));
+}
+
+/** A new environment file: an edited template that keeps its comments. */
 export class EnvironmentFile {
   private readonly document: Document;
 
@@ -18,12 +27,12 @@ export class EnvironmentFile {
     if (isMap(this.document.contents)) this.document.contents.commentBefore = undefined;
   }
 
-  /** What of the questions this cloud is asked. */
+  /** The questions that apply to this cloud. */
   get questions(): Question[] {
     return questions.filter(({ cloud }) => cloud === undefined || cloud === this.cloud);
   }
 
-  /** The value that is there, as a user would type it. */
+  /** The current value, as a user would type it. */
   valueOf({ path }: Question): string {
     const value = this.at(path);
     return Array.isArray(value) ? value.join(",") : value === undefined ? "" : String(value);
@@ -33,12 +42,12 @@ export class EnvironmentFile {
     this.set(path, value ? value(answer) : answer);
   }
 
-  /** Prices that win over the table, kept with the environment so that the policy pack knows them. */
+  /** Overrides the price table. The prices are kept in the environment, where the policy pack reads them. */
   setPrices(prices: Readonly<Record<string, number>>): void {
     for (const [name, usd] of Object.entries(prices)) this.set(["drover:policy", "prices", name], usd);
   }
 
-  /** Replaces zones of the core machines, one after the other, by those that were chosen. */
+  /** Assigns the zones to the core machines in turn. */
   spreadCore(zones: readonly string[]): void {
     const core = this.at(["drover:core"]);
     Object.keys((core ?? {}) as object).forEach((hostname, i) => {
@@ -46,7 +55,7 @@ export class EnvironmentFile {
     });
   }
 
-  /** The types of volumes that encrypt, which the policy pack holds the environment to. */
+  /** Sets the encrypted volume types, which the policy pack requires. */
   setEncryptedTypes(types: readonly string[]): void {
     this.set(["drover:policy", "encryptedVolumeTypes"], types);
   }
@@ -59,7 +68,7 @@ export class EnvironmentFile {
     return this.document.toString({ lineWidth: 0, flowCollectionPadding: false });
   }
 
-  /** Sets one value. Pulumi keeps numbers at the top as text. */
+  /** Sets one value. Pulumi stores top-level numbers as strings. */
   set(path: readonly string[], value: unknown): void {
     const full = ["config", ...path];
     const there = this.document.getIn(full, true);

@@ -5,7 +5,7 @@ import type { Environment } from "../../stacks/environment";
 import { portIsFree } from "../host/preflight";
 import { overlapping } from "../host/subnet";
 
-/** Where a cluster on this computer can be, beside all others. */
+/** The subnet and ports of a cluster on Docker. */
 export interface Place {
   subnet: string;
   httpPort: number;
@@ -19,8 +19,8 @@ export function networkOf(cidr: string): string {
   return `${formatAddress(Math.floor((parseAddress(address) ?? 0) / size) * size)}/${bits}`;
 }
 
-/** The networks that this computer is in, Docker's among them. */
-function networksHere(): string[] {
+/** The host's networks, including Docker's. */
+function hostNetworks(): string[] {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   return all.flatMap(({ family, cidr }) => (family === "IPv4" && cidr ? [networkOf(cidr)] : []));
 }
@@ -28,24 +28,25 @@ function networksHere(): string[] {
 const places = Array.from({ length: 100 }, (_, i) => i);
 
 /**
- * Finds a subnet and two ports that neither this computer nor another environment has, up or not.
- * @throws Error when a hundred of each are taken
+ * Finds a subnet and two ports that neither the host nor another environment uses, even a stopped one.
+ * @throws Error when 100 candidates are taken
  */
 export async function freePlace(
   environments: readonly Environment[],
-  networks = networksHere(),
+  networks = hostNetworks(),
   isFree = portIsFree,
 ): Promise<Place> {
   const taken = [{ name: "", subnets: [...networks, ...environments.map(({ subnet }) => subnet.cidr)] }];
   const subnet = places
     .map((i) => parseSubnet(`10.${77 + i}.0.0/24`))
     .find((candidate) => candidate && !overlapping(candidate, taken));
-  if (!subnet) throw new Error("no network from 10.77.0.0/24 to 10.176.0.0/24 is free on this computer");
+  if (!subnet) throw new Error("no network from 10.77.0.0/24 to 10.176.0.0/24 is free on this host");
   const known = new Set(environments.flatMap((environment) => Object.values(localPorts(environment))));
   for (const i of places) {
     const [httpPort, httpsPort] = [8080 + 100 * i, 8443 + 100 * i];
-    const mayBeHad = async (port: number) => !known.has(port) && (await isFree(port));
-    if ((await mayBeHad(httpPort)) && (await mayBeHad(httpsPort))) return { subnet: subnet.cidr, httpPort, httpsPort };
+    const isAvailable = async (port: number) => !known.has(port) && (await isFree(port));
+    if ((await isAvailable(httpPort)) && (await isAvailable(httpsPort)))
+      return { subnet: subnet.cidr, httpPort, httpsPort };
   }
-  throw new Error("no two ports like 8080 and 8443 are free on this computer");
+  throw new Error("no two ports like 8080 and 8443 are free on this host");
 }

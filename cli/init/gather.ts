@@ -1,14 +1,13 @@
 import type { Finding } from "../terminal/format";
 
 /**
- * What several looks find, in their order. One that fails is a finding itself, so that everything that is missing is told
- * at once.
- * @param looks by what they look at
+ * Runs checks and returns their findings in order. An error becomes a finding, so that all problems are reported at once.
+ * @param checks keyed by their subject
  */
-export async function gather(looks: Readonly<Record<string, Promise<Finding[]>>>): Promise<Finding[]> {
+export async function gather(checks: Readonly<Record<string, Promise<Finding[]>>>): Promise<Finding[]> {
   const found = await Promise.all(
-    Object.entries(looks).map(([what, look]) =>
-      look.catch((error: Error): Finding[] => [{ what, ok: false, text: error.message }]),
+    Object.entries(checks).map(([what, check]) =>
+      check.catch((error: Error): Finding[] => [{ what, ok: false, text: error.message }]),
     ),
   );
   return found.flat();

@@ -8,41 +8,41 @@ interface Asking extends Question {
   cloud?: string;
 }
 
-/** What is asked, in this order; the defaults are the shipped environment's. */
+/** The questions in order. Their defaults come from the template. */
 export const questions: readonly Asking[] = [
   { flag: "domain", text: "DNS domain of the cluster", path: at("domain") },
   { flag: "purpose", text: "Purpose: production or test", path: at("purpose") },
-  { flag: "slaves", text: "How many slaves", path: at("slaves") },
+  { flag: "slaves", text: "Number of slaves", path: at("slaves") },
   { flag: "ssh-from", text: "Networks that may log in to the bastion", path: at("access", "sshFrom"), value: list },
   { flag: "core-size", text: "Size of core machines", path: at("machines", "core", "size") },
   { flag: "slave-size", text: "Size of slaves", path: at("machines", "slave", "size") },
   { flag: "bastion-size", text: "Size of the bastion", path: at("machines", "bastion", "size") },
-  { flag: "budget", text: "Budget in USD a month", path: at("policy", "monthlyBudget"), value: Number },
+  { flag: "budget", text: "Monthly budget in USD", path: at("policy", "monthlyBudget"), value: Number },
   ...Object.entries(accounts).flatMap(([cloud, account]) =>
     account.questions.map((question) => ({ ...question, cloud })),
   ),
 ];
 
-/** The cloud that is this computer: it has no account, and little to ask. */
+/** The cloud that runs on the host. It has no account. */
 export const here = "docker";
 
-/** Where an environment can be made for. */
+/** The clouds that `drover init` supports. */
 export const clouds = [here, ...Object.keys(accounts)];
 
-/** Questions that a cluster on this computer has, too. */
+/** The questions that also apply to Docker. */
 const flagsHere = ["domain", "slaves"];
 
-/** What the command line says. */
+/** The parsed arguments. */
 export interface Asked {
   cloud: string;
   name: string;
   /** Answers by flag. */
   given: ReadonlyMap<string, string>;
-  /** Prices in USD a month that win over the table. */
+  /** Monthly prices in USD that override the table. */
   prices: Readonly<Record<string, number>>;
-  /** False: nothing in the account is looked at. */
+  /** Whether to check the account. */
   check: boolean;
-  /** True: what is not given is not asked, but taken from the shipped environment. */
+  /** Whether to use the template's values instead of prompting. */
   yes: boolean;
 }
 
@@ -56,8 +56,8 @@ function price(word: string): [string, number] {
 }
 
 /**
- * Reads the arguments after `npm run init --`.
- * @throws Error for a word that means nothing, with those that do
+ * Parses the arguments of `drover init`.
+ * @throws Error for an invalid argument, with the valid choices
  */
 export function readArgs(args: readonly string[]): Asked {
   const text = { type: "string" } as const;
@@ -106,7 +106,7 @@ export function readArgs(args: readonly string[]): Asked {
   };
 }
 
-/** Asks for what the flags did not give, with a default for each; an empty answer takes the default. */
+/** Prompts for the values that no flag supplied. An empty answer accepts the default. */
 export async function askRest(
   open: readonly Question[],
   defaultOf: (question: Question) => string,

@@ -1,8 +1,8 @@
 import type { Finding } from "../terminal/format";
 
 /**
- * A quota against what is needed of it; a limit below 0 means that there is none.
- * @param raise who makes the limit that large, and by which command or page
+ * Compares a quota with the demand. A negative limit means unlimited.
+ * @param raise explains how to raise the limit to a value
  */
 export function quota(
   what: string,

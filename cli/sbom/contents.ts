@@ -5,26 +5,26 @@ export interface DebianPackage {
   name: string;
   version: string;
   architecture: string;
-  /** The source package, by which Debian tells of faults. */
+  /** The source package, which Debian's security advisories name. */
   source: string;
-  /** `libs`; outside Debian's main archive `non-free/libs`. */
+  /** For example `libs`, or `non-free/libs` outside Debian's main archive. */
   section: string;
-  /** What its copyright file names, where that is written for machines. Undefined when the image lacks the file. */
+  /** The licences in its copyright file, if that is machine-readable. Undefined when the image lacks the file. */
   licences: string[] | undefined;
 }
 
-/** What is in an image. */
+/** The software in an image. */
 export interface Contents {
   reference: string;
-  /** `sha256:…`: other than the tag, it changes with Debian's packages. */
+  /** `sha256:…`. Unlike the tag, it changes with Debian's packages. */
   id: string;
-  /** Debian's: "12". */
+  /** The Debian release, such as "12". */
   release: string;
   packages: DebianPackage[];
   parts: Part[];
 }
 
-/** status.d has the packages of which an image keeps some files only. */
+/** status.d lists removed packages of which an image keeps some files. */
 const script = `. /etc/os-release; printf '%s\\0' "$VERSION_ID"
 shopt -s nullglob
 cat /var/lib/dpkg/status /var/lib/dpkg/status.d/*; printf '\\0'
@@ -51,11 +51,11 @@ function debianPackages(status: string, copyrights: string): DebianPackage[] {
   });
 }
 
-/** Asks the image itself, since its sources do not say which of Debian's packages it got. */
+/** Inspects the image itself, because its recipe does not determine the versions of Debian's packages. */
 export async function contentsOf(reference: string): Promise<Contents> {
   const limit = { limitMs: 120_000 };
   const id = (await exec("docker", ["image", "inspect", "-f", "{{.Id}}", reference], limit)).trim();
-  const told = await exec("docker", ["run", "--rm", "--network=none", "--entrypoint=bash", id, "-ec", script], limit);
-  const [release = "", status = "", parts = "", copyrights = ""] = told.split("\0");
+  const output = await exec("docker", ["run", "--rm", "--network=none", "--entrypoint=bash", id, "-ec", script], limit);
+  const [release = "", status = "", parts = "", copyrights = ""] = output.split("\0");
   return { reference, id, release, packages: debianPackages(status, copyrights), parts: parseParts(parts) };
 }

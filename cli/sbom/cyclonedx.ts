@@ -11,14 +11,14 @@ function ofPart({ purl, hash, licence }: Part) {
   return { type: "library", group, name, version, purl, hashes: hashes(hash), licenses: [{ expression: licence }] };
 }
 
-/** Debian's names of licences are not SPDX's, and so are given as names. */
+/** Debian's licence names are not SPDX identifiers, so they are listed as free text. */
 function ofPackage({ name, version, architecture, source, licences = [] }: DebianPackage, release: string) {
   const qualifiers = new URLSearchParams({ arch: architecture, distro: `debian-${release}`, upstream: source });
   const purl = `pkg:deb/debian/${encodeURIComponent(name)}@${encodeURIComponent(version)}?${qualifiers}`;
   return { type: "library", name, version, purl, licenses: licences.map((name) => ({ license: { name } })) };
 }
 
-/** An image's bill of materials in CycloneDX 1.6. It has no date, so that two differ only where their images do. */
+/** An image's bill of materials in CycloneDX 1.6. It has no timestamp, so equal images have equal bills. */
 export function cycloneDx({ reference, id, release, packages, parts }: Contents): string {
   const [name, version] = reference.split(":");
   const all = [...packages.map((one) => ofPackage(one, release)), ...parts.map(ofPart)];

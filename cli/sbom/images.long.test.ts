@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { catalogue } from "../images/catalogue";
 
-it("every image of a cluster has a bill of materials, and no licence that is not allowed", async () => {
+it("every image of a cluster has a bill of materials, and only allowed licences", async () => {
   const { stdout } = await promisify(execFile)("./drover", ["sbom", ...catalogue.map(({ name }) => name)]);
   const bills = stdout.trim().split("\n");
   expect(bills).toHaveLength(catalogue.length);

@@ -16,7 +16,7 @@ import { licenceProblems } from "./licences";
 const folder = mkdtempSync(join(tmpdir(), "sbom-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("all that is bundled, for browsers too, and Kafka's jars have licences that are allowed", async () => {
+it("bundled npm packages and Kafka's jars have allowed licences", async () => {
   const entries = Object.fromEntries(
     allImages().flatMap(({ name, program }) => (program ? [[name, program.entry]] : [])),
   );
@@ -30,7 +30,7 @@ it("all that is bundled, for browsers too, and Kafka's jars have licences that a
   expect(licenceProblems({ packages: [], parts })).toEqual([]);
 }, 120_000);
 
-it("an image gives a bill that CycloneDX's schema accepts, and what may not be in it is named", async () => {
+it("an image's bill matches the CycloneDX schema, and forbidden licences are reported", async () => {
   const reference = `drover-test/sbom:${process.pid}`;
   writeFileSync(
     join(folder, "Dockerfile"),

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
+import { poll } from "@drover/lib/poll";
 import { dockerInfo } from "../host/docker-info";
 import { tryExec } from "../host/exec";
 import { installPackages } from "../host/packages";
@@ -9,24 +9,23 @@ import { stateDir } from "../host/paths";
 import { execAsRoot } from "../host/root";
 import type { Step } from "./step";
 
-/** How long a dockerd that has just been started may take to answer. */
-const startLimitSeconds = 60;
+/** How long a starting dockerd may take to respond. */
+const startTimeoutSeconds = 60;
 
-/** What an engine does when it is spoken to, wherever DOCKER_HOST or the default socket points. */
-type Answer = "answers" | "forbids" | "silent";
+type EngineStatus = "ready" | "forbidden" | "unreachable";
 
-async function ask(): Promise<Answer> {
+async function probe(): Promise<EngineStatus> {
   try {
     await dockerInfo();
-    return "answers";
+    return "ready";
   } catch (error) {
-    return /permission denied/i.test((error as Error).message) ? "forbids" : "silent";
+    return /permission denied/i.test((error as Error).message) ? "forbidden" : "unreachable";
   }
 }
 
-/** Starts dockerd by the service manager, or, where there is none, as a process that outlives this one. Gives its log. */
+/** Starts dockerd through systemd, or else as a detached process. @returns where its log is */
 async function start(): Promise<string> {
-  // Not `systemctl is-system-running`, which fails as soon as any one unit has.
+  // Not `systemctl is-system-running`, which fails if any unit has failed.
   if (existsSync("/run/systemd/system")) {
     await execAsRoot("systemctl", ["start", "docker"], { limitMs: 60_000 });
     return "journalctl -u docker";
@@ -37,11 +36,11 @@ async function start(): Promise<string> {
   return log;
 }
 
-/** A Docker engine that answers. One that is there is never restarted or reconfigured. */
+/** A running Docker engine. An existing one is never restarted or reconfigured. */
 export const dockerEngine: Step = {
   name: "Docker engine",
   limitMinutes: 10,
-  check: async () => (await ask()) === "answers",
+  check: async () => (await probe()) === "ready",
   async apply(note) {
     if (process.env.DOCKER_HOST) {
       throw new Error(
@@ -52,25 +51,20 @@ export const dockerEngine: Step = {
       note("installing docker.io from the distribution's packages");
       await installPackages("a Docker engine", ["docker.io"], "with recommended");
     }
-    let answer = await ask();
     let log = "";
-    if (answer === "silent") {
+    if ((await probe()) === "unreachable") {
       note("starting dockerd");
       log = await start();
     }
-    const until = Date.now() + startLimitSeconds * 1000;
-    while (answer !== "answers") {
-      if (answer === "forbids") {
-        const user = userInfo().username;
-        throw new Error(
-          `Docker runs, but ${user} may not use it: \`sudo usermod -aG docker ${user}\`, then log in again, or run this command by \`sg docker -c "npm run up"\`.`,
-        );
-      }
-      if (Date.now() > until) {
-        throw new Error(`dockerd does not answer after ${startLimitSeconds} s; its log: ${log}`);
-      }
-      await delay(250);
-      answer = await ask();
+    const responds = async () => (await probe()) !== "unreachable";
+    if (!(await poll(responds, { timeoutMs: startTimeoutSeconds * 1000, intervalMs: 250 }))) {
+      throw new Error(`dockerd does not answer after ${startTimeoutSeconds} s. Its log: ${log}`);
+    }
+    if ((await probe()) === "forbidden") {
+      const user = userInfo().username;
+      throw new Error(
+        `Docker runs, but ${user} may not use it. Run \`sudo usermod -aG docker ${user}\`, then log in again.`,
+      );
     }
   },
 };

@@ -25,8 +25,8 @@ const readText = (file: string) => (existsSync(file) ? readFileSync(file, "utf8"
 const runsMachines = (environment?: Environment) => !environment || environment.cloud === "docker";
 
 /**
- * The catalogue's images that an environment uses. On Docker these are all but the optional ones: the store is the machines' only
- * source of images, and apps that are deployed later rely on it.
+ * The catalogue's images that an environment uses. On Docker that includes the whole image store, because apps that are
+ * deployed later rely on it.
  */
 export function imagesUsedBy(environment?: Environment): ImageRecipe[] {
   if (!environment) return [...catalogue];

@@ -12,7 +12,7 @@ beforeEach(() => {
   devices.add("/dev/fuse");
 });
 
-it("loads the module that is missing, and no other", async () => {
+it("loads only the missing module", async () => {
   vi.mocked(execAsRoot).mockImplementation(async () => {
     devices.add("/dev/loop-control");
     return "";
@@ -23,6 +23,6 @@ it("loads the module that is missing, and no other", async () => {
   expect(await kernelDevices.check()).toBe(true);
 });
 
-it("names the device that a kernel lacks altogether", async () => {
+it("names a device that the kernel does not provide", async () => {
   await expect(kernelDevices.apply(() => {})).rejects.toThrow("the kernel has no /dev/loop-control");
 });

@@ -2,12 +2,12 @@ import { existsSync } from "node:fs";
 import { execAsRoot } from "../host/root";
 import type { Step } from "./step";
 
-/** Devices that local machines are given, by the kernel module that has them. */
+/** Devices that machines on Docker need, by kernel module. */
 const devices: Readonly<Record<string, string>> = { loop: "/dev/loop-control", fuse: "/dev/fuse" };
 
 const missing = () => Object.entries(devices).filter(([, device]) => !existsSync(device));
 
-/** Block volumes are loop devices, and the shared volume is mounted by FUSE. */
+/** Block volumes are loop devices, and the shared volume is mounted through FUSE. */
 export const kernelDevices: Step = {
   name: "kernel modules",
   limitMinutes: 2,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 
-it("`pulumi` says what makes a stack or installs a plugin that is not there, and then does what it was asked for", async () => {
+it("`pulumi` names the command that creates a missing stack or plugin, then runs the CLI", async () => {
   const folder = mkdtempSync(join(tmpdir(), "drover launcher "));
   onTestFinished(() => {
     rmSync(folder, { recursive: true });
@@ -25,7 +25,7 @@ it("`pulumi` says what makes a stack or installs a plugin that is not there, and
   expect(run(backendUrl, "up", "-s", "azure", "two words")).toEqual({
     status: 7,
     stdout: "<up><-s><azure><two words>",
-    stderr: "There is no cluster azure yet: 'npm run up -- azure' makes it, with all that it needs.\n",
+    stderr: "There is no cluster azure yet: 'drover up azure' creates it.\n",
   });
   expect(run(backendUrl, "stack", "init", "azure").stderr).toBe("");
   expect(run("s3://elsewhere", "up", "-s", "azure").stderr).toBe("");
@@ -35,7 +35,7 @@ it("`pulumi` says what makes a stack or installs a plugin that is not there, and
   for (const stack of ["azure", "ci"]) writeFileSync(join(states, `${stack}.json`), "{}");
   mkdirSync(join(folder, "pulumi", "plugins", "resource-docker-v1.0.0"), { recursive: true });
   expect(run(backendUrl, "up", "--stack=azure").stderr).toBe(
-    "Pulumi's plugin azure-native is not installed: 'npm run up -- azure' installs it, and brings azure up.\n",
+    "Pulumi's plugin azure-native is not installed: 'drover setup --for azure' installs it.\n",
   );
   expect(run(backendUrl, "up", "-s", "ci").stderr).toBe("");
 });

@@ -5,7 +5,7 @@ import { topLevelKeys } from "../../stacks/file/keys";
 import { backendDir, pulumiHome, root } from "../host/paths";
 import { backendUrl } from "../pulumi/pulumi-env";
 
-/** Lines of a shell's `case` that give the plugin of each cloud which has one of its own. */
+/** Branches of a shell `case` that map each cloud to its plugin. */
 const cloudPlugins = cloudNames.flatMap((cloud) => {
   const { plugin } = cloudFacts({ cloud });
   return plugin ? [`        ${cloud}) plugin=${plugin.name} ;;\n`] : [];
@@ -34,8 +34,8 @@ esac`;
 }
 
 /**
- * The script that is `pulumi` in a user's shell. Of an environment without a stack Pulumi says only that there is none;
- * this says before what makes one, and for `up` what installs its cloud's plugin. Then it is the CLI.
+ * The `pulumi` wrapper for a user's shell. Pulumi's errors about a missing stack or plugin do not name the `drover`
+ * command that fixes them, so the wrapper prints it before it runs the CLI.
  */
 export function pulumiLauncher(cli: string): string {
   return `#!/bin/sh
@@ -52,9 +52,9 @@ if [ "$PULUMI_BACKEND_URL" = ${shellWord(backendUrl)} ]; then
       case $(sed -n 's/^ *drover:cloud: *//p' "$file") in
 ${cloudPlugins.join("")}      esac
       if [ ! -e "$states/$name.json" ]; then
-        echo "There is no cluster $name yet: 'npm run up -- $name' makes it, with all that it needs." >&2
+        echo "There is no cluster $name yet: 'drover up $name' creates it." >&2
       elif [ "$1" = up ] && ! ls -d "$plugins/resource-$plugin-v"* >/dev/null 2>&1; then
-        echo "Pulumi's plugin $plugin is not installed: 'npm run up -- $name' installs it, and brings $name up." >&2
+        echo "Pulumi's plugin $plugin is not installed: 'drover setup --for $name' installs it." >&2
       fi
     done
   esac

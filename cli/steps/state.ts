@@ -4,7 +4,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { backendDir, passphraseFile, pulumiHome } from "../host/paths";
 import type { Step } from "./step";
 
-/** The clone's own state: a backend for Pulumi and the passphrase that encrypts secrets in it. */
+/** The project's local Pulumi backend, and the passphrase that encrypts its secrets. */
 export const state: Step = {
   name: "state folder",
   limitMinutes: 1,

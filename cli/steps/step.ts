@@ -3,15 +3,15 @@ import { say } from "../terminal/progress";
 /** One idempotent piece of the set-up. */
 export interface Step {
   name: string;
-  /** How long `apply` may take for what it has said last, in minutes. */
+  /** The timeout of `apply`. Every note restarts it. */
   limitMinutes: number;
-  /** True when there is nothing to do. Must be quick: all checks together take well under a second. */
+  /** Whether there is nothing to do. Every command that needs the step runs this, so it must be fast. */
   check(): Promise<boolean>;
-  /** Makes `check` true. `note` says what is being waited for. Throws an error that says what to do. */
+  /** Makes `check` true. `note` reports progress. */
   apply(note: (text: string) => void): Promise<void>;
 }
 
-/** Seconds between two reminders of a step that is still at work. */
+/** The longest time without a progress line. */
 const reminderSeconds = 15;
 
 /** Steps that this process has completed or checked. */
@@ -24,30 +24,30 @@ export async function runStep(step: Step): Promise<void> {
 }
 
 async function applyStep(step: Step): Promise<void> {
-  let doing = "working";
+  let activity = "working";
   let since = Date.now();
-  let said = since;
-  const tell = (text: string) => {
-    said = Date.now();
+  let reportedAt = since;
+  const report = (text: string) => {
+    reportedAt = Date.now();
     say(`${step.name}: ${text}`);
   };
-  tell(`needed (limit ${step.limitMinutes} min)`);
+  report(`needed (timeout ${step.limitMinutes} min)`);
   let watch: NodeJS.Timeout | undefined;
-  const isLate = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     watch = setInterval(() => {
       if (Date.now() - since > step.limitMinutes * 60_000) {
-        reject(new Error(`not done within ${step.limitMinutes} min: ${doing}`));
-      } else if (Date.now() - said >= reminderSeconds * 1000) tell(`still ${doing}`);
+        reject(new Error(`timed out after ${step.limitMinutes} min: ${activity}`));
+      } else if (Date.now() - reportedAt >= reminderSeconds * 1000) report(`still ${activity}`);
     }, 1000);
   });
   const note = (text: string) => {
-    doing = text;
+    activity = text;
     since = Date.now();
-    tell(text);
+    report(text);
   };
   try {
-    await Promise.race([step.apply(note), isLate]);
-    if (!(await step.check())) throw new Error("done, but its check still fails");
+    await Promise.race([step.apply(note), timeout]);
+    if (!(await step.check())) throw new Error("completed, but its check still fails");
   } catch (error) {
     throw new Error(`${step.name}: ${error instanceof Error ? error.message : String(error)}`);
   } finally {

@@ -2,7 +2,7 @@ import { tryExec } from "../host/exec";
 import { installPackages } from "../host/packages";
 import type { Step } from "./step";
 
-/** Commands that set-up, the connection to machines and the tests start, by the Debian package that has them. */
+/** The Debian package of each command that Drover runs. */
 const packageOf: Readonly<Record<string, string>> = {
   ssh: "openssh-client",
   curl: "curl",
@@ -17,7 +17,7 @@ async function missing(): Promise<string[]> {
   return ((await tryExec("sh", ["-c", script])) ?? "").split("\n").filter(Boolean);
 }
 
-/** What a bare system may lack. */
+/** Tools that a minimal system may lack. */
 export const systemTools: Step = {
   name: "system tools",
   limitMinutes: 8,

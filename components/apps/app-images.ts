@@ -6,14 +6,14 @@ import type { DeclaredApps } from "./declared-apps";
 
 const inRegistry = `${appRegistry.host}:${appRegistry.port}/`;
 
-/** The folder of apps/ that makes what is called so: `docker.marathon.mesos:5000/kafka` is of apps/kafka. */
+/** The folder in apps/ that builds an image: `docker.marathon.mesos:5000/kafka` comes from apps/kafka. */
 function folderOf(text: unknown): string | undefined {
   if (typeof text !== "string" || !text.startsWith(inRegistry)) return undefined;
   const name = text.slice(inRegistry.length);
   return /^[a-z0-9-]+$/.test(name) && appFolder(name) ? name : undefined;
 }
 
-/** The definition with these names in the registry for images that folders of apps/ make, wherever it has them. */
+/** Replaces every reference to an image from apps/ in a definition with the name that `nameOf` returns. */
 export function withImages<T>(definition: T, nameOf: (folder: string) => string): T {
   return JSON.parse(JSON.stringify(definition), (_key, value) => {
     const folder = folderOf(value);
@@ -31,12 +31,14 @@ export function imageFolders({ apps, groups, jobs }: DeclaredApps): string[] {
   return [...folders].sort();
 }
 
-/** Looks whether these apps can have their images, before anything is made. @throws Error that says what is missing */
+/** Checks that the apps' images can be pushed, before anything is created. @throws Error that says what is missing */
 export function checkImages(declared: DeclaredApps, { appRegistry }: Environment, { appImages }: LocalSetUp): void {
   const folders = imageFolders(declared);
   if (folders.length > 0 && !appRegistry) {
-    throw new Error(`images of apps (${folders.join(", ")}) need the cluster's registry, and that a shared volume`);
+    throw new Error(
+      `images of apps (${folders.join(", ")}) need the cluster's registry, which needs the shared volume`,
+    );
   }
   const missing = folders.find((folder) => !appImages[folder]);
-  if (missing) throw new Error(`there is no image of apps/${missing} yet: \`npm run up\` builds it`);
+  if (missing) throw new Error(`there is no image of apps/${missing} yet: \`drover up\` builds it`);
 }

@@ -13,13 +13,13 @@ export interface PushImagesArgs {
   identity: Identity;
   door: FrontDoor;
   local: LocalSetUp;
-  /** The app that is the cluster's registry; undefined where there is none. */
+  /** The cluster's registry app, if it has one. */
   registry: pulumi.Resource | undefined;
 }
 
 /**
- * Brings the images of apps/ that these apps run to the cluster's registry.
- * @returns the apps, with the images as they are now, and what is there when all of them are; undefined where there are none
+ * Pushes the images from apps/ that these apps use to the cluster's registry.
+ * @returns the apps with their current image tags, and a resource that completes when all images are pushed
  */
 export function pushImages(
   declared: DeclaredApps,

@@ -1,12 +1,9 @@
-const lookEveryMs = 1_000;
+const pollIntervalMs = 1_000;
 
-/**
- * Ends this plugin when the Pulumi engine that started it is gone: a killed engine tells nobody, and its plugins would
- * stay for ever.
- */
+/** Exits when the Pulumi engine that started this plugin is gone. A killed engine cannot stop its plugins. */
 export function exitWithEngine(): void {
   const engine = process.ppid;
   setInterval(() => {
     if (process.ppid !== engine) process.exit(1);
-  }, lookEveryMs).unref();
+  }, pollIntervalMs).unref();
 }

@@ -1,22 +1,22 @@
-// The SDK takes a stack trace of every promise, each frame mapped to its source, to name one that never settles.
+import { replace } from "./patch";
 
-/** The SDK's bookkeeping of promises. */
 interface Debuggable {
-  debuggablePromise<T>(promise: Promise<T>, context?: unknown): Promise<T>;
+  debuggablePromise(promise: Promise<unknown>, context?: unknown): Promise<unknown>;
 }
 
-const debuggable = require("@pulumi/pulumi/runtime/debuggable") as Debuggable;
-const { debuggablePromise } = debuggable;
-
-debuggable.debuggablePromise = (promise, context) => {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
-  try {
-    return debuggablePromise(promise, context);
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-  }
-};
-
-// Each resource would take a trace of where it was made into the state, which is written twice for every resource.
-Reflect.set(require("@pulumi/pulumi").Resource, "stackTrace", () => []);
+/** Stops the SDK from capturing a source-mapped stack trace for every promise and every resource. */
+export function disableTraces(): void {
+  const debuggable = require("@pulumi/pulumi/runtime/debuggable") as Debuggable;
+  const { debuggablePromise } = debuggable;
+  replace(debuggable, "debuggablePromise", (promise: Promise<unknown>, context?: unknown) => {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
+    try {
+      return debuggablePromise(promise, context);
+    } finally {
+      Error.stackTraceLimit = stackTraceLimit;
+    }
+  });
+  // These traces go into the state, which is written twice for each resource.
+  replace(require("@pulumi/pulumi").Resource, "stackTrace", () => []);
+}

@@ -1,37 +1,49 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, it } from "vitest";
+import { replace } from "./patch";
 
-const before = ["--require", "tsx/cjs", "--require", "@drover/lib/pulumi/quick-start.ts"];
+const tsx = ["--require", "tsx/cjs"];
+const nodeargs = [...tsx, "--require", "@drover/lib/pulumi/quick-start.ts"];
 
-/** What a Node.js program prints that Pulumi.yaml's modules were loaded before. */
-function run(program: string): string {
-  return execFileSync(process.execPath, [...before, "-e", program], { encoding: "utf8" }).trim();
+function run(program: string, args = nodeargs): string {
+  return execFileSync(process.execPath, [...args, "-e", program], { encoding: "utf8", stdio: "pipe" }).trim();
 }
 
-const loaded = "Object.keys(require.cache).some((file) => /node_modules.(typescript|@npmcli.arborist)./.test(file))";
-
-it("the SDK is there without what it does not need, and that comes when it is asked for", () => {
-  expect(run(`require("@pulumi/pulumi"); console.log(${loaded})`)).toBe("false");
-  expect(run('console.log(typeof require("typescript").transpile, typeof require("@npmcli/arborist").Arborist)')).toBe(
-    "function function",
-  );
+it("loads the SDK's compiler and dependency resolver only on use, and keeps its debug log", () => {
+  const program = `const { log } = require("@pulumi/pulumi");
+    console.log(Object.keys(require.cache).some((file) => /node_modules.(typescript|@npmcli.arborist)./.test(file)));
+    console.log(typeof require("typescript").transpile, typeof require("@npmcli/arborist").Arborist);
+    console.log(String(log.debug).includes("DEBUG"));`;
+  expect(run(program)).toBe("false\nfunction function\ntrue");
 });
 
-it("an error of the program keeps its trace, with the lines of the TypeScript files", () => {
+it("leaves other versions of the SDK alone", () => {
+  const program = `const Module = require("node:module"), load = Module._load;
+    require("@pulumi/pulumi/version").version = "3.999.0";
+    require("@drover/lib/pulumi/quick-start.ts");
+    console.log(Module._load === load);`;
+  expect(run(program, tsx)).toBe("true");
+});
+
+it("rejects a patch of a function that does not exist", () => {
+  expect(() => replace({}, "stackTrace", () => [])).toThrow("cannot patch stackTrace");
+});
+
+it("keeps the stack traces of a program's errors, with TypeScript line numbers", () => {
   const program = `
     require("source-map-support/register");
     const { debuggablePromise } = require("@pulumi/pulumi/runtime/debuggable");
     debuggablePromise(Promise.resolve()).then(function later() {
       require("./stacks/environment.ts").environmentOf("one", { "drover:slaves": "-1" });
     }).catch(({ stack }) => console.log(stack));`;
-  // Compiled code has two or three long lines.
+  // Compiled code has only two or three long lines.
   expect(run(program)).toMatch(/at \S*environmentOf .*environment\.ts:\d{2,}:\d+\)\n.*at later/);
 });
 
-it("a program that nobody listens to any more ends, though the SDK catches every error", async () => {
+it("exits when standard error is closed, although the SDK catches every error", async () => {
   const program = 'process.on("uncaughtException", () => {}); setInterval(() => console.error("lost"), 10)';
-  const child = spawn(process.execPath, [...before, "-e", program], { timeout: 60_000 });
+  const child = spawn(process.execPath, [...nodeargs, "-e", program], { timeout: 60_000 });
   child.stderr.destroy();
   expect(await once(child, "exit")).toEqual([1, null]);
 });

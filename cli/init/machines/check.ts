@@ -3,7 +3,7 @@ import { SshConnection } from "../../../operations/ssh/connection";
 import type { Environment, PlannedMachine } from "../../../stacks/environment";
 import type { Finding } from "../../terminal/format";
 
-/** What a machine says of itself, a line each. */
+/** Prints a machine's facts, one per line. */
 const questions = [
   '. /etc/os-release; echo "$ID $VERSION_ID"',
   "awk '/^MemTotal/ { print int($2 / 1024) }' /proc/meminfo",
@@ -14,7 +14,7 @@ const questions = [
 
 const limitMs = 15_000;
 
-/** What set-up was seen to work on. */
+/** The operating systems that set-up is tested on. */
 const systems = ["debian 12"];
 
 const leastMemoryMb = { core: 3_000, slave: 1_000 };
@@ -51,7 +51,7 @@ async function look(environment: Environment, machine: PlannedMachine): Promise<
   }
 }
 
-/** Logs in to all machines of an environment at once, and says what each lacks. Nothing is changed there. */
+/** Logs in to all of an environment's machines in parallel and reports their problems. It changes nothing. */
 export function checkOwnMachines(environment: Environment): Promise<Finding[]> {
   return Promise.all([...environment.core, ...environment.slaves].map((machine) => look(environment, machine)));
 }

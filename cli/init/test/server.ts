@@ -9,7 +9,7 @@ export interface Answer {
   body?: unknown;
 }
 
-/** What was asked: method, path with query, headers, body. */
+/** A recorded request. */
 export interface Question {
   method: string;
   path: string;
@@ -18,7 +18,7 @@ export interface Question {
 }
 
 /**
- * A cloud's HTTP services, for the length of a test. `{url}` in answers is the server's own address.
+ * Mocks a cloud's HTTP API for one test. `{url}` in a response becomes the server's own URL.
  * @param answers by "METHOD /path", without the query
  */
 export async function testServer(

@@ -1,0 +1,44 @@
+import { ensureBaseImage } from "../cli/images/base-image";
+import { setUp } from "../cli/setup";
+import { say } from "../cli/terminal/progress";
+import { Checkout } from "../test/upgrade/support/checkout";
+import { forgetImages } from "./cold-start";
+import { computer } from "./computer";
+import { type Measured, missesTarget, renderTable } from "./table";
+
+const baseline = "f103d6d";
+const targetRatio = 0.6;
+
+/** How long set-up takes to build all images and fill the image store. Its other steps are done beforehand. */
+async function buildSeconds(name: string, checkout: Checkout): Promise<number> {
+  await checkout.npm("setup");
+  await forgetImages();
+  await ensureBaseImage(say);
+  say(`bench: building the images of ${name}`);
+  const started = performance.now();
+  await checkout.npm("setup", [], { showsProgress: true });
+  return (performance.now() - started) / 1000;
+}
+
+/**
+ * Compares the image builds of a cold start with those of an earlier release. Downloads are cached for both.
+ * It removes Drover's images from the host, so no cluster may be running.
+ */
+export async function imageBuilds(): Promise<number> {
+  await setUp();
+  const checkout = await Checkout.temporary(baseline);
+  try {
+    const before = await buildSeconds(baseline, checkout);
+    await checkout.pull();
+    const now = await buildSeconds("this checkout", checkout);
+    const rows: Measured[] = [
+      { what: "image builds, cold", unit: "s", drover: now },
+      { what: `  ${baseline}`, unit: "s", drover: before },
+      { what: "  ratio", unit: "times", drover: now / before, limit: targetRatio },
+    ];
+    process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
+    return rows.some(missesTarget) ? 1 : 0;
+  } finally {
+    await checkout.remove();
+  }
+}
