@@ -18,7 +18,7 @@ const baseImage = "debian:bookworm-slim";
 const progressLine = /^\[\s*([\d.]+)s\] (.*)$/;
 
 /** Removes the images and image stores that set-up built. Fails while a cluster uses them. */
-async function forgetImages(): Promise<void> {
+export async function forgetImages(): Promise<void> {
   const listed = await exec("docker", ["image", "ls", "--format", "{{.Repository}}:{{.Tag}}"], { limitMs: 30_000 });
   const tags = [baseImage, ...catalogue.map(({ tag }) => tag)];
   const ours = listed.split("\n").filter((ref) => ref.startsWith("drover/") || tags.includes(ref));

@@ -4,12 +4,14 @@ import { consolePages } from "./console";
 import { dns } from "./dns";
 import { electedMaster } from "./elected-master";
 import { firstLight } from "./first-light";
+import { imageBuilds } from "./image-builds";
 import { internalAuth } from "./internal-auth";
 import { marathon } from "./marathon";
 import { marathonScale } from "./marathon-scale";
 import { masterFailover } from "./master-failover";
 import { mesosScale } from "./mesos-scale";
 import { microservices } from "./microservices";
+import { overhead } from "./overhead";
 import { benchPlans } from "./plan";
 import { routeLoad } from "./route-load";
 import { routes } from "./routes";
@@ -25,12 +27,14 @@ const benches: Record<string, () => Promise<number>> = {
   console: consolePages,
   dns,
   "elected-master": electedMaster,
+  "image-builds": imageBuilds,
   "internal-auth": internalAuth,
   marathon,
   "marathon-scale": marathonScale,
   "master-failover": masterFailover,
   "mesos-scale": mesosScale,
   microservices,
+  overhead,
   plan: benchPlans,
   "route-load": routeLoad,
   routes,

@@ -20,7 +20,7 @@ function isKnown(line: string): boolean {
   if (!command) return byNpm && name in scripts;
   // Flags before `--` are npm's own.
   if (byNpm && words.length > 0 && words.shift() !== "--") return false;
-  if (name === "init") return words.length === 0 || Boolean(readArgs(words));
+  if (name === "init") return words.length === 0 || words[0] === "--ci" || Boolean(readArgs(words));
   const target = command.commands.find((each) => each.name() === words[0]) ?? command;
   for (const option of target.options) option.argParser((text) => text);
   return target.parseOptions(words).unknown.every((word) => word === "--help");

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Command } from "commander";
 import { examples, exitsWith } from "../command-line";
-import { root } from "../host/paths";
+import { requireCheckout, root } from "../host/paths";
 import { runInTerminal } from "../terminal/run";
 
 export function addBench(drover: Command): void {
@@ -15,5 +15,6 @@ export function addBench(drover: Command): void {
 
 /** A program of its own, on top of the tools. */
 function bench(names: readonly string[]): Promise<number> {
+  requireCheckout("bench");
   return runInTerminal(process.execPath, ["--require", "tsx/cjs", join(root, "bench", "main.ts"), ...names]);
 }

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Command } from "commander";
 import { examples, exitsWith } from "../command-line";
-import { root, stateDir } from "../host/paths";
+import { requireCheckout, root, stateDir } from "../host/paths";
 import { localBackendUrl } from "../pulumi/backend";
 import { pulumiEnv, toolPath } from "../pulumi/pulumi-env";
 import { setUp } from "../setup";
@@ -89,6 +89,7 @@ export function addTest(drover: Command): void {
 }
 
 async function test(options: readonly string[], selection: TestOptions): Promise<number> {
+  requireCheckout("test");
   const { only, long } = selection;
   // Tests must not create stacks in the backend of a `pulumi login`.
   process.env.PULUMI_BACKEND_URL ??= localBackendUrl;

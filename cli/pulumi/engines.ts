@@ -48,7 +48,7 @@ export function enginesIn(state: State): [Engine, ...Engine[]] {
   for (const resource of resourcesIn(state)) {
     const { type, urn, id = "", provider = "" } = resource;
     const host = inputOf<string>(resource.inputs?.host);
-    if (type === "pulumi:providers:docker" && host) {
+    if (type === "pulumi:providers:docker" && host?.startsWith("ssh://")) {
       machines.set(
         `${urn}::${id}`,
         machineEngine(nameOf(resource), host, inputOf<string[]>(resource.inputs?.sshOpts) ?? []),

@@ -3,6 +3,8 @@ import { accountOf } from "../init/clouds";
 import { currentBackend } from "../pulumi/backend";
 import { stackEnvironment } from "../pulumi/stack";
 
+export const workflowPath = ".github/workflows/drover.yml";
+
 /** An expression of GitHub Actions. */
 const expression = (text: string): string => `\${{ ${text} }}`;
 
@@ -93,5 +95,5 @@ ${checkOut}${createTestEnvironment}
       - if: always()
         run: ${drover} down --yes
 `;
-  return { path: ".github/workflows/drover.yml", text };
+  return { path: workflowPath, text };
 }

@@ -1,22 +1,36 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { RunError } from "@pulumi/pulumi";
+import { projectRoot } from "@drover/lib/roots";
+import { RunError, runtime } from "@pulumi/pulumi";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
+import { hasProviderPath, providerLines } from "../project-file";
+
+function isOnPath(plugin: string, ...moreFolders: string[]): boolean {
+  const folders = [...moreFolders, ...(process.env.PATH ?? "").split(":")];
+  return folders.some((folder) => existsSync(join(folder, `pulumi-resource-${plugin}`)));
+}
+
+function checkProviderPath(): void {
+  const file = join(projectRoot, "Pulumi.yaml");
+  // Under mocks there is no engine, and no plugin is loaded.
+  if (!runtime.getEngine() || !existsSync(file) || isOnPath("drover")) return;
+  if (hasProviderPath(readFileSync(file, "utf8"))) return;
+  throw new RunError(`Pulumi cannot find Drover's provider. Add these lines to ${file}:\n\n${providerLines}`);
+}
 
 /**
- * Looks for the Pulumi plugin of an environment's cloud. Where Pulumi does not fetch plugins by itself, it says that one is
- * missing, and not what brings it.
- * @throws RunError with the command that does
+ * Checks that Pulumi can load Drover's provider and the cloud's plugin. Pulumi's own error does not say how to get them.
+ * @throws RunError with the fix
  */
 export function checkPlugin(environment: Environment): void {
-  const { PATH = "", PULUMI_HOME = "", PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: isSwitchedOff } = process.env;
+  checkProviderPath();
+  const { PULUMI_HOME = "", PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: noDownloads } = process.env;
   const { plugin } = cloudFacts(environment);
-  if (!plugin || isSwitchedOff !== "true") return;
+  if (!plugin || noDownloads !== "true") return;
   const { name, version } = plugin;
-  const folders = [join(PULUMI_HOME, "plugins", `resource-${name}-v${version}`), ...PATH.split(":")];
-  if (folders.some((folder) => existsSync(join(folder, `pulumi-resource-${name}`)))) return;
+  if (isOnPath(name, join(PULUMI_HOME, "plugins", `resource-${name}-v${version}`))) return;
   throw new RunError(
-    `the Pulumi plugin ${name} ${version} is missing: \`npm run up -- ${environment.name}\` fetches it and goes on`,
+    `the Pulumi plugin ${name} ${version} is missing. To install it, run: drover setup --for ${environment.name}`,
   );
 }

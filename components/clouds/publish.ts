@@ -1,22 +1,35 @@
+import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../plugins/drover/sdk/names";
-import type { LocalSetUp } from "../local-setup";
+import { type LocalSetUp, stateFolder } from "../local-setup";
 
-/** A registry and who may push to it. */
+/** A registry and its credentials. */
 export interface PushTarget {
   /** Host, port and path. */
   server: string;
-  /** Default: what `docker login` left on this computer. */
+  /** Default: the host's `docker login`. */
   login?: { username: pulumi.Input<string>; password: pulumi.Input<string> };
 }
 
-/** Builds nothing: gives an image that is here another name, under which it can be pushed. */
-const context = "images/published";
+/**
+ * Writes a build context that only gives an existing image a new name. Its path and its content end up in the state,
+ * so they must be the same on every host, wherever the package is installed.
+ */
+function retaggingContext(): string {
+  const context = join(stateFolder, "publish");
+  const dockerfile = join(context, "Dockerfile");
+  mkdirSync(context, { recursive: true });
+  writeFileSync(dockerfile, "ARG IMAGE\nFROM $IMAGE\n");
+  chmodSync(dockerfile, 0o644);
+  return context;
+}
 
 /**
- * Pushes images of this computer to a registry, and gives the set-up with the references that they have there.
- * @param images references on this computer
+ * Pushes the host's images to a registry.
+ * @param images their references on the host
+ * @returns the set-up with their references in the registry
  */
 export function publishImages(
   local: LocalSetUp,
@@ -26,6 +39,9 @@ export function publishImages(
 ): { local: LocalSetUp; pushed: docker.Image[] } {
   const wanted = Object.entries(local.images).filter(([, image]) => images.includes(image));
   const references = Object.fromEntries(wanted.map(([name, image]) => [name, `${target.server}/${image}`]));
+  const context = retaggingContext();
+  // The default provider contacts the Docker engine even in a preview.
+  const provider = new docker.Provider(childName(opts, "image-publisher"), { disableDockerDaemonCheck: true }, opts);
   const pushed = wanted.map(
     ([name, image]) =>
       new docker.Image(
@@ -39,7 +55,7 @@ export function publishImages(
             password: pulumi.secret(target.login.password),
           },
         },
-        opts,
+        { ...opts, provider },
       ),
   );
   return { local: { ...local, images: { ...local.images, ...references } }, pushed };

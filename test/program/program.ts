@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { settingsType } from "../../stacks/cluster-resources";
-import "@drover/lib/pulumi/no-traces";
 // The program loads a cloud's code with require().
 import "tsx/cjs";
+import { disableTraces } from "@drover/lib/pulumi/no-traces";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, vi } from "vitest";
 import { parse } from "yaml";
@@ -79,6 +79,8 @@ export const identity = {
   authorizedKeys: "ssh-ed25519 AAAA drover",
   username: "admin",
 };
+
+disableTraces();
 
 /** Images as set-up would have left them; `digest` stands for their content. */
 function setUp(digest: string): LocalSetUp {
