@@ -31,6 +31,7 @@ vi.mock("../host/paths", async (original) => ({
 }));
 vi.mock("../terminal/progress");
 vi.mock("../pulumi/stack", () => ({
+  isSetInCode: () => false,
   listStacks: async () => [{ name: "ci", lastUpdate: new Date(Date.now() - 1_000_000).toISOString() }],
   environments: () => ["ci"],
   stackEnvironment: () => ({

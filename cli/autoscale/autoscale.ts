@@ -3,7 +3,7 @@ import { firstPool } from "../../stacks/pools";
 import { type Cluster, withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
 import { withStackLock } from "../pulumi/lock";
-import { listStacks, stackEnvironment } from "../pulumi/stack";
+import { isSetInCode, listStacks, stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 import { demandOf } from "./demand";
 import { Evacuation } from "./evacuation";
@@ -37,6 +37,12 @@ async function fewestPossible(cluster: Cluster, slaves: readonly Member[], wante
 }
 
 async function adjust(stack: string, { min, max, coolDown, dryRun }: AutoscaleOptions): Promise<number> {
+  const applied = (await runningOutputs(stack)).slaves;
+  if (isSetInCode(stack, "drover:slaves")) {
+    throw new Error(
+      `cannot autoscale ${stack}: its program sets \`slaves\` in code. Read it with fromConfig() instead.`,
+    );
+  }
   const environment = stackEnvironment(stack);
   const other = environment.pools.find(({ name, slaves }) => name !== firstPool && slaves.length > 0);
   if (other) {
@@ -45,7 +51,6 @@ async function adjust(stack: string, { min, max, coolDown, dryRun }: AutoscaleOp
     );
   }
   const slaves = environment.slaves.length;
-  const applied = (await runningOutputs(stack)).slaves;
   const recorded = unfinishedScaling(stack);
   const own = recorded?.to === slaves && recorded.plan ? recorded : undefined;
   // A run was killed while it evacuated slaves, or the number in the file has been edited since.

@@ -1,11 +1,12 @@
 import { existsSync } from "node:fs";
+import { mainSettings } from "../../stacks/cluster-resources";
 import { binDir } from "../host/paths";
 import { savedLogin } from "../login/saved-login";
 import { isBackendShared } from "../pulumi/backend";
 import { missingStateHint } from "../pulumi/conflicts";
-import { outputsIn, tryExportState } from "../pulumi/deployment";
+import { outputsIn, resourcesIn, tryExportState } from "../pulumi/deployment";
 import { trySyncRecords } from "../pulumi/shared-records";
-import type { Outputs } from "../pulumi/stack";
+import { type Outputs, useSettings } from "../pulumi/stack";
 import { setUpPulumi } from "../setup";
 
 /** The outputs of a running cluster. @throws Error that says what to run when there is none */
@@ -21,6 +22,7 @@ export async function runningOutputs(stack: string): Promise<Outputs> {
     throw new Error(
       `this project has no state of ${stack}.\nTo create the cluster, run: drover up ${stack}\nIf it is already running, ${missingStateHint}.`,
     );
+  useSettings(stack, mainSettings(resourcesIn(state)));
   const outputs = outputsIn(state);
   if (!outputs.ssh) throw new Error(`${stack} is not complete. Finish it with: drover up ${stack}`);
   return outputs;

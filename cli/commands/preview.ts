@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { Command } from "commander";
 import { dataLossMessage, describeLoss } from "../../operations/data/losses";
 import { allowsDeleting, type DataName } from "../../stacks/delete-data";
@@ -11,10 +9,11 @@ import { dataAtRisk } from "../pulumi/data-at-risk";
 import { withDeleteData } from "../pulumi/delete-data";
 import { nameOf } from "../pulumi/deployment";
 import { openStack } from "../pulumi/open-stack";
+import { readProgramSettings, withScratchStack } from "../pulumi/preview";
 import { machineToReplace, replaceArgs } from "../pulumi/replacement";
-import { configFile, dropEncryptionSalt, pulumi, stackEnvironment } from "../pulumi/stack";
+import { configFile, stackEnvironment } from "../pulumi/stack";
 import { policyPack } from "../pulumi/update-args";
-import { setUpPreview } from "../setup";
+import { setUpPreview, setUpPulumi } from "../setup";
 import { say } from "../terminal/progress";
 import { runPulumi } from "../terminal/run";
 import { deleteDataOption } from "./up";
@@ -44,28 +43,14 @@ export function addPreview(drover: Command): void {
     .action(exitsWith(preview));
 }
 
-/** Pulumi previews only stacks that exist, so a new environment gets one in a temporary backend. */
-async function withScratchStack<T>(stack: string, work: () => Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), "drover-preview-"));
-  const former = process.env.PULUMI_BACKEND_URL;
-  process.env.PULUMI_BACKEND_URL = `file://${folder}`;
-  try {
-    dropEncryptionSalt(stack);
-    await pulumi(["stack", "init", stack, "--no-select"]);
-    return await work();
-  } finally {
-    // Pulumi has added one for the temporary stack.
-    dropEncryptionSalt(stack);
-    if (former === undefined) delete process.env.PULUMI_BACKEND_URL;
-    else process.env.PULUMI_BACKEND_URL = former;
-    rmSync(folder, { recursive: true });
-  }
-}
-
 async function preview(stack: string, options: PreviewOptions): Promise<number> {
+  // Pulumi would erase the misplaced keys of a damaged file.
+  stackEnvironment(stack);
+  await setUpPulumi();
+  const state = await openStack(stack);
+  await readProgramSettings(stack, state);
   const environment = stackEnvironment(stack);
   await setUpPreview(environment);
-  const state = await openStack(stack);
   const replaced = state && machineToReplace(stack, state);
   const losses = state ? await dataAtRisk(environment, state, replaceArgs(replaced)) : [];
   const named = [...(options.deleteData ?? []), ...(replaced ? [`slave:${nameOf(replaced)}` as const] : [])];

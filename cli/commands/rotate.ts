@@ -46,6 +46,12 @@ async function rotate(stack: string): Promise<number> {
   await assertRotationStepIsSafe(stack, step, state);
   await pulumi(["config", "set", "drover:rotation", String(step), "-s", stack]);
   const code = await up(stack, { check: false });
-  if (code === 0) say(`${stack}: ${afterStep(stack, step)}`);
-  return code;
+  if (code !== 0) return code;
+  if (rotationIn(await exportState(stack))?.step !== step) {
+    throw new Error(
+      `nothing was rotated: the program of ${stack} ignores drover:rotation. Pass fromConfig() to its Cluster, or set \`rotation: ${step}\` in code and run \`drover up ${stack}\`.`,
+    );
+  }
+  say(`${stack}: ${afterStep(stack, step)}`);
+  return 0;
 }

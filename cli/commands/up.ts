@@ -1,13 +1,13 @@
-import { readFileSync } from "node:fs";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import type * as Definitions from "../../components/apps/check-definitions";
+import { checkDefinitions } from "../../components/apps/check-definitions";
 import { localPorts } from "../../components/clouds/docker/names";
 import { type DataName, dataNameForms, isDataName } from "../../stacks/delete-data";
+import type { Environment } from "../../stacks/environment";
 import { createRepositoryFolder, handOverState } from "../backup/state";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
 import { appArmorHintHere } from "../host/computer";
 import { root } from "../host/paths";
-import { checkFreeDisk, checkPorts, dockerFolder, environmentIn } from "../host/preflight";
+import { checkFreeDisk, checkPorts, dockerFolder } from "../host/preflight";
 import { checkSubnet } from "../host/subnet";
 import { checkAccount } from "../init/check-account";
 import { confirmDeletion } from "../pulumi/confirm-deletion";
@@ -18,13 +18,14 @@ import { nameOf } from "../pulumi/deployment";
 import { removeStaleLocks } from "../pulumi/file-backend";
 import { withStackLock } from "../pulumi/lock";
 import { createStack, openStack } from "../pulumi/open-stack";
+import { readProgramSettings } from "../pulumi/preview";
 import { isProvisioned, repairBeforeUpdate } from "../pulumi/recovery";
 import { forgetReplacement, machineToReplace, replaceArgs } from "../pulumi/replacement";
-import { configFile, outputs } from "../pulumi/stack";
+import { configFile, outputs, stackEnvironment } from "../pulumi/stack";
 import { runUpdate } from "../pulumi/update";
 import { updateArgs } from "../pulumi/update-args";
 import { assertRotationStepIsSafe } from "../rotation/check-step";
-import { setUpImages, setUpTools } from "../setup";
+import { setUpImages, setUpPulumi, setUpTools } from "../setup";
 import { renderClosingBlock } from "../status/closing-block";
 import { frontDoorState } from "../status/front-door";
 import { kernelDevices } from "../steps/kernel-devices";
@@ -70,18 +71,25 @@ export function up(stack: string, options: UpOptions): Promise<number> {
   return withStackLock(stack, () => update(stack, options));
 }
 
+function checkedEnvironment(stack: string): Environment {
+  const environment = stackEnvironment(stack);
+  // The condition avoids loading Marathon's validation.
+  if (Object.keys(environment.apps).length > 0) checkDefinitions(environment);
+  return environment;
+}
+
 async function update(stack: string, { check, deleteData = [], neverAsk, beforeUpdate }: UpOptions): Promise<number> {
-  const environment = environmentIn(stack, readFileSync(configFile(stack), "utf8"));
-  if (Object.keys(environment.apps).length > 0) {
-    // Loaded only here: Marathon's rules would slow the start of every command.
-    (require("../../components/apps/check-definitions") as typeof Definitions).checkDefinitions(environment);
-  }
-  const isLocal = environment.cloud === "docker";
+  // An invalid file is reported before anything is installed.
+  checkedEnvironment(stack);
   checkFreeDisk(root);
-  await setUpTools(isLocal);
-  if (isLocal) await runStep(kernelDevices);
+  await setUpPulumi();
   const found = await openStack(stack);
   const [exists, state] = [found !== undefined, found ?? {}];
+  await readProgramSettings(stack, found);
+  const environment = checkedEnvironment(stack);
+  const isLocal = environment.cloud === "docker";
+  await setUpTools(isLocal);
+  if (isLocal) await runStep(kernelDevices);
   await assertRotationStepIsSafe(stack, environment.rotation, state);
   // Before the slow steps. An existing cluster is skipped, because it already counts against the quotas.
   if (check && !isProvisioned(state)) await checkAccount(environment, "nothing was created");

@@ -28,7 +28,6 @@ interface StepReport {
 }
 
 async function verify(environment: string, { json = false }: { json?: boolean }): Promise<number> {
-  const { sharedVolume } = stackEnvironment(environment);
   const steps: StepReport[] = [];
   // With --json, standard output carries only the final list.
   const lines = json ? process.stderr : process.stdout;
@@ -45,7 +44,7 @@ async function verify(environment: string, { json = false }: { json?: boolean })
   await withCluster(environment, async (cluster) => {
     say(`${environment}: removing leftovers of an earlier run`);
     await cleanUp(cluster);
-    const test = new SmokeTest(cluster, sharedVolume.enabled);
+    const test = new SmokeTest(cluster, stackEnvironment(environment).sharedVolume.enabled);
     if (await step("app", () => test.deploy())) {
       await step("by name", () => test.byName());
       await step("by port", () => test.byPort());

@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { parseUrn } from "../../stacks/cluster-resources";
 import { ExecError } from "../host/exec";
 import { projectName } from "./backend";
-import { type Outputs, pulumi } from "./stack";
+import { pulumi } from "./stack";
+
+export { outputsIn, revealSecrets } from "./state-outputs";
 
 export interface StateResource {
   urn: string;
@@ -80,22 +82,6 @@ export async function createEmptyStack(stack: string, backend?: string): Promise
   } finally {
     rmSync(cwd, { recursive: true });
   }
-}
-
-/** The key by which Pulumi marks a serialized secret. */
-const signatureKey = "4dabf18193072939515e22adb298388d";
-
-/** A value of an exported state, with each secret replaced by its plain value. */
-export function revealSecrets(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(revealSecrets);
-  if (typeof value !== "object" || value === null) return value;
-  if (signatureKey in value && "plaintext" in value) return revealSecrets(JSON.parse(String(value.plaintext)));
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, revealSecrets(each)]));
-}
-
-/** The stack's outputs. Until the first update has finished, some or all are missing. */
-export function outputsIn(state: State): Outputs {
-  return revealSecrets(resourcesIn(state).find(({ type }) => type === "pulumi:pulumi:Stack")?.outputs ?? {}) as Outputs;
 }
 
 export function resourcesIn(state: State): readonly StateResource[] {

@@ -1,13 +1,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { keyFile } from "../../components/machines/ssh-options";
+import { mainSettings } from "../../stacks/cluster-resources";
 import { passphraseFile, root } from "../host/paths";
 import { say } from "../terminal/progress";
 import { currentBackend, displayUrl, isBackendShared } from "./backend";
-import { outputsIn, type State, tryExportState } from "./deployment";
+import { outputsIn, resourcesIn, type State, tryExportState } from "./deployment";
 import { pulumiEnv } from "./pulumi-env";
 import { replaceFile, syncRecords } from "./shared-records";
-import { dropEncryptionSalt, pulumi } from "./stack";
+import { dropEncryptionSalt, pulumi, useSettings } from "./stack";
 
 /** Writes the cluster's SSH key to the file that OpenSSH reads. @returns its path */
 export function writeSshKey(stack: string, privateKey: string): string {
@@ -22,6 +23,7 @@ export function writeSshKey(stack: string, privateKey: string): string {
  */
 export async function openStack(stack: string): Promise<State | undefined> {
   const [state] = await Promise.all([tryExportState(stack), syncRecords(stack)]);
+  useSettings(stack, mainSettings(resourcesIn(state ?? {})));
   const key = state && outputsIn(state).ssh?.privateKey;
   // The program keeps the file current, also during a rotation. On a shared backend it may have run elsewhere.
   if (key && (isBackendShared() || !existsSync(join(root, keyFile(stack))))) writeSshKey(stack, key);

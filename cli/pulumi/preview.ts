@@ -1,5 +1,12 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type ClusterSettings, mainSettings, settingsFileVariable } from "../../stacks/cluster-resources";
 import type { PreviewStep } from "../cluster/slave-volumes";
-import { pulumi } from "./stack";
+import { isCheckout } from "../host/paths";
+import { resourcesIn, type State } from "./deployment";
+import { readIfExists } from "./shared-records";
+import { dropEncryptionSalt, pulumi, useSettings } from "./stack";
 
 const timeoutMs = 15 * 60_000;
 
@@ -8,4 +15,47 @@ export async function previewSteps(stack: string, args: readonly string[] = []):
   const json = await pulumi(["preview", "--json", "--stack", stack, ...args], { limitMs: timeoutMs });
   const { steps = [] } = JSON.parse(json) as { steps?: PreviewStep[] };
   return steps.filter(({ op }) => op !== "same");
+}
+
+async function withTemporaryFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), "drover-preview-"));
+  return work(folder).finally(() => rmSync(folder, { recursive: true }));
+}
+
+/** Pulumi previews only stacks that exist, so a new environment gets one in a temporary backend while `work` runs. */
+export function withScratchStack<T>(stack: string, work: () => Promise<T>): Promise<T> {
+  return withTemporaryFolder(async (folder) => {
+    const former = process.env.PULUMI_BACKEND_URL;
+    process.env.PULUMI_BACKEND_URL = `file://${folder}`;
+    try {
+      dropEncryptionSalt(stack);
+      await pulumi(["stack", "init", stack, "--no-select"]);
+      return await work();
+    } finally {
+      // Pulumi has added one for the temporary stack.
+      dropEncryptionSalt(stack);
+      if (former === undefined) delete process.env.PULUMI_BACKEND_URL;
+      else process.env.PULUMI_BACKEND_URL = former;
+    }
+  });
+}
+
+/**
+ * Makes `stackEnvironment` follow the arguments that the program passes to `Cluster` now. That takes a few seconds, so
+ * it is skipped for a program that passed exactly the environment file last time. If such a program has changed since,
+ * only the command's early checks miss the change: the provider and the policy pack still see it.
+ * @param state undefined for a stack that does not exist
+ */
+export async function readProgramSettings(stack: string, state: State | undefined): Promise<void> {
+  const recorded = mainSettings(resourcesIn(state ?? {}));
+  if (recorded ? recorded.overridden.length === 0 : isCheckout) return;
+  const read = () =>
+    withTemporaryFolder(async (folder) => {
+      const file = join(folder, "settings.json");
+      // The program stops once it has written the file. If it fails earlier, the update reports why.
+      await pulumi(["preview", "--stack", stack], { env: { [settingsFileVariable]: file } }).catch(() => {});
+      const text = readIfExists(file);
+      if (text) useSettings(stack, JSON.parse(text) as ClusterSettings);
+    });
+  await (state ? read() : withScratchStack(stack, read));
 }

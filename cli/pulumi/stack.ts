@@ -1,11 +1,19 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Login } from "@drover/lib/access";
+import {
+  type ClusterSettings,
+  environmentOfSettings,
+  permittedByStack,
+  withOverrides,
+} from "../../stacks/cluster-resources";
 import type { Environment } from "../../stacks/environment";
+import { readStackFile } from "../../stacks/file/read";
 import { ExecError, type ExecOptions, exec } from "../host/exec";
 import { root } from "../host/paths";
 import { environmentIn } from "../host/preflight";
 import { pulumiEnv, toolPath } from "./pulumi-env";
+import { outputsIn } from "./state-outputs";
 
 const minuteMs = 60_000;
 
@@ -32,9 +40,28 @@ export function configFile(stack: string): string {
   return join(root, "stacks", `Pulumi.${stack}.yaml`);
 }
 
-/** The validated settings of an environment. @throws ConfigurationError */
+/** The arguments that each stack's program passes to `Cluster`, as far as this process has learned them. */
+const programSettings = new Map<string, ClusterSettings | undefined>();
+
+export function useSettings(stack: string, settings: ClusterSettings | undefined): void {
+  programSettings.set(stack, settings);
+}
+
+/** True when the program sets a key in code, so that the environment file has no effect on it. */
+export const isSetInCode = (stack: string, key: string): boolean =>
+  programSettings.get(stack)?.overridden.includes(key) ?? false;
+
+/**
+ * The validated settings of an environment: its file and, once its state has been read, the arguments in its program.
+ * @throws ConfigurationError
+ */
 export function stackEnvironment(stack: string): Environment {
-  return environmentIn(stack, readFileSync(configFile(stack), "utf8"));
+  const text = readFileSync(configFile(stack), "utf8");
+  const settings = programSettings.get(stack);
+  if (!settings?.overridden.length) return environmentIn(stack, text);
+  const { config } = readStackFile(stack, text);
+  const permitted = permittedByStack(stack, config, stack);
+  return environmentOfSettings({ ...settings, config: withOverrides(config, settings) }, permitted);
 }
 
 /** The project's stacks in a backend. */
@@ -69,12 +96,12 @@ export async function initStack(stack: string): Promise<void> {
   await pulumi(["stack", "init", stack]);
 }
 
-/** A stack's outputs, secrets included. */
+/** The main cluster's outputs, including secrets. */
 export async function outputs(stack: string): Promise<Outputs> {
-  return JSON.parse(await pulumi(["stack", "output", "--json", "--show-secrets", "-s", stack])) as Outputs;
+  return outputsIn(JSON.parse(await pulumi(["stack", "export", "--show-secrets", "-s", stack])));
 }
 
-/** The contract of index.ts. */
+/** The outputs of a cluster, as Pulumi stores them. */
 export interface Outputs {
   endpoints: Record<string, string>;
   machines: { hostname: string; role: "core" | "slave"; address: string; zone: string; instance: string }[];

@@ -1,0 +1,23 @@
+import { mainResources } from "../../stacks/cluster-resources";
+import type { State } from "./deployment";
+import type { Outputs } from "./stack";
+
+/** The key by which Pulumi marks a serialized secret. */
+const signatureKey = "4dabf18193072939515e22adb298388d";
+
+/** A value of an exported state, with each secret replaced by its plain value. */
+export function revealSecrets(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(revealSecrets);
+  if (typeof value !== "object" || value === null) return value;
+  if (signatureKey in value && "plaintext" in value) return revealSecrets(JSON.parse(String(value.plaintext)));
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, revealSecrets(each)]));
+}
+
+/** The main cluster's outputs. Until the first update has finished, some or all are missing. */
+export function outputsIn(state: State): Outputs {
+  const resources = state.deployment?.resources ?? [];
+  // A program need not export them, and the component of an older release has none.
+  const ofCluster = mainResources(resources).find(({ type }) => type === "drover:index:Cluster")?.outputs;
+  const ofStack = resources.find(({ type }) => type === "pulumi:pulumi:Stack")?.outputs;
+  return revealSecrets(ofCluster?.ssh ? ofCluster : (ofStack ?? {})) as Outputs;
+}
