@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { clusterType } from "../plugins/drover/sdk/names";
@@ -9,6 +10,7 @@ import {
   environmentOfSettings,
   permittedByStack,
   type StackConfig,
+  settingsFileVariable,
   settingsType,
 } from "../stacks/cluster-resources";
 import { ConfigurationError, type Environment, settingsOf } from "../stacks/environment";
@@ -164,6 +166,11 @@ export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.Com
   const valid = validatedArgs(environmentId, args, source);
   const settings = { environment: environmentId, prefixes, ...recordedArgs(valid, deleteData) };
   const environment = environmentOfSettings(settings, deleteData);
+  const settingsFile = process.env[settingsFileVariable];
+  if (settingsFile && environmentId === stack) {
+    writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
+    throw new pulumi.RunError(`stopped because ${settingsFileVariable} is set`);
+  }
   const inputs = readInputs(environment, settings.overridden.length > 0 ? source : undefined);
   const urn = opts.aliases?.length ? undefined : pulumi.createUrn(name, clusterType, opts.parent);
   const planned: PlannedCluster = { settings, deleteData, plan: dataPlan(environment, inputs.apps), urn };

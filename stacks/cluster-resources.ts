@@ -8,6 +8,9 @@ export type StackConfig = Readonly<Record<string, string>>;
 /** The type of the resource that records a cluster's arguments. */
 export const settingsType = "drover:index:Settings";
 
+/** Names a file. If it is set, the program only writes the main cluster's settings there, for the command to read. */
+export const settingsFileVariable = "DROVER_SETTINGS_FILE";
+
 /** The inputs of a cluster's settings resource. */
 export interface ClusterSettings {
   /** The name that the cluster's machines and disks carry. It equals the stack's for the main cluster. */

@@ -1,16 +1,12 @@
 import { expect, it, vi } from "vitest";
 import { up } from "../commands/up";
-import { initStack } from "../pulumi/stack";
+import { createStack } from "../pulumi/open-stack";
 import { setUpImages } from "../setup";
 import { publicAzure } from "./azure/credentials";
 import { testServer } from "./test/server";
 
 vi.mock("../setup");
-vi.mock("../pulumi/stack", async (original) => ({
-  ...(await original<object>()),
-  stackExists: async () => false,
-  initStack: vi.fn(),
-}));
+vi.mock("../pulumi/open-stack");
 
 it("`up` checks the account of an environment that `init` did not create", async () => {
   const { url } = await testServer({
@@ -26,5 +22,5 @@ it("`up` checks the account of an environment that `init` did not create", async
   );
   expect(printed).toHaveBeenCalledWith(expect.stringMatching(/NO +credentials +Trial, Disabled/));
   expect(setUpImages).not.toHaveBeenCalled();
-  expect(initStack).not.toHaveBeenCalled();
+  expect(createStack).not.toHaveBeenCalled();
 });

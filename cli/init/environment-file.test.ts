@@ -155,7 +155,7 @@ it("the estimated cost has a date, lists unpriced resources, and accepts custom 
   file.setPrices({ "m1.xlarge": 100, "m1.large": 50, "volume GB": 0.1 });
   const cost = renderCost(environmentIn("prod", file.toString()));
   expect(cost).toContain(
-    "The prices are rough figures of 2026-11, not looked up in a price list. Give your own with --price",
+    "The prices are rough figures of 2026-11, not looked up in a price list. Set your own in drover:policy.prices",
   );
   expect(cost).toContain("    510.80  together\n");
   expect(cost).toContain("without a price, so not in it: m1.tiny, floating address");

@@ -14,7 +14,7 @@ export function renderCost(environment: Environment): string {
     "Estimated cost in USD a month, without traffic and discounts:\n",
     ...lines.map(({ what, count, monthly }) => line(`${count} x ${what}`, monthly)),
     line("together", total),
-    `  The prices are ${priceBasis}. Give your own with --price "<name>=<USD a month>".\n`,
+    `  The prices are ${priceBasis}. Set your own in drover:policy.prices.\n`,
     ...(unpriced.length > 0 ? [`  without a price, so not in it: ${unpriced.join(", ")}\n`] : []),
   ].join("");
 }
