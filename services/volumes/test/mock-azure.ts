@@ -19,17 +19,17 @@ export const group = "/subscriptions/s/resourceGroups/g";
 const compute = `${group}/providers/Microsoft.Compute`;
 
 /**
- * The metadata service and the disks of Azure Resource Manager, from the public REST reference: changes are accepted
- * with an operation that ends some polls later, and a disk that another machine has is refused.
+ * Azure's metadata service and disk API, following the public REST reference. Changes start an operation that completes
+ * after some polls, and a disk cannot be attached to two machines.
  */
-export class AzureDouble {
+export class MockAzure {
   readonly disks = new Map<string, Disk>();
   readonly snapshots = new Map<string, Snapshot>();
-  /** Machines by id in lower case: LUN of each disk. */
+  /** The LUN of each attached disk, by lower-case machine id. */
   readonly machines = new Map<string, Map<string, number>>();
-  /** Disks on one page of a list. */
+  /** Disks per page of a list. */
   pageSize = 100;
-  /** Polls of an operation until it ends. */
+  /** How many polls an operation takes. */
   slowness = 1;
   failure: { code: string; message: string } | undefined;
   readonly detachOptions: (string | undefined)[] = [];
@@ -38,14 +38,14 @@ export class AzureDouble {
 
   private constructor(readonly http: HttpDouble) {}
 
-  static async open(): Promise<AzureDouble> {
-    let double: AzureDouble | undefined;
+  static async open(): Promise<MockAzure> {
+    let mock: MockAzure | undefined;
     const http = await HttpDouble.open((request) => {
-      if (!double) throw new Error("asked before it was ready");
-      return double.answer(request);
+      if (!mock) throw new Error("received a request before the mock was ready");
+      return mock.answer(request);
     });
-    double = new AzureDouble(http);
-    return double;
+    mock = new MockAzure(http);
+    return mock;
   }
 
   private answer(request: DoubleRequest): DoubleAnswer {
@@ -92,7 +92,7 @@ export class AzureDouble {
       const asked = body as Disk;
       return this.accept(() => {
         const properties = { diskSizeGB: asked.properties.diskSizeGB, diskState: "Unattached" };
-        // Answered in another case than it was asked for.
+        // Azure does not preserve the case of ids.
         const id = `${compute.replace("/g/", "/G/")}/disks/${name}`;
         this.disks.set(name, { id, name, tags: asked.tags, sku: asked.sku, properties });
       });
@@ -112,6 +112,9 @@ export class AzureDouble {
 
   private machine(method: string, path: string, { body }: DoubleRequest): DoubleAnswer {
     const id = path.replace(/\/attachdetachdatadisks$/, "");
+    if (/\/virtualmachinescalesets\/[^/]+\/virtualmachines\/(?!\d+$)/.test(id)) {
+      return refusal(400, "InvalidParameter", "instanceId must be a number");
+    }
     const luns = this.machines.get(id);
     if (!luns) return refusal(404, "ResourceNotFound", `${id} was not found`);
     if (method === "GET") {
@@ -132,7 +135,8 @@ export class AzureDouble {
         const disk = named(diskId);
         if (!disk) continue;
         luns.set(disk.name, 3);
-        disk.managedBy = id.toUpperCase();
+        // For a scale set member, `managedBy` ends in the member's name, not in its instance id.
+        disk.managedBy = id.replace(/(scalesets\/([^/]+)\/virtualmachines\/)/, "$1$2_").toUpperCase();
         disk.properties.diskState = "Attached";
       }
       for (const { diskId, detachOption } of dataDisksToDetach) {

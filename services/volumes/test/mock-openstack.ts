@@ -22,17 +22,17 @@ interface Snapshot {
 }
 
 /**
- * Keystone v3, Cinder v3 and Nova v2.1 as far as volumes go, from the public API references: changes are accepted first
- * and done some reads later; conflicts are refused as the real ones do.
+ * The volume APIs of Keystone v3, Cinder v3 and Nova v2.1, following the public references. Changes complete after
+ * some reads, and conflicting requests are rejected.
  */
-export class OpenStackDouble {
+export class MockOpenStack {
   readonly volumes = new Map<string, Volume>();
   readonly snapshots = new Map<string, Snapshot>();
-  /** Volumes or snapshots on one page of a list. */
+  /** Volumes or snapshots per page of a list. */
   pageSize = 100;
-  /** Servers that Nova knows; true: it lets go of a disk when asked. */
+  /** Nova's servers, and whether each responds to a detach request. */
   readonly servers = new Map<string, boolean>();
-  /** How often a volume is read before a change of it is done. */
+  /** How many reads of a volume a change takes. */
   slowness = 1;
   allowsForceDetach = true;
   tokens = 0;
@@ -41,14 +41,14 @@ export class OpenStackDouble {
 
   private constructor(readonly http: HttpDouble) {}
 
-  static async open(): Promise<OpenStackDouble> {
-    let double: OpenStackDouble | undefined;
+  static async open(): Promise<MockOpenStack> {
+    let mock: MockOpenStack | undefined;
     const http = await HttpDouble.open((request) => {
-      if (!double) throw new Error("asked before it was ready");
-      return double.answer(request);
+      if (!mock) throw new Error("received a request before the mock was ready");
+      return mock.answer(request);
     });
-    double = new OpenStackDouble(http);
-    return double;
+    mock = new MockOpenStack(http);
+    return mock;
   }
 
   private answer(request: DoubleRequest): DoubleAnswer {
@@ -180,7 +180,7 @@ export class OpenStackDouble {
       volume.status = "attaching";
       this.later(volumeId, () => {
         volume.status = "in-use";
-        // What libvirt guesses, and is wrong: another disk has this name.
+        // libvirt's guess, which is wrong here on purpose.
         volume.attachments = [{ server_id: server, attachment_id: `at-${volumeId}`, device: "/dev/vdb" }];
       });
       return {

@@ -14,17 +14,22 @@ import {
 import type { CloudHttp } from "../http-call";
 import type { Management, OwnMachine } from "./management";
 
-/** Versions of the API that have what is used here. */
+/** The API versions of the requests and responses below. */
 const diskApi = "api-version=2023-10-02";
 const machineApi = "api-version=2024-07-01";
 
-/** Where a region has zones, a volume that a task has made can follow it to all of them. */
+/** In a region with zones, a task's volume must be able to follow it to any zone. */
 const defaultSku = { inZone: "StandardSSD_ZRS", zoneless: "StandardSSD_LRS" } as const;
+
+/** A disk names a scale set member as `…/virtualMachines/<set>_4`, but the API accepts only `…/virtualMachines/4`. */
+function machineId(managedBy: string): string {
+  return managedBy.replace(/(\/virtualMachineScaleSets\/[^/]+\/virtualMachines\/)[^/]+_(\d+)$/i, "$1$2");
+}
 
 const diskShape = z.object({
   id: z.string(),
   name: z.string(),
-  managedBy: z.string().nullish(),
+  managedBy: z.string().transform(machineId).nullish(),
   sku: z.object({ name: z.string() }).optional(),
   tags: z.record(z.string(), z.string()).default({}),
   properties: z.object({
@@ -71,44 +76,43 @@ export interface AzureDiskArgs {
   management: Management;
   machine: OwnMachine;
   cluster: string;
-  /** The block device at a LUN of this machine; undefined while it is not there. */
+  /** The block device at a LUN of this machine, or undefined until it appears. */
   deviceOf: (lun: number) => Promise<string | undefined>;
-  /** Makes the kernel look how large a device has become. @returns its size in GB */
+  /** Makes the kernel reread a device's size. @returns the size in GB */
   rescan: (device: string) => Promise<number>;
 }
 
-/** Azure's managed disks on virtual machines and on instances of scale sets: both take the same calls below their ids. */
+/** Azure managed disks. Virtual machines and scale set members accept the same calls under their ids. */
 export class AzureDiskBackend implements Backend {
   readonly server: string;
-  /** Azure makes one change of a machine at a time. */
+  /** Azure accepts one change per machine at a time. */
   private readonly changes = new KeyedQueue();
 
   constructor(private readonly args: AzureDiskArgs) {
     this.server = args.machine.id.toLowerCase();
   }
 
-  /** Managed disks are always encrypted at rest, so that asking for it is granted. */
-  check({ sizeGb }: VolumeSpec): void {
-    if (sizeGb > maxSizeGb)
-      throw new BadRequest(`size ${sizeGb} is refused: managed disks have at most ${maxSizeGb} GB`);
+  /** Managed disks are always encrypted at rest, so only the size can be invalid. */
+  check({ sizeGb }: Pick<VolumeSpec, "sizeGb">): void {
+    if (sizeGb > maxSizeGb) throw new BadRequest(`invalid size ${sizeGb}: managed disks have at most ${maxSizeGb} GB`);
   }
 
   async find(name: string): Promise<CloudVolume | undefined> {
     const disk = await this.read(name);
     if (!disk) return undefined;
     if (disk.tags[clusterTag] !== this.args.cluster) {
-      const detail = `this disk is not this cluster's; give it the tag ${clusterTag}=${this.args.cluster} to hand it over`;
+      const detail = `the disk does not belong to this cluster; to adopt it, tag it ${clusterTag}=${this.args.cluster}`;
       throw this.args.http.error(name, "find", detail);
     }
-    return shown(disk);
+    return toVolume(disk);
   }
 
   async list(): Promise<CloudVolume[]> {
-    return (await this.ours(this.disks(), diskShape)).map(shown);
+    return (await this.listOwned(this.disks(), diskShape)).map(toVolume);
   }
 
   async snapshots(): Promise<CloudSnapshot[]> {
-    return (await this.ours(this.snapshotId(), snapshotShape)).map(shownSnapshot);
+    return (await this.listOwned(this.snapshotId(), snapshotShape)).map(toSnapshot);
   }
 
   async create({ name, sizeGb, fs, type, snapshot }: VolumeSpec): Promise<CloudVolume> {
@@ -117,7 +121,7 @@ export class AzureDiskBackend implements Backend {
       ? { createOption: "Copy", sourceResourceId: await this.ownSnapshot(name, snapshot) }
       : { createOption: "Empty" };
     const sku = type ?? (machine.zone ? defaultSku.inZone : defaultSku.zoneless);
-    // A disk that is replicated over the zones is in none of them.
+    // A zone-redundant disk must have no zone.
     const zones = machine.zone && !/_ZRS$/i.test(sku) ? [machine.zone] : undefined;
     await management.change(`${this.disks()}/${name}?${diskApi}`, {
       volume: name,
@@ -132,7 +136,7 @@ export class AzureDiskBackend implements Backend {
     });
     return http.until(
       name,
-      "the disk to be there",
+      "the disk to exist",
       () => this.find(name),
       () => "no such disk",
     );
@@ -147,7 +151,7 @@ export class AzureDiskBackend implements Backend {
     const { http, deviceOf } = this.args;
     const { name, id } = volume;
     if ((await this.lunOf(name, id)) === undefined) {
-      await this.free(name, (disk) => !disk.managedBy || isSame(disk.managedBy, this.server));
+      await this.waitUntilFree(name, (disk) => !disk.managedBy || isSame(disk.managedBy, this.server));
       await this.changeMachine(name, this.server, {
         dataDisksToAttach: [{ diskId: id, caching: "None", deleteOption: "Detach" }],
       });
@@ -180,27 +184,26 @@ export class AzureDiskBackend implements Backend {
 
   async detach({ name, id }: CloudVolume, server: string): Promise<void> {
     await this.changeMachine(name, server, { dataDisksToDetach: [{ diskId: id }] });
-    await this.free(name, ({ managedBy }) => !isSame(managedBy, server));
+    await this.waitUntilFree(name, ({ managedBy }) => !isSame(managedBy, server));
   }
 
   async forceDetach({ name, id }: CloudVolume, server: string): Promise<void> {
     await this.changeMachine(name, server, { dataDisksToDetach: [{ diskId: id, detachOption: "ForceDetach" }] });
-    await this.free(name, ({ managedBy }) => !isSame(managedBy, server));
+    await this.waitUntilFree(name, ({ managedBy }) => !isSame(managedBy, server));
   }
 
   async grow({ name, id, attachedTo }: CloudVolume, sizeGb: number): Promise<void> {
-    if (sizeGb > maxSizeGb)
-      throw new BadRequest(`size ${sizeGb} is refused: managed disks have at most ${maxSizeGb} GB`);
+    this.check({ sizeGb });
     const body = { properties: { diskSizeGB: sizeGb } };
     await this.args.management.change(`${this.disks()}/${name}?${diskApi}`, { volume: name, method: "PATCH", body });
-    if (attachedTo.includes(this.server)) await this.seeSize(name, id, sizeGb);
+    if (attachedTo.includes(this.server)) await this.waitForSize(name, id, sizeGb);
   }
 
   async snapshot({ name, id }: CloudVolume, snapshot: string): Promise<void> {
     const { machine, cluster, management, http } = this.args;
     const path = `${this.snapshotId(snapshot)}?${diskApi}`;
     const { status } = await management.call(path, { volume: name, method: "GET", accept: [404] });
-    if (status !== 404) throw http.error(name, "snapshot", `there is a snapshot ${snapshot} already`);
+    if (status !== 404) throw http.error(name, "snapshot", `snapshot ${snapshot} already exists`);
     await management.change(path, {
       volume: name,
       method: "PUT",
@@ -221,13 +224,13 @@ export class AzureDiskBackend implements Backend {
     return `${this.args.machine.group}/providers/Microsoft.Compute/disks`;
   }
 
-  /** Without a name: where all of them are. */
+  /** Without a name: the collection's path. */
   private snapshotId(snapshot?: string): string {
     return `${this.args.machine.group}/providers/Microsoft.Compute/snapshots${snapshot ? `/${snapshot}` : ""}`;
   }
 
-  /** What this cluster has of a list, from all its pages. */
-  private async ours<T extends { tags: Record<string, string> }>(list: string, shape: z.ZodType<T>): Promise<T[]> {
+  /** This cluster's items, from all pages of a list. */
+  private async listOwned<T extends { tags: Record<string, string> }>(list: string, shape: z.ZodType<T>): Promise<T[]> {
     const found: T[] = [];
     for (let path: string | undefined = `${list}?${diskApi}`; path !== undefined; ) {
       const { body } = await this.args.management.call(path, { volume: "-", method: "GET" });
@@ -238,7 +241,7 @@ export class AzureDiskBackend implements Backend {
     return found.filter(({ tags }) => tags[clusterTag] === this.args.cluster);
   }
 
-  /** The id of a snapshot of this cluster's. @throws CloudError when it is not there, or another's */
+  /** The id of one of this cluster's snapshots. @throws CloudError when it is missing or belongs to another cluster */
   private async ownSnapshot(volume: string, snapshot: string): Promise<string> {
     const id = this.snapshotId(snapshot);
     const call = { volume, method: "GET" as const, accept: [404] };
@@ -248,8 +251,8 @@ export class AzureDiskBackend implements Backend {
     return id;
   }
 
-  /** Azure tells a running machine nothing of a disk's new size. */
-  private async seeSize(name: string, id: string, sizeGb: number): Promise<void> {
+  /** Rescans until the kernel shows the new size, because Azure does not notify a running machine. */
+  private async waitForSize(name: string, id: string, sizeGb: number): Promise<void> {
     const { http, deviceOf, rescan } = this.args;
     let seenGb: number | undefined;
     await http.until(
@@ -276,7 +279,7 @@ export class AzureDiskBackend implements Backend {
     return status === 404 ? undefined : diskShape.parse(body);
   }
 
-  /** Where this machine has a disk; a LUN of a disk that is on its way out does not count. */
+  /** A disk's LUN on this machine, unless it is being detached. */
   private async lunOf(name: string, id: string): Promise<number | undefined> {
     const { body } = await this.args.management.call(`${this.server}?${machineApi}`, { volume: name, method: "GET" });
     const { dataDisks } = machineShape.parse(body).properties.storageProfile;
@@ -284,9 +287,8 @@ export class AzureDiskBackend implements Backend {
   }
 
   /**
-   * Attaches or detaches by the call that names only the disks it is about: a list of all disks could be out of date,
-   * and would detach what somebody else has attached. A machine that is gone has no disks. A machine that another
-   * change is being made to answers 409, and is asked again.
+   * Uses the call that names only the affected disks, because sending a stale list of all disks would detach others.
+   * A deleted machine counts as detached. A machine that is busy with another change returns 409, which is retried.
    */
   private changeMachine(name: string, server: string, body: object): Promise<void> {
     return this.changes.run(server, async () => {
@@ -295,11 +297,11 @@ export class AzureDiskBackend implements Backend {
       let seen = "";
       await http.until(
         name,
-        "the machine to take the change",
+        "the machine to accept the change",
         async () => {
           const answer = await management.change(path, { volume: name, method: "POST", body, accept: [404, 409] });
           if (answer.status === 404 && isSame(server, this.server)) {
-            throw http.error(name, `POST ${path}`, `this machine is not there, request ${answer.requestId}`);
+            throw http.error(name, `POST ${path}`, `this machine was not found, request ${answer.requestId}`);
           }
           seen = `${answer.status}, request ${answer.requestId}: ${JSON.stringify(answer.body)}`;
           return answer.status !== 409 || undefined;
@@ -309,7 +311,7 @@ export class AzureDiskBackend implements Backend {
     });
   }
 
-  private async free(name: string, holds: (disk: Disk) => boolean): Promise<void> {
+  private async waitUntilFree(name: string, holds: (disk: Disk) => boolean): Promise<void> {
     let seen = "";
     await this.args.http.until(
       name,
@@ -324,12 +326,12 @@ export class AzureDiskBackend implements Backend {
   }
 }
 
-/** Azure's ids are the same in any case, and are answered in different ones. */
+/** Azure's ids are case-insensitive, and their case varies between responses. */
 function isSame(one: string | null | undefined, other: string | undefined): boolean {
   return one?.toLowerCase() === other?.toLowerCase();
 }
 
-function shown({ id, name, managedBy, sku, tags, properties }: Disk): CloudVolume {
+function toVolume({ id, name, managedBy, sku, tags, properties }: Disk): CloudVolume {
   const fs = fileSystems.find((known) => known === tags[fsTag]) ?? "ext4";
   return {
     id,
@@ -344,7 +346,7 @@ function shown({ id, name, managedBy, sku, tags, properties }: Disk): CloudVolum
   };
 }
 
-function shownSnapshot({ name, properties: { diskSizeGB, timeCreated, creationData } }: Snapshot): CloudSnapshot {
+function toSnapshot({ name, properties: { diskSizeGB, timeCreated, creationData } }: Snapshot): CloudSnapshot {
   const volume = creationData.sourceResourceId?.split("/").at(-1)?.toLowerCase();
   return { name, volume, sizeGb: diskSizeGB, createdAt: timeCreated };
 }

@@ -3,19 +3,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { rescan } from "../../kernel/rescan";
-import { AzureDouble, group } from "../../test/mock-azure";
+import { group, MockAzure } from "../../test/mock-azure";
 import type { VolumeSpec } from "../backend";
 import { CloudHttp } from "../http-call";
 import { AzureDiskBackend } from "./azuredisk-backend";
 import { Management } from "./management";
 
 const virtualMachine = `${group}/providers/Microsoft.Compute/virtualMachines/vm-a`;
-const instance = `${group}/providers/Microsoft.Compute/virtualMachineScaleSets/pool/virtualMachines/4`;
+const instance = `${group}/providers/Microsoft.Compute/virtualMachineScaleSets/my_pool/virtualMachines/4`;
 const spec: VolumeSpec = { name: "pgdata", sizeGb: 8, fs: "xfs", encrypted: true };
 
-let cloud: AzureDouble;
+let cloud: MockAzure;
 let backend: AzureDiskBackend;
-/** What the kernel says of every disk, one after the other. */
+/** The sizes that successive rescans report. */
 let sizesGb: number[] = [];
 
 function on(id: string, cluster = "test", zone = "2"): AzureDiskBackend {
@@ -29,18 +29,18 @@ function on(id: string, cluster = "test", zone = "2"): AzureDiskBackend {
 }
 
 beforeEach(async () => {
-  cloud = await AzureDouble.open();
+  cloud = await MockAzure.open();
   backend = on(virtualMachine);
 });
 afterEach(() => cloud.http.close());
 
 test.each([
   ["a virtual machine", virtualMachine],
-  ["an instance of a scale set", instance],
-])("a disk is made, attached, grown, detached and removed on %s", async (_what, id) => {
+  ["a scale set member", instance],
+])("creates, attaches, grows, detaches and deletes a disk on %s", async (_what, id) => {
   backend = on(id);
-  const made = await backend.create(spec);
-  expect(made).toMatchObject({
+  const created = await backend.create(spec);
+  expect(created).toMatchObject({
     name: "pgdata",
     sizeGb: 8,
     fs: "xfs",
@@ -48,25 +48,33 @@ test.each([
     encrypted: true,
     attachedTo: [],
   });
-  expect(await backend.attach(made)).toBe("/dev/lun3");
-  expect(await backend.attach(made)).toBe("/dev/lun3");
+  expect(await backend.attach(created)).toBe("/dev/lun3");
+  expect(await backend.attach(created)).toBe("/dev/lun3");
   expect(cloud.http.count(/attachDetachDataDisks$/)).toBe(1);
   const attached = await backend.find("pgdata");
   expect(attached?.attachedTo).toEqual([backend.server]);
   sizesGb = [8, 8, 9];
-  await backend.grow(attached ?? made, 9);
+  await backend.grow(attached ?? created, 9);
   expect(sizesGb).toEqual([]);
-  await backend.detach(made, backend.server);
+  await backend.detach(created, backend.server);
   expect(await backend.list()).toMatchObject([{ sizeGb: 9, attachedTo: [] }]);
-  await backend.remove(made);
+  await backend.remove(created);
   expect(await backend.find("pgdata")).toBeUndefined();
 });
 
+test("detaches a disk from the scale set member that the disk names as its holder", async () => {
+  const created = await backend.create(spec);
+  await on(instance).attach(created);
+  const [holder = ""] = (await backend.find("pgdata"))?.attachedTo ?? [];
+  await backend.forceDetach(created, holder);
+  expect(cloud.disks.get("pgdata")?.properties.diskState).toBe("Unattached");
+});
+
 test.each([
-  ["replicated over all zones, unless another type is asked for", "2", undefined, "StandardSSD_ZRS", undefined],
-  ["in the machine's zone when its type is of one zone", "2", "Premium_LRS", "Premium_LRS", ["2"]],
-  ["in no zone when its type is of all", "2", "Premium_ZRS", "Premium_ZRS", undefined],
-  ["of one place in a region without zones", "", undefined, "StandardSSD_LRS", undefined],
+  ["zone-redundant by default", "2", undefined, "StandardSSD_ZRS", undefined],
+  ["in the machine's zone when its type is zonal", "2", "Premium_LRS", "Premium_LRS", ["2"]],
+  ["in no zone when its type is zone-redundant", "2", "Premium_ZRS", "Premium_ZRS", undefined],
+  ["locally redundant in a region without zones", "", undefined, "StandardSSD_LRS", undefined],
 ])("a disk is %s", async (_what, zone, type, name, zones) => {
   await on(virtualMachine, "test", zone).create({ ...spec, type });
   const body = cloud.http.requests.find(({ method }) => method === "PUT")?.body as Record<string, unknown>;
@@ -74,26 +82,26 @@ test.each([
 });
 
 test("the format record is stored with the disk, keeps its other tags, and is deleted with it", async () => {
-  const made = await backend.create(spec);
-  expect(made.formatted).toBeUndefined();
+  const created = await backend.create(spec);
+  expect(created.formatted).toBeUndefined();
   for (const formatted of ["started", "xfs"] as const) {
-    await backend.recordFormat(made, formatted);
-    expect(await backend.find("pgdata")).toEqual({ ...made, formatted });
+    await backend.recordFormat(created, formatted);
+    expect(await backend.find("pgdata")).toEqual({ ...created, formatted });
   }
-  await backend.remove(made);
+  await backend.remove(created);
   expect((await backend.create(spec)).formatted).toBeUndefined();
 });
 
-test("a disk that has grown and never shows it is told, with what was seen", async () => {
-  const made = await backend.create(spec);
-  await backend.attach(made);
+test("reports the last size when the kernel never shows a grown disk", async () => {
+  const created = await backend.create(spec);
+  await backend.attach(created);
   sizesGb = [];
-  await expect(backend.grow({ ...made, attachedTo: [backend.server] }, 9)).rejects.toThrow(
+  await expect(backend.grow({ ...created, attachedTo: [backend.server] }, 9)).rejects.toThrow(
     /the disk to show 9 GB: not so after 5000 ms; last seen: 0 GB/,
   );
 });
 
-test.each(["rescan", "rescan_controller"])("the kernel is made to look at a disk by %s", async (name) => {
+test.each(["rescan", "rescan_controller"])("rescans a disk through %s", async (name) => {
   const root = mkdtempSync(join(tmpdir(), "sys-"));
   const block = join(root, "sys/class/block/sdc");
   try {
@@ -108,11 +116,11 @@ test.each(["rescan", "rescan_controller"])("the kernel is made to look at a disk
   }
 });
 
-test("a snapshot of somebody else is neither removed nor copied", async () => {
-  const made = await backend.create(spec);
-  await backend.snapshot(made, "before");
-  await expect(backend.snapshot(made, "before")).rejects.toThrow("there is a snapshot before already");
-  expect(await backend.snapshots()).toEqual([{ name: "before", volume: made.name, sizeGb: 1 }]);
+test("neither deletes nor copies another cluster's snapshot", async () => {
+  const created = await backend.create(spec);
+  await backend.snapshot(created, "before");
+  await expect(backend.snapshot(created, "before")).rejects.toThrow("snapshot before already exists");
+  expect(await backend.snapshots()).toEqual([{ name: "before", volume: created.name, sizeGb: 1 }]);
   const other = on(virtualMachine, "other");
   expect(await other.snapshots()).toEqual([]);
   await expect(other.removeSnapshot("before")).rejects.toThrow("this cluster has no snapshot before");
@@ -129,56 +137,56 @@ test("disks are listed from all pages", async () => {
   expect((await backend.list()).map(({ name }) => name)).toEqual(["pgdata", "second"]);
 });
 
-test("a disk of somebody else is refused by name and left out of lists", async () => {
+test("rejects another cluster's disk by name and omits it from lists", async () => {
   await backend.create(spec);
   const other = on(virtualMachine, "other");
-  await expect(other.find("pgdata")).rejects.toThrow("give it the tag drover-cluster=other to hand it over");
+  await expect(other.find("pgdata")).rejects.toThrow("tag it drover-cluster=other");
   expect(await other.list()).toEqual([]);
 });
 
-test("a machine in the middle of another change is asked again; 429 and 5xx too", async () => {
-  const made = await backend.create(spec);
+test("retries after 409, 429, 5xx and a timeout", async () => {
+  const created = await backend.create(spec);
   cloud.http.fault(/attachDetachDataDisks$/, { status: 409, body: { error: { code: "OperationNotAllowed" } } });
   cloud.http.fault(/attachDetachDataDisks$/, { status: 429, headers: { "Retry-After": "0" }, body: {} });
   cloud.http.fault(/^GET .*disks/, { status: 503, body: {} });
   cloud.http.fault(/^GET .*disks/, "hang");
-  expect(await backend.attach(made)).toBe("/dev/lun3");
+  expect(await backend.attach(created)).toBe("/dev/lun3");
 });
 
-test("an operation that is slow is waited for, one that fails is told with its reason and request", async () => {
+test("waits for a slow operation, and reports a failed one with its reason and request id", async () => {
   cloud.slowness = 15;
-  const made = await backend.create(spec);
-  expect(await backend.attach(made)).toBe("/dev/lun3");
+  const created = await backend.create(spec);
+  expect(await backend.attach(created)).toBe("/dev/lun3");
   cloud.slowness = 0;
   cloud.failure = { code: "DiskProcessingError", message: "try later" };
-  await expect(backend.detach(made, backend.server)).rejects.toThrow(
+  await expect(backend.detach(created, backend.server)).rejects.toThrow(
     /^volume pgdata, slave slave-000: POST .*attachDetachDataDisks: Failed, request req-1: DiskProcessingError: try later/,
   );
 });
 
-test("a disk that another machine has is waited for and not taken", async () => {
-  const made = await backend.create(spec);
-  await on(instance).attach(made);
-  await expect(backend.attach(made)).rejects.toThrow(
+test("does not take a disk that is attached to another machine", async () => {
+  const created = await backend.create(spec);
+  await on(instance).attach(created);
+  await expect(backend.attach(created)).rejects.toThrow(
     /the disk to be free: not so after 5000 ms; last seen: Attached, managed by/,
   );
 });
 
-test("force takes a disk from a machine that hangs, and from one that is gone", async () => {
-  const made = await backend.create(spec);
+test("force-detaches from an unresponsive machine and from a deleted one", async () => {
+  const created = await backend.create(spec);
   const old = on(instance);
-  await old.attach(made);
-  await backend.forceDetach(made, old.server);
+  await old.attach(created);
+  await backend.forceDetach(created, old.server);
   expect(cloud.detachOptions).toEqual(["ForceDetach"]);
-  expect(await backend.attach(made)).toBe("/dev/lun3");
-  await backend.detach(made, backend.server);
-  await backend.forceDetach(made, `${group}/providers/Microsoft.Compute/virtualMachines/gone`.toLowerCase());
+  expect(await backend.attach(created)).toBe("/dev/lun3");
+  await backend.detach(created, backend.server);
+  await backend.forceDetach(created, `${group}/providers/Microsoft.Compute/virtualMachines/gone`.toLowerCase());
 });
 
-test("a refusal names volume, slave, call, status and request", async () => {
-  const made = await backend.create(spec);
-  await on(instance).attach(made);
-  await expect(backend.remove(made)).rejects.toThrow(
+test("an error names the volume, slave, call, status and request id", async () => {
+  const created = await backend.create(spec);
+  await on(instance).attach(created);
+  await expect(backend.remove(created)).rejects.toThrow(
     /^volume pgdata, slave slave-000: DELETE .*\/disks\/pgdata is answered 409, request req-2: .*OperationNotAllowed/,
   );
 });

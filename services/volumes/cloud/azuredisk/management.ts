@@ -1,10 +1,10 @@
 import * as z from "zod";
 import type { Answer, Call, CloudHttp } from "../http-call";
 
-/** Azure's metadata service, which every virtual machine reaches. */
+/** The same address on every Azure machine. */
 const metadataUrl = "http://169.254.169.254/metadata";
 
-/** A token is renewed this long before its end. */
+/** A token is renewed this long before it expires. */
 const marginMs = 60_000;
 
 export interface ManagementArgs {
@@ -22,7 +22,7 @@ const operation = z.object({
   error: z.object({ code: z.string(), message: z.string() }).nullish(),
 });
 
-/** Azure Resource Manager as the machine's managed identity; changes that take long are followed to their end. */
+/** A client for Azure Resource Manager that uses the machine's managed identity. */
 export class Management {
   private token: { value: string; expiresMs: number } | undefined;
 
@@ -31,7 +31,7 @@ export class Management {
     private readonly args: ManagementArgs,
   ) {}
 
-  /** One call. @param path resource id with its query, or a whole address */
+  /** Sends a request, and renews a rejected token once. @param path a resource id with its query, or a full URL */
   async call(path: string, call: Omit<Call, "url">): Promise<Answer> {
     const answer = await this.send(path, { ...call, accept: [...(call.accept ?? []), 401] });
     if (answer.status !== 401) return answer;
@@ -39,13 +39,13 @@ export class Management {
     return this.send(path, call);
   }
 
-  /** One change, and its end. @throws CloudError with Azure's own words when the operation fails */
+  /** Sends a request and waits for its operation. @throws CloudError with Azure's message when the operation fails */
   async change(path: string, call: Omit<Call, "url">): Promise<Answer> {
     const first = await this.call(path, call);
     const status = first.headers.get("azure-asyncoperation");
     const location = first.headers.get("location");
     const what = `${call.method} ${path.split("?")[0]}`;
-    let seen = "not begun";
+    let seen = "not started";
     if (status) {
       await this.http.until(
         call.volume,
@@ -105,7 +105,7 @@ export class Management {
   }
 }
 
-/** What the metadata service says about this machine. */
+/** This machine, according to the metadata service. */
 export interface OwnMachine {
   /** Resource id: of a virtual machine, or of an instance of a scale set. */
   id: string;
@@ -124,7 +124,6 @@ const compute = z.object({
   resourceGroupName: z.string(),
 });
 
-/** Asks the metadata service about this machine. */
 export async function ownMachine(http: CloudHttp, metadata: string = metadataUrl): Promise<OwnMachine> {
   const { body } = await http.call({
     volume: "-",

@@ -11,7 +11,7 @@ import {
 import type { Answer, Call, CloudHttp } from "../http-call";
 import type { Keystone } from "./keystone";
 
-/** Growing a volume in use is part of Cinder's API from this version on. */
+/** The first microversion that can extend an attached volume. */
 const extendInUse = { "OpenStack-API-Version": "volume 3.42" };
 
 const volumeShape = z.object({
@@ -37,7 +37,7 @@ const snapshotShape = z.object({
   metadata: z.record(z.string(), z.string()).default({}),
 });
 
-/** Of a list: where its next page is. */
+/** A list's pagination links. */
 const links = z.array(z.object({ rel: z.string(), href: z.string() })).default([]);
 
 export interface CinderArgs {
@@ -46,9 +46,9 @@ export interface CinderArgs {
   cluster: string;
   /** Nova's id of this machine. */
   server: string;
-  /** Of a volume that names none. Default: the cloud's choice. */
+  /** The type of a volume that specifies none. Default: the cloud's. */
   defaultType?: string;
-  /** The block device of a volume on this machine; undefined while it is not there. */
+  /** A volume's block device on this machine, or undefined until it appears. */
   deviceOf: (volumeId: string) => Promise<string | undefined>;
   /** Makes the kernel read a device's size again. */
   rescan?: (device: string) => Promise<unknown>;
@@ -62,18 +62,18 @@ export class CinderBackend implements Backend {
     this.server = args.server;
   }
 
-  /** Whether a type exists and encrypts only the cloud knows: see {@link create}. */
+  /** Only the cloud knows whether a type exists and is encrypted: see {@link create}. */
   check(): void {}
 
   async find(name: string): Promise<CloudVolume | undefined> {
-    const found = await this.ours(name, "volumes", volumeShape, name);
+    const found = await this.listOwned(name, "volumes", volumeShape, name);
     const [volume, second] = found.filter((candidate) => candidate.name === name);
     if (second) throw this.fail(name, "find", `two volumes have this name: ${volume?.id} and ${second.id}; rename one`);
-    return volume && shown(volume);
+    return volume && toVolume(volume);
   }
 
   async list(): Promise<CloudVolume[]> {
-    return (await this.ours("-", "volumes", volumeShape)).map(shown);
+    return (await this.listOwned("-", "volumes", volumeShape)).map(toVolume);
   }
 
   async create(spec: VolumeSpec): Promise<CloudVolume> {
@@ -83,7 +83,7 @@ export class CinderBackend implements Backend {
         volume: {
           name,
           size: spec.sizeGb,
-          // A snapshot's copy has the type of its volume: Cinder may refuse another.
+          // Cinder may reject a copy whose type differs from its snapshot's.
           volume_type: spec.type ?? (spec.snapshot ? undefined : this.args.defaultType),
           metadata: volumeTags(this.args.cluster, spec.fs),
           snapshot_id: spec.snapshot && (await this.snapshotId(name, spec.snapshot)),
@@ -92,28 +92,28 @@ export class CinderBackend implements Backend {
     });
     const { id } = z.object({ volume: z.object({ id: z.string() }) }).parse(body).volume;
     try {
-      const made = await this.reach(name, id, "available", ({ status }) => status === "available");
-      if (spec.encrypted && !made.encrypted) {
-        const type = made.volume_type ?? "the default type";
+      const created = await this.waitFor(name, id, "available", ({ status }) => status === "available");
+      if (spec.encrypted && !created.encrypted) {
+        const type = created.volume_type ?? "the default type";
         throw this.fail(name, "create", `volumes of ${type} are not encrypted: choose a type that is`);
       }
-      return shown(made);
+      return toVolume(created);
     } catch (error) {
       await this.volume(name, "DELETE", `/volumes/${id}`, { accept: [404] });
-      await this.reachGone(name, id);
+      await this.waitUntilDeleted(name, id);
       throw error;
     }
   }
 
   async remove({ name, id }: CloudVolume): Promise<void> {
     await this.volume(name, "DELETE", `/volumes/${id}`, { accept: [404] });
-    await this.reachGone(name, id);
+    await this.waitUntilDeleted(name, id);
   }
 
   async attach({ name, id }: CloudVolume): Promise<string> {
     const here = (volume: Shape) => volume.attachments.some(({ server_id }) => server_id === this.server);
-    // What Nova answers to an attachment that is under way or refused is only known by looking at the volume.
-    const ready = await this.reach(
+    // Nova's response does not distinguish a pending attachment from a rejected one, so check the volume first.
+    const ready = await this.waitFor(
       name,
       id,
       "available, or in use by this server",
@@ -122,9 +122,9 @@ export class CinderBackend implements Backend {
     if (!here(ready)) {
       const path = `/servers/${this.server}/os-volume_attachments`;
       await this.compute(name, "POST", path, { body: { volumeAttachment: { volumeId: id } } });
-      await this.reach(name, id, "in use by this server", (volume) => volume.status === "in-use" && here(volume));
+      await this.waitFor(name, id, "in use by this server", (volume) => volume.status === "in-use" && here(volume));
     }
-    // The device name in the API is a guess of the hypervisor's; the serial number of the disk is not.
+    // The API's device name is only the hypervisor's guess, so use the disk's serial number.
     return this.args.http.until(
       name,
       `the disk with serial number ${id.slice(0, 20)}`,
@@ -145,13 +145,12 @@ export class CinderBackend implements Backend {
 
   async detach({ name, id }: CloudVolume, server: string): Promise<void> {
     await this.compute(name, "DELETE", `/servers/${server}/os-volume_attachments/${id}`, { accept: [404] });
-    await this.reach(name, id, `not attached to ${server}`, apartFrom(server));
+    await this.waitFor(name, id, `not attached to ${server}`, isDetachedFrom(server));
   }
 
   /**
-   * Nova detaches from a server that runs. From one that is dead or does not let go it does not, and Cinder is told to
-   * forget the attachment. Clouds may keep that for operators, or refuse it (409) as long as the server exists: then the
-   * volume is free once the dead server is deleted.
+   * Nova cannot detach from a dead or unresponsive server, so Cinder is told to drop the attachment. Clouds may reserve
+   * that for operators, or reject it (409) while the server exists. Deleting the server then frees the volume.
    */
   async forceDetach({ name, id }: CloudVolume, server: string): Promise<void> {
     try {
@@ -166,10 +165,10 @@ export class CinderBackend implements Backend {
         throw this.fail(
           name,
           "os-force_detach",
-          `the server ${server} holds it: delete that (\`openstack server delete ${server}\`), or an operator has to detach it from ${server}. Before: ${(error as Error).message}`,
+          `it is attached to server ${server}: run \`openstack server delete ${server}\`, or an operator has to detach it from ${server}. A normal detach failed: ${(error as Error).message}`,
         );
       }
-      await this.reach(name, id, `not attached to ${server}`, apartFrom(server));
+      await this.waitFor(name, id, `not attached to ${server}`, isDetachedFrom(server));
     }
   }
 
@@ -177,12 +176,12 @@ export class CinderBackend implements Backend {
     const body = { "os-extend": { new_size: sizeGb } };
     await this.volume(name, "POST", `/volumes/${id}/action`, { body, headers: extendInUse });
     const done = ["available", "in-use"];
-    await this.reach(name, id, `${sizeGb} GB`, ({ size, status }) => size >= sizeGb && done.includes(status));
+    await this.waitFor(name, id, `${sizeGb} GB`, ({ size, status }) => size >= sizeGb && done.includes(status));
   }
 
   async snapshot({ name, id }: CloudVolume, snapshot: string): Promise<void> {
     if (await this.findSnapshot(name, snapshot))
-      throw this.fail(name, "snapshot", `there is a snapshot ${snapshot} already`);
+      throw this.fail(name, "snapshot", `snapshot ${snapshot} already exists`);
     const metadata = { [clusterTag]: this.args.cluster };
     await this.volume(name, "POST", "/snapshots", {
       body: { snapshot: { volume_id: id, name: snapshot, force: true, metadata } },
@@ -192,7 +191,7 @@ export class CinderBackend implements Backend {
       name,
       `snapshot ${snapshot}`,
       async () => {
-        status = (await this.findSnapshot(name, snapshot))?.status ?? "not there";
+        status = (await this.findSnapshot(name, snapshot))?.status ?? "not found";
         if (status.startsWith("error")) throw this.fail(name, "snapshot", `${snapshot} is in state ${status}`);
         return status === "available" || undefined;
       },
@@ -201,7 +200,7 @@ export class CinderBackend implements Backend {
   }
 
   async snapshots(): Promise<CloudSnapshot[]> {
-    const [found, volumes] = await Promise.all([this.ours("-", "snapshots", snapshotShape), this.list()]);
+    const [found, volumes] = await Promise.all([this.listOwned("-", "snapshots", snapshotShape), this.list()]);
     return found.map(({ name, volume_id, size, created_at }) => ({
       name: name ?? "",
       volume: volumes.find(({ id }) => id === volume_id)?.name,
@@ -215,7 +214,7 @@ export class CinderBackend implements Backend {
   }
 
   private async findSnapshot(volume: string, snapshot: string) {
-    const found = await this.ours(volume, "snapshots", snapshotShape, snapshot);
+    const found = await this.listOwned(volume, "snapshots", snapshotShape, snapshot);
     return found.find(({ name }) => name === snapshot);
   }
 
@@ -225,8 +224,8 @@ export class CinderBackend implements Backend {
     return found.id;
   }
 
-  /** Volumes or snapshots of this cluster, from all pages. @param name only those that have it */
-  private async ours<T extends { metadata: Record<string, string> }>(
+  /** This cluster's volumes or snapshots, from all pages. @param name filters by name */
+  private async listOwned<T extends { metadata: Record<string, string> }>(
     volume: string,
     kind: "volumes" | "snapshots",
     shape: z.ZodType<T>,
@@ -247,8 +246,8 @@ export class CinderBackend implements Backend {
     return z.object({ volume: volumeShape }).parse(body).volume;
   }
 
-  /** Looks until the volume is as wanted. @throws CloudError at once when the cloud calls it broken */
-  private async reach(name: string, id: string, what: string, holds: (volume: Shape) => boolean): Promise<Shape> {
+  /** Polls until the condition holds. @throws CloudError as soon as the volume is in an error state */
+  private async waitFor(name: string, id: string, what: string, holds: (volume: Shape) => boolean): Promise<Shape> {
     let status = "";
     return this.args.http.until(
       name,
@@ -264,12 +263,12 @@ export class CinderBackend implements Backend {
     );
   }
 
-  private async reachGone(name: string, id: string): Promise<void> {
+  private async waitUntilDeleted(name: string, id: string): Promise<void> {
     await this.args.http.until(
       name,
       `${id} to be removed`,
       async () => (await this.volume(name, "GET", `/volumes/${id}`, { accept: [404] })).status === 404 || undefined,
-      () => "still there",
+      () => "still exists",
     );
   }
 
@@ -286,17 +285,17 @@ export class CinderBackend implements Backend {
   }
 }
 
-function apartFrom(server: string): (volume: Shape) => boolean {
+function isDetachedFrom(server: string): (volume: Shape) => boolean {
   return ({ attachments, status }) =>
     status !== "detaching" && !attachments.some(({ server_id }) => server_id === server);
 }
 
-/** Cinder's times are UTC, and do not say so. */
+/** Cinder's timestamps are UTC, but have no zone suffix. */
 function utc(time: string | null | undefined): string | undefined {
   return time ? `${time.replace(/Z?$/, "")}Z` : undefined;
 }
 
-function shown({ id, name, size, volume_type, encrypted, created_at, metadata, attachments }: Shape): CloudVolume {
+function toVolume({ id, name, size, volume_type, encrypted, created_at, metadata, attachments }: Shape): CloudVolume {
   const fs = fileSystems.find((known) => known === metadata[fsTag]) ?? "ext4";
   return {
     id,

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { OpenStackDouble } from "../../test/mock-openstack";
+import { MockOpenStack } from "../../test/mock-openstack";
 import type { VolumeSpec } from "../backend";
 import { CloudHttp } from "../http-call";
 import { CinderBackend } from "./cinder-backend";
@@ -10,12 +10,12 @@ import { diskBySerial } from "./disk-by-serial";
 import { Keystone } from "./keystone";
 import { ownServerId } from "./own-server";
 
-let cloud: OpenStackDouble;
+let cloud: MockOpenStack;
 let backend: CinderBackend;
 const spec: VolumeSpec = { name: "pgdata", sizeGb: 5, fs: "xfs", encrypted: false };
 
 beforeEach(async () => {
-  cloud = await OpenStackDouble.open();
+  cloud = await MockOpenStack.open();
   cloud.servers.set("server-a", true).set("server-b", true);
   const http = new CloudHttp("slave-000", { answerLimitMs: 3_000, changeLimitMs: 5_000, firstPauseMs: 5 });
   const credential = { credentialId: "id", credentialSecret: "hush", region: "one" };
@@ -25,59 +25,59 @@ beforeEach(async () => {
 });
 afterEach(() => cloud.http.close());
 
-test("a volume is made, attached, grown, detached and removed", async () => {
-  const made = await backend.create(spec);
-  expect(made).toMatchObject({
+test("creates, attaches, grows, detaches and deletes a volume", async () => {
+  const created = await backend.create(spec);
+  expect(created).toMatchObject({
     name: "pgdata",
     sizeGb: 5,
     fs: "xfs",
     attachedTo: [],
     createdAt: "2026-01-01T00:00:00.000000Z",
   });
-  expect(await backend.find("pgdata")).toEqual(made);
-  // Not by the name that the API tells.
-  expect(await backend.attach(made)).toBe("/dev/disk/by-id/virtio-0a1b2c3d-0000-4000-8");
-  expect(await backend.attach(made)).toBe("/dev/disk/by-id/virtio-0a1b2c3d-0000-4000-8");
+  expect(await backend.find("pgdata")).toEqual(created);
+  // The device name in the API is ignored.
+  expect(await backend.attach(created)).toBe("/dev/disk/by-id/virtio-0a1b2c3d-0000-4000-8");
+  expect(await backend.attach(created)).toBe("/dev/disk/by-id/virtio-0a1b2c3d-0000-4000-8");
   expect(cloud.http.count(/^POST .*os-volume_attachments/)).toBe(1);
-  await backend.grow(made, 9);
+  await backend.grow(created, 9);
   expect(await backend.find("pgdata")).toMatchObject({ sizeGb: 9, attachedTo: ["server-b"] });
-  await backend.detach(made, "server-b");
-  await backend.detach(made, "server-b");
-  await backend.remove(made);
+  await backend.detach(created, "server-b");
+  await backend.detach(created, "server-b");
+  await backend.remove(created);
   expect(await backend.list()).toEqual([]);
   expect(cloud.tokens).toBe(1);
 });
 
 test("the format record is stored with the volume, keeps its other metadata, and is deleted with it", async () => {
-  const made = await backend.create(spec);
-  expect(made.formatted).toBeUndefined();
+  const created = await backend.create(spec);
+  expect(created.formatted).toBeUndefined();
   for (const formatted of ["started", "xfs"] as const) {
-    await backend.recordFormat(made, formatted);
-    expect(await backend.find("pgdata")).toEqual({ ...made, formatted });
+    await backend.recordFormat(created, formatted);
+    expect(await backend.find("pgdata")).toEqual({ ...created, formatted });
   }
-  await backend.remove(made);
+  await backend.remove(created);
   expect((await backend.create(spec)).formatted).toBeUndefined();
 });
 
-test("volumes of others are not seen, and one name twice is refused", async () => {
-  const made = await backend.create(spec);
-  const twin = cloud.volumes.get(made.id);
+test("ignores other clusters' volumes, and rejects a duplicate name", async () => {
+  const created = await backend.create(spec);
+  const twin = cloud.volumes.get(created.id);
   if (!twin) throw new Error("no volume");
   cloud.volumes.set("foreign", { ...twin, id: "foreign", metadata: {} });
-  expect(await backend.list()).toEqual([made]);
+  expect(await backend.list()).toEqual([created]);
   cloud.volumes.set("twin", { ...twin, id: "twin" });
   await expect(backend.find("pgdata")).rejects.toThrow("two volumes have this name");
 });
 
-test("a snapshot of somebody else is neither removed nor copied, whatever page it is on", async () => {
-  const made = await backend.create(spec);
+test("neither deletes nor copies another cluster's snapshot, on any page", async () => {
+  const created = await backend.create(spec);
   cloud.pageSize = 1;
   const foreign = { id: "foreign", name: "before", status: "available", volume_id: "theirs", size: 1, metadata: {} };
   cloud.snapshots.set("foreign", foreign);
   await expect(backend.removeSnapshot("before")).rejects.toThrow("this cluster has no snapshot before");
   await expect(backend.create({ ...spec, name: "copy", snapshot: "before" })).rejects.toThrow("no snapshot before");
-  await backend.snapshot(made, "before");
-  expect(await backend.snapshots()).toEqual([{ name: "before", volume: "pgdata", sizeGb: made.sizeGb }]);
+  await backend.snapshot(created, "before");
+  expect(await backend.snapshots()).toEqual([{ name: "before", volume: "pgdata", sizeGb: created.sizeGb }]);
   const ours = [...cloud.snapshots.keys()].at(-1);
   await backend.create({ ...spec, name: "copy", snapshot: "before" });
   expect(
@@ -90,16 +90,16 @@ test("a snapshot of somebody else is neither removed nor copied, whatever page i
   expect([...cloud.snapshots.keys()]).toEqual(["foreign"]);
 });
 
-test("an answer of 429, 5xx or none at all is asked for again; a token that was revoked is renewed", async () => {
+test("retries after 429, 5xx and a timeout, and renews a revoked token", async () => {
   cloud.http.fault(/^POST .*volumes$/, { status: 429, headers: { "Retry-After": "0" }, body: {} });
   cloud.http.fault(/^GET .*volumes/, { status: 500, body: {} });
   cloud.http.fault(/^GET .*volumes/, "hang");
-  const made = await backend.create(spec);
+  const created = await backend.create(spec);
   cloud.tokens++;
-  expect(await backend.find("pgdata")).toEqual(made);
+  expect(await backend.find("pgdata")).toEqual(created);
 });
 
-test("a refusal names volume, slave, call, status and request", async () => {
+test("an error names the volume, slave, call, status and request id", async () => {
   await expect(backend.create({ ...spec, type: "none" })).rejects.toThrow(
     /^volume pgdata, slave slave-000: POST volume \/volumes is answered 404, request req-7: .*type with name none/,
   );
@@ -112,63 +112,63 @@ test("a refusal names volume, slave, call, status and request", async () => {
   expect(cloud.volumes.size).toBe(0);
 });
 
-test("a volume that ends in error, or is not encrypted as asked, is removed again", async () => {
+test("deletes a new volume that fails or lacks the requested encryption", async () => {
   await expect(backend.create({ ...spec, type: "broken" })).rejects.toThrow("is in state error");
   await expect(backend.create({ ...spec, encrypted: true })).rejects.toThrow("volumes of usual are not encrypted");
   await backend.create({ ...spec, name: "safe", type: "luks", encrypted: true });
   expect(await backend.find("pgdata")).toBeUndefined();
 });
 
-test("an attachment that is slow is waited for, one that never comes is told with what was seen", async () => {
-  const made = await backend.create(spec);
+test("waits for a slow attachment, and reports the last status on timeout", async () => {
+  const created = await backend.create(spec);
   cloud.slowness = 20;
-  expect(await backend.attach(made)).toContain("virtio-");
-  await backend.detach(made, "server-b");
+  expect(await backend.attach(created)).toContain("virtio-");
+  await backend.detach(created, "server-b");
   cloud.slowness = 10_000;
-  await expect(backend.attach(made)).rejects.toThrow(
+  await expect(backend.attach(created)).rejects.toThrow(
     /wait for .* in use by this server: not so after 5000 ms; last seen: status attaching/,
   );
 });
 
-test("a conflict at attach is told, a volume elsewhere is not taken", async () => {
-  const made = await backend.create(spec);
+test("reports a conflict when attaching", async () => {
+  const created = await backend.create(spec);
   cloud.http.fault(/^POST .*os-volume_attachments/, {
     status: 409,
     body: { conflictingRequest: { message: "locked" } },
   });
-  await expect(backend.attach(made)).rejects.toThrow("is answered 409");
+  await expect(backend.attach(created)).rejects.toThrow("is answered 409");
 });
 
 test.each([
-  ["one that is gone", undefined],
-  ["one that does not let go", false],
-])("force takes a volume from a server: %s", async (_what, letsGo) => {
-  const made = await backend.create(spec);
-  const volume = cloud.volumes.get(made.id);
+  ["deleted", undefined],
+  ["unresponsive", false],
+])("force-detaches from a server that is %s", async (_what, letsGo) => {
+  const created = await backend.create(spec);
+  const volume = cloud.volumes.get(created.id);
   if (!volume) throw new Error("no volume");
   volume.status = "in-use";
   volume.attachments = [{ server_id: "server-a", attachment_id: "at-1", device: "/dev/vdb" }];
   cloud.servers.delete("server-a");
   if (letsGo !== undefined) cloud.servers.set("server-a", letsGo);
   cloud.allowsForceDetach = false;
-  await expect(backend.forceDetach(made, "server-a")).rejects.toThrow("an operator has to detach it from server-a");
+  await expect(backend.forceDetach(created, "server-a")).rejects.toThrow("an operator has to detach it from server-a");
   cloud.allowsForceDetach = true;
-  await backend.forceDetach(made, "server-a");
-  expect(await backend.attach(made)).toContain("virtio-");
+  await backend.forceDetach(created, "server-a");
+  expect(await backend.attach(created)).toContain("virtio-");
 });
 
-test("a volume of a server on a dead hypervisor is free once that server is deleted, and the error says so", async () => {
-  const made = await backend.create(spec);
-  const volume = cloud.volumes.get(made.id);
+test("advises deleting a server on a dead hypervisor to free its volume", async () => {
+  const created = await backend.create(spec);
+  const volume = cloud.volumes.get(created.id);
   if (!volume) throw new Error("no volume");
   volume.status = "in-use";
   volume.attachments = [{ server_id: "server-a", attachment_id: "at-1", device: "/dev/vdb" }];
   cloud.servers.set("server-a", false);
   cloud.http.fault(/^POST .*\/action/, { status: 409, body: { conflictingRequest: { message: "in use by Nova" } } });
-  await expect(backend.forceDetach(made, "server-a")).rejects.toThrow("openstack server delete server-a");
+  await expect(backend.forceDetach(created, "server-a")).rejects.toThrow("openstack server delete server-a");
 });
 
-test("a disk is found by its serial number, in udev's links or in the kernel", async () => {
+test("finds a disk by its serial number, in udev's links or in sysfs", async () => {
   const root = mkdtempSync(join(tmpdir(), "disks-"));
   try {
     for (const folder of ["dev/disk/by-id", "sys/block/vdb", "sys/block/vdc"])
@@ -191,7 +191,7 @@ test("a disk is found by its serial number, in udev's links or in the kernel", a
   }
 });
 
-test("a server's own id is in its firmware, too, for networks without a metadata service", async () => {
+test("reads the server id from the firmware when there is no metadata service", async () => {
   const root = mkdtempSync(join(tmpdir(), "firmware-"));
   const http = new CloudHttp("slave-000", { answerLimitMs: 3_000, changeLimitMs: 5_000, firstPauseMs: 1 });
   const ask = () => ownServerId(http, `${cloud.http.url}/v3/auth/tokens`, root);
@@ -209,7 +209,7 @@ test("a server's own id is in its firmware, too, for networks without a metadata
   }
 });
 
-test("a volume that names no type gets the environment's, and not the cloud's", async () => {
+test("uses the environment's volume type by default", async () => {
   expect((await backend.create(spec)).type).toBe("usual");
   expect((await backend.create({ ...spec, name: "other", type: "fast" })).type).toBe("fast");
 });

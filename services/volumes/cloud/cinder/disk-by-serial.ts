@@ -1,13 +1,12 @@
 import { readdir, readFile, realpath } from "node:fs/promises";
 import { join } from "node:path";
 
-/** virtio shows this many characters of a serial number, and no more; so do some hypervisors' SCSI disks. */
+/** virtio and some SCSI controllers truncate serial numbers to this length. */
 const shortLength = 20;
 
 /**
- * The disk that has a volume's id as its serial number. Names such as /dev/vdb are given in the order of arrival, and
- * what the API says about them is a guess.
- * @param root where /dev and /sys are
+ * The disk whose serial number is the volume's id. Names such as /dev/vdb depend on the order of attachment.
+ * @param root the parent of /dev and /sys
  */
 export async function diskBySerial(volumeId: string, root = "/"): Promise<string | undefined> {
   const short = volumeId.slice(0, shortLength);
@@ -17,7 +16,7 @@ export async function diskBySerial(volumeId: string, root = "/"): Promise<string
   for (const link of await readdir(byId).catch(() => [])) {
     if (links.includes(link)) return realpath(join(byId, link));
   }
-  // Without udev's links the kernel still knows.
+  // Without udev's links, read the serial numbers from sysfs.
   const blocks = join(root, "sys/block");
   for (const name of await readdir(blocks).catch(() => [])) {
     const serial = await readFile(join(blocks, name, "serial"), "utf8").catch(() => "");

@@ -5,7 +5,7 @@ export interface KeystoneArgs {
   /** For instance https://keystone.example:5000/v3. */
   authUrl: string;
   region?: string;
-  /** An application credential, which can be limited and revoked by itself. */
+  /** An application credential, which can be restricted and revoked separately. */
   credentialId: string;
   credentialSecret: string;
 }
@@ -23,14 +23,14 @@ const token = z.object({
   }),
 });
 
-/** Names under which catalogues list a service. */
+/** The types under which a catalog may list each service. */
 const serviceTypes = { volume: ["volumev3", "block-storage", "volume"], compute: ["compute"] } as const;
 export type Service = keyof typeof serviceTypes;
 
-/** A token is renewed this long before its end. */
+/** A token is renewed this long before it expires. */
 const marginMs = 60_000;
 
-/** Calls to OpenStack services by their place in the catalogue, with a token that is renewed in time. */
+/** A client for the services in Keystone's catalog. */
 export class Keystone {
   private current: Promise<{ id: string; expiresMs: number; endpoints: Record<Service, string> }> | undefined;
 
@@ -39,7 +39,7 @@ export class Keystone {
     private readonly args: KeystoneArgs,
   ) {}
 
-  /** One call. A token that was revoked is replaced once. @param path below the service's endpoint */
+  /** Sends a request, and renews a rejected token once. @param path relative to the service's endpoint */
   async call(service: Service, path: string, call: Omit<Call, "url">): Promise<Answer> {
     const answer = await this.send(service, path, { ...call, accept: [...(call.accept ?? []), 401] });
     if (answer.status !== 401) return answer;
@@ -49,7 +49,7 @@ export class Keystone {
 
   private async send(service: Service, path: string, call: Omit<Call, "url">): Promise<Answer> {
     const { id, endpoints } = await this.token(call.volume);
-    // A page's "next" is a whole address.
+    // Pagination links are full URLs.
     const url = path.startsWith("http") ? path : endpoints[service] + path;
     const shown = `${service} ${path}`;
     return this.http.call({ ...call, url, shown, headers: { ...call.headers, "X-Auth-Token": id } });
@@ -96,6 +96,6 @@ export class Keystone {
       if (found) return found.url.replace(/\/$/, "");
     }
     const where = this.args.region ? ` in region ${this.args.region}` : "";
-    throw this.http.error(volume, "keystone /auth/tokens", `the catalogue has no public ${service} endpoint${where}`);
+    throw this.http.error(volume, "keystone /auth/tokens", `the catalog has no public ${service} endpoint${where}`);
   }
 }

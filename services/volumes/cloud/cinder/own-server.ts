@@ -5,13 +5,13 @@ import type { CloudHttp } from "../http-call";
 
 const metadataUrl = "http://169.254.169.254/openstack/latest/meta_data.json";
 
-/** The machine's serial number in its firmware: Nova's id of it, where libvirt has made the machine. */
+/** libvirt sets the firmware's UUID to Nova's server id. */
 const firmwareFile = "sys/class/dmi/id/product_uuid";
 
 /**
- * Nova's id of the machine this runs on, as its metadata service says, or, in a network without one, its firmware.
- * @param root where /sys is
- * @throws Error that says why neither tells
+ * Nova's id of this machine, from the metadata service or else from the firmware.
+ * @param root the parent of /sys
+ * @throws Error with the reason for each source
  */
 export async function ownServerId(http: CloudHttp, url: string = metadataUrl, root = "/"): Promise<string> {
   try {
@@ -21,6 +21,6 @@ export async function ownServerId(http: CloudHttp, url: string = metadataUrl, ro
     const text = await readFile(join(root, firmwareFile), "utf8").catch(() => "");
     const id = z.uuid().safeParse(text.trim().toLowerCase());
     if (id.success) return id.data;
-    throw new Error(`this server's id is not known: no /${firmwareFile}, and ${(error as Error).message}`);
+    throw new Error(`cannot determine this server's id: no /${firmwareFile}, and ${(error as Error).message}`);
   }
 }
