@@ -4,7 +4,7 @@ import * as z from "zod";
 import { plainWord, zones } from "../patterns";
 import { type CloudFacts, comingDisks, type VolumeProblem, type WantedVolume, zoneProblem } from "./cloud";
 
-/** What only Azure needs to know. */
+/** The settings in `drover:azure`. */
 export const azure = z.strictObject({
   /** Region, such as `westeurope`. */
   location: plainWord,
@@ -30,16 +30,35 @@ export const azure = z.strictObject({
 
 export type AzureSettings = z.infer<typeof azure>;
 
-/** A role holds for all of a resource group, so what slaves may touch has one of its own. */
+/** A role applies to a whole resource group, so the resources that slaves may change have a separate one. */
 export function resourceGroups(stack: string, main = `drover-${stack}`) {
   // Azure allows 90 characters.
   return { main, slaves: `${main.slice(0, 83)}-slaves` };
 }
 
-/** What a machine is where an environment names no size. */
+/** The machine sizes of an environment that sets none. */
 export const defaultSizes = { core: "Standard_D4s_v5", slave: "Standard_D4ds_v5", bastion: "Standard_B2ts_v2" };
 
-/** Types of disks: replicated within one zone, or over the region's. */
+export type EphemeralPlacement = "ResourceDisk" | "NvmeDisk" | "CacheDisk";
+
+/**
+ * Where a size stores an ephemeral OS disk. Sizes with a `d` have a local disk, which is NVMe from v6 on. Sizes with an
+ * `s` up to v3 have a cache. Other sizes have neither.
+ */
+export function ephemeralPlacement(size: string): EphemeralPlacement | undefined {
+  const match = /^Standard_[A-Z]+\d+(?:-\d+)?([a-z]*)(?:_v(\d+))?$/.exec(size);
+  if (!match) return undefined;
+  const [, letters = "", versionText = "1"] = match;
+  const version = Number(versionText);
+  if (letters.includes("d") && version >= 4) return version >= 6 ? "NvmeDisk" : "ResourceDisk";
+  return letters.includes("s") && version <= 3 && !size.startsWith("Standard_B") ? "CacheDisk" : undefined;
+}
+
+/** The batch size of a rolling upgrade, in percent of the pool. Azure accepts 5 to 100. */
+export function upgradeBatchPercent(slaves: number, maxUnavailable: number): number {
+  return Math.min(100, Math.max(5, Math.floor((100 * maxUnavailable) / Math.max(1, slaves))));
+}
+
 const diskTypes = { oneZone: "StandardSSD_LRS", allZones: "StandardSSD_ZRS" };
 
 function diskProblem(volume: WantedVolume, zones: readonly string[]): VolumeProblem | undefined {
@@ -69,7 +88,7 @@ export function azureFacts(settings: Pick<AzureSettings, "zones" | "resourceGrou
       `az vm boot-diagnostics get-boot-log --resource-group ${resourceGroups(stack, resourceGroup).main} --name drover-${stack}-${hostname}`,
     volumes: {
       backend: "azuredisk",
-      // The kernel is told there to look at a disk that has grown; a container's own view of it is read-only.
+      // The driver writes there to rescan a grown disk, and a container's own /sys is read-only.
       options: [...comingDisks, "--volume=/sys/devices:/sys/devices"],
       defaultType: (zone) => (zones.length > 0 && zone === undefined ? diskTypes.allZones : diskTypes.oneZone),
       problem: (volume) => diskProblem(volume, zones),

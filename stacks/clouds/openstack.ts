@@ -3,7 +3,7 @@ import * as z from "zod";
 import { plainWord, zones } from "../patterns";
 import { type CloudFacts, comingDisks, zoneProblem } from "./cloud";
 
-/** What only OpenStack needs to know. */
+/** The settings in `drover:openstack`. */
 export const openstack = z.strictObject({
   /** Name of the cloud in `clouds.yaml`. Default: the `OS_…` variables. */
   cloud: plainWord.optional(),
@@ -30,14 +30,18 @@ export const openstack = z.strictObject({
   accessRules: z.boolean("true or false").default(true),
   /** Octavia, or a virtual address that keepalived holds on the core machines. */
   loadBalancer: z.enum(["octavia", "keepalived"]).default("octavia"),
+  /** Octavia's provider, such as `amphora`. `ovn` is not supported. Changing it replaces the load balancer. Default: the cloud's. */
+  loadBalancerProvider: plainWord
+    .refine((name) => name !== "ovn", "another provider; ovn has no allowed CIDRs or HTTP health checks")
+    .optional(),
 });
 
 export type OpenStackSettings = z.infer<typeof openstack>;
 
-/** Where a slave has what its volume driver logs in with. */
+/** The directory on a slave with the volume driver's credential. */
 const loginFolder = "/etc/drover/volumes";
 
-/** Paths on a slave by what is in them. The driver waits for those that are not there. */
+/** The driver waits until these files exist. */
 export const cinderFiles = {
   credentialId: `${loginFolder}/credential-id`,
   credentialSecret: `${loginFolder}/credential-secret`,
@@ -49,10 +53,10 @@ export function volumeZones({ zones = [], volumeZones = zones }: Partial<OpenSta
   return volumeZones;
 }
 
-/** Members that Nova's usual quota allows in a server group. */
+/** Nova's default quota for the members of a server group. */
 const groupSize = 10;
 
-/** A pool's slaves in the server groups that keep them apart; an empty pool has an empty group. */
+/** Splits a pool's slaves into anti-affinity groups. An empty pool has one empty group. */
 export function serverGroups<Slave>(slaves: readonly Slave[]): Slave[][] {
   const groups = Math.max(1, Math.ceil(slaves.length / groupSize));
   return Array.from({ length: groups }, (_, i) => slaves.slice(i * groupSize, (i + 1) * groupSize));
@@ -60,7 +64,7 @@ export function serverGroups<Slave>(slaves: readonly Slave[]): Slave[][] {
 
 export function openStackFacts(settings: Partial<OpenStackSettings> = {}): CloudFacts {
   return {
-    // The SDK writes a "v" before its version; nobody else does.
+    // Only the SDK prefixes its version with "v".
     plugin: { name: "openstack", version: version.replace(/^v/, "") },
     previewsFirst: true,
     machineType: "openstack:compute/instance:Instance",
@@ -73,7 +77,7 @@ export function openStackFacts(settings: Partial<OpenStackSettings> = {}): Cloud
         ...comingDisks,
         // The driver rescans SCSI disks there to notice that they have grown.
         "--volume=/sys/devices:/sys/devices",
-        // Unlike --volume, --mount makes no folder that is not there: the unit is tried again until the login has come.
+        // Unlike --volume, --mount fails on a missing directory, so the unit restarts until the credential has arrived.
         `--mount=type=bind,src=${loginFolder},dst=${loginFolder},readonly`,
       ],
       defaultType: () => settings.volumeType,

@@ -12,14 +12,14 @@ async function missing(): Promise<string[]> {
   return findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`);
 }
 
-it("a small project lacks quotas and a role for the shipped environment; given those, nothing", async () => {
+it("reports a small project's missing quotas and role, and passes once they are granted", async () => {
   await asOperator("cloud.set_network_quotas('drover', port=9, security_group_rule=12)");
   expect(await missing()).toEqual([
     expect.stringMatching(/^cores: 37 needed, 20 of 20 free: .* quota set --cores 37 /),
     expect.stringMatching(/^memory in MB: 74240 needed, 51200 of 51200 free: /),
     expect.stringMatching(/^ports: 10 needed, 9 of 9 free: /),
-    expect.stringMatching(/^rules of security groups: 13 needed, \d+ of 12 free: /),
-    expect.stringMatching(/^load balancer: the account may not make one: .* role add .* load-balancer_member/),
+    expect.stringMatching(/^security group rules: 13 needed, \d+ of 12 free: /),
+    expect.stringMatching(/^load balancer: the account cannot create one: .* role add .* load-balancer_member/),
   ]);
   await asOperator(`
 cloud.set_compute_quotas('drover', cores=50, ram=-1)
@@ -30,7 +30,7 @@ identity.assign_project_role_to_user(
   expect(await missing()).toEqual([]);
 });
 
-it("names that an earlier cluster has left are told with the commands that remove them", async () => {
+it("reports names left by an earlier cluster, with the commands that delete them", async () => {
   const credentials = findOpenStackCredentials(undefined, account);
   const asMe =
     "import openstack; me = openstack.connect(auth_url=cloud.auth['auth_url'], username='me', password='secret', project_name='drover', user_domain_name='Default', project_domain_name='Default', region_name='RegionOne')";
@@ -40,6 +40,6 @@ me.create_keypair('drover-openstack-key')`);
   expect(findings.find(({ what }) => what === "names")).toEqual({
     what: "names",
     ok: false,
-    text: "an earlier openstack has left something: openstack keypair delete drover-openstack-key",
+    text: "left by an earlier openstack; run: openstack keypair delete drover-openstack-key",
   });
 });

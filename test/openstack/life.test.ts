@@ -26,11 +26,11 @@ const up = ["up", "--yes", "--skip-preview"];
 const without = (items: Item[], others: Item[]) => items.filter(({ id }) => !others.some((other) => other.id === id));
 const names = (items: Item[], wanted: string) =>
   items.flatMap(({ kind, name }) => (kind === wanted ? [name?.replace("drover-life-", "")] : [])).sort();
-/** A machine's boot volume comes and goes with it, and has no name. */
+/** Boot volumes have no name, and are deleted with their machines. */
 const named = (items: Item[]) => items.flatMap(({ name }) => name || []);
 
-/** Each step is on what the one before has left. No machine boots, so Docker's plugin and Drover's own are doubles. */
-describe("the whole program, by Pulumi's own plugin", { timeout: 900_000 }, async () => {
+/** Each test builds on the previous one. No machine boots, so the Docker and Drover providers are mocks. */
+describe("the whole program with Pulumi's OpenStack plugin", { timeout: 900_000 }, async () => {
   const [step, { plugin }] = [cloudPlugin(environment), cloudFacts(environment)];
   if (!step || !plugin) throw new Error("OpenStack names no plugin");
   const problem = await runStep(step).catch((error: Error) => error.message);
@@ -41,7 +41,7 @@ describe("the whole program, by Pulumi's own plugin", { timeout: 900_000 }, asyn
   project.usePlugin(pluginBinary(plugin), owner);
   const atFirst = await inventory(owner);
 
-  /** Runs Pulumi, and gives what the cloud has more and less after it. */
+  /** Runs Pulumi, and returns the resources that were added and removed. */
   async function pulumi(...words: string[]) {
     const before = await inventory(owner);
     const { ok, output, seconds } = await project.run(...words);
@@ -52,13 +52,13 @@ describe("the whole program, by Pulumi's own plugin", { timeout: 900_000 }, asyn
     return { output, made: without(after, before), gone: without(before, after) };
   }
 
-  it("a preview passes the policies and makes nothing", async () => {
+  it("a preview passes the policies and creates nothing", async () => {
     const { output, made } = await pulumi("preview", "--policy-pack", "policy");
     expect(output).toContain("✅ drover@v");
     expect(made).toEqual([]);
   });
 
-  it("up makes the machines, and takes of the network's quotas what `init` counts on", async () => {
+  it("up creates the machines, and uses the network quota that `init` predicts", async () => {
     const { made } = await pulumi(...up);
     expect(names(made, "servers").join(" ")).toBe("bastion ops100 ops110 ops120 slave-000 slave-001 slave-002");
     expect(names(made, "loadbalancers")).toEqual(["front-door"]);
@@ -67,7 +67,7 @@ describe("the whole program, by Pulumi's own plugin", { timeout: 900_000 }, asyn
     expect(names(made, "ports")).toHaveLength(ports(environment) - 1);
   });
 
-  it("one slave more touches no other machine", async () => {
+  it("adding a slave changes no other machine", async () => {
     project.configure({ ...config, "drover:slaves": 4 });
     const { made, gone } = await pulumi(...up);
     expect([named(made), gone]).toEqual([["drover-life-slave-003"], []]);
@@ -90,7 +90,7 @@ cloud.compute.delete_server(server)
 cloud.compute.wait_for_delete(server)`);
     const refreshed = await pulumi("refresh", "--yes", "--skip-preview", "--exclude", "**CoreService**");
     expect(refreshed.output).not.toMatch(/zookeeper-ops120 refreshing/);
-    // What `npm run up` does before the update.
+    // `drover up` does this before the update.
     const state = JSON.parse((await project.run("stack", "export")).output) as State;
     const file = join(project.folder, "state.json");
     writeFileSync(file, JSON.stringify(withoutResources(state, new Set(withoutMachine(state)))));
@@ -101,7 +101,7 @@ cloud.compute.wait_for_delete(server)`);
     expect(output).toMatch(/Container zookeeper-ops120 created \(/);
   });
 
-  it("a rotation brings another credential for volumes, and ends the old one with its last step", async () => {
+  it("a rotation creates a new volume credential, and deletes the old one in its last step", async () => {
     const steps: string[][][] = [];
     for (const step of [1, 2, 3]) {
       project.configure({ ...config, "drover:slaves": 4, "drover:rotation": step });

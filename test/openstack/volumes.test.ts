@@ -14,11 +14,11 @@ const spec = { name: "pgdata", sizeGb: 5, fs: "xfs", encrypted: false } as const
 
 let session: Session;
 let nova: string;
-/** The volume drivers of two slaves, with a credential as the program makes it for them. */
+/** The volume drivers of two slaves, with the same access rules as in the program. */
 let here: CinderBackend;
 let there: CinderBackend;
 
-/** A server, without a network since the project has none, on the hypervisor of a zone. @returns its id */
+/** Creates a server without a network on a zone's hypervisor. @returns its id */
 async function makeServer(name: string, zone: string): Promise<string> {
   const { flavors } = await session.get<{ flavors: { id: string; name: string }[] }>(`${nova}/flavors`, "flavours");
   const glance = session.endpoint("image");
@@ -39,7 +39,7 @@ async function driverOn(server: string, credential: { id: string; secret: string
   const http = new CloudHttp("slave-000", { answerLimitMs: 30_000, changeLimitMs: 20_000, firstPauseMs: 200 });
   const login = { credentialId: credential.id, credentialSecret: credential.secret, region: account.OS_REGION_NAME };
   const keystone = new Keystone(http, { authUrl: account.OS_AUTH_URL, ...login });
-  // There is no kernel behind these servers that could show a disk.
+  // These servers have no kernel, so no disk appears.
   const deviceOf = async (id: string) => `/dev/disk/by-id/virtio-${id.slice(0, 20)}`;
   return new CinderBackend({ http, keystone, cluster: "test", server, deviceOf });
 }
@@ -59,7 +59,7 @@ beforeAll(async () => {
   there = await driverOn(second, credential);
 });
 
-it("a volume is made, found, attached, grown in use, detached and removed", async () => {
+it("creates, finds, attaches, grows, detaches and deletes a volume", async () => {
   const made = await here.create(spec);
   expect(made).toMatchObject({ name: "pgdata", sizeGb: 5, fs: "xfs", attachedTo: [] });
   expect(await there.find("pgdata")).toEqual(made);
@@ -74,7 +74,7 @@ it("a volume is made, found, attached, grown in use, detached and removed", asyn
   expect(await here.list()).toEqual([]);
 });
 
-it("a snapshot of a volume in use becomes another volume", async () => {
+it("creates a volume from a snapshot of an attached one", async () => {
   const made = await here.create(spec);
   await here.attach(made);
   await here.snapshot(made, "before");
@@ -90,13 +90,13 @@ it("a snapshot of a volume in use becomes another volume", async () => {
   });
 });
 
-it("what the cloud refuses is told in its own words, and leaves nothing", async () => {
+it("reports the cloud's errors, and leaves no volume behind", async () => {
   await expect(here.create({ ...spec, type: "none" })).rejects.toThrow(/is answered 404, request req-.*none/);
   await expect(here.create({ ...spec, encrypted: true })).rejects.toThrow("are not encrypted: choose a type that is");
   expect(await here.list()).toEqual([]);
 });
 
-it("force takes a volume from a server that runs, and from one on a dead hypervisor once that server is deleted", async () => {
+it("force-detaches from a running server, and from one on a dead hypervisor once it is deleted", async () => {
   const made: CloudVolume = await here.create(spec);
   await here.attach(made);
   await there.forceDetach(made, here.server);
@@ -105,7 +105,7 @@ it("force takes a volume from a server that runs, and from one on a dead hypervi
   await stopService(hypervisor("az2"));
   await expect(here.forceDetach(made, there.server)).rejects.toThrow(`openstack server delete ${there.server}`);
   expect((await session.call("DELETE", `${nova}/servers/${there.server}`)).status).toBe(204);
-  // Nova deletes it by itself once the hypervisor has been silent for a minute, or when it is back.
+  // Nova completes the deletion when the hypervisor has been down for a minute, or when it returns.
   await startService(hypervisor("az2"));
   await until("the volume's freedom", 240, async () => {
     ensure((await here.find("pgdata"))?.attachedTo.length === 0, "still attached");

@@ -4,17 +4,17 @@ import type { Environment } from "../../../stacks/environment";
 import type { Finding } from "../../terminal/format";
 import type { Subscription } from "./subscription";
 
-/** API versions that the answers' shapes were taken from. */
+/** The API versions of the response types below. */
 const versions = { authorization: "2022-04-01", resources: "2021-04-01", registry: "2023-07-01" };
 
-/** What the stack does that a contributor may not, and what nobody else may. */
+/** One action that Contributor grants, and two that it does not. */
 const neededActions = [
   "Microsoft.Compute/virtualMachines/write",
   "Microsoft.Authorization/roleDefinitions/write",
   "Microsoft.Authorization/roleAssignments/write",
 ];
 
-/** Whether one of Azure's patterns, in which `*` is any text, means an action. */
+/** Whether an action matches one of Azure's wildcard patterns. */
 function covers(patterns: readonly string[], action: string): boolean {
   return patterns.some((pattern) => {
     const parts = pattern.split("*").map((part) => part.replace(/[.+?^${}()|[\]\\]/g, "\\$&"));
@@ -33,12 +33,12 @@ export async function permissionFindings(subscription: Subscription): Promise<Fi
     (action) => !value.some(({ actions, notActions }) => covers(actions, action) && !covers(notActions, action)),
   );
   const what = "roles";
-  if (missing.length === 0) return [{ what, ok: true, text: "may make machines, and give them roles" }];
+  if (missing.length === 0) return [{ what, ok: true, text: "can create machines and assign roles" }];
   const text = `the account lacks ${missing.join(", ")}: it needs Owner, or Contributor and User Access Administrator: az role assignment create --role Owner --assignee <account> --scope /subscriptions/<subscription>`;
   return [{ what, ok: false, text }];
 }
 
-/** A service that a subscription has never used is closed to it until it is registered. */
+/** A subscription must register a resource provider before its first use. */
 export async function providerFindings(subscription: Subscription, environment: Environment): Promise<Finding[]> {
   const needed = ["Compute", "Network", "ManagedIdentity", ...(environment.registry ? [] : ["ContainerRegistry"])];
   const { value } = await subscription.get<{ value: { namespace: string; registrationState: string }[] }>(
@@ -52,7 +52,7 @@ export async function providerFindings(subscription: Subscription, environment: 
   const what = "resource providers";
   if (missing.length === 0) return [{ what, ok: true, text: "registered" }];
   const commands = missing.map((name) => `az provider register --namespace ${name}`);
-  return [{ what, ok: false, text: `register what was never used here: ${commands.join("; ")}` }];
+  return [{ what, ok: false, text: `not registered; run: ${commands.join("; ")}` }];
 }
 
 async function groupFinding(subscription: Subscription, group: string): Promise<Finding> {
@@ -60,11 +60,11 @@ async function groupFinding(subscription: Subscription, group: string): Promise<
   const ok = status === 404;
   const text = ok
     ? `${group} is free`
-    : `${group} is there already: name another in azure.resourceGroup, take it in (docs/azure.md), or remove it with all its disks: az group delete --name ${group}`;
+    : `${group} already exists: set another name in azure.resourceGroup, import it (docs/azure.md), or delete it with all its disks: az group delete --name ${group}`;
   return { what: "resource group", ok, text };
 }
 
-/** Names that somebody else may have: the resource groups' in the subscription, the registry's in all the world. */
+/** Checks for name conflicts. Resource group names are unique per subscription, and registry names worldwide. */
 export async function nameFindings(subscription: Subscription, environment: Environment): Promise<Finding[]> {
   const groups = Object.values(resourceGroups(environment.name, environment.azure?.resourceGroup));
   const found = await Promise.all(groups.map((group) => groupFinding(subscription, group)));
@@ -76,7 +76,7 @@ export async function nameFindings(subscription: Subscription, environment: Envi
     type: "Microsoft.ContainerRegistry/registries",
   });
   const { nameAvailable, message } = (answer.body ?? {}) as { nameAvailable?: boolean; message?: string };
-  // Where the provider is not registered yet, it does not answer, which is told by itself.
+  // An unregistered resource provider gives no result. providerFindings reports that.
   if (nameAvailable === undefined) return found;
   const text = nameAvailable ? `${name} is free` : `${name}: ${message}; choose another domain or environment name`;
   return [...found, { what: "registry", ok: nameAvailable, text }];

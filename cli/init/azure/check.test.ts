@@ -10,6 +10,7 @@ const environment = environmentIn("azure", readFileSync("stacks/Pulumi.azure.yam
 const compute = "/subscriptions/s1/providers/Microsoft.Compute";
 const network = "/subscriptions/s1/providers/Microsoft.Network/locations/westeurope/usages";
 const feature = "/subscriptions/s1/providers/Microsoft.Features/providers/Microsoft.Compute/features/EncryptionAtHost";
+const validate = "POST /subscriptions/s1/providers/Microsoft.Resources/deployments/drover-check-westeurope/validate";
 
 const images = `${compute}/locations/westeurope/publishers/Debian/artifacttypes/vmimage/offers/debian-12/skus/12-gen2/versions`;
 
@@ -35,6 +36,7 @@ const providers = (...names: string[]) => ({
 });
 
 const azure: Record<string, Answer> = {
+  [validate]: { body: { properties: { provisioningState: "Succeeded" } } },
   [permissions]: { body: { value: [{ actions: ["*"], notActions: [] }] } },
   "GET /subscriptions/s1/providers": { body: providers("Compute", "Network", "ManagedIdentity", "ContainerRegistry") },
   [registryName]: { body: { nameAvailable: true } },
@@ -67,22 +69,76 @@ async function checked(answers: Record<string, Answer>, wanted = environment) {
   return { findings: await checkAzure(wanted, credentials, endpoints), asked };
 }
 
-it("finds room, as a service principal", async () => {
+async function failures(answers: Record<string, Answer>, wanted = environment): Promise<string[]> {
+  const { findings } = await checked({ ...azure, ...answers }, wanted);
+  return findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`);
+}
+
+const deployFailure = (code: string, message: string): Answer => ({
+  status: 400,
+  body: { error: { code: "InvalidTemplateDeployment", message: "See details.", details: [{ code, message }] } },
+});
+const closedRegion = deployFailure("RequestDisallowedByAzure", "The region is not accepting new customers.");
+
+it.each<[string, Record<string, Answer>]>([
+  ["at once", { [validate]: closedRegion }],
+  [
+    "asynchronously",
+    {
+      [validate]: { status: 202, headers: { location: "https://management.invalid/results/1" } },
+      "GET /results/1": closedRegion,
+    },
+  ],
+])("reports a closed region when Azure responds %s", async (_how, answers) => {
+  expect(await failures(answers)).toEqual([
+    "region: westeurope is closed to this subscription; choose another with --location. RequestDisallowedByAzure: The region is not accepting new customers.",
+  ]);
+});
+
+it("does not fail when the region cannot be checked", async () => {
+  const { findings } = await checked({ ...azure, [validate]: deployFailure("InvalidTemplate", "no") });
+  expect(findings).toContainEqual({ what: "region", ok: true, text: "westeurope (not checked: HTTP 400)" });
+});
+
+it.each([
+  ["DiskControllerTypes", "NVMe", ["D4s", "D4ds"].map((name) => `${name}_v5: it has only NVMe disks`)],
+  ["DiskControllerTypes", "SCSI, NVMe", []],
+  ["MaxResourceVolumeMB", "32768", ["D4ds_v5: its local disk has 32 GB, but machines.slave.diskGb is 64"]],
+  ["MaxResourceVolumeMB", "65536", []],
+])("checks sizes whose %s is %s", async (name, value, expected) => {
+  const skus = sizes.map((sku) => ({
+    ...sku,
+    capabilities: [...sku.capabilities, ...(sku.name.includes("_D4") ? [{ name, value }] : [])],
+  }));
+  expect(await failures({ [`GET ${compute}/skus`]: { body: { value: skus } } })).toEqual(
+    expected.map((text) => expect.stringContaining(text)),
+  );
+});
+
+it("requires spare quota for one batch of a rolling upgrade", async () => {
+  const value = [usage("standardDDSv5Family", 0, 12)];
+  expect(await failures({ [`GET ${compute}/locations/westeurope/usages`]: { body: { value } } })).toEqual([
+    expect.stringMatching(/^cores of standardDDSv5Family \(4 for upgrades\): 16 needed, 12 of 12 free/),
+  ]);
+});
+
+it("passes with a service principal and enough quota", async () => {
   const { findings, asked } = await checked(azure);
   expect(findings).toEqual([
     { what: "credentials", ok: true, text: "Pay as you go, Enabled" },
-    { what: "roles", ok: true, text: "may make machines, and give them roles" },
+    { what: "roles", ok: true, text: "can create machines and assign roles" },
     { what: "resource providers", ok: true, text: "registered" },
+    { what: "region", ok: true, text: "westeurope" },
     { what: "resource group", ok: true, text: "drover-azure is free" },
     { what: "resource group", ok: true, text: "drover-azure-slaves is free" },
     { what: "registry", ok: true, text: expect.stringMatching(/^droverazure[0-9a-f]{8} is free$/) },
-    { what: "cores in the region", ok: true, text: "26 needed, 90 of 100 free" },
+    { what: "cores in the region (4 for upgrades)", ok: true, text: "30 needed, 90 of 100 free" },
     { what: "cores of standardDSv5Family", ok: true, text: "12 needed, 20 of 20 free" },
     { what: "cores of standardBsv2Family", ok: true, text: "2 needed, no limit" },
-    { what: "cores of standardDDSv5Family", ok: true, text: "12 needed, 16 of 20 free" },
+    { what: "cores of standardDDSv5Family (4 for upgrades)", ok: true, text: "16 needed, 16 of 20 free" },
     { what: "premium disks", ok: true, text: "3 needed, 49993 of 50000 free" },
     { what: "public addresses", ok: true, text: "3 needed, 19 of 20 free" },
-    { what: "encryption at host", ok: true, text: "switched on" },
+    { what: "encryption at host", ok: true, text: "enabled" },
     { what: "image", ok: true, text: `debian-12 ${environment.azure?.image.version}` },
   ]);
   const [login, ...rest] = asked;
@@ -91,15 +147,15 @@ it("finds room, as a service principal", async () => {
     client_id: "c1",
     client_secret: "x&y",
   });
-  // It looks, and changes nothing.
+  // Neither POST request changes anything.
   for (const { headers } of rest) expect(headers.authorization).toBe("Bearer token-1");
   const others = rest
     .filter(({ method }) => method !== "GET")
     .map(({ method, path }) => `${method} ${path.split("?")[0]}`);
-  expect(others).toEqual([registryName]);
+  expect(others.sort()).toEqual([registryName, validate]);
 });
 
-it("says what is missing or too small", async () => {
+it("reports unavailable sizes, exceeded quotas and a disabled feature", async () => {
   const { findings } = await checked({
     ...azure,
     [`GET ${compute}/skus`]: {
@@ -117,13 +173,13 @@ it("says what is missing or too small", async () => {
   expect(findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`)).toEqual([
     "size Standard_B2ts_v2: not in this region: `az vm list-skus --zone --location westeurope`",
     "size Standard_D4ds_v5: not for this subscription (NotAvailableForSubscription): `az vm list-skus --zone --location westeurope`",
-    `cores in the region: 132 needed, 90 of 100 free: choose less, or ask for 142 on the portal's page "Quotas"`,
-    `cores of standardDSv5Family: 120 needed, 20 of 20 free: choose less, or ask for 120 on the portal's page "Quotas"`,
-    "encryption at host: NotRegistered; switch it on: az feature register --namespace Microsoft.Compute --name EncryptionAtHost",
+    `cores in the region (4 for upgrades): 136 needed, 90 of 100 free: choose less, or request 146 on the portal's Quotas page`,
+    `cores of standardDSv5Family: 120 needed, 20 of 20 free: choose less, or request 120 on the portal's Quotas page`,
+    "encryption at host: NotRegistered; enable it: az feature register --namespace Microsoft.Compute --name EncryptionAtHost",
   ]);
 });
 
-it("says what the account may not, what was never registered, and which names are taken", async () => {
+it("reports missing permissions, unregistered providers and name conflicts", async () => {
   const contributor = { actions: ["*"], notActions: ["Microsoft.Authorization/*/Write"] };
   const { findings } = await checked({
     ...azure,
@@ -137,14 +193,14 @@ it("says what the account may not, what was never registered, and which names ar
     expect.stringMatching(
       /^roles: the account lacks Microsoft.Authorization\/roleDefinitions\/write, Microsoft.Authorization\/roleAssignments\/write: it needs Owner/,
     ),
-    "resource providers: register what was never used here: az provider register --namespace Microsoft.ManagedIdentity; az provider register --namespace Microsoft.ContainerRegistry",
-    expect.stringMatching(/^resource group: drover-azure is there already: .* az group delete --name drover-azure$/),
+    "resource providers: not registered; run: az provider register --namespace Microsoft.ManagedIdentity; az provider register --namespace Microsoft.ContainerRegistry",
+    expect.stringMatching(/^resource group: drover-azure already exists: .* az group delete --name drover-azure$/),
     expect.stringMatching(/^registry: droverazure.*: The registry is already in use\.; choose another/),
     expect.stringMatching(/^image: versions of the image: .* answers 500: down$/),
   ]);
 });
 
-it("says that a size is closed in a zone, that spot machines have no quota, and that an image was withdrawn", async () => {
+it("reports a size restricted in a zone, a spot quota and a withdrawn image", async () => {
   const closed = { restrictions: [{ type: "Zone", reasonCode: "x", restrictionInfo: { zones: ["3"] } }] };
   const pools = environment.pools.map((pool) => ({ ...pool, spot: true }));
   const { findings } = await checked(
@@ -161,12 +217,12 @@ it("says that a size is closed in a zone, that spot machines have no quota, and 
     "size Standard_D4ds_v5: not for this subscription in zone 3: `az vm list-skus --zone --location westeurope`",
   );
   expect(told).toContain(
-    `cores of spot machines: 12 needed, 3 of 3 free: choose less, or ask for 12 on the portal's page "Quotas"`,
+    `cores of spot machines (4 for upgrades): 16 needed, 3 of 3 free: choose less, or request 16 on the portal's Quotas page`,
   );
   expect(told.at(-1)).toMatch(/^image: debian-12 has no version .*; the newest is 0\.20990201\.10$/);
 });
 
-it("says that a region has a size in only some of its zones", async () => {
+it("reports a size that is offered in only some zones", async () => {
   const value = sizes.map((one) => ({ ...one, locationInfo: [{ zones: ["1"] }] }));
   const { findings } = await checked({ ...azure, [`GET ${compute}/skus`]: { body: { value } } });
   expect(findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`)).toEqual([
@@ -175,9 +231,9 @@ it("says that a region has a size in only some of its zones", async () => {
   ]);
 });
 
-it("says which credentials are needed when there are none, and what Azure says of wrong ones", async () => {
+it("explains missing credentials, and quotes Azure's error for invalid ones", async () => {
   await expect(findAzureCredentials(undefined, { PATH: "/nowhere" })).rejects.toThrow(azureHelp);
   await expect(
     checked({ "POST /t1/oauth2/v2.0/token": { status: 401, body: { error: "invalid_client" } } }),
-  ).rejects.toThrow(/^Azure refuses the service principal: .* answers 401: \{"error":"invalid_client"\}$/);
+  ).rejects.toThrow(/^Azure rejected the service principal: .* answers 401: \{"error":"invalid_client"\}$/);
 });

@@ -1,13 +1,13 @@
 import { tryExec } from "../../host/exec";
 import { get } from "../http";
 
-/** How to speak to Azure's resource manager. */
+/** Credentials for Azure Resource Manager. */
 export interface AzureCredentials {
   subscriptionId: string;
   token: string;
 }
 
-/** Where Azure answers; tests and sovereign clouds have others. */
+/** Azure's URLs, which differ in tests and sovereign clouds. */
 export interface AzureEndpoints {
   login: string;
   management: string;
@@ -18,13 +18,13 @@ export const publicAzure: AzureEndpoints = {
   management: "https://management.azure.com",
 };
 
-export const azureHelp = `Azure credentials are needed, either
-  - a service principal in the variables ARM_SUBSCRIPTION_ID, ARM_TENANT_ID, ARM_CLIENT_ID, ARM_CLIENT_SECRET, or
-  - the session of \`az login\`, with the subscription chosen by \`az account set --subscription <id>\`.
-A service principal is made by: az ad sp create-for-rbac --role Owner --scopes /subscriptions/<id>
-Owner, or Contributor and "Role Based Access Control Administrator": the stack makes role assignments for its machines.`;
+export const azureHelp = `Azure credentials are required. Use either
+  - a service principal in ARM_SUBSCRIPTION_ID, ARM_TENANT_ID, ARM_CLIENT_ID and ARM_CLIENT_SECRET, or
+  - \`az login\`, and select the subscription with \`az account set --subscription <id>\`.
+To create a service principal, run: az ad sp create-for-rbac --role Owner --scopes /subscriptions/<id>
+The account needs Owner, or Contributor and User Access Administrator, because the stack defines and assigns a role.`;
 
-/** A service principal's token, by the client credentials grant. */
+/** Gets a service principal's token with the client credentials grant. */
 async function servicePrincipalToken(env: NodeJS.ProcessEnv, { login, management }: AzureEndpoints): Promise<string> {
   const form = new URLSearchParams({
     grant_type: "client_credentials",
@@ -35,12 +35,12 @@ async function servicePrincipalToken(env: NodeJS.ProcessEnv, { login, management
   const headers = { "content-type": "application/x-www-form-urlencoded" };
   const url = `${login}/${encodeURIComponent(env.ARM_TENANT_ID ?? "")}/oauth2/v2.0/token`;
   const request = { method: "POST", headers, body: form.toString() } as const;
-  return (await get<{ access_token: string }>(url, request, "Azure refuses the service principal")).access_token;
+  return (await get<{ access_token: string }>(url, request, "Azure rejected the service principal")).access_token;
 }
 
 /**
- * Finds the credentials: a service principal in the variables, else the session of the Azure CLI.
- * @throws Error that says which are needed
+ * Uses the service principal in the environment variables, or else the Azure CLI's login.
+ * @throws Error that explains how to provide credentials
  */
 export async function findAzureCredentials(endpoints = publicAzure, env = process.env): Promise<AzureCredentials> {
   const { ARM_SUBSCRIPTION_ID, ARM_TENANT_ID, ARM_CLIENT_ID, ARM_CLIENT_SECRET } = env;

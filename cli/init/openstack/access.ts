@@ -1,58 +1,103 @@
 import { randomBytes } from "node:crypto";
+import { poll } from "@drover/lib/poll";
 import { volumeAccessRules } from "../../../components/clouds/openstack/volume-access";
+import { volumeZones } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
 import type { Finding } from "../../terminal/format";
 import type { OpenStackCredentials } from "./credentials";
 import { logIn, type Session } from "./session";
 
-/** How long the credential of the test would live if it could not be removed. */
+/** The trial credential expires even if deleting it fails. */
 const lifeMs = 5 * 60_000;
 
-const refused = [401, 403];
+const volumePolling = { timeoutMs: 120_000, intervalMs: 1_000 };
 
-/**
- * Whether the account may make load balancers: an order without an address is refused by every cloud, to those who may
- * make one as incomplete, to others as forbidden.
- */
-export async function loadBalancerFindings(session: Session, environment: Environment): Promise<Finding[]> {
-  if (environment.openstack?.loadBalancer !== "octavia") return [];
+/** Octavia lists its providers, but does not say which is the default. OVN lacks features that Drover uses. */
+async function providerProblem(session: Session, lbaas: string, wanted?: string): Promise<string | undefined> {
+  const { providers } = await session.get<{ providers: { name: string }[] }>(`${lbaas}/providers`, "providers");
+  const usable = providers.map(({ name }) => name).filter((name) => name !== "ovn");
+  if (usable.length === 0) return "Octavia has only the OVN provider: pass --load-balancer keepalived";
+  const choose = `pass --octavia-provider with one of ${usable.join(", ")}`;
+  if (wanted) return usable.includes(wanted) ? undefined : `Octavia has no provider ${wanted}: ${choose}`;
+  return usable.length < providers.length ? `Octavia may default to OVN, which is unsupported: ${choose}` : undefined;
+}
+
+/** Checks Octavia. An empty create request always fails: with 400 if the account has permission, else with 401 or 403. */
+export async function loadBalancerFindings(session: Session, { openstack }: Environment): Promise<Finding[]> {
+  if (openstack?.loadBalancer !== "octavia") return [];
   const what = "load balancer";
   const octavia = session.endpoint("load-balancer")?.replace(/\/v2(\.0)?$/, "");
-  if (!octavia) {
-    return [{ what, ok: false, text: "this cloud has no Octavia: set openstack.loadBalancer to keepalived" }];
-  }
+  if (!octavia) return [{ what, ok: false, text: "this cloud has no Octavia: pass --load-balancer keepalived" }];
   const { status } = await session.call("POST", `${octavia}/v2/lbaas/loadbalancers`, { loadbalancer: {} });
-  const give = `openstack role add --user ${session.userId} --project ${session.projectId} load-balancer_member`;
-  const role = `the account may not make one: ask an operator for \`${give}\`, and make credentials after that`;
-  return [refused.includes(status) ? { what, ok: false, text: role } : { what, ok: true, text: "Octavia" }];
+  const grant = `openstack role add --user ${session.userId} --project ${session.projectId} load-balancer_member`;
+  const problem = [401, 403].includes(status)
+    ? `the account cannot create one: ask an operator for \`${grant}\`, then create new credentials`
+    : await providerProblem(session, `${octavia}/v2/lbaas`, openstack.loadBalancerProvider);
+  return [{ what, ok: !problem, text: problem ?? "Octavia" }];
 }
 
 /**
- * Whether slaves will be able to handle volumes: makes a credential like theirs, uses it once and removes it. Some clouds
- * refuse all that have access rules.
+ * Creates a volume of the environment's type as a slave, and deletes it as the owner. For an encrypted type, Cinder
+ * passes the slave's token to Barbican.
+ * @returns why it failed
+ */
+async function tryVolume(
+  { owner, slave }: Record<"owner" | "slave", Session>,
+  cinder: string,
+  name: string,
+  { openstack }: Environment,
+): Promise<string | undefined> {
+  const volume = {
+    name,
+    size: 1,
+    volume_type: openstack?.volumeType,
+    availability_zone: volumeZones({ ...openstack })[0],
+  };
+  const { status, body } = await slave.call("POST", `${cinder}/volumes`, { volume });
+  if (status !== 202) return `Cinder returned ${status} for a 1 GB volume (${JSON.stringify(body)})`;
+  const { id } = (body as { volume: { id: string } }).volume;
+  const url = `${cinder}/volumes/${id}`;
+  const readState = async () => {
+    const state = ((await owner.call("GET", url)).body as { volume?: { status: string } } | undefined)?.volume?.status;
+    return state !== "creating" && state;
+  };
+  const state = await poll(readState, volumePolling).catch((error: Error) => error.message);
+  const deleted = await owner.call("DELETE", url).catch(() => undefined);
+  if (deleted?.status !== 202) throw new Error(`the trial volume remains; run: openstack volume delete ${id}`);
+  // The volume counts against the quota until it is gone.
+  await poll(async () => (await owner.call("GET", url)).status === 404, volumePolling);
+  return state === "available" ? undefined : `a 1 GB volume ended in state ${state}`;
+}
+
+/**
+ * Checks that slaves can manage volumes, with a temporary credential like theirs. Some clouds reject all credentials
+ * that have access rules.
+ * @param createVolume false when another check has shown that creating a volume may fail
  */
 export async function credentialFindings(
   session: Session,
   environment: Environment,
   { authUrl, region, caFile }: OpenStackCredentials,
+  createVolume: boolean,
 ): Promise<Finding[]> {
   const what = "credential for volumes";
-  const cinder = session.endpoint("block-storage", "volumev3");
+  const cinder = session.endpoint("volumev3");
   if (!cinder) return [];
   const hasRules = environment.openstack?.accessRules ?? true;
   const credentials = `${authUrl}/v3/users/${session.userId}/application_credentials`;
-  const made = await session.call("POST", credentials, {
+  const name = `drover-check-${randomBytes(4).toString("hex")}`;
+  const created = await session.call("POST", credentials, {
     application_credential: {
-      name: `drover-check-${randomBytes(4).toString("hex")}`,
+      name,
       expires_at: new Date(Date.now() + lifeMs).toISOString().replace("Z", ""),
       ...(hasRules && { access_rules: volumeAccessRules }),
     },
   });
-  if (made.status !== 201) {
-    const text = `Keystone answers ${made.status}: the account must be able to make application credentials; one of those itself must be made with --unrestricted`;
+  if (created.status !== 201) {
+    const text = `Keystone returned ${created.status}: the account must be able to create application credentials; if it uses one itself, create that with --unrestricted`;
     return [{ what, ok: false, text }];
   }
-  const { id, secret } = (made.body as { application_credential: { id: string; secret: string } })
+  const { id, secret } = (created.body as { application_credential: { id: string; secret: string } })
     .application_credential;
   try {
     const auth = {
@@ -60,15 +105,17 @@ export async function credentialFindings(
     };
     const slave = await logIn({ authUrl, region, caFile, auth });
     const { status } = await slave.call("GET", `${cinder}/volumes?limit=1`);
-    if (status === 200) return [{ what, ok: true, text: hasRules ? "limited to volumes" : "without access rules" }];
-    const advice = hasRules ? ": this cloud may not know access rules, leave them out with --access-rules false" : "";
-    return [{ what, ok: false, text: `Cinder answers ${status} to it${advice}` }];
+    let problem = status === 200 ? undefined : `Cinder returned ${status}`;
+    if (!problem && createVolume) problem = await tryVolume({ owner: session, slave }, cinder, name, environment);
+    if (!problem) return [{ what, ok: true, text: hasRules ? "limited to volumes" : "without access rules" }];
+    const advice = hasRules ? ": if this cloud does not support access rules, pass --access-rules false" : "";
+    return [{ what, ok: false, text: problem + advice }];
   } finally {
     await session.call("DELETE", `${credentials}/${id}`);
   }
 }
 
-/** Names that are the account's, and that an earlier cluster of the same name may have left. */
+/** Checks for per-user names that an earlier cluster with the same name may have left. */
 export async function nameFindings(
   session: Session,
   { name }: Environment,
@@ -87,5 +134,5 @@ export async function nameFindings(
   ];
   const what = "names";
   if (remove.length === 0) return [{ what, ok: true, text: "free" }];
-  return [{ what, ok: false, text: `an earlier ${name} has left something: ${remove.join("; ")}` }];
+  return [{ what, ok: false, text: `left by an earlier ${name}; run: ${remove.join("; ")}` }];
 }

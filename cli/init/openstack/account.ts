@@ -4,7 +4,7 @@ import { checkOpenStack } from "./check";
 import { cloudsYaml, findOpenStackCredentials } from "./credentials";
 import { floatingAddresses, volumeNeeds } from "./needs";
 
-/** What is neither stays a text, which the environment's check refuses. */
+/** Any other answer stays text, which the schema rejects. */
 const yesOrNo = (answer: string) => (answer === "true" ? true : answer === "false" ? false : answer);
 
 export const openStackAccount: CloudAccount = {
@@ -17,16 +17,18 @@ export const openStackAccount: CloudAccount = {
   questions: [
     { flag: "os-cloud", text: "Cloud in clouds.yaml", path: at("openstack", "cloud") },
     { flag: "zones", text: "Availability zones", path: at("openstack", "zones"), value: list },
-    { flag: "volume-zones", text: "Those that volumes can be in", path: at("openstack", "volumeZones"), value: list },
+    { flag: "volume-zones", text: "Availability zones of volumes", path: at("openstack", "volumeZones"), value: list },
     { flag: "access-rules", text: "Limit slaves' credential", path: at("openstack", "accessRules"), value: yesOrNo },
+    { flag: "load-balancer", text: "octavia or keepalived", path: at("openstack", "loadBalancer") },
+    { flag: "octavia-provider", text: "Octavia's provider", path: at("openstack", "loadBalancerProvider") },
     { flag: "external-network", text: "External network", path: at("openstack", "externalNetwork") },
     { flag: "image", text: "Name of a Debian 12 image", path: at("openstack", "image") },
-    { flag: "volume-type", text: "Volume type that encrypts", path: at("openstack", "volumeType") },
+    { flag: "volume-type", text: "Encrypted volume type", path: at("openstack", "volumeType") },
     { flag: "resolvers", text: "Resolvers outside the cluster", path: at("dns", "forwarders"), value: list },
     { flag: "registry", text: "Registry for Drover's images", path: at("registry", "server") },
   ],
   settle(file, answers) {
-    // Where the OS_… variables count, Pulumi's plugin must not be told a name. A clouds.yaml may be of other clouds.
+    // A cloud name would override the OS_… variables in Pulumi's plugin, and clouds.yaml may describe other clouds.
     const byVariables = Boolean(process.env.OS_AUTH_URL) || !cloudsYaml();
     if (!answers.has("os-cloud") && byVariables) file.leaveOut(at("openstack", "cloud"));
     const zones = list(answers.get("zones") ?? "");

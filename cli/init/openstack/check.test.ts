@@ -1,5 +1,7 @@
-import { readFileSync } from "node:fs";
-import { expect, it } from "vitest";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { environmentIn } from "../../host/preflight";
 import { type Answer, testServer } from "../test/server";
 import { checkOpenStack } from "./check";
@@ -17,25 +19,32 @@ const services = {
 
 const zones = (...names: string[]) => ({ availabilityZoneInfo: names.map((zoneName) => ({ zoneName })) });
 
-/** A project with room for the shipped environment: 7 machines, 50 cores, 60 volumes. */
-const cloud: Record<string, Answer> = {
-  "POST /v3/auth/tokens": {
-    status: 201,
-    headers: { "x-subject-token": "token-1" },
-    body: {
-      token: {
-        user: { id: "u1" },
-        project: { id: "p1", name: "drover" },
-        catalog: Object.entries(services).map(([type, path]) => ({
-          type,
-          endpoints: [
-            { interface: "internal", region_id: "R1", url: "http://unreachable.invalid" },
-            { interface: "public", region_id: "R1", url: `{url}${path}` },
-          ],
-        })),
-      },
+const token = (catalog: Record<string, string>): Answer => ({
+  status: 201,
+  headers: { "x-subject-token": "token-1" },
+  body: {
+    token: {
+      user: { id: "u1" },
+      project: { id: "p1", name: "drover" },
+      catalog: Object.entries(catalog).map(([type, path]) => ({
+        type,
+        endpoints: [
+          { interface: "internal", region_id: "R1", url: "http://unreachable.invalid" },
+          { interface: "public", region_id: "R1", url: `{url}${path}` },
+        ],
+      })),
     },
   },
+});
+const providers = (...names: string[]): Answer => ({ body: { providers: names.map((name) => ({ name })) } });
+const trialVolume = "/volume/v3/p1/volumes/v1";
+
+/** A project with enough quota for the shipped environment. */
+const cloud: Record<string, Answer> = {
+  "POST /v3/auth/tokens": token(services),
+  "GET /lb/v2/lbaas/providers": providers("amphora", "octavia"),
+  "POST /volume/v3/p1/volumes": { status: 202, body: { volume: { id: "v1" } } },
+  [`GET ${trialVolume}`]: { body: { volume: { status: "available" } } },
   "GET /compute/flavors/detail": {
     body: {
       flavors: [
@@ -72,7 +81,7 @@ const cloud: Record<string, Answer> = {
   "GET /volume/v3/p1/types": { body: { volume_types: [{ name: "LUKS" }, { name: "fast" }] } },
   "GET /compute/os-availability-zone": { body: zones("az1", "az2", "az3") },
   "GET /volume/v3/p1/os-availability-zone": { body: zones("az1", "az2", "az3") },
-  // What Octavia answers those who may make one: the order has no address.
+  // Octavia's response to an incomplete request from an authorized user.
   "POST /lb/v2/lbaas/loadbalancers": { status: 400 },
   "POST /v3/users/u1/application_credentials": {
     status: 201,
@@ -95,13 +104,71 @@ const password = {
   OS_USER_DOMAIN_NAME: "Default",
 };
 
-async function checked(answers: Record<string, Answer>, variables: Record<string, string> = password) {
+async function checked(
+  responses: Record<string, Answer>,
+  variables: Record<string, string> = password,
+  wanted = environment,
+) {
+  const answers: Record<string, Answer> = {
+    ...responses,
+    get [`DELETE ${trialVolume}`]() {
+      delete answers[`GET ${trialVolume}`];
+      return { status: 202 };
+    },
+  };
   const { url, asked } = await testServer(answers);
   const credentials = findOpenStackCredentials(undefined, { OS_AUTH_URL: `${url}/v3/`, ...variables });
-  return { findings: await checkOpenStack(environment, credentials), asked };
+  const findings = await checkOpenStack(wanted, credentials);
+  return { findings, asked, failures: findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`) };
 }
 
-it("finds room, by the token and the public endpoints of the region", async () => {
+it("fails when the catalog lists Cinder only as block-storage", async () => {
+  const { volumev3, ...others } = services;
+  const current = { ...others, "block-storage": volumev3 };
+  expect((await checked({ ...cloud, "POST /v3/auth/tokens": token(current) })).failures).toEqual([
+    expect.stringMatching(/^volumes: .* only as block-storage, .* service create --name cinderv3 volumev3/),
+  ]);
+  expect((await checked({ ...cloud, "POST /v3/auth/tokens": token({ ...current, volumev3 }) })).failures).toEqual([]);
+});
+
+it.each([
+  [["ovn"], undefined, ["--load-balancer keepalived"]],
+  [["ovn", "amphora"], undefined, ["--octavia-provider with one of amphora"]],
+  [["ovn", "amphora"], "amphora", []],
+  [["amphora"], "f5", ["no provider f5"]],
+])("checks Octavia's providers %j against the setting %s", async (names, loadBalancerProvider, expected) => {
+  const openstack = environment.openstack && { ...environment.openstack, loadBalancerProvider };
+  const responses = { ...cloud, "GET /lb/v2/lbaas/providers": providers(...names) };
+  const { failures } = await checked(responses, password, { ...environment, openstack });
+  expect(failures).toEqual(expected.map((text) => expect.stringContaining(text)));
+});
+
+it.each<[Record<string, Answer>, string, boolean]>([
+  [{ "POST /volume/v3/p1/volumes": { status: 400, body: "Key manager error" } }, "Key manager error", false],
+  [{ [`GET ${trialVolume}`]: { body: { volume: { status: "error" } } } }, "ended in state error", true],
+])("fails when the slaves' credential cannot create an encrypted volume (%#)", async (responses, text, exists) => {
+  const { failures, asked } = await checked({ ...cloud, ...responses });
+  expect(failures).toEqual([expect.stringContaining(text)]);
+  expect(asked.some(({ method, path }) => method === "DELETE" && path === trialVolume)).toBe(exists);
+});
+
+it("merges secure.yaml into the file that OS_CLIENT_CONFIG_FILE names", () => {
+  const folder = mkdtempSync(join(tmpdir(), "drover-clouds-"));
+  const cwd = vi.spyOn(process, "cwd").mockReturnValue(folder);
+  onTestFinished(() => {
+    cwd.mockRestore();
+    rmSync(folder, { recursive: true });
+  });
+  const file = join(folder, "mine.yaml");
+  writeFileSync(file, "clouds: { a: { auth: { auth_url: 'http://keystone.invalid', application_credential_id: i } } }");
+  writeFileSync(join(folder, "secure.yaml"), "clouds: { a: { auth: { application_credential_secret: s } } }");
+  expect(findOpenStackCredentials("a", { OS_CLIENT_CONFIG_FILE: file })).toMatchObject({
+    authUrl: "http://keystone.invalid",
+    auth: { auth: { identity: { application_credential: { id: "i", secret: "s" } } } },
+  });
+});
+
+it("passes with enough quota, using the region's public endpoints", async () => {
   const { findings, asked } = await checked(cloud);
   expect(findings).toEqual([
     { what: "credentials", ok: true, text: "project p1" },
@@ -117,7 +184,7 @@ it("finds room, by the token and the public endpoints of the region", async () =
     { what: "routers", ok: true, text: "1 needed, no limit" },
     { what: "ports", ok: true, text: "10 needed, no limit" },
     { what: "security groups", ok: true, text: "3 needed, 3 of 10 free" },
-    { what: "rules of security groups", ok: true, text: "13 needed, no limit" },
+    { what: "security group rules", ok: true, text: "13 needed, no limit" },
     { what: "external network", ok: true, text: "public" },
     { what: "image", ok: true, text: "debian-12-genericcloud-amd64" },
     { what: "load balancer", ok: true, text: "Octavia" },
@@ -134,35 +201,37 @@ it("finds room, by the token and the public endpoints of the region", async () =
       scope: { project: { name: "drover", domain: { name: "Default" } } },
     },
   });
-  // Nothing stays: an order that is always refused, and a credential that is removed again.
+  // Nothing remains: the load balancer request is invalid, and the credential and volume are deleted.
   const changes = rest.filter(({ method, path }) => method !== "GET" && path !== "/v3/auth/tokens");
   expect(changes.map(({ method, path }) => `${method} ${path}`).sort()).toEqual([
     "DELETE /v3/users/u1/application_credentials/c1",
+    `DELETE ${trialVolume}`,
     "POST /lb/v2/lbaas/loadbalancers",
     "POST /v3/users/u1/application_credentials",
+    "POST /volume/v3/p1/volumes",
   ]);
 });
 
-it("says what is missing or too small", async () => {
-  const { findings } = await checked({
+it("reports unknown names and exceeded quotas", async () => {
+  const { failures } = await checked({
     ...cloud,
     "GET /compute/flavors/detail": { body: { flavors: [{ name: "m1.xlarge", vcpus: 20, ram: 1 }] } },
     "GET /volume/v3/p1/types": { body: { volume_types: [{ name: "fast" }] } },
     "GET /network/v2.0/networks": { body: { networks: [] } },
     "GET /image/v2/images": { body: { images: [] } },
   });
-  expect(findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`)).toEqual([
-    "flavour m1.tiny: this cloud has none of that name: `openstack flavor list`",
-    "flavour m1.large: this cloud has none of that name: `openstack flavor list`",
+  expect(failures).toEqual([
+    "flavor m1.tiny: not found: `openstack flavor list`",
+    "flavor m1.large: not found: `openstack flavor list`",
     "cores: 60 needed, 48 of 50 free: choose less, or ask an operator for `openstack quota set --cores 62 p1`",
     "volume type LUKS: this cloud has fast",
-    "external network: 0 are called public: `openstack network list --external`",
-    "image: there is none called debian-12-genericcloud-amd64: `openstack image list`",
+    "external network: 0 are named public: `openstack network list --external`",
+    "image: debian-12-genericcloud-amd64 not found: `openstack image list`",
   ]);
 });
 
-it("finds out what a cloud lacks that only shows when the cluster is made", async () => {
-  const { findings, asked } = await checked({
+it("reports missing zones, permissions and access rule support, and name conflicts", async () => {
+  const { failures, asked } = await checked({
     ...cloud,
     "GET /volume/v3/p1/os-availability-zone": { body: zones("nova") },
     "POST /lb/v2/lbaas/loadbalancers": { status: 403 },
@@ -170,17 +239,17 @@ it("finds out what a cloud lacks that only shows when the cluster is made", asyn
     "GET /compute/os-keypairs/drover-openstack-key": { body: { keypair: {} } },
     "GET /image/v2/images": { status: 503, body: "down for a while" },
   });
-  expect(findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`)).toEqual([
-    'zones of volume: there is no az1, az2, az3; this cloud has nova; name those that volumes can be in, or none: --volume-zones ""',
+  expect(failures).toEqual([
+    'zones of volume: there is no az1, az2, az3; this cloud has nova; choose among them, or let Cinder choose: --volume-zones ""',
     expect.stringMatching(/^image: images: .* answers 503: down for a while$/),
-    "load balancer: the account may not make one: ask an operator for `openstack role add --user u1 --project p1 load-balancer_member`, and make credentials after that",
-    "credential for volumes: Cinder answers 401 to it: this cloud may not know access rules, leave them out with --access-rules false",
-    "names: an earlier openstack has left something: openstack keypair delete drover-openstack-key",
+    "load balancer: the account cannot create one: ask an operator for `openstack role add --user u1 --project p1 load-balancer_member`, then create new credentials",
+    "credential for volumes: Cinder returned 401: if this cloud does not support access rules, pass --access-rules false",
+    "names: left by an earlier openstack; run: openstack keypair delete drover-openstack-key",
   ]);
   expect(asked.some(({ method }) => method === "DELETE")).toBe(true);
 });
 
-it("takes an application credential", async () => {
+it("accepts an application credential", async () => {
   const { asked } = await checked(cloud, { OS_APPLICATION_CREDENTIAL_ID: "a", OS_APPLICATION_CREDENTIAL_SECRET: "s" });
   expect(JSON.parse(asked[0]?.body ?? "").auth.identity).toEqual({
     methods: ["application_credential"],
@@ -188,9 +257,9 @@ it("takes an application credential", async () => {
   });
 });
 
-it("says which credentials are needed when there are none, and that wrong ones are refused", async () => {
+it("explains missing and rejected credentials", async () => {
   expect(() => findOpenStackCredentials(undefined, {})).toThrow("OS_APPLICATION_CREDENTIAL_ID");
   await expect(checked({ "POST /v3/auth/tokens": { status: 401 } })).rejects.toThrow(
-    /^Keystone refuses the credentials: .*\/v3\/auth\/tokens answers 401\. Check user, password and project\.$/,
+    /^Keystone rejected the credentials: .*\/v3\/auth\/tokens returned 401\. Check the user, password and project\.$/,
   );
 });

@@ -9,22 +9,21 @@ import type { OpenStackCredentials } from "./credentials";
 import { floatingAddresses, ports, securityGroups, securityRules, volumeNeeds } from "./needs";
 import { logIn, type Session } from "./session";
 
-/** How a quota is raised. @param flag its name for OpenStack's client */
+/** The remedy for an exceeded quota. @param flag the quota's name in the OpenStack CLI */
 function byOperator({ projectId }: Session, flag: string): (limit: number) => string {
   return (limit) => `ask an operator for \`openstack quota set --${flag} ${limit} ${projectId}\``;
 }
 
 async function computeFindings(session: Session, environment: Environment): Promise<Finding[]> {
   const nova = session.endpoint("compute");
-  if (!nova)
-    return [{ what: "compute", ok: false, text: "the project's catalogue has no compute service in this region" }];
+  if (!nova) return [{ what: "compute", ok: false, text: "the service catalog has no compute service in this region" }];
   const { flavors } = await session.get<{ flavors: { name: string; vcpus: number; ram: number }[] }>(
     `${nova}/flavors/detail`,
-    "flavours cannot be listed",
+    "flavors",
   );
   const { limits } = await session.get<{ limits: { absolute: Record<string, number> } }>(
     `${nova}/limits`,
-    "limits of compute",
+    "compute limits",
   );
   const { absolute } = limits;
   const sized = machinesOf(environment).map(({ size, count }) => ({
@@ -40,9 +39,7 @@ async function computeFindings(session: Session, environment: Environment): Prom
     quota(what, needed, absolute[used] ?? 0, absolute[limit] ?? -1, byOperator(session, flag));
   return [
     ...sized.flatMap(({ size, flavor }) =>
-      flavor
-        ? []
-        : [{ what: `flavour ${size}`, ok: false, text: "this cloud has none of that name: `openstack flavor list`" }],
+      flavor ? [] : [{ what: `flavor ${size}`, ok: false, text: "not found: `openstack flavor list`" }],
     ),
     against(
       "machines",
@@ -77,7 +74,7 @@ async function computeFindings(session: Session, environment: Environment): Prom
   ];
 }
 
-/** Nova's and Cinder's zones are two lists: a cloud whose machines have three often has one for volumes. */
+/** Nova and Cinder have separate zones. A cloud with three for machines often has one for volumes. */
 async function zoneFindings(
   session: Session,
   kind: "compute" | "volume",
@@ -91,18 +88,24 @@ async function zoneFindings(
   const names = found.map(({ zoneName }) => zoneName);
   const missing = wanted.filter((zone) => !names.includes(zone));
   if (missing.length === 0) return [];
-  const advice = kind === "volume" ? '; name those that volumes can be in, or none: --volume-zones ""' : "";
+  const advice = kind === "volume" ? '; choose among them, or let Cinder choose: --volume-zones ""' : "";
   const text = `there is no ${missing.join(", ")}; this cloud has ${names.join(", ")}${advice}`;
   return [{ what: `zones of ${kind}`, ok: false, text }];
 }
 
+/** Pulumi's OpenStack plugin 3.x finds Cinder only under its old service type, even with an endpoint override. */
+function missingCinder(session: Session): string {
+  const url = session.endpoint("block-storage");
+  if (!url) return "the service catalog has no Cinder v3";
+  return `the service catalog lists Cinder only as block-storage, but Pulumi's plugin needs volumev3: ask an operator for \`openstack service create --name cinderv3 volumev3\` with the same endpoints`;
+}
+
 async function volumeFindings(session: Session, environment: Environment): Promise<Finding[]> {
-  const cinder = session.endpoint("block-storage", "volumev3");
-  if (!cinder)
-    return [{ what: "volumes", ok: false, text: "the project's catalogue has no block storage of version 3" }];
+  const cinder = session.endpoint("volumev3");
+  if (!cinder) return [{ what: "volumes", ok: false, text: missingCinder(session) }];
   const { limits } = await session.get<{ limits: { absolute: Record<string, number> } }>(
     `${cinder}/limits`,
-    "limits of volumes",
+    "volume limits",
   );
   const { volumes, volumesGb } = volumeNeeds(environment);
   const {
@@ -113,7 +116,7 @@ async function volumeFindings(session: Session, environment: Environment): Promi
   } = limits.absolute;
   const { volume_types: types } = await session.get<{ volume_types: { name: string }[] }>(
     `${cinder}/types`,
-    "types of volumes",
+    "volume types",
   );
   const wanted = environment.openstack?.volumeType;
   return [
@@ -134,10 +137,10 @@ async function volumeFindings(session: Session, environment: Environment): Promi
 
 async function networkFindings(session: Session, environment: Environment): Promise<Finding[]> {
   const neutron = session.endpoint("network")?.replace(/\/v2\.0$/, "");
-  if (!neutron) return [{ what: "network", ok: false, text: "the project's catalogue has no network service" }];
+  if (!neutron) return [{ what: "network", ok: false, text: "the service catalog has no network service" }];
   const { quota: details } = await session.get<{ quota: Record<string, { used: number; limit: number }> }>(
     `${neutron}/v2.0/quotas/${session.projectId}/details`,
-    "quotas of the network",
+    "network quotas",
   );
   const external = environment.openstack?.externalNetwork ?? "";
   const { networks } = await session.get<{ networks: object[] }>(
@@ -154,13 +157,13 @@ async function networkFindings(session: Session, environment: Environment): Prom
     against("routers", 1, "router", "routers"),
     against("ports", ports(environment), "port", "ports"),
     against("security groups", securityGroups, "security_group", "secgroups"),
-    against("rules of security groups", securityRules(environment), "security_group_rule", "secgroup-rules"),
+    against("security group rules", securityRules(environment), "security_group_rule", "secgroup-rules"),
     networks.length === 1
       ? { what: "external network", ok: true, text: external }
       : {
           what: "external network",
           ok: false,
-          text: `${networks.length} are called ${external}: \`openstack network list --external\``,
+          text: `${networks.length} are named ${external}: \`openstack network list --external\``,
         },
   ];
 }
@@ -168,7 +171,7 @@ async function networkFindings(session: Session, environment: Environment): Prom
 async function imageFindings(session: Session, environment: Environment): Promise<Finding[]> {
   const glance = session.endpoint("image")?.replace(/\/v2$/, "");
   const name = environment.openstack?.image ?? "";
-  if (!glance) return [{ what: "image", ok: false, text: "the project's catalogue has no image service" }];
+  if (!glance) return [{ what: "image", ok: false, text: "the service catalog has no image service" }];
   const { images } = await session.get<{ images: object[] }>(
     `${glance}/v2/images?name=${encodeURIComponent(name)}`,
     "images",
@@ -176,29 +179,38 @@ async function imageFindings(session: Session, environment: Environment): Promis
   return [
     images.length > 0
       ? { what: "image", ok: true, text: name }
-      : { what: "image", ok: false, text: `there is none called ${name}: \`openstack image list\`` },
+      : { what: "image", ok: false, text: `${name} not found: \`openstack image list\`` },
   ];
 }
 
 /**
- * Looks at a project: do the credentials work and suffice, are the names known, is there room.
- * @throws Error when the credentials are refused or a service does not answer
+ * Checks a project's credentials, permissions, names and quotas.
+ * @throws Error when Keystone rejects the credentials or does not respond
  */
 export async function checkOpenStack(environment: Environment, credentials: OpenStackCredentials): Promise<Finding[]> {
   const caFile = environment.openstack?.caFile ?? credentials.caFile;
   const region = environment.openstack?.region ?? credentials.region;
   const session = await logIn({ ...credentials, caFile, region });
-  const withRegion = { ...credentials, caFile, region };
+  const volumes = gather({ volumes: volumeFindings(session, environment) });
+  const resolved = { ...credentials, caFile, region };
   return [
     { what: "credentials", ok: true, text: `project ${session.projectId}` },
     ...(await gather({
       compute: computeFindings(session, environment),
-      volumes: volumeFindings(session, environment),
+      volumes,
       network: networkFindings(session, environment),
       image: imageFindings(session, environment),
       "load balancer": loadBalancerFindings(session, environment),
-      "credential for volumes": credentialFindings(session, environment, withRegion),
-      names: nameFindings(session, environment, withRegion),
+      // Runs second, so that its trial volume does not count as used quota.
+      "credential for volumes": volumes.then((findings) =>
+        credentialFindings(
+          session,
+          environment,
+          resolved,
+          findings.every(({ ok }) => ok),
+        ),
+      ),
+      names: nameFindings(session, environment, resolved),
     })),
   ];
 }

@@ -12,35 +12,45 @@ export interface OpenStackCredentials {
   auth: object;
 }
 
-/** What clouds.yaml and the OS_… variables call things; both have the same names. */
+/** Keys as in clouds.yaml. The OS_… variables use the same names in upper case. */
 type Settings = Readonly<Record<string, string | undefined>>;
 
-export const openStackHelp = `OpenStack credentials are needed, either
-  - clouds.yaml with the cloud named in drover:openstack.cloud (in this folder, ~/.config/openstack or /etc/openstack), or
+type Clouds = Record<string, { auth?: Settings; region_name?: string; cacert?: string } | undefined>;
+
+export const openStackHelp = `OpenStack credentials are required. Use either
+  - clouds.yaml with the cloud named in drover:openstack.cloud (in this directory, ~/.config/openstack or /etc/openstack), or
   - the variables of an openrc file: OS_AUTH_URL, OS_REGION_NAME and
       OS_APPLICATION_CREDENTIAL_ID, OS_APPLICATION_CREDENTIAL_SECRET, or
       OS_USERNAME, OS_PASSWORD, OS_PROJECT_NAME, OS_USER_DOMAIN_NAME, OS_PROJECT_DOMAIN_NAME.
 The dashboard offers both under "API Access". The account needs the roles member and
-load-balancer_member, and must be able to make application credentials.`;
+load-balancer_member, and must be able to create application credentials.`;
 
-/** The clouds.yaml that counts, where there is one. */
-export function cloudsYaml(): string | undefined {
+/** Searches in the same order as Pulumi's OpenStack plugin. */
+function findConfig(name: string): string | undefined {
   const folders = [process.cwd(), join(homedir(), ".config", "openstack"), "/etc/openstack"];
-  return folders.map((folder) => join(folder, "clouds.yaml")).find(existsSync);
+  return ["yaml", "yml"].flatMap((type) => folders.map((folder) => join(folder, `${name}.${type}`))).find(existsSync);
 }
 
-function fromCloudsYaml(cloud: string): Settings | undefined {
-  const file = cloudsYaml();
+/** The path of the clouds.yaml in effect, if any. */
+export function cloudsYaml({ OS_CLIENT_CONFIG_FILE: file } = process.env): string | undefined {
+  return file && existsSync(file) ? file : findConfig("clouds");
+}
+
+function readClouds(file: string | undefined): Clouds {
+  return (file && (parse(readFileSync(file, "utf8")) as { clouds?: Clouds } | null)?.clouds) || {};
+}
+
+/** A cloud's entry in clouds.yaml, overridden by its entry in secure.yaml. */
+function fromCloudsYaml(cloud: string, env: NodeJS.ProcessEnv): Settings | undefined {
+  const file = cloudsYaml(env);
   if (!file) return undefined;
-  const all = parse(readFileSync(file, "utf8")) as {
-    clouds?: Record<string, { auth?: Settings; region_name?: string; cacert?: string }>;
-  } | null;
-  const found = all?.clouds?.[cloud];
-  if (!found)
-    throw new Error(
-      `${file} has no cloud ${JSON.stringify(cloud)}; it has ${Object.keys(all?.clouds ?? {}).join(", ")}`,
-    );
-  return { ...found.auth, region_name: found.region_name, cacert: found.cacert };
+  const clouds = readClouds(file);
+  const [entry, secure] = [clouds[cloud], readClouds(findConfig("secure"))[cloud]];
+  if (!entry && !secure) {
+    throw new Error(`${file} has no cloud ${JSON.stringify(cloud)}; it has ${Object.keys(clouds).join(", ")}`);
+  }
+  const { region_name, cacert } = { ...entry, ...secure };
+  return { ...entry?.auth, ...secure?.auth, region_name, cacert };
 }
 
 function fromVariables(env: NodeJS.ProcessEnv): Settings {
@@ -68,12 +78,11 @@ function authBody(settings: Settings): object | undefined {
 }
 
 /**
- * Finds the credentials.
- * @param cloud name in clouds.yaml; without it the variables count
- * @throws Error that says which are needed
+ * @param cloud its name in clouds.yaml. Default: use the OS_… variables.
+ * @throws Error that explains how to provide credentials
  */
 export function findOpenStackCredentials(cloud: string | undefined, env = process.env): OpenStackCredentials {
-  const settings = (cloud === undefined ? undefined : fromCloudsYaml(cloud)) ?? fromVariables(env);
+  const settings = (cloud === undefined ? undefined : fromCloudsYaml(cloud, env)) ?? fromVariables(env);
   const auth = authBody(settings);
   if (!settings.auth_url || !auth) throw new Error(openStackHelp);
   return {

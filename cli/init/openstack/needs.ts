@@ -1,25 +1,25 @@
 import { doorPorts } from "../../../components/clouds/settings";
 import type { Environment } from "../../../stacks/environment";
 
-/** Of the front door and the bastion. */
+/** For the load balancer and the bastion. */
 export const floatingAddresses = 2;
 
-/** For the machines among themselves, the front door and the bastion. */
+/** For traffic inside the cluster, from the load balancer, and to the bastion. */
 export const securityGroups = 3;
 
-/** Two ways out that Neutron gives each group, two ways into the cluster's, and those to bastion and front door. */
+/** Neutron's two egress rules per group, two ingress rules for the cluster, and those for SSH and the public ports. */
 export function securityRules(environment: Environment): number {
   const { access, subnet } = environment;
   const toDoor = Object.keys(doorPorts(environment)).length * new Set([subnet.cidr, ...access.webFrom]).size;
   return 2 * securityGroups + 2 + access.sshFrom.length + toDoor;
 }
 
-/** Of core machines and slaves, and one each of bastion, front door, router and DHCP. */
+/** One per core machine and slave, plus the bastion, the load balancer, the router and DHCP. */
 export function ports({ core, slaves }: Environment): number {
   return core.length + slaves.length + 4;
 }
 
-/** Data volumes of the core machines and, where machines boot from volumes, theirs. */
+/** The core machines' data volumes, and any boot volumes. */
 export function volumeNeeds({ core, slaves, machines, openstack }: Environment): {
   volumes: number;
   volumesGb: number;

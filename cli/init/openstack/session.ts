@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { call, get, type HttpAnswer, type HttpRequest } from "../http";
 import type { OpenStackCredentials } from "./credentials";
 
-/** What Keystone answers with a token. */
+/** Keystone's token response. */
 interface Token {
   token: {
     user: { id: string };
@@ -11,7 +11,7 @@ interface Token {
   };
 }
 
-/** A session with the project's services. */
+/** An authenticated client for the project's services. */
 export class Session {
   constructor(
     private readonly token: string,
@@ -22,7 +22,7 @@ export class Session {
     private readonly ca: string | undefined,
   ) {}
 
-  /** The public endpoint of a service, by any of the types it is known by. */
+  /** The public endpoint of the first service that has one of these types. */
   endpoint(...types: readonly string[]): string | undefined {
     const service = this.catalog.find(({ type }) => types.includes(type));
     const found = service?.endpoints.find(
@@ -31,7 +31,7 @@ export class Session {
     return found?.url.replace(/\/+$/, "");
   }
 
-  /** One call, whatever the answer. */
+  /** Sends a request and accepts any status. */
   call(method: HttpRequest["method"], url: string, body?: unknown): Promise<HttpAnswer> {
     return call(url, { method, body, headers: { "x-auth-token": this.token }, ca: this.ca });
   }
@@ -41,18 +41,18 @@ export class Session {
   }
 }
 
-/** @throws Error when the credentials are refused, or are for no project */
+/** @throws Error when Keystone rejects the credentials, or they have no project scope */
 export async function logIn({ authUrl, auth, region, caFile }: OpenStackCredentials): Promise<Session> {
   const ca = caFile === undefined ? undefined : readFileSync(caFile, "utf8");
   const url = `${authUrl}/v3/auth/tokens`;
   const answer = await call(url, { method: "POST", body: auth, ca });
   if (answer.status !== 201) {
     throw new Error(
-      `Keystone refuses the credentials: ${url} answers ${answer.status}. Check user, password and project.`,
+      `Keystone rejected the credentials: ${url} returned ${answer.status}. Check the user, password and project.`,
     );
   }
   const { token } = answer.body as Token;
-  if (!token.project) throw new Error("the credentials are not for a project: name one (OS_PROJECT_NAME)");
+  if (!token.project) throw new Error("the credentials have no project scope: set OS_PROJECT_NAME");
   const id = String(answer.headers["x-subject-token"]);
   return new Session(id, token.catalog ?? [], token.project.id, token.user.id, region, ca);
 }

@@ -1,11 +1,11 @@
-# OpenStack's own services out of Debian 12 (release Zed), with their database and queue. The test starts and configures them.
+# Debian 12's OpenStack services (Zed), with their database and queue. The test configures and starts them.
 FROM debian:bookworm-slim
 ENV DEBIAN_FRONTEND=noninteractive
 RUN printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d \
  && apt-get update -q \
  && apt-get install -qy --no-install-recommends mariadb-server rabbitmq-server memcached procps curl uwsgi-core \
       uwsgi-plugin-python3 python3-pymysql python3-openstacksdk
-# Only unpacked: the packages' own set-up takes minutes, asks for a running database, and fails without.
+# Only unpacked, because the packages' install scripts take minutes and need a running database.
 RUN apt-get clean && apt-get install -qy --no-install-recommends --download-only keystone glance-api placement-api nova-api \
       neutron-server neutron-plugin-ml2 cinder-api octavia-api \
  && for package in /var/cache/apt/archives/*.deb; do dpkg --fsys-tarfile $package | tar -x --keep-directory-symlink -C /; done \

@@ -1,4 +1,4 @@
-"""What operators have made before anybody uses their cloud. First the accounts, which the services need to start."""
+"""Creates what an operator would provide. Accounts come first, because the services need them to start."""
 import sys
 import time
 

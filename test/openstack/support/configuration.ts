@@ -1,6 +1,6 @@
 type Section = Readonly<Record<string, string | number | boolean>>;
 
-/** A configuration file as OpenStack's services read it. */
+/** Renders an INI file. */
 function ini(sections: Readonly<Record<string, Section>>): string {
   return Object.entries(sections)
     .map(([name, values]) => {
@@ -10,7 +10,7 @@ function ini(sections: Readonly<Record<string, Section>>): string {
     .join("\n");
 }
 
-/** Zones of machines and of volumes, with one hypervisor and one store each. */
+/** The zones of machines and volumes. Each has one hypervisor and one storage backend. */
 export const zones = ["az1", "az2", "az3"];
 
 export const databases = [
@@ -29,10 +29,10 @@ export const databaseUrl = (name: string) => `mysql+pymysql://openstack:openstac
 
 const queue = { transport_url: "rabbit://openstack:openstack@127.0.0.1:5672/" };
 const locks = { lock_path: "/var/lib/openstack/locks" };
-/** Of volumes that encrypt; there are none. */
+/** The key for encrypted volumes. No volume type uses it. */
 const fixed_key = "0".repeat(64);
 
-/** The files of all services, by path, for a control plane at one address. */
+/** The configuration files of all services, by path. */
 export function configuration(address: string): Record<string, string> {
   const keystone = `http://${address}:5000`;
   const account = {

@@ -11,7 +11,7 @@ const name = "drover-test-openstack";
 const address = "10.79.13.5";
 const folder = join(root, "test", "openstack", "control-plane");
 
-/** The project's account, as an openrc file has it. */
+/** The project's account, as openrc variables. */
 export const account = {
   OS_AUTH_URL: `http://${address}:5000/v3`,
   OS_USERNAME: "me",
@@ -40,7 +40,7 @@ keystone-manage credential_setup --keystone-user root --keystone-group root
 keystone-manage bootstrap --bootstrap-password admin --bootstrap-region-id RegionOne \
   --bootstrap-public-url http://${address}:5000/v3 --bootstrap-internal-url http://${address}:5000/v3`;
 
-/** Tables of all others, each service's beside the others'. */
+/** Creates the other services' tables in parallel. */
 const tables = [
   "glance-manage db_sync",
   "placement-manage db sync",
@@ -51,12 +51,12 @@ const tables = [
 && nova-manage cell_v2 create_cell --name cell1 && nova-manage db sync`,
 ];
 
-/** Runs a script in the container. @throws Error with what it printed */
+/** Runs a script in the container. @throws Error with its output */
 export function inControlPlane(script: string): Promise<string> {
   return docker("exec", name, "bash", "-ec", script);
 }
 
-/** Starts a service again, or for the first time. */
+/** Starts or restarts a service. */
 export function startService(service: string): Promise<string> {
   const command = `exec ${services[service]} >>/var/log/openstack/${service}.log 2>&1`;
   return docker("exec", "--detach", name, "bash", "-c", `echo $$ >/run/${service}.pid; ${command}`);
@@ -66,7 +66,7 @@ export function stopService(service: string): Promise<string> {
   return inControlPlane(`kill -9 $(cat /run/${service}.pid)`);
 }
 
-/** What an operator of the cloud does: Python, with \`cloud\` as the administrator's connection and \`address\`. */
+/** Runs Python as an operator, with the variables `cloud` (the administrator's connection) and `address`. */
 export function asOperator(code: string): Promise<string> {
   const script = `import openstack
 cloud = openstack.connect(auth_url='http://${address}:5000/v3', username='admin', password='admin', project_name='admin',
@@ -100,7 +100,7 @@ async function step<T>(what: string, work: Promise<T>): Promise<T> {
   return result;
 }
 
-/** Vitest calls this once, before all files: makes a cloud of Debian's own packages, in one container. */
+/** Vitest's global set-up: starts a control plane from Debian's packages in one container. */
 export async function setup(): Promise<void> {
   await teardown();
   await step("image", docker("build", "--quiet", "--network", "host", "--tag", name, folder));

@@ -2,14 +2,14 @@ import { findOpenStackCredentials } from "../../../cli/init/openstack/credential
 import { logIn } from "../../../cli/init/openstack/session";
 import type { account } from "./control-plane";
 
-/** Something in a cloud; its kind is what the API calls a list of them. */
+/** A cloud resource. Its kind is the API's name for the collection. */
 export interface Item {
   kind: string;
   id: string;
   name: string;
 }
 
-/** All that an account has, as the cloud itself lists it. */
+/** Lists all resources of an account. */
 export async function inventory(variables: typeof account): Promise<Item[]> {
   const session = await logIn(findOpenStackCredentials(undefined, variables));
   const ofNetwork = [
@@ -29,7 +29,7 @@ export async function inventory(variables: typeof account): Promise<Item[]> {
     `${variables.OS_AUTH_URL}/users/${session.userId}/application_credentials`,
   ];
   const items: Item[] = [];
-  // One after the other: Neutron makes a project's default group, with its rules, when groups are first listed.
+  // Sequential, because Neutron creates a project's default group and rules when groups are first listed.
   for (const url of urls) {
     for (const [kind, list] of Object.entries(await session.get<Record<string, Item[]>>(url, "inventory"))) {
       if (!kind.endsWith("links")) items.push(...list.map(({ id, name }) => ({ kind, id, name })));

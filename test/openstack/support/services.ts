@@ -1,29 +1,29 @@
 import { zones } from "./configuration";
 
-/** A service that speaks HTTP, out of the file that its package has for web servers. */
+/** Runs an HTTP service from its package's WSGI script. */
 const web = (port: number, file: string) =>
   `uwsgi --plugin python3 --http-socket :${port} --wsgi-file /usr/bin/${file} --master --processes 2 --lazy-apps \
 --buffer-size 65535 --die-on-term --need-app --add-header 'Connection: close'`;
 
-/** A service by its module: some of the commands are in packages that want more than is here. */
+/** Runs a service from its module, because some commands are in packages with heavy dependencies. */
 function program(name: string, module: string, ...files: string[]): string {
   const code = `import sys; sys.argv[0] = "${name}"; from ${module} import main; sys.exit(main())`;
   return `python3 -c '${code}' ${files.map((file) => `--config-file ${file}`).join(" ")}`;
 }
 
-/** Where a hypervisor's own name is written. */
+/** The file with a hypervisor's host name. */
 export const hypervisorFile = (zone: string) => `/etc/nova/hypervisor-${zone}.conf`;
 
-/** The name under which the hypervisor of a zone can be stopped. */
+/** The service name of a zone's hypervisor. */
 export const hypervisor = (zone: string) => `nova-compute-${zone}`;
 
 const novaConf = "/etc/nova/nova.conf";
 const cinderConf = "/etc/cinder/cinder.conf";
 
-/** Of all services that are asked by HTTP; Keystone's first. */
+/** The ports of the HTTP services, Keystone's first. */
 export const ports = [5000, 8778, 9292, 9696, 8776, 8774, 9876];
 
-/** Commands by the name of their service; Keystone is first, since all others ask it. */
+/** Commands by service name. Keystone is first, because all others depend on it. */
 export const services: Readonly<Record<string, string>> = {
   keystone: web(5000, "keystone-wsgi-public"),
   placement: web(8778, "placement-api"),

@@ -1,4 +1,4 @@
-"""Load balancers that are plugged into nothing. The port that Octavia's API makes for each is real, and has to go."""
+"""Load balancers that carry no traffic. The port that Octavia's API creates for each is real, and must be deleted."""
 from octavia.network.drivers.neutron import allowed_address_pairs
 from octavia.network.drivers.noop_driver import driver
 

@@ -1,4 +1,4 @@
-"""Ports that are bound on any hypervisor, and carry nothing."""
+"""Ports that bind on any hypervisor and carry no traffic."""
 from neutron_lib.plugins.ml2 import api
 
 

@@ -1,4 +1,4 @@
-"""Volumes that Cinder keeps its books about, and that hold nothing."""
+"""Volumes that exist only in Cinder's database."""
 from cinder import interface
 from cinder.volume import driver
 
