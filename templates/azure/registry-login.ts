@@ -2,13 +2,10 @@ import type { MachineFile } from "../cloud-init/user-data";
 
 const program = "/usr/local/sbin/drover-registry-login";
 
-/** Tokens of the registry are good for three hours. */
+/** Registry tokens are valid for three hours. */
 const renewMinutes = 60;
 
-/**
- * Logs the Docker client of root in to an Azure registry as the machine's own identity: the metadata service gives a
- * token for the identity, the registry gives one of its own for that. No password is stored anywhere.
- */
+/** Logs root in to an Azure registry by exchanging the token of the machine's managed identity. No password is stored. */
 const text = (server: string, clientId: string) => `#!/usr/bin/python3
 import json, subprocess, urllib.parse, urllib.request
 
@@ -54,7 +51,7 @@ OnUnitActiveSec=${renewMinutes}min
 WantedBy=timers.target
 `;
 
-/** What a machine needs to pull from an Azure registry as its own identity. */
+/** The user-data files and units that let a machine pull from an Azure registry with its managed identity. */
 export function registryLogin(
   server: string,
   clientId: string,

@@ -1,14 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { marathonPort, mesosAgentPort, mesosMasterPort } from "@drover/lib/ports";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { terminationNotice } from "./termination-notice";
 
-/** An address of this computer that nobody else listens at, with the cluster's own ports. */
+/** An unused loopback address, so that the mocks can have the cluster's fixed ports. */
 const address = "127.83.17.5";
 
 async function textOf(request: IncomingMessage): Promise<string> {
@@ -17,7 +17,7 @@ async function textOf(request: IncomingMessage): Promise<string> {
   return text;
 }
 
-/** Doubles of the metadata service, an agent, a master and Marathon. The task moves when Marathon is asked a second time. */
+/** Mocks the metadata service, an agent, a master and Marathon. The task moves on the second request to Marathon. */
 async function cloud(event: object): Promise<string[]> {
   const calls: string[] = [];
   let asked = 0;
@@ -44,9 +44,15 @@ async function cloud(event: object): Promise<string[]> {
   return calls;
 }
 
-it("a slave that Azure takes away has its tasks elsewhere, gives its volumes back, and says that it may go", async () => {
-  const notBefore = new Date(Date.now() + 30_000).toUTCString();
-  const event = { EventId: "E1", EventType: "Preempt", Resources: ["slave_3"], NotBefore: notBefore };
+const approval = 'POST /metadata/scheduledevents?api-version=2020-07-01 {"StartRequests": [{"EventId": "E1"}]}';
+const moveTasks = "PUT /v2/leaving-agents/S3";
+const drain = ["DEACTIVATE_AGENT", moveTasks, moveTasks, "DRAIN_AGENT"];
+const releaseVolumes = "docker exec volumes node /usr/local/lib/drover/volumes.cjs let-go";
+
+/** A slave with one scheduled event. */
+async function slaveWith(EventType: string) {
+  const NotBefore = new Date(Date.now() + 600_000).toUTCString();
+  const event = { EventId: "E1", EventType, EventStatus: "Scheduled", Resources: ["slave_3"], NotBefore };
   const calls = await cloud(event);
   const folder = mkdtempSync(join(tmpdir(), "drover-notice-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -58,26 +64,44 @@ it("a slave that Azure takes away has its tasks elsewhere, gives its volumes bac
     docker: `#!/bin/sh\necho "docker $*" >> ${folder}/ran\n`,
     systemctl: `#!/bin/sh\necho "systemctl $*" >> ${folder}/ran\n`,
   };
-  for (const [name, content] of Object.entries(files)) {
-    writeFileSync(join(folder, name), content);
-    chmodSync(join(folder, name), 0o755);
-  }
-  const logins = { MESOS_CREDENTIAL: join(folder, "own"), MESOS_HTTP_CREDENTIALS: join(folder, "known") };
-  const env = { ...process.env, ...logins, PATH: `${folder}:${process.env.PATH}`, MESOS_IP: address };
-  const child = spawn("python3", [join(folder, "leave")], { env, stdio: "inherit" });
-  expect(await once(child, "exit")).toEqual([0, null]);
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content, { mode: 0o755 });
+  const env = {
+    ...process.env,
+    PATH: `${folder}:${process.env.PATH}`,
+    STATE_DIRECTORY: folder,
+    MESOS_IP: address,
+    MESOS_CREDENTIAL: join(folder, "own"),
+    MESOS_HTTP_CREDENTIALS: join(folder, "known"),
+  };
+  return {
+    event,
+    isDrained: () => existsSync(join(folder, "drained")),
+    commands: () => readFileSync(join(folder, "ran"), "utf8").trim().split("\n"),
+    changes: () =>
+      calls
+        .filter((call) => !/GET_|^GET/.test(call))
+        .map((call) => call.replace(/^(\w+ \S+) .*?"type": "(\w+)".*/, "$2")),
+    start() {
+      const child = spawn("python3", [join(folder, "leave")], { env, stdio: "inherit" });
+      onTestFinished(() => void child.kill());
+      return child;
+    },
+  };
+}
 
-  const steps = calls
-    .filter((call) => !/GET_|^GET/.test(call))
-    .map((call) => call.replace(/^(\w+ \S+) .*?"type": "(\w+)".*/, "$2"));
-  const moved = "PUT /v2/leaving-agents/S3";
-  expect(steps).toEqual([
-    ...["DEACTIVATE_AGENT", moved, moved, "DRAIN_AGENT", "MARK_AGENT_GONE"],
-    'POST /metadata/scheduledevents?api-version=2020-07-01 {"StartRequests": [{"EventId": "E1"}]}',
-  ]);
-  expect(readFileSync(join(folder, "ran"), "utf8").split("\n")).toEqual([
-    "docker exec volumes node /usr/local/lib/drover/volumes.cjs let-go",
-    "systemctl stop mesos-agent",
-    "",
-  ]);
+it("a preempted slave moves its tasks, releases its volumes, leaves the cluster and approves the event", async () => {
+  const slave = await slaveWith("Preempt");
+  expect(await once(slave.start(), "exit")).toEqual([0, null]);
+  expect(slave.changes()).toEqual([...drain, "MARK_AGENT_GONE", approval]);
+  expect(slave.commands()).toEqual([releaseVolumes, "systemctl stop mesos-agent"]);
+});
+
+it.each(["Reboot", "Redeploy"])("a slave drains before %s, and is reactivated afterwards", async (type) => {
+  const slave = await slaveWith(type);
+  expect(await once(slave.start(), "exit")).toEqual([0, null]);
+  expect(slave.commands()).toEqual([releaseVolumes]);
+  slave.event.EventStatus = "Started";
+  slave.start();
+  await vi.waitUntil(() => !slave.isDrained(), { timeout: 60_000 });
+  expect(slave.changes()).toEqual([...drain, approval, "REACTIVATE_AGENT"]);
 });

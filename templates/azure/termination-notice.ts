@@ -4,15 +4,15 @@ import { releaseVolumesCommand } from "../storage/release-volumes";
 
 const program = "/usr/local/sbin/drover-leave";
 
-/** Azure's own address for it, in every machine. */
+/** The same address on every Azure machine. */
 const metadataService = "http://169.254.169.254/metadata";
 
-/** How long volumes may take to be given back, in seconds. */
+/** How long releasing the block volumes may take. */
 const volumesLimitSeconds = 60;
 
 /**
- * Asks the metadata service whether this machine is about to be taken away, and then has its tasks start elsewhere before
- * they end here: what \`drover drain\` does, from the inside, within the time that is left.
+ * Polls Azure's scheduled events, and drains the slave in the time that remains before one. After Reboot and Redeploy the
+ * machine returns, so its agent keeps its identity and persistent volumes, and is reactivated.
  */
 const text = (core: readonly string[], metadata: string) => `#!/usr/bin/python3
 import base64, email.utils, json, os, subprocess, time, urllib.error, urllib.request
@@ -21,9 +21,11 @@ core = ${JSON.stringify(core)}
 metadata = "${metadata}"
 agent_api = f"http://{os.environ['MESOS_IP']}:${mesosAgentPort}/api/v1"
 direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+maintenance = ("Reboot", "Redeploy")
+drained_file = os.path.join(os.environ["STATE_DIRECTORY"], "drained")
 
 def login(variable):
-    """Out of a file of the agent's, where it has one. Read each time, since passwords change."""
+    """Rereads the agent's credential file on every call, because passwords rotate."""
     if variable not in os.environ: return {}
     with open(os.environ[variable]) as file: known = json.load(file)
     pair = "{principal}:{secret}".format(**known.get("credentials", [known])[0])
@@ -38,7 +40,7 @@ def ask(url, body=None, method=None):
     return json.loads(text) if text else {}
 
 def ask_core(port, path, **question):
-    """Masters that do not lead refuse, so the next one is asked."""
+    """Tries each core machine, because only the leading master accepts calls."""
     for address in core:
         try:
             return ask(f"http://{address}:{port}{path}", **question)
@@ -52,7 +54,21 @@ def mesos(call, **fields):
 def event():
     name = ask(f"{metadata}/instance/compute?api-version=2021-02-01")["name"]
     events = ask(f"{metadata}/scheduledevents?api-version=2020-07-01")["Events"]
-    return next((e for e in events if e["EventType"] in ("Terminate", "Preempt") and name in e["Resources"]), None)
+    def is_due(e):
+        # A started maintenance event may still be listed after the reboot.
+        return e["EventType"] in ("Terminate", "Preempt") or (e["EventType"] in maintenance and e["EventStatus"] == "Scheduled")
+    return next((e for e in events if is_due(e) and name in e["Resources"]), None)
+
+def reactivate():
+    if not os.path.exists(drained_file): return
+    with open(drained_file) as file: agent = file.read()
+    try:
+        mesos("REACTIVATE_AGENT", agent_id={"value": agent})
+    except OSError as error:
+        print(f"cannot reactivate agent {agent}: {error}", flush=True)
+        # Give up eventually, so that a later manual drain is not undone.
+        if time.monotonic() - started < 1800: return
+    os.remove(drained_file)
 
 def has_tasks():
     tasks = ask(agent_api, {"type": "GET_TASKS"})["get_tasks"]
@@ -61,15 +77,18 @@ def has_tasks():
 def leave(event):
     agent = {"value": ask(agent_api, {"type": "GET_AGENT"})["get_agent"]["agent_info"]["id"]["value"]}
     left = email.utils.parsedate_to_datetime(event["NotBefore"]).timestamp() - time.time() if event["NotBefore"] else 0
-    print(f"{event['EventType']} in {left:.0f} s: tasks start elsewhere", flush=True)
+    print(f"{event['EventType']} in {left:.0f} s: moving tasks", flush=True)
+    returns = event["EventType"] in maintenance
+    if returns:
+        with open(drained_file, "w") as file: file.write(agent["value"])
     mesos("DEACTIVATE_AGENT", agent_id=agent)
-    # A third of the time is for what does not end by itself, and for volumes.
+    # The last third of the time is for killing the remaining tasks and releasing volumes.
     until = time.time() + left * 2 / 3
     while time.time() < until and has_tasks():
         try:
             ask_core(${marathonPort}, f"/v2/leaving-agents/{agent['value']}", method="PUT")
         except urllib.error.HTTPError as error:
-            # The original Marathon knows no such call: its tasks start elsewhere once they have ended here.
+            # Upstream Marathon lacks this route, and restarts the tasks elsewhere after they are killed.
             if error.code in (404, 405): break
         time.sleep(1)
     grace = max(1, int(left / 6))
@@ -77,21 +96,26 @@ def leave(event):
     until = time.time() + grace
     while time.time() < until and has_tasks(): time.sleep(0.5)
     subprocess.run(${JSON.stringify(releaseVolumesCommand(volumesLimitSeconds))}, shell=True)
-    subprocess.run(["systemctl", "stop", "mesos-agent"])
-    mesos("MARK_AGENT_GONE", agent_id=agent)
+    if not returns:
+        subprocess.run(["systemctl", "stop", "mesos-agent"])
+        mesos("MARK_AGENT_GONE", agent_id=agent)
     ask(f"{metadata}/scheduledevents?api-version=2020-07-01", {"StartRequests": [{"EventId": event["EventId"]}]})
 
-while not (notice := event()): time.sleep(5)
+started = time.monotonic()
+while not (notice := event()):
+    reactivate()
+    time.sleep(5)
 leave(notice)
 `;
 
 const unit = `[Unit]
-Description=Leave in good order when Azure takes this machine away
+Description=Drain this slave before Azure deletes or restarts it
 After=mesos-agent.service
 StartLimitIntervalSec=0
 
 [Service]
 EnvironmentFile=/etc/drover/mesos-agent.env
+StateDirectory=drover-leave
 ExecStart=${program}
 Restart=on-failure
 RestartSec=5
@@ -101,7 +125,7 @@ WantedBy=multi-user.target
 `;
 
 /**
- * What has a slave on Azure drain itself when it is told that it goes.
+ * The user-data files and units that drain a slave on Azure's scheduled events.
  * @param core addresses of the core machines
  */
 export function terminationNotice(

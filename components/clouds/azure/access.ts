@@ -9,10 +9,10 @@ import { resourceName } from "../settings";
 import { registryName } from "./registry-name";
 import { placed, type Scope } from "./scope";
 
-/** Azure's built-in role that may pull from a registry, the same everywhere. */
+/** The built-in role AcrPull. */
 const acrPull = "7f951dda-4ed3-4680-a7ca-43fe172d538d";
 
-/** What a volume driver does: disks and snapshots, and plugging disks in. */
+/** The volume driver's permissions. */
 const volumeActions = [
   "Microsoft.Compute/disks/read",
   "Microsoft.Compute/disks/write",
@@ -20,13 +20,17 @@ const volumeActions = [
   "Microsoft.Compute/snapshots/read",
   "Microsoft.Compute/snapshots/write",
   "Microsoft.Compute/snapshots/delete",
+  // Copying requires this on the source: a disk for a snapshot, or a snapshot for a disk.
+  "Microsoft.Compute/disks/beginGetAccess/action",
+  "Microsoft.Compute/snapshots/beginGetAccess/action",
   "Microsoft.Compute/virtualMachineScaleSets/read",
   "Microsoft.Compute/virtualMachineScaleSets/virtualMachines/read",
   "Microsoft.Compute/virtualMachineScaleSets/virtualMachines/instanceView/read",
   "Microsoft.Compute/virtualMachineScaleSets/virtualMachines/write",
   "Microsoft.Compute/virtualMachineScaleSets/virtualMachines/attachDetachDataDisks/action",
   "Microsoft.Compute/locations/operations/read",
-  // Writing a machine names again what it is plugged into.
+  "Microsoft.Compute/locations/diskOperations/read",
+  // Updating a machine requires access to the resources that it references.
   "Microsoft.ManagedIdentity/userAssignedIdentities/assign/action",
   "Microsoft.Network/loadBalancers/backendAddressPools/join/action",
   "Microsoft.Network/loadBalancers/probes/join/action",
@@ -38,7 +42,7 @@ export interface Identities {
   slaves: managedidentity.UserAssignedIdentity;
 }
 
-/** One identity for each role. Core machines may do nothing but pull; slaves handle volumes, too. */
+/** One managed identity per role. Both can pull images, and the slaves' can also manage volumes. */
 export function identities(scopes: Record<keyof Identities, Scope>): Identities {
   const identity = (part: "core" | "slaves") =>
     new managedidentity.UserAssignedIdentity(
@@ -49,7 +53,7 @@ export function identities(scopes: Record<keyof Identities, Scope>): Identities 
   return { core: identity("core"), slaves: identity("slaves") };
 }
 
-/** A GUID that a text always gives: Azure names role definitions by GUIDs. */
+/** A deterministic GUID, which Azure requires as a role definition's id. */
 export function guidOf(text: string): string {
   const hex = createHash("sha256").update(text).digest("hex");
   return [hex.slice(0, 8), hex.slice(8, 12), `5${hex.slice(13, 16)}`, `8${hex.slice(17, 20)}`, hex.slice(20, 32)].join(
@@ -57,12 +61,12 @@ export function guidOf(text: string): string {
   );
 }
 
-/** "/subscriptions/<id>", of the id of a resource group. */
+/** The "/subscriptions/<id>" prefix of a resource id. */
 function subscriptionOf(id: string): string {
   return id.split("/").slice(0, 3).join("/");
 }
 
-/** The role of slaves, which handle volumes. Azure takes minutes to know a new role everywhere. */
+/** The slaves' role for managing volumes. A new role takes minutes to propagate. */
 export function volumesRole({ environment, group, opts }: Scope, slaves: Scope): authorization.RoleDefinition {
   return new authorization.RoleDefinition(
     childName(opts, "volumes"),
@@ -70,7 +74,8 @@ export function volumesRole({ environment, group, opts }: Scope, slaves: Scope):
       scope: group.id,
       assignableScopes: [group.id, slaves.group.id],
       roleDefinitionId: group.id.apply((id) => guidOf(`${id} volumes`)),
-      roleName: resourceName(environment, "volumes"),
+      // Role names are unique in the whole tenant, which may have several environments with this name.
+      roleName: group.id.apply((id) => `${resourceName(environment, "volumes")}-${guidOf(id).slice(0, 8)}`),
       roleType: "CustomRole",
       description: "Volumes of the cluster's tasks: create, attach, detach, delete",
       permissions: [{ actions: volumeActions, notActions: [] }],
@@ -80,8 +85,8 @@ export function volumesRole({ environment, group, opts }: Scope, slaves: Scope):
 }
 
 /**
- * Gives slaves the role for their own resource group, and for their subnet, where it lets them do no more than join.
- * @param after what takes minutes to make: given at once, a role that is new may be refused as unknown
+ * Assigns the role for the slaves' resource group, and for their subnet, where it only allows joining.
+ * @param after resources that take minutes to create, which gives a new role time to propagate
  */
 export function allowVolumes(
   { group, opts }: Scope,
@@ -112,12 +117,12 @@ function assign(
   );
 }
 
-/** A registry that the stack made, and what must be there before a machine can pull from it. */
+/** The stack's registry, and the role assignments that machines need to pull from it. */
 export interface OwnRegistry extends PushTarget {
   grants: authorization.RoleAssignment[];
 }
 
-/** The registry of the stack: this computer pushes with its key, machines pull as what they are. */
+/** The host pushes with the admin password, and machines pull with their managed identities. */
 export function ownRegistry(scope: Scope, { core, slaves }: Identities): OwnRegistry {
   const { environment, group, opts } = scope;
   const name = registryName(environment);

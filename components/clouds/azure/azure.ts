@@ -22,7 +22,7 @@ import { commonProblems, resourceName, sectionOf, tagsOf } from "../settings";
 import { allowVolumes, type Identities, identities, type OwnRegistry, ownRegistry, volumesRole } from "./access";
 import { type FrontDoorBalancer, frontDoorBalancer, slaveBalancer } from "./balancers";
 import { managedDisk } from "./block-volume";
-import { azureResolver, bastionMachine, coreAvailabilitySet, coreMachine } from "./machines";
+import { azureResolver, bastionMachine, coreAvailabilitySet, coreMachine, guestAgent } from "./machines";
 import { type ClusterNetwork, clusterNetwork, longestPrefix, slaveRoom } from "./network";
 import { slavePools } from "./scale-set";
 import type { Scope } from "./scope";
@@ -32,25 +32,25 @@ export interface AzureCloudArgs {
   environment: Environment;
 }
 
-/** Machines on Azure: core machines one by one, slaves in scale sets that are as large as a number says. */
+/** Azure: individual core machines, and a scale set for each slave pool. */
 export class AzureCloud extends pulumi.ComponentResource implements Cloud {
   static readonly check = check;
   readonly resolvers = [azureResolver];
   readonly plansSlaves = false;
+  pullAfter: pulumi.Resource[] = [];
 
   private readonly environment: Environment;
   private readonly scope: Scope;
-  /** With the resource group of all that slaves may touch: themselves, and the tasks' volumes. */
+  /** The resource group that slaves may change. It holds the scale sets and block volumes. */
   private readonly slaveScope: Scope;
   private readonly network: ClusterNetwork;
   private readonly door: FrontDoorBalancer;
   private readonly identities: Identities;
   private readonly volumesRole: RoleDefinition;
   private core: readonly CoreMachine[] = [];
-  /** None when the environment names another. */
+  /** Undefined when the environment sets `drover:registry`. */
   private readonly registry: OwnRegistry | undefined;
-  private published: pulumi.Resource[] = [];
-  /** Slaves go before the volumes that they use. */
+  /** Slaves must be deleted before the volumes that they use. */
   private readonly blockVolumes: pulumi.Resource[] = [];
 
   constructor(name: string, { environment }: AzureCloudArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -61,7 +61,7 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
       const group = new ResourceGroup(
         childName({ parent: this }, part),
         { resourceGroupName, location: settings.location, tags: tagsOf(environment, "group") },
-        // With the group everything in it would go, kept disks too.
+        // Deleting a group deletes everything in it, including retained disks.
         { parent: this, ...keptIf(keepsBlockVolumes(environment)), ...importable },
       );
       return { environment, settings, group, opts: { parent: this } };
@@ -80,7 +80,7 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
     const { server = "", username, password } = this.environment.registry ?? {};
     const login = username && password ? { username, password } : undefined;
     const published = publishImages(local, needed, this.registry ?? { server, login }, { parent: this });
-    this.published = published.pushed;
+    this.pullAfter = [...published.pushed, ...(this.registry?.grants ?? [])];
     return published.local;
   }
 
@@ -124,20 +124,25 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
       balancer: slaveBalancer(this.slaveScope, this.network.slaves),
       identity: this.identities.slaves.id,
       guards,
-      after: [...this.published, ...this.blockVolumes, ...(this.registry?.grants ?? []), ...volumes],
+      after: [...this.pullAfter, ...this.blockVolumes, ...volumes],
     };
     const { clientId } = this.identities.slaves;
     const notice = terminationNotice(this.environment.core.map(({ address }) => address));
     const parts = pulumi.all([this.registryLogin("slaves"), clientId]).apply(([login, id]) =>
-      joinParts(login, notice, awaitExtension(userData.secrets.slave), {
+      joinParts(guestAgent, login, notice, awaitExtension(userData.secrets.slave), {
         volumesEnv: { VOLUMES_AZURE_CLIENT_ID: id },
       }),
     );
-    const sets = slavePools(this.slaveScope, base, userData, parts);
-    return { machines: [], number: this.environment.slaves.length, instances: sets.map(({ id }) => id) };
+    const pools = slavePools(this.slaveScope, base, userData, parts);
+    return {
+      machines: [],
+      number: this.environment.slaves.length,
+      instances: pools.map(({ scaleSet }) => scaleSet.id),
+      revisions: pools.map(({ revision }) => revision),
+    };
   }
 
-  /** What machines of a role need to log in to the stack's registry as what they are. */
+  /** Logs the machines of a role in to the stack's registry. */
   private registryLogin(role: keyof Identities): pulumi.Output<MachineParts> {
     const { registry, environment } = this;
     if (!registry) return pulumi.output({});
@@ -146,21 +151,21 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
   }
 }
 
-/** The length that Azure allows for names of virtual machines; ours are made of the environment's and the machine's. */
+/** The longest name of a virtual machine. */
 const nameLimit = 64;
 
-/** What Azure asks of an environment, all at once. */
+/** Reports all settings that Azure cannot provide. */
 function check(environment: Environment): void {
   sectionOf(environment, "azure");
   const { subnet, core, pools, slaves } = environment;
   const problems = commonProblems(environment);
   problems.unless(
     subnet.prefix <= longestPrefix,
-    refused("network.subnet", subnet.cidr, `Azure needs room for three subnets: /${longestPrefix} or larger`),
+    refused("network.subnet", subnet.cidr, `Azure needs three subnets; use /${longestPrefix} or larger`),
   );
   problems.unless(
     subnet.prefix > longestPrefix || slaves.length <= slaveRoom(subnet),
-    `drover:network.subnet: ${subnet.cidr} is too small: slaves have half of it, ${slaveRoom(subnet)} addresses, and there are to be ${slaves.length}`,
+    `drover:network.subnet: ${subnet.cidr} is too small: slaves have half of it, ${slaveRoom(subnet)} addresses, but need ${slaves.length}`,
   );
   for (const { hostname } of core) {
     const name = resourceName(environment, hostname);
@@ -172,7 +177,7 @@ function check(environment: Environment): void {
   for (const pool of pools) {
     problems.unless(
       /^[a-z][a-z0-9-]{0,40}$/.test(pool.name),
-      `drover:pools.${pool.name}: a pool's name on Azure begins with a letter and has at most 41 characters`,
+      `drover:pools.${pool.name}: on Azure, a pool's name must start with a letter and have at most 41 characters`,
     );
   }
   problems.throw();

@@ -8,7 +8,7 @@ import { allZones, idOf, placed, type Scope } from "./scope";
 
 const type = "Microsoft.Network/loadBalancers";
 
-/** A balancer's parts name each other by ids that they have only together. */
+/** The ids of a load balancer's sub-resources, which must reference each other before it exists. */
 function parts(scope: Scope, part: string) {
   const id = idOf(scope, type, part);
   return {
@@ -23,8 +23,8 @@ const { ports, probePath, probeSeconds, failures, idleMinutes } = loadBalancerPo
 /** What both balancers' probes have in common. */
 const probe = { name: "health", protocol: "Http", numberOfProbes: failures, probeThreshold: failures };
 
-/** The longest that Azure keeps a silent connection, in minutes. */
-const longestIdle = 30;
+/** Azure's maximum idle timeout, in minutes. */
+const longestIdle = 100;
 
 export interface FrontDoorBalancer {
   balancer: network.LoadBalancer;
@@ -33,7 +33,7 @@ export interface FrontDoorBalancer {
   poolId: pulumi.Output<string>;
 }
 
-/** The public load balancer: passes its ports to the front proxies that are healthy. */
+/** The public load balancer in front of the ingress proxies. */
 export function frontDoorBalancer(scope: Scope): FrontDoorBalancer {
   const { environment, settings, opts } = scope;
   const part = "front-door";
@@ -66,7 +66,7 @@ export function frontDoorBalancer(scope: Scope): FrontDoorBalancer {
         frontendIPConfiguration: frontend,
         backendAddressPool: pool,
         probe: health,
-        // The NAT gateway is the way out.
+        // Outbound traffic uses the NAT gateway.
         disableOutboundSnat: true,
         enableTcpReset: true,
         idleTimeoutInMinutes: Math.min(idleMinutes, longestIdle),
@@ -82,7 +82,7 @@ export interface SlaveBalancer {
   probeId: pulumi.Output<string>;
 }
 
-/** A balancer inside the network that nobody uses but Azure: its probe is what tells a scale set which slaves to repair. */
+/** An internal load balancer that carries no traffic. Scale sets use its probe for repairs and rolling upgrades. */
 export function slaveBalancer(scope: Scope, subnetId: pulumi.Output<string>): SlaveBalancer {
   const { environment, opts } = scope;
   const part = "slaves";

@@ -6,7 +6,7 @@ import { declaredVolume } from "../../storage/block-volume";
 import type { PlannedVolume } from "../../storage/declared-volumes";
 import { placed, type Scope } from "./scope";
 
-/** A declared block volume, with the name and tags by which the volume driver knows its own. */
+/** A declared block volume, with the name and tags that the volume driver searches for. */
 export function managedDisk(scope: Scope, volume: PlannedVolume): compute.Disk {
   const { environment, opts } = scope;
   const { name, sizeGb, fs, type, zone, protect } = volume;

@@ -4,29 +4,32 @@ import type * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { defaultSizes } from "../../../stacks/clouds/azure";
 import type { PlannedCore } from "../../../stacks/environment";
+import { growDataDisk } from "../../../templates/cloud-init/grow-data-disk";
 import { adminUser } from "../../../templates/cloud-init/user-data";
 import type { Bastion, CoreMachine } from "../../machines/machine";
-import type { MachineParts } from "../../machines/parts";
+import { joinParts, type MachineParts } from "../../machines/parts";
 import type { UserData } from "../../machines/user-data";
 import { encodedUserData } from "../../machines/user-data-limit";
 import { importable, keepData } from "../../retention";
 import { resourceName } from "../settings";
 import { allZones, placed, type Scope } from "./scope";
 
-/** Azure's own resolver, in every network. */
+/** Azure's DNS resolver, at the same address in every network. */
 export const azureResolver = "168.63.129.16";
 
-/** The first data disk, by the place it is plugged in: the links that Azure's agent on Debian makes, for SCSI and NVMe. */
+/** Azure's guest agent waits 30 minutes for an RSA host key, runs no extension meanwhile, and then reports a failure. */
+export const guestAgent: MachineParts = { hostKeyTypes: ["ed25519", "rsa"] };
+
+/** The data disk at LUN 0. The second link, for NVMe, requires an image with azure-vm-utils, which Debian 12 lacks. */
 const firstDataDisk = ["/dev/disk/azure/scsi1/lun0", "/dev/disk/azure/data/by-lun/0"];
 
 /**
- * What a running machine is not made again for: its user data was for its first boot, and a new image is for new
- * machines. Core machines hold data and are renewed one at a time, by `drover replace`. Whole properties:
- * what is ignored inside a property, Pulumi gives to the replacement, too, and that may be a key that has gone.
+ * New user data or a new image must not replace all core machines at once; `drover replace` does that one at a time.
+ * Whole properties are ignored, because Pulumi would give a replacement the old value of a nested one, such as a revoked key.
  */
 const pinned = ["osProfile", "storageProfile"];
 
-/** Keys only; the account is the one that the user data makes. */
+/** Key authentication for the account that the user data creates. */
 export function linuxProfile(sshPublicKey: pulumi.Output<string>) {
   return {
     disablePasswordAuthentication: true,
@@ -35,10 +38,10 @@ export function linuxProfile(sshPublicKey: pulumi.Output<string>) {
   };
 }
 
-/** Disks are encrypted on the host, caches and temporary ones too. */
+/** Encryption at host also covers caches and temporary disks. */
 export const securityProfile = { encryptionAtHost: true };
 
-/** The console's log, kept by Azure, for machines that do not come up. */
+/** Keeps the console log, for machines that fail to boot. */
 export const diagnosticsProfile = { bootDiagnostics: { enabled: true } };
 
 interface SingleMachine {
@@ -58,7 +61,7 @@ interface SingleMachine {
   availabilitySet?: compute.AvailabilitySet;
 }
 
-/** A virtual machine with a network interface of its own, which keeps the address when the machine is made again. */
+/** The network interface is a separate resource, so the address survives a replacement. */
 function virtualMachine(scope: Scope, machine: SingleMachine): compute.VirtualMachine {
   const { environment, settings, opts } = scope;
   const { hostname, part, disk } = machine;
@@ -117,7 +120,7 @@ function virtualMachine(scope: Scope, machine: SingleMachine): compute.VirtualMa
   );
 }
 
-/** The machine that SSH jumps through: no containers, the only public address besides the front door's. */
+/** The SSH jump host. */
 export function bastionMachine(scope: Scope, subnetId: pulumi.Output<string>, userData: UserData): Bastion {
   const { environment, settings, opts } = scope;
   const hostname = "bastion";
@@ -140,7 +143,7 @@ export function bastionMachine(scope: Scope, subnetId: pulumi.Output<string>, us
     subnetId,
     publicAddress,
     sshPublicKey: userData.sshPublicKey,
-    userData: userData.bastion(hostname),
+    userData: userData.bastion(hostname, guestAgent),
   });
   const address = publicAddress.ipAddress.apply((text) => text ?? "");
   return { hostname, address, instance: machine.vmId };
@@ -190,7 +193,9 @@ export function coreMachine(
     sshPublicKey: userData.sshPublicKey,
     userData: userData.core(
       planned,
-      login.apply((parts) => ({ ...parts, dataDisk: firstDataDisk, fallbackResolver: azureResolver })),
+      login.apply((parts) =>
+        joinParts(guestAgent, parts, growDataDisk, { dataDisk: firstDataDisk, fallbackResolver: azureResolver }),
+      ),
     ),
     disk,
     identity: base.identity,
@@ -199,7 +204,7 @@ export function coreMachine(
   return { ...planned, instance: machine.vmId, resource: machine };
 }
 
-/** Where a region has no zones: racks of its own, as many as it has. */
+/** Spreads the core machines over fault domains in a region without zones. */
 export function coreAvailabilitySet(scope: Scope): compute.AvailabilitySet {
   return new compute.AvailabilitySet(
     childName(scope.opts, "core"),

@@ -13,13 +13,13 @@ export interface ClusterNetwork {
   bastion: pulumi.Output<string>;
 }
 
-/** Sizes of the subnets for core machines and the bastion, as prefixes. */
+/** The prefix length of the subnets for core machines and the bastion. */
 const corePrefix = 27;
 
 /** The longest prefix of a network that can be divided. */
 export const longestPrefix = 25;
 
-/** Core machines at the beginning, where their addresses are; the bastion behind them; slaves have the upper half. */
+/** The core subnet comes first, then the bastion's. Slaves have the upper half of the network. */
 export function subnetRanges({ base, prefix }: Subnet): Record<keyof ClusterNetwork, string> {
   const coreSize = 2 ** (32 - corePrefix);
   return {
@@ -29,7 +29,7 @@ export function subnetRanges({ base, prefix }: Subnet): Record<keyof ClusterNetw
   };
 }
 
-/** Addresses that Azure keeps for itself in each subnet. */
+/** Addresses that Azure reserves in each subnet. */
 const reservedAddresses = 5;
 
 /** How many slaves the upper half of the network has addresses for. */
@@ -43,7 +43,7 @@ interface Rule {
   from: readonly string[];
 }
 
-/** Lets a rule's sources in; what no rule lets in from outside the network, Azure's own last rule keeps out. */
+/** Azure's default rules deny all other traffic from outside the network. */
 function securityGroup(scope: Scope, part: string, rules: readonly Rule[]): network.NetworkSecurityGroup {
   return new network.NetworkSecurityGroup(
     childName(scope.opts, `${part}-access`),
@@ -66,7 +66,7 @@ function securityGroup(scope: Scope, part: string, rules: readonly Rule[]): netw
   );
 }
 
-/** The network with its three subnets: closed but for the front door, and listed networks' SSH to the bastion. */
+/** The network and its three subnets. Only the public ports and SSH to the bastion are open. */
 export function clusterNetwork(scope: Scope): ClusterNetwork {
   const { environment, settings, opts } = scope;
   const { access, subnet } = environment;
@@ -121,7 +121,7 @@ export function clusterNetwork(scope: Scope): ClusterNetwork {
   return { core: idOf("core"), slaves: idOf("slaves"), bastion: idOf("bastion") };
 }
 
-/** Names that Azure keeps for machines that come and go: `<machine>.drover-<environment>.internal`. BIND forwards there. */
+/** Azure registers every machine as `<machine>.drover-<environment>.internal`. BIND forwards those queries. */
 function privateZone(scope: Scope, vnet: network.VirtualNetwork): void {
   const { environment, opts } = scope;
   const { tags, resourceGroupName } = placed(scope, "network");

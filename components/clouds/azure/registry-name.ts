@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Environment } from "../../../stacks/environment";
 
-/** "drover" and the environment's letters and digits, with a few of a digest, since the name is all the world's. */
+/** Registry names are alphanumeric and globally unique, so this one ends in a hash. */
 export function registryName(environment: Environment): string {
   const letters = environment.name.replace(/[^a-z0-9]/gi, "").toLowerCase();
   const digest = createHash("sha256").update(`${environment.name} ${environment.domain}`).digest("hex");

@@ -1,7 +1,8 @@
+import { createHash } from "node:crypto";
 import * as compute from "@pulumi/azure-native/compute";
 import type * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
-import { defaultSizes } from "../../../stacks/clouds/azure";
+import { defaultSizes, ephemeralPlacement, upgradeBatchPercent } from "../../../stacks/clouds/azure";
 import type { PlannedPool, PlannedSlave } from "../../../stacks/environment";
 import { placeholders } from "../../../templates/cloud-init/placeholders";
 import { adminUser } from "../../../templates/cloud-init/user-data";
@@ -20,58 +21,54 @@ export interface PoolBase {
   subnetId: pulumi.Output<string>;
   balancer: SlaveBalancer;
   identity: pulumi.Output<string>;
-  /** What must be there before the first slave boots. */
+  /** What must exist before the first slave boots. */
   after: pulumi.Resource[];
   guards: PoolGuards;
 }
 
-/** The least and the most that Azure takes for a share of a scale set, in percent. */
-const [leastShare, wholeSet] = [5, 100];
-
-/**
- * A changed model makes new slaves first, a batch at a time, and takes away as many old ones, which are told and drain
- * themselves, once their probe calls the new ones healthy.
- */
+/** When the model changes, Azure adds a batch of new slaves, waits until they are healthy, and deletes as many old ones. */
 function upgradePolicy({ slaves }: PlannedPool, maxUnavailable: number) {
-  const share = Math.floor((wholeSet * maxUnavailable) / Math.max(1, slaves.length));
-  const batch = Math.min(wholeSet, Math.max(leastShare, share));
   return {
     mode: compute.UpgradeMode.Rolling,
     rollingUpgradePolicy: {
       maxSurge: true,
-      maxBatchInstancePercent: batch,
-      // Those of the batch count as unhealthy.
-      maxUnhealthyInstancePercent: Math.max(20, batch),
+      maxBatchInstancePercent: upgradeBatchPercent(slaves.length, maxUnavailable),
+      // A broken pool must accept the upgrade that fixes it. Unhealthy new slaves still stop an upgrade.
+      maxUnhealthyInstancePercent: 100,
+      prioritizeUnhealthyInstances: true,
       maxUnhealthyUpgradedInstancePercent: 20,
       pauseTimeBetweenBatches: "PT1M",
     },
   };
 }
 
-/** How long a slave is told before it is taken away, and how long a new one may take before its health counts. */
+/** An update lasts as long as its rolling upgrade, which has up to 20 batches. The provider's default is two hours. */
+const upgradeTimeout = "12h";
+
+/** The notice that a slave gets before it is deleted. */
 const terminationNotice = "PT10M";
+
+/** How long automatic repair ignores a new slave's health. */
 const repairGrace = "PT30M";
 
-/** A slave as all members of a scale set see themselves until they boot. */
-function anyMember(pool: PlannedPool): PlannedSlave {
+/** Any member of the scale set, with placeholders that it fills in at boot. */
+function anyMember({ attributes }: PlannedPool, revision?: string): PlannedSlave {
   const { hostname, address, zone } = placeholders;
-  return { role: "slave", hostname, address, zone, attributes: pool.attributes };
+  return {
+    role: "slave",
+    hostname,
+    address,
+    zone,
+    attributes: { ...attributes, ...(revision && { drover_revision: revision }) },
+  };
 }
 
-/**
- * Where a size keeps an operating system that needs no disk of its own: sizes with a d have a local disk, NVMe from
- * version 6 on; those of version 3 and before with an s have a cache. Others have neither.
- */
-export function ephemeralPlacement(size: string): "ResourceDisk" | "NvmeDisk" | "CacheDisk" | undefined {
-  const match = /^Standard_[A-Z]+\d+(?:-\d+)?([a-z]*)(?:_v(\d+))?$/.exec(size);
-  if (!match) return undefined;
-  const [, letters = "", versionText = "1"] = match;
-  const version = Number(versionText);
-  if (letters.includes("d") && version >= 4) return version >= 6 ? "NvmeDisk" : "ResourceDisk";
-  return letters.includes("s") && version <= 3 && !size.startsWith("Standard_B") ? "CacheDisk" : undefined;
+/** The prefix keeps Mesos from parsing the hash as a number. */
+function revisionOf(userData: string): string {
+  return `r${createHash("sha256").update(userData).digest("hex").slice(0, 12)}`;
 }
 
-/** The disk that a slave boots from: nothing on it is worth keeping. */
+/** Ephemeral where the size allows it. */
 function rootDisk(size: string, diskSizeGB: number) {
   const placement = ephemeralPlacement(size);
   return placement
@@ -91,7 +88,7 @@ function scaleSetArgs(
   pool: PlannedPool,
   base: PoolBase,
   userData: UserData,
-  parts: pulumi.Output<MachineParts>,
+  customData: pulumi.Output<string>,
 ): compute.VirtualMachineScaleSetArgs {
   const { environment, settings } = scope;
   const part = partOf(pool);
@@ -103,19 +100,21 @@ function scaleSetArgs(
     orchestrationMode: "Uniform",
     sku: { name: size, tier: "Standard", capacity: pool.slaves.length },
     zones: pool.zones.length > 0 ? [...pool.zones] : undefined,
-    // In zones Azure spreads over as many racks as it can; without, over five.
+    // With zones, 1 means as many fault domains as possible.
     platformFaultDomainCount: pool.zones.length > 0 ? 1 : 5,
     singlePlacementGroup: false,
     overprovision: false,
     identity: { type: "UserAssigned", userAssignedIdentities: [base.identity] },
     automaticRepairsPolicy: { enabled: true, gracePeriod: repairGrace, repairAction: "Replace" },
     upgradePolicy: upgradePolicy(pool, environment.maxUnavailable),
+    // Without this, evicted spot machines are never replaced.
+    ...(pool.spot && { spotRestorePolicy: { enabled: true, restoreTimeout: "PT1H" } }),
     virtualMachineProfile: {
       ...(pool.spot && { priority: "Spot", evictionPolicy: "Delete", billingProfile: { maxPrice: -1 } }),
       osProfile: {
         computerNamePrefix: `${pool.name}-`,
         adminUsername: adminUser,
-        customData: userData.slave(anyMember(pool), parts).apply(encodedUserData),
+        customData: customData.apply(encodedUserData),
         linuxConfiguration: linuxProfile(userData.sshPublicKey),
       },
       storageProfile: {
@@ -139,7 +138,7 @@ function scaleSetArgs(
           },
         ],
       },
-      // Spot machines are told half a minute before, and Azure refuses to be asked for more.
+      // Spot machines get 30 seconds of notice, and Azure rejects this setting for them.
       scheduledEventsProfile: pool.spot
         ? undefined
         : { terminateNotificationProfile: { enable: true, notBeforeTimeout: terminationNotice } },
@@ -150,24 +149,28 @@ function scaleSetArgs(
   };
 }
 
-/** One scale set for each pool of slaves: as many machines as its capacity says, repaired and replaced by Azure. */
+/**
+ * Creates a scale set for each pool. Its agents report a hash of their user data as the attribute `drover_revision`, because
+ * Azure reports success even when an upgrade has not applied the new user data.
+ */
 export function slavePools(
   scope: Scope,
   base: PoolBase,
   userData: UserData,
   parts: pulumi.Output<MachineParts>,
-): compute.VirtualMachineScaleSet[] {
-  const planned = scope.environment.pools.map((pool) => ({
-    pool,
-    args: scaleSetArgs(scope, pool, base, userData, parts),
-  }));
+): { scaleSet: compute.VirtualMachineScaleSet; revision: pulumi.Output<string> }[] {
+  const planned = scope.environment.pools.map((pool) => {
+    const revision = userData.slave(anyMember(pool), parts).apply(revisionOf);
+    const customData = revision.apply((value) => userData.slave(anyMember(pool, value), parts));
+    return { pool, revision, args: scaleSetArgs(scope, pool, base, userData, customData) };
+  });
   const checked = base.guards.checkChanges(Object.fromEntries(planned.map(({ pool, args }) => [pool.name, args])));
   const dependsOn = checked.apply(() => base.after);
-  return planned.map(({ pool, args }) => {
-    // Its name is fixed, so a replacement that was created first would overwrite it before its guard is asked.
-    const opts = { ...scope.opts, dependsOn, deleteBeforeReplace: true };
+  return planned.map(({ pool, revision, args }) => {
+    // Its name is fixed, so a replacement that was created first would overwrite it before its guard runs.
+    const opts = { ...scope.opts, dependsOn, deleteBeforeReplace: true, customTimeouts: { update: upgradeTimeout } };
     const scaleSet = new compute.VirtualMachineScaleSet(childName(scope.opts, partOf(pool)), args, opts);
     base.guards.guardDeletion(pool.name, scaleSet);
-    return scaleSet;
+    return { scaleSet, revision };
   });
 }

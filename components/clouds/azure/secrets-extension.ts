@@ -3,8 +3,8 @@ import type { MachineParts } from "../../machines/parts";
 import { deliveryScript, type MachineSecret } from "../../machines/secrets";
 
 /**
- * How members of a scale set get their secrets: Azure encrypts an extension's protected settings for the machine, and
- * shows them to nobody. Other secrets are another model, which reaches the slaves as every change of theirs does.
+ * Delivers secrets to scale set members. Azure encrypts an extension's protected settings and never returns them.
+ * Changed secrets change the model, which starts a rolling upgrade.
  */
 export function secretsExtension(secrets: readonly MachineSecret[]) {
   return {
@@ -17,7 +17,7 @@ export function secretsExtension(secrets: readonly MachineSecret[]) {
   };
 }
 
-/** Set-up starts a new machine again, and an extension that this cuts off is not run a second time: set-up waits. */
+/** Delays set-up until the secrets have arrived. Set-up reboots, and Azure does not rerun an interrupted extension. */
 export function awaitExtension(secrets: readonly MachineSecret[]): MachineParts {
   return { files: awaitSecrets(secrets.map(({ name }) => ({ name, units: ["drover-boot.service"] }))) };
 }

@@ -7,7 +7,7 @@ import type { PlannedVolume } from "../../storage/declared-volumes";
 import { tagsOf } from "../settings";
 import type { Scope } from "./scope";
 
-/** A declared block volume, with the name and metadata by which the volume driver knows its own. */
+/** A declared block volume, with the name and metadata that the volume driver searches for. */
 export function cinderVolume(scope: Scope, volume: PlannedVolume): blockstorage.Volume {
   const { environment, opts } = scope;
   const { name, sizeGb, fs, type, zone, protect } = volume;

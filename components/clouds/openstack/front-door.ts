@@ -12,10 +12,9 @@ import { type Scope, tagsOfStack } from "./scope";
 
 const { ports, probePath, probeSeconds, failures, idleMinutes } = loadBalancerPolicy;
 
-/** Octavia counts in milliseconds. */
-const silentMs = idleMinutes * 60_000;
+const idleMs = idleMinutes * 60_000;
 
-/** The public address of the front door, on a port that the load balancer or keepalived holds. */
+/** The public address, on the port of the load balancer or of keepalived's virtual address. */
 function publicAddress(
   { environment, settings, opts }: Scope,
   network: ClusterNetwork,
@@ -29,7 +28,7 @@ function publicAddress(
       description: resourceName(environment, "front-door"),
       tags: tagsOfStack(environment, "front-door"),
     },
-    // The network outside is reached by the router only.
+    // The external network is reachable only through the router.
     { ...opts, dependsOn: network.router },
   );
 }
@@ -38,9 +37,9 @@ function doorAt(address: networking.FloatingIp, instance: pulumi.Output<string>)
   return { address: address.address, httpPort: ports.http, httpsPort: ports.https, instance };
 }
 
-/** Octavia in TCP mode in front of the front proxies; one that is not healthy on its HTTP port gets neither. */
+/** An Octavia load balancer in TCP mode. All its pools check the ingress proxies' health on the HTTP port. */
 export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: readonly CoreMachine[]): FrontDoor {
-  const { environment, opts } = scope;
+  const { environment, settings, opts } = scope;
   const tags = tagsOfStack(environment, "front-door");
   const balancer = new loadbalancer.LoadBalancer(
     childName(opts, "front-door"),
@@ -48,9 +47,11 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
       name: resourceName(environment, "front-door"),
       vipSubnetId: network.subnet.id,
       vipAddress: frontDoorAddress(environment.subnet),
+      loadbalancerProvider: settings.loadBalancerProvider,
       tags,
     },
-    opts,
+    // Its address is fixed.
+    { ...opts, deleteBeforeReplace: true },
   );
   for (const [protocol, port] of Object.entries(doorPorts(environment))) {
     const name = resourceName(environment, protocol);
@@ -62,8 +63,8 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
         protocol: "TCP",
         protocolPort: port,
         allowedCidrs: [...environment.access.webFrom],
-        timeoutClientData: silentMs,
-        timeoutMemberData: silentMs,
+        timeoutClientData: idleMs,
+        timeoutMemberData: idleMs,
         tags,
       },
       opts,
@@ -100,7 +101,7 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
   return doorAt(publicAddress(scope, network, balancer.vipPortId), balancer.id);
 }
 
-/** Where a cloud has no Octavia: an address that moves between the core machines. Nothing is bound to its port. */
+/** An unbound port that reserves the address that keepalived moves between the core machines. */
 export function virtualAddress(scope: Scope, network: ClusterNetwork): networking.Port {
   const { environment, opts } = scope;
   return new networking.Port(

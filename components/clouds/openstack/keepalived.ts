@@ -6,10 +6,10 @@ import type { MachineParts } from "../../machines/parts";
 
 const checkScript = "/usr/local/sbin/drover-front-proxy-healthy";
 
-/** The first machine's priority; each further one has one less, and an unhealthy one 100 less. */
+/** A machine's priority is this minus its id, and 100 less while it is unhealthy. */
 const highestPriority = 200;
 
-/** What a core machine needs to hold the front door's address in turn with the others. */
+/** Runs keepalived on a core machine. */
 export function keepalivedParts(machine: PlannedCore, environment: Environment): MachineParts {
   const conf = renderKeepalivedConf(
     {

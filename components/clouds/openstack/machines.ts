@@ -6,8 +6,10 @@ import { childName } from "../../../plugins/drover/sdk/names";
 import { bastionAddress, frontDoorAddress } from "../../../stacks/addresses";
 import { volumeZones } from "../../../stacks/clouds/openstack";
 import type { PlannedCore, PlannedPool, PlannedSlave } from "../../../stacks/environment";
+import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
+import { growDataDisk } from "../../../templates/cloud-init/grow-data-disk";
 import type { Bastion, CoreMachine } from "../../machines/machine";
-import type { MachineParts } from "../../machines/parts";
+import { joinParts } from "../../machines/parts";
 import type { UserData } from "../../machines/user-data";
 import { encodedUserData } from "../../machines/user-data-limit";
 import { importable, keepData } from "../../retention";
@@ -23,13 +25,10 @@ export interface MachineBase {
   imageId: pulumi.Output<string>;
 }
 
-/**
- * What a running machine is not made again for: its user data was for its first boot, and a new image is for new
- * machines. Core machines hold data and are renewed one at a time, by `drover replace`.
- */
+/** New user data or a new image must not replace all core machines at once; `drover replace` does that one at a time. */
 const pinned = ["userData", "imageId", "keyPair", "blockDevices"];
 
-/** Where the root disk comes from: the image itself, or a volume made from it. */
+/** Boots from the image, or from a volume created from it. */
 function rootDisk({ settings }: Scope, imageId: pulumi.Output<string>) {
   const common = { uuid: imageId, sourceType: "image", bootIndex: 0, deleteOnTermination: true };
   return settings.bootVolumeGb
@@ -37,7 +36,7 @@ function rootDisk({ settings }: Scope, imageId: pulumi.Output<string>) {
     : { ...common, destinationType: "local" };
 }
 
-/** Paths under which KVM's two disk buses show a volume: by its id, never by the order of attaching. */
+/** A volume's paths on virtio and SCSI. They contain its id, because device names depend on the order of attachment. */
 function devicePaths(volumeId: string): string[] {
   const serial = volumeId.slice(0, 20);
   return [
@@ -53,16 +52,16 @@ function instanceArgs(scope: Scope, base: MachineBase, machine: { hostname: stri
   return {
     name: resourceName(environment, machine.hostname),
     keyPair: base.keyPair.name,
-    // The plugin wants the image here too, unless a volume is made from it.
+    // The plugin also requires the image here, unless the instance boots from a volume.
     imageId: settings.bootVolumeGb ? undefined : base.imageId,
-    // The config drive is there before the network is, and does not need the metadata service.
+    // For networks without a metadata service. On q35 machines it is a SATA drive, which Debian's genericcloud kernel cannot read.
     configDrive: true,
     metadata: tagsOf(environment, part),
     availabilityZone: machine.zone && settings.zones.includes(machine.zone) ? machine.zone : undefined,
   };
 }
 
-/** The machine that SSH jumps through: no containers, one public port. */
+/** The SSH jump host. */
 export function bastionMachine(scope: Scope, base: MachineBase, userData: UserData): Bastion {
   const { environment, settings, opts } = scope;
   const { network } = base;
@@ -102,7 +101,7 @@ export function bastionMachine(scope: Scope, base: MachineBase, userData: UserDa
   return { hostname, address: address.address, instance: instance.id };
 }
 
-/** A core machine: a port with its address and a volume with its data, which both outlive the instance between them. */
+/** A core machine, whose port and data volume outlive its instance. */
 export function coreMachine(
   scope: Scope,
   base: MachineBase & { group: compute.ServerGroup },
@@ -139,11 +138,10 @@ export function coreMachine(
     },
     { ...opts, ...keepData(environment), ...importable },
   );
-  const parts = volume.id.apply(
-    (id): MachineParts => ({
+  const parts = volume.id.apply((id) =>
+    joinParts(dockerMtu, growDataDisk, keepalived ? keepalivedParts(planned, environment) : undefined, {
       dataDisk: devicePaths(id),
       fallbackResolver: resolver,
-      ...(keepalived && keepalivedParts(planned, environment)),
     }),
   );
   const resource = new compute.Instance(
@@ -165,7 +163,7 @@ export function coreMachine(
   return { ...planned, instance: resource.id, resource };
 }
 
-/** A slave is one resource: an instance whose port comes and goes with it. */
+/** A slave is a single resource, because Nova creates and deletes its port. */
 export function slaveMachine(
   scope: Scope,
   base: MachineBase & { group: compute.ServerGroup },
@@ -189,7 +187,7 @@ export function slaveMachine(
       securityGroups: [network.cluster.name],
       schedulerHints: [{ group: group.id }],
     },
-    // The address is free again only when the old instance is gone. A new image is for new slaves.
+    // The old instance must release the address first. A new image applies only to new slaves.
     {
       ...opts,
       deleteBeforeReplace: true,

@@ -5,20 +5,20 @@ import { gatewayAddress, serviceAddresses } from "../../../stacks/addresses";
 import { doorPorts, resourceName } from "../settings";
 import { type Scope, tagsOfStack } from "./scope";
 
-/** The network of a cluster, and who may speak to whom in it. */
+/** A cluster's network and security groups. */
 export interface ClusterNetwork {
   network: networking.Network;
   subnet: networking.Subnet;
-  /** What machines wait for: without it they have no way out. */
+  /** Machines depend on it for outbound traffic. */
   router: networking.RouterInterface;
-  /** Of core machines and slaves. */
+  /** For core machines and slaves. */
   cluster: networking.SecGroup;
-  /** Of core machines, which take what comes through the front door. */
+  /** For core machines, which receive the load balancer's traffic. */
   front: networking.SecGroup;
   bastion: networking.SecGroup;
 }
 
-/** Network, subnet and router. Machines have planned addresses; the cloud's own ports take theirs from a few kept for them. */
+/** Machines have fixed addresses. The cloud's own ports get theirs from a small allocation pool. */
 export function clusterNetwork(scope: Scope, resolvers: readonly string[]): ClusterNetwork {
   const { environment, settings, opts } = scope;
   const name = (part: string) => resourceName(environment, part);
@@ -55,7 +55,7 @@ export function clusterNetwork(scope: Scope, resolvers: readonly string[]): Clus
   return { network, subnet, router: inside, ...securityGroups(scope) };
 }
 
-/** Closed but for: the cluster among itself, the bastion's SSH into it, the front door, and listed networks' SSH to the bastion. */
+/** Allows only traffic inside the cluster, SSH through the bastion, and the public ports. */
 function securityGroups(scope: Scope): Pick<ClusterNetwork, "cluster" | "front" | "bastion"> {
   const { environment, opts } = scope;
   const group = (part: string, description: string) =>
@@ -89,7 +89,7 @@ function securityGroups(scope: Scope): Pick<ClusterNetwork, "cluster" | "front" 
   for (const cidr of environment.access.sshFrom) {
     ingress(`ssh-${cidr.replace("/", "-")}`, bastion, { port: 22, remoteIpPrefix: cidr });
   }
-  // The load balancer's own ports are in the subnet; with keepalived users' addresses come through unchanged.
+  // Octavia connects from inside the subnet. With keepalived, clients keep their own addresses.
   for (const port of Object.values(doorPorts(environment))) {
     for (const cidr of new Set([environment.subnet.cidr, ...environment.access.webFrom])) {
       ingress(`front-${port}-${cidr.replace("/", "-")}`, front, { port, remoteIpPrefix: cidr });

@@ -9,6 +9,7 @@ import { childName } from "../../../plugins/drover/sdk/names";
 import { cinderFiles, serverGroups } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
+import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
 import type { Cloud, FrontDoor, Slaves } from "../../cloud";
 import type { LocalSetUp } from "../../local-setup";
@@ -28,8 +29,8 @@ import { cinderEnv, keystoneUrl } from "./volume-access";
 import { volumeCredential } from "./volume-credential";
 
 /**
- * Slaves that are made at once, or wait at once for their turn to be made again: half of what Pulumi works on at once
- * (cli/pulumi/pulumi-env.ts), so that the other half can give new ones their secrets.
+ * How many slaves are created or wait for replacement at once. It is half of Pulumi's parallelism
+ * (cli/pulumi/pulumi-env.ts), which leaves the other half to deliver secrets to new slaves.
  */
 const slavesAtOnce = 16;
 
@@ -39,13 +40,14 @@ export interface OpenStackCloudArgs {
   environment: Environment;
 }
 
-/** Machines as OpenStack instances: Nova, Neutron, Cinder, and Octavia where there is one. */
+/** OpenStack: Nova, Neutron, Cinder and, optionally, Octavia. */
 export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
   static readonly check = check;
   readonly resolvers: readonly string[];
   readonly plansSlaves = true;
   readonly coreFixedBy?: string;
-  /** What services/volumes on the slaves logs in with: it can handle volumes, and nothing else. */
+  pullAfter: pulumi.Resource[] = [];
+  /** The volume driver's credential. */
   readonly volumeCredential: identity.ApplicationCredential;
 
   private readonly environment: Environment;
@@ -54,8 +56,7 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
   private readonly imageId: pulumi.Output<string>;
   private keyPair: compute.Keypair | undefined;
   private virtual: networking.Port | undefined;
-  private published: pulumi.Resource[] = [];
-  /** Slaves go before the volumes that they use. */
+  /** Slaves must be deleted before the volumes that they use. */
   private readonly blockVolumes: pulumi.Resource[] = [];
 
   constructor(name: string, { environment }: OpenStackCloudArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -65,13 +66,13 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     this.resolvers = environment.dns.forwarders ?? [];
     if (settings.loadBalancer === "keepalived") {
       this.coreFixedBy =
-        "keepalived on a core machine knows only the machines of its first boot: with others, two could hold the front door's address. Put drover:core back; for another core, make a new environment and move there by `drover backup` and `drover restore`";
+        "keepalived knows only the core machines that existed at its first boot, so two machines could claim the public address. Revert drover:core. To change it, create a new environment and move with `drover backup` and `drover restore`";
     }
     const { cloud, region, caFile } = settings;
-    // What is not given here, the provider takes from clouds.yaml or the OS_… variables.
+    // The provider reads all other settings from clouds.yaml or the OS_… variables. It retries a 429 only with maxRetries.
     const provider = new Provider(
       childName({ parent: this }, "openstack"),
-      { cloud, region, cacertFile: caFile },
+      { cloud, region, cacertFile: caFile, maxRetries: 10 },
       { parent: this },
     );
     this.scope = { environment, settings, opts: { parent: this, provider } };
@@ -86,7 +87,7 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     const { server = "", username, password } = this.environment.registry ?? {};
     const login = username && password ? { username, password } : undefined;
     const published = publishImages(local, needed, { server, login }, { parent: this });
-    this.published = published.pushed;
+    this.pullAfter = published.pushed;
     return published.local;
   }
 
@@ -113,20 +114,20 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
 
   slaves(userData: UserData): Slaves {
     const order = rollingUpdate(this.environment, { parent: this });
-    const after = [this.network.router, ...this.published, ...this.blockVolumes, order];
+    const after = [this.network.router, ...this.pullAfter, ...this.blockVolumes, order];
     const instances: compute.Instance[] = [];
-    const parts = this.volumesParts();
+    const parts = this.slaveParts();
     const machines = this.environment.pools.flatMap((pool) =>
       serverGroups(pool.slaves).flatMap((slaves, i) => {
-        // Spread as far as hypervisors go, and doubled up on rather than refused.
+        // Soft, so that slaves share hypervisors when there are too few.
         const group = this.serverGroup(`pool-${pool.name}${i === 0 ? "" : `-${i + 1}`}`, "soft-anti-affinity");
         const base = { ...this.base(userData), group };
         return slaves.map((planned) => {
           const before = instances.at(-slavesAtOnce);
           const data = { text: userData.slave(planned, parts), recipe: userData.recipe(planned, parts) };
-          const made = slaveMachine(this.scope, base, pool, planned, data, before ? [...after, before] : after);
-          instances.push(made);
-          return { ...planned, instance: made.id };
+          const instance = slaveMachine(this.scope, base, pool, planned, data, before ? [...after, before] : after);
+          instances.push(instance);
+          return { ...planned, instance: instance.id };
         });
       }),
     );
@@ -140,21 +141,21 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     };
   }
 
-  /** What tells the volume driver of a slave where to log in. */
-  private volumesParts(): pulumi.Output<MachineParts> {
+  /** Configures a slave's volume driver and MTU. */
+  private slaveParts(): pulumi.Output<MachineParts> {
     const { region, caFile } = this.scope.settings;
     const authority = caFile && { path: cinderFiles.authority, content: readFileSync(caFile, "utf8") };
     const { serviceCatalogs } = identity.getAuthScopeOutput({ name: "drover" }, this.scope.opts);
     return serviceCatalogs.apply((catalog) => ({
-      files: [...awaitSecrets([credential]), ...(authority ? [authority] : [])],
+      files: [...dockerMtu.files, ...awaitSecrets([credential]), ...(authority ? [authority] : [])],
       volumesEnv: cinderEnv(keystoneUrl(catalog, region), this.scope.settings, authority !== undefined),
     }));
   }
 
-  /** What all machines share; the key pair is made with the first of them. */
+  /** What all machines share. The first call creates the key pair. */
   private base({ sshPublicKey }: UserData): MachineBase {
     const name = resourceName(this.environment, "key");
-    // Another key pair would take all machines with it. It opens nothing: the one account has its keys from user data.
+    // A new key pair would replace all machines. It grants no access: the only account gets its keys from the user data.
     const opts = { ...this.scope.opts, ignoreChanges: ["publicKey"] };
     this.keyPair ??= new compute.Keypair(childName({ parent: this }, "key"), { name, publicKey: sshPublicKey }, opts);
     return { network: this.network, keyPair: this.keyPair, imageId: this.imageId };
@@ -166,32 +167,28 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
   }
 }
 
-/** What OpenStack asks of an environment, all at once. */
+/** Reports all settings that OpenStack cannot provide. */
 function check(environment: Environment): void {
   const settings = sectionOf(environment, "openstack");
   const { machines, pools, dns, registry } = environment;
   const problems = commonProblems(environment);
   const flavor = (role: string) =>
-    refused(
-      `machines.${role}.size`,
-      undefined,
-      "it must be: the name of a flavour of this cloud (`openstack flavor list`)",
-    );
+    refused(`machines.${role}.size`, undefined, "it must be: the name of a flavor (`openstack flavor list`)");
   problems.unless(machines.core.size !== undefined, flavor("core"));
   problems.unless(machines.bastion.size !== undefined, flavor("bastion"));
   problems.unless(machines.slave.size !== undefined || pools.every(({ size }) => size !== undefined), flavor("slave"));
   problems.unless(
     (dns.forwarders?.length ?? 0) > 0,
-    refused("dns.forwarders", undefined, "it must name resolvers that machines of this cloud can ask"),
+    refused("dns.forwarders", undefined, "it must name resolvers that the machines can reach"),
   );
   problems.unless(
     registry !== undefined,
-    refused("registry", undefined, "OpenStack has no registry of its own for Drover's images"),
+    refused("registry", undefined, "OpenStack provides no registry for Drover's images"),
   );
   const { caFile } = settings;
   problems.unless(
     caFile === undefined || existsSync(caFile),
-    refused("openstack.caFile", caFile, "it must be: a file on this computer"),
+    refused("openstack.caFile", caFile, "it must be: a file on the host"),
   );
   for (const pool of pools) {
     problems.unless(!pool.spot, refused(`pools.${pool.name}.spot`, true, "OpenStack has no spot machines"));

@@ -3,7 +3,7 @@ import type { OpenStackSettings } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
 import { tagsOf } from "../settings";
 
-/** What every part of the OpenStack cloud is made with. */
+/** What all OpenStack resources are created with. */
 export interface Scope {
   environment: Environment;
   settings: OpenStackSettings;
@@ -11,7 +11,7 @@ export interface Scope {
   opts: pulumi.CustomResourceOptions;
 }
 
-/** Tags as the networking and load-balancing services know them: words. */
+/** Neutron and Octavia take tags as plain strings. */
 export function tagsOfStack(environment: Environment, part: string): string[] {
   return Object.entries(tagsOf(environment, part)).map(([name, value]) => `${name}=${value}`);
 }

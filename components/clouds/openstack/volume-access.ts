@@ -1,35 +1,61 @@
 import { cinderFiles } from "../../../stacks/clouds/openstack";
 
-/**
- * What a volume driver asks of OpenStack, as access rules of an application credential: everything else is refused.
- * `**` stands for any path, `*` for one part of it (Keystone's access rules). What stands before a service's own paths
- * differs: a version, often the project, and where services share a port a prefix (`/volume/v3/…`).
- */
-export const volumeAccessRules = [
-  { service: "volumev3", method: "GET", path: "/**/volumes" },
-  { service: "volumev3", method: "GET", path: "/**/volumes/**" },
-  { service: "volumev3", method: "POST", path: "/**/volumes" },
-  { service: "volumev3", method: "POST", path: "/**/volumes/*/action" },
-  { service: "volumev3", method: "PUT", path: "/**/volumes/*" },
-  { service: "volumev3", method: "DELETE", path: "/**/volumes/*" },
-  { service: "volumev3", method: "GET", path: "/**/snapshots/**" },
-  { service: "volumev3", method: "POST", path: "/**/snapshots" },
-  { service: "volumev3", method: "DELETE", path: "/**/snapshots/*" },
-  { service: "compute", method: "GET", path: "/**/servers/**" },
-  { service: "compute", method: "GET", path: "/**/servers/*/os-volume_attachments" },
-  { service: "compute", method: "POST", path: "/**/servers/*/os-volume_attachments" },
-  { service: "compute", method: "DELETE", path: "/**/servers/*/os-volume_attachments/*" },
+const cinderCalls = [
+  "GET /**/volumes",
+  "GET /**/volumes/**",
+  "POST /**/volumes",
+  "POST /**/volumes/*/action",
+  "PUT /**/volumes/*",
+  "DELETE /**/volumes/*",
+  "GET /**/snapshots/**",
+  "POST /**/snapshots",
+  "DELETE /**/snapshots/*",
 ];
 
-/** A service of the cloud, as Keystone lists it. */
+const callsByService = {
+  // A rule must name the service type in Cinder's own configuration, which differs between clouds.
+  volumev3: cinderCalls,
+  "block-storage": cinderCalls,
+  volume: cinderCalls,
+  compute: [
+    "GET /**/servers/**",
+    "GET /**/servers/*/os-volume_attachments",
+    "POST /**/servers/*/os-volume_attachments",
+    "DELETE /**/servers/*/os-volume_attachments/*",
+  ],
+  // Cinder and Nova manage an encrypted volume's key with the caller's token. Their client appends a slash to POST paths.
+  "key-manager": [
+    "GET /**v1",
+    "GET /**v1/",
+    "POST /**/orders/",
+    "GET /**/orders/*",
+    "POST /**/secrets/",
+    "GET /**/secrets/*",
+    "GET /**/secrets/*/payload",
+    "DELETE /**/secrets/*",
+  ],
+};
+
+/**
+ * The access rules of the volume driver's application credential. `*` matches one path segment, and `**` any text.
+ * Paths start with `**` because their prefix varies: a version, often the project, and sometimes a service name.
+ */
+export const volumeAccessRules = Object.entries(callsByService).flatMap(([service, calls]) =>
+  calls.map((call) => {
+    const [method = "", path = ""] = call.split(" ");
+    return { service, method, path };
+  }),
+);
+
+/** A service in Keystone's catalog. */
 interface CatalogEntry {
   type: string;
   endpoints: readonly { interface: string; region: string; url: string }[];
 }
 
 /**
- * The address of Keystone's version 3, which a catalogue may name with or without the version.
- * @throws Error when the catalogue has no public one
+ * The URL of Keystone v3, which a catalog may list with or without the version.
+ * @throws Error when the catalog has no public endpoint
  */
 export function keystoneUrl(catalog: readonly CatalogEntry[], region?: string): string {
   const found = catalog
@@ -38,12 +64,12 @@ export function keystoneUrl(catalog: readonly CatalogEntry[], region?: string): 
     .find((endpoint) => endpoint.interface === "public" && (!region || endpoint.region === region));
   if (!found) {
     const where = region ? ` in region ${region}` : "";
-    throw new Error(`this cloud's catalogue has no public address of Keystone${where}: see \`openstack catalog list\``);
+    throw new Error(`the service catalog has no public Keystone endpoint${where}: see \`openstack catalog list\``);
   }
   return `${found.url.replace(/\/(v3\/?)?$/, "")}/v3`;
 }
 
-/** What the volume driver of a slave must know to log in and make volumes: the secret itself is in files that come over SSH. */
+/** The volume driver's environment. Its credential is in files that arrive over SSH. */
 export function cinderEnv(
   authUrl: string,
   { region, volumeType }: { region?: string; volumeType?: string },

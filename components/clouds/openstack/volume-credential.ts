@@ -14,11 +14,12 @@ function credentialOf({ environment, settings, opts }: Scope, generation: number
       description: "Volumes of the cluster's tasks: create, attach, detach, delete",
       accessRules: settings.accessRules ? volumeAccessRules : undefined,
     },
-    { ...opts, additionalSecretOutputs: ["secret"] },
+    // New access rules replace the credential, and Keystone rejects a second one with the same name.
+    { ...opts, additionalSecretOutputs: ["secret"], deleteBeforeReplace: true },
   );
 }
 
-/** Makes a credential for each generation of secrets that is accepted. @returns the one in use */
+/** Creates a credential for each valid generation of secrets. @returns the current one */
 export function volumeCredential(scope: Scope): ApplicationCredential {
   const [inUse, ...others] = generationsAt(scope.environment.rotation);
   for (const generation of others) credentialOf(scope, generation);
