@@ -14,6 +14,8 @@ export interface Slaves {
   number: number;
   /** Changes when slaves were made again or there are more or fewer. */
   instances: readonly pulumi.Output<string>[];
+  /** Where the cloud upgrades slaves itself: the values of the `drover_revision` attribute that upgraded agents have. */
+  revisions?: readonly pulumi.Output<string>[];
   /** What the cloud adds to the secrets of `machines`. */
   secrets?: readonly MachineSecret[];
 }
@@ -36,6 +38,8 @@ export interface Cloud extends pulumi.Resource {
   readonly plansSlaves: boolean;
   /** Why a running cluster cannot get more core machines here, or fewer. Default: it can. */
   readonly coreFixedBy?: string;
+  /** What must exist before core machines pull the published images. Default: the images are copied over SSH. */
+  readonly pullAfter?: readonly pulumi.Resource[];
   /** Brings images that were built on this computer to where machines get them, and gives the references they have there. */
   publish(local: LocalSetUp, images: readonly string[]): LocalSetUp;
   bastion(userData: UserData): Bastion | undefined;

@@ -118,7 +118,9 @@ export function createCoreMachines({ environment, cloud, local, identity, userDa
   const access = { environment, identity, bastion: cloud.bastion(userData) };
   const machines = cloud.coreMachines(userData);
   const images = builtImages(environment, local);
-  const hosts = machines.map((machine) => openCoreHost(machine, { ...access, images }, child));
+  const hosts = machines.map((machine) =>
+    openCoreHost(machine, { ...access, images, pullAfter: cloud.pullAfter }, child),
+  );
   return { ...access, machines, hosts, secretFiles: copySecrets(machines, userData.secrets.core, access, child) };
 }
 

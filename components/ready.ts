@@ -32,6 +32,7 @@ export function untilReady(args: ReadyArgs, opts: pulumi.CustomResourceOptions):
       chronos: environment.chronos.placement,
       slaves: slaves.machines.map(({ hostname, address }) => ({ hostname, address })),
       slaveCount: slaves.number,
+      revisions: slaves.revisions && pulumi.all([...slaves.revisions]),
       frontDoor: frontDoorOf(environment, identity, door),
       machineIds: pulumi.all(hosts.map(({ machine }) => machine.instance)),
       triggers: pulumi.all([...instances, door.instance]),

@@ -1,5 +1,5 @@
 import * as docker from "@pulumi/docker";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { SshTarget } from "../../operations/ssh/connection";
 import { childName } from "../../plugins/drover/sdk/names";
 import { type Identity, MachineReady } from "../../plugins/drover/sdk/resources";
@@ -29,12 +29,14 @@ export interface Access {
 export interface CoreHostArgs extends Access {
   /** Images that the machine must have before anything is started on it. */
   images: string[];
+  /** If set, the machine pulls the images from their registry once these resources exist. */
+  pullAfter?: readonly pulumi.Resource[];
 }
 
 /** Opens the ways into a core machine, once it can be worked with. */
 export function openCoreHost(
   machine: CoreMachine,
-  { environment, identity, bastion, images }: CoreHostArgs,
+  { environment, identity, bastion, images, pullAfter }: CoreHostArgs,
   opts: pulumi.CustomResourceOptions,
 ): CoreHost {
   const ssh = sshTarget(environment.name, machine, identity, bastion);
@@ -44,10 +46,11 @@ export function openCoreHost(
       machine: ssh,
       machineId: machine.instance,
       images,
+      pull: pullAfter && true,
       bootLog: cloudFacts(environment).bootLog(environment.name, machine.hostname),
       timeoutSeconds: environment.readyTimeoutSeconds,
     },
-    opts,
+    pullAfter ? pulumi.mergeOptions(opts, { dependsOn: [...pullAfter] }) : opts,
   );
   const engine = new docker.Provider(
     childName(opts, machine.hostname),

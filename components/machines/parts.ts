@@ -12,6 +12,8 @@ export interface MachineParts {
   daemon?: object;
   /** Debian packages. */
   packages?: readonly string[];
+  /** The SSH host keys to generate. Default: only Ed25519. */
+  hostKeyTypes?: readonly string[];
   files?: readonly MachineFile[];
   /** systemd units by name. */
   units?: Readonly<Record<string, string>>;

@@ -45,10 +45,10 @@ export class UserData {
   }
 
   /** The machine that SSH jumps through runs no containers. */
-  bastion(hostname: string): pulumi.Output<string> {
+  bastion(hostname: string, parts?: MachineParts): pulumi.Output<string> {
     const { environment } = this;
     return this.trust.authorizedKeys.apply((key) =>
-      renderUserData({ ...common(environment, key), hostname, engine: false }),
+      renderUserData({ ...common(environment, key), ...parts, hostname, engine: false }),
     );
   }
 

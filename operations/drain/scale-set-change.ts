@@ -36,3 +36,13 @@ export function deletesMembers(recorded: ScaleSetInputs | undefined, wanted: Sca
     isRecorded(recorded.virtualMachineProfile, wanted.virtualMachineProfile);
   return !keepsMembers;
 }
+
+/** The change that the cloud would reject because a scale set cannot be updated in that way, if any. */
+export function unsupportedChange(recorded?: ScaleSetInputs, wanted?: ScaleSetInputs): string | undefined {
+  if (!recorded || !wanted) return undefined;
+  const isSpot = ({ virtualMachineProfile: profile }: ScaleSetInputs) =>
+    isObject(profile) && profile.priority === "Spot";
+  if (isSpot(recorded) !== isSpot(wanted)) return "change spot";
+  const zonesOf = ({ zones }: ScaleSetInputs): unknown[] => (Array.isArray(zones) ? zones : []);
+  return zonesOf(recorded).every((zone) => zonesOf(wanted).includes(zone)) ? undefined : "remove a zone";
+}

@@ -29,6 +29,8 @@ export interface UserDataArgs {
   sshPublicKey: string;
   /** False on machines that run no containers. Default: true. */
   engine?: boolean;
+  /** The SSH host keys to generate. Default: only Ed25519, because other types take seconds and Drover does not use them. */
+  hostKeyTypes?: readonly string[];
   mirrors?: Mirrors;
   /** Candidate device paths of the /disk/ssd disk. Default: it is on the root disk, or already mounted. */
   dataDisk?: readonly string[];
@@ -106,8 +108,7 @@ export function renderUserData(args: UserDataArgs): string {
       },
     ],
     ssh_pwauth: false,
-    // Other key types take seconds to generate and are not used.
-    ssh_genkeytypes: ["ed25519"],
+    ssh_genkeytypes: args.hostKeyTypes ?? ["ed25519"],
     ssh: { emit_keys_to_console: false },
     disable_root: true,
     // The ephemeral disk would otherwise be mounted over /mnt, hiding the shared volume.

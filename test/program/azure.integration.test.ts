@@ -47,6 +47,8 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     ];
     expect(machines.length).toBe(cores.length + 2);
     for (const machine of machines) {
+      // Azure's guest agent waits for the RSA key.
+      expect(userData(machine.osProfile.customData)).toMatch(/^ssh_genkeytypes:\n +- ed25519\n +- rsa$/m);
       expect(machine.osProfile.adminPassword).toBeUndefined();
       expect(machine.osProfile.linuxConfiguration.disablePasswordAuthentication).toBe(true);
       expect(machine.securityProfile.encryptionAtHost).toBe(true);
@@ -116,6 +118,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     expect(set.automaticRepairsPolicy.enabled).toBe(true);
     expect(set.upgradePolicy.rollingUpgradePolicy).toMatchObject({
       maxSurge: true,
+      maxUnhealthyInstancePercent: 100,
       maxBatchInstancePercent: Math.floor(100 / set.sku.capacity),
     });
     const { networkProfile, scheduledEventsProfile, storageProfile, priority } = set.virtualMachineProfile;
@@ -124,6 +127,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     const notice = scheduledEventsProfile?.terminateNotificationProfile.enable;
     expect(notice).toBe(stack === "azure-test" ? undefined : true);
     expect(storageProfile.osDisk.diffDiskSettings).toEqual({ option: "Local", placement: "ResourceDisk" });
+    expect(set.spotRestorePolicy?.enabled).toBe(stack === "azure-test" || undefined);
     expect(priority).toBe(stack === "azure-test" ? "Spot" : undefined);
   });
 
@@ -133,6 +137,8 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     expect(text).toContain("MESOS_IP=@ADDRESS@");
     expect(text).toMatch(/sed -i "s\/@HOSTNAME@\/\$\(hostname\)\/g; .*\/etc\/drover\/mesos-agent\.env/);
     expect(text).not.toMatch(/^hostname:/m);
+    const revision = /MESOS_ATTRIBUTES=.*;drover_revision:(r\w+)/.exec(text)?.[1];
+    expect(built.resources.get("drover:index:ClusterReady::ready")?.inputs.revisions).toEqual([revision]);
   });
 
   it("lets identities do what their role needs: pull images, and handle volumes on slaves", () => {
@@ -149,6 +155,8 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     );
     const [role] = all(built, "authorization:RoleDefinition");
     expect(role.assignableScopes).toEqual(["group-id", "slaves-group-id"]);
+    expect(role.roleName).toMatch(/-volumes-[0-9a-f]{8}$/);
+    expect(role.permissions[0].actions).toContain("Microsoft.Compute/disks/beginGetAccess/action");
     expect(JSON.stringify(role.permissions)).not.toContain("*");
   });
 
@@ -186,6 +194,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     );
     expect(text).toContain(`${registryName}.azurecr.io/drover/edge:0123456789ab`);
     expect(text).toContain("client_id=slaves-client");
+    expect(built.resources.get("drover:index:MachineReady::ready-ops100")?.inputs.pull).toBe(true);
   });
 
   it("tags everything that can carry a tag", () => {

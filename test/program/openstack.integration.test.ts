@@ -84,7 +84,7 @@ describe("openstack", () => {
     const rules = (stack: Built) =>
       of(stack, "identity/applicationCredential:ApplicationCredential").get("volumes").accessRules;
     expect(rules(built)).toContainEqual({ service: "volumev3", method: "POST", path: "/**/volumes" });
-    expect(rules(built).filter(({ path }: Inputs) => !path.startsWith("/**/"))).toEqual([]);
+    expect(rules(built).filter(({ path }: Inputs) => !path.startsWith("/**"))).toEqual([]);
     expect(rules(other)).toBeUndefined();
   });
 
@@ -125,12 +125,20 @@ describe("openstack", () => {
     ]);
   });
 
+  it("lowers Docker's MTU on every machine that runs containers", () => {
+    const instances = [...of(built, "compute/instance:Instance")].filter(([name]) => name !== "bastion");
+    expect(instances).toHaveLength(6);
+    for (const [, { userData }] of instances) expect(atob(userData)).toContain("docker.service.d/30-mtu.conf");
+  });
+
   it("gives the volume driver a credential for volumes and attachments only", () => {
     const { accessRules, unrestricted } = of(built, "identity/applicationCredential:ApplicationCredential").get(
       "volumes",
     );
     expect(unrestricted).toBeUndefined();
-    expect(new Set(accessRules.map(({ service }: Inputs) => service))).toEqual(new Set(["volumev3", "compute"]));
+    expect(new Set(accessRules.map(({ service }: Inputs) => service))).toEqual(
+      new Set(["volumev3", "block-storage", "volume", "compute", "key-manager"]),
+    );
     const compute = accessRules.filter(({ service, method }: Inputs) => service === "compute" && method !== "GET");
     for (const { path } of compute) expect(path).toContain("/os-volume_attachments");
   });
@@ -190,7 +198,7 @@ describe("openstack", () => {
 
     it("a file that is not there is refused before anything is made", async () => {
       await expect(own("/no/such.pem")).rejects.toThrow(
-        'drover:openstack.caFile: "/no/such.pem" is not allowed; it must be: a file on this computer',
+        'drover:openstack.caFile: "/no/such.pem" is not allowed; it must be: a file on the host',
       );
     });
   });

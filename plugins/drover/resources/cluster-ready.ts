@@ -29,6 +29,8 @@ export interface ClusterReadyInputs {
   slaves: Member[];
   /** How many slaves there are to be, with those that nobody named. */
   slaveCount: number;
+  /** Where the cloud upgrades slaves itself: the `drover_revision` attributes of upgraded agents. */
+  revisions?: string[];
   frontDoor: FrontDoor;
   /** Of the core machines. */
   machineIds: string[];
@@ -53,7 +55,7 @@ async function look(inputs: ClusterReadyInputs, link: ClusterLink): Promise<void
   const leader = await electedMaster(link.dial, core);
   await marathonLeader(link.dial, core);
   if (inputs.chronos === "core") await chronosLeader(link.dial, core);
-  const slaves = await slavesRegistered(link.dial, leader, inputs.slaves, inputs.slaveCount);
+  const slaves = await slavesRegistered(link.dial, leader, inputs.slaves, inputs.slaveCount, inputs.revisions);
   await checkSlaveProxies(link.dial, slaves);
   await checkDns(link.dial, core, inputs.frontDoor.domain);
   await checkLoadBalancer(inputs.frontDoor);
@@ -115,8 +117,8 @@ async function waitInStep({ core, timeoutSeconds }: ClusterReadyInputs, progress
 /** Is made, or updated, when the whole cluster answers: what depends on it finds a cluster that works. */
 export const clusterReady: ResourceHandler<ClusterReadyInputs, ClusterReadyOutputs> = {
   changed: (olds, news) =>
-    JSON.stringify([olds.machineIds, olds.triggers, olds.slaves, olds.slaveCount, olds.chronos]) !==
-    JSON.stringify([news.machineIds, news.triggers, news.slaves, news.slaveCount, news.chronos]),
+    JSON.stringify([olds.machineIds, olds.triggers, olds.slaves, olds.slaveCount, olds.chronos, olds.revisions]) !==
+    JSON.stringify([news.machineIds, news.triggers, news.slaves, news.slaveCount, news.chronos, news.revisions]),
   create: waitReady,
   async update(olds, news, progress) {
     const ready = await waitReady(news, progress);

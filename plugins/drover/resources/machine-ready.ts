@@ -1,6 +1,7 @@
 import type { Progress } from "../../../operations/progress";
 import type { SshTarget } from "../../../operations/ssh/connection";
 import { copyImages } from "../../../operations/ssh/copy-images";
+import { pullImages } from "../../../operations/ssh/pull-images";
 import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import type { ResourceHandler } from "../server/resource";
 
@@ -10,6 +11,8 @@ export interface MachineReadyInputs {
   machineId: string;
   /** References built on this computer that must be in the machine's image store. */
   images: string[];
+  /** True when the images are in a registry. Default: they are copied from the host. */
+  pull?: boolean;
   /** The command that shows how the machine boots. */
   bootLog: string;
   timeoutSeconds: number;
@@ -20,7 +23,8 @@ const engine = { command: "docker version -f '{{.Server.Version}}'", label: "Doc
 async function makeReady(inputs: MachineReadyInputs, progress: Progress): Promise<Record<string, never>> {
   const connection = await waitForSsh(inputs.machine, engine, inputs.bootLog, inputs.timeoutSeconds, progress);
   try {
-    await copyImages(connection, inputs.images, progress);
+    if (inputs.pull) await pullImages(connection, inputs.images, progress, inputs.timeoutSeconds * 1000);
+    else await copyImages(connection, inputs.images, progress);
   } finally {
     connection.close();
   }

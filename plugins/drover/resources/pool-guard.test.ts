@@ -36,7 +36,7 @@ it.each([
   ["another machine size", { ...big, sku: { name: "large", capacity: 3 } }],
   ["new user data", withProfile({ osProfile: { customData: "b" } })],
   ["a removed extension", withProfile({ extensionProfile: { extensions: [] } })],
-  ["other zones", { ...big, zones: undefined }],
+  ["another zone", { ...big, zones: ["1", "2"] }],
   ["the pool's removal", undefined],
 ])("rejects %s unless the update names the pool", async (_, wanted) => {
   expect(await refusalOf(wanted)).toMatch(/^[^\n]*"data" of app \/db.*--delete-data pool:big[^\n]*$/);
@@ -48,4 +48,11 @@ it.each([
   ["a scale-out", withCapacity(4)],
 ])("allows %s", async (_, wanted) => {
   expect(await refusalOf(wanted)).toBe("");
+});
+
+it.each([
+  ["change spot", withProfile({ priority: "Spot" })],
+  ["remove a zone", { ...big, zones: ["2"] }],
+])("cannot %s, even with permission to delete data", async (change, wanted) => {
+  expect(await refusalOf(wanted, ["pool:big"])).toContain(`cannot ${change} in the existing pool big`);
 });

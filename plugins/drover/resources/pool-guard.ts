@@ -1,6 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { MesosOperator } from "../../../operations/drain/mesos-operator";
-import { deletesMembers, poolOf, type ScaleSetInputs } from "../../../operations/drain/scale-set-change";
+import {
+  deletesMembers,
+  poolOf,
+  type ScaleSetInputs,
+  unsupportedChange,
+} from "../../../operations/drain/scale-set-change";
 import { assertPoolHasNoVolumes } from "../../../operations/drain/volume-guard";
 import type { Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
@@ -72,8 +77,14 @@ export async function checkPools(
   const refusals = await Promise.all(
     resourcesOf(recorded, args.prefixes).map(async ({ urn, inputs, pendingReplacement }) => {
       const pool = poolOf(urn);
-      if (!pool || pendingReplacement || inputs?.sku?.capacity === 0) return [];
-      if (!deletesMembers(inputs, args.scaleSets[pool])) return [];
+      if (!pool || pendingReplacement) return [];
+      const change = unsupportedChange(inputs, args.scaleSets[pool]);
+      if (change) {
+        return [
+          `cannot ${change} in the existing pool ${pool}. No scale set was changed. Add a pool with the new settings, then remove this one`,
+        ];
+      }
+      if (inputs?.sku?.capacity === 0 || !deletesMembers(inputs, args.scaleSets[pool])) return [];
       return checkPool(args, pool, progress, operation).then(
         () => [],
         (error: Error) => [error.message],
