@@ -28,3 +28,6 @@ export const hostRepositoryMount = "/mnt/drover-backup";
 export function isRemoteLocation(location: string): boolean {
   return /^(s3|azure|sftp|swift|gs|b2|rest):/.test(location);
 }
+
+/** Starts the name that a backup gives its temporary snapshot and the volume made from it. The backup's id follows. */
+export const temporaryPrefix = "drover-backup-";

@@ -1,4 +1,5 @@
 import type { Readable } from "node:stream";
+import { temporaryPrefix } from "@drover/lib/backup/service";
 import { type Dial, get } from "@drover/lib/http/tunnel";
 import { volumesPort } from "@drover/lib/ports";
 import type { ReportedVolume, VolumeReport } from "@drover/lib/volume-report";
@@ -12,9 +13,6 @@ import type { SavedBlockVolume } from "./contents";
 
 const reportTimeoutMs = 60_000;
 const cleanUpTimeoutMs = 600_000;
-
-/** Starts the names of a backup's temporary snapshots, volumes and containers. The backup's id follows. */
-const temporaryPrefix = "drover-backup-";
 
 /** No slave is there to ask about block volumes. */
 export class NoSlaves extends Error {}

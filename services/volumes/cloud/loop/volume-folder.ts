@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { mkdir, open, readdir, readFile, readlink, rename, rm, stat, symlink, writeFile } from "node:fs/promises";
+import { link, mkdir, open, readdir, readFile, readlink, rename, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { temporaryPrefix } from "@drover/lib/backup/service";
 import { fileSystems } from "@drover/lib/block-volume";
 import * as z from "zod";
 import { command } from "../../kernel/command";
@@ -54,7 +55,9 @@ export class VolumeFolder {
     try {
       await mkdir(aside, { recursive: true });
       const image = join(aside, "disk.img");
-      if (snapshot !== undefined) await copySparse(this.snapshotImage(snapshot), image);
+      // A backup deletes its snapshot together with the volume, so the two can share one file.
+      const isBackupCopy = name === snapshot && name.startsWith(temporaryPrefix);
+      if (snapshot !== undefined) await (isBackupCopy ? link : copySparse)(this.snapshotImage(snapshot), image);
       const file = await open(image, "a", 0o600);
       await file.truncate(sizeGb * gb);
       await file.close();
