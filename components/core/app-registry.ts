@@ -18,10 +18,10 @@ import type { SecretsKeys } from "./secrets-key";
 
 const definitionFile = join(packageRoot, "apps", "docker", "app.json");
 
-/** Sixteen zero bytes. The password is beyond guessing without a salt, and the same password must give the same app. */
+/** A fixed salt keeps the app's definition stable. The password is random, so it needs no other. */
 const noSalt = `$2b$04$${".".repeat(22)}`;
 
-/** The registry as an app: its images are on the shared volume, so that it can start on any slave. */
+/** The registry's images are on the shared volume, so it can start on any slave. */
 function registryApp({ limits, internalAuth }: Environment, image: string): Definition {
   const definition = JSON.parse(readFileSync(definitionFile, "utf8")) as Definition & {
     container: object;
@@ -30,7 +30,7 @@ function registryApp({ limits, internalAuth }: Environment, image: string): Defi
   const { memoryMb = definition.mem, cpus = definition.cpus } = limits.registry ?? {};
   return {
     ...definition,
-    // Marathon has no certificate for the reading door, whose end is that of the container anyway.
+    // Marathon has no client certificate for the read port. The container exits anyway if that server does.
     healthChecks: definition.healthChecks.filter(({ port }) => !internalAuth || port !== appRegistry.port),
     mem: memoryMb,
     cpus,
@@ -47,7 +47,7 @@ export interface AppRegistryArgs {
   logins: pulumi.Output<Logins> | undefined;
 }
 
-/** Has Marathon run the cluster's registry for images of apps. Its writers' password is derived from the cluster's. */
+/** Runs the cluster's image registry on Marathon. The push password is derived from the admin's. */
 export function runAppRegistry(
   { environment, identity, local, hosts, keys, logins }: AppRegistryArgs,
   opts: pulumi.CustomResourceOptions,

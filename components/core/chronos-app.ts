@@ -15,8 +15,8 @@ import type { SecretsKeys } from "./secrets-key";
 const definitionFile = join(packageRoot, "apps", "chronos", "app.json");
 
 /**
- * Chronos as an app of Marathon: three instances, spread over the slaves, on ports that Marathon gives them. They share
- * the jobs in ZooKeeper with instances on core machines, so moving from one placement to the other loses none.
+ * Chronos as a Marathon app with three instances on different slaves. Both placements use the same jobs in ZooKeeper,
+ * so switching between them loses none.
  */
 function chronosApp(environment: Environment, image: string): Definition {
   const definition = JSON.parse(readFileSync(definitionFile, "utf8")) as Definition;
@@ -24,7 +24,7 @@ function chronosApp(environment: Environment, image: string): Definition {
   const parameters = [...confinedParameters, { key: "user", value: users.nobody }];
   return {
     ...definition,
-    // A shell, because only the slave knows its address.
+    // Only the slave knows its address, so a shell fills it in.
     cmd: `LIBPROCESS_IP=$HOST exec /chronos/bin/start.sh --hostname $HOST ${flags}`,
     container: {
       type: "DOCKER",
@@ -35,7 +35,7 @@ function chronosApp(environment: Environment, image: string): Definition {
   };
 }
 
-/** Has Marathon run Chronos on the slaves. */
+/** Runs Chronos on Marathon. */
 export function runChronosOnMarathon(
   environment: Environment,
   local: LocalSetUp,

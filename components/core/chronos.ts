@@ -6,10 +6,10 @@ import { httpHealth } from "./health";
 import { publicUrl, zooKeeperServers, zooKeeperUrl } from "./ports";
 import { keyFile, secretsKeySetting } from "./secrets-key";
 
-/** Part of the container's memory that the Java heap of upstream's image gets. */
+/** The share of the container's memory for the Java heap, if upstream's image is used. */
 const heapShare = 0.6;
 
-/** What every instance is told, wherever it runs. */
+/** Settings that both placements share. */
 export function chronosFlags(environment: Environment): string[] {
   const { core } = environment;
   const volumeUsers = volumeUsersFlag(environment.volumeUsers);
@@ -20,12 +20,12 @@ export function chronosFlags(environment: Environment): string[] {
     ...(environment.internalAuth ? ["--confine_tasks"] : []),
     ...(environment.unconfined.jobs.length > 0 ? ["--unconfined", environment.unconfined.jobs.join(",")] : []),
     ...(volumeUsers ? ["--volume_users", volumeUsers] : []),
-    // A job that falls due shall not wait for the next round of offers.
+    // A job that is due should not wait for the next round of offers.
     ...["--min_revive_offers_interval", "1000"],
   ];
 }
 
-/** Chronos, one instance on each core machine; the others pass what they are asked to the leader. */
+/** Chronos, with one instance on each core machine. Followers forward requests to the leader. */
 export function chronos(
   machine: PlannedCore,
   { environment, secretsKeys: { chronos: key } }: CoreContext,

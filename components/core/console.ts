@@ -5,7 +5,7 @@ import type { CoreContext, ServiceSpec } from "./core-service";
 import { httpHealth } from "./health";
 import { publicUrl, zooKeeperServers } from "./ports";
 
-/** The cluster's web page, on each core machine. It reads the others' APIs, seldom while nobody looks. */
+/** The web console, on each core machine. */
 export function console(machine: PlannedCore, { environment }: CoreContext): ServiceSpec {
   const { core, chronos } = environment;
   const urls = (port: number) => core.map(({ address }) => `http://${address}:${port}`).join(",");

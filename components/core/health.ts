@@ -1,20 +1,17 @@
-/**
- * Health commands for containers: with nothing but bash, which both Debian's and the upstream images have, so that no
- * client has to be installed in them.
- */
+/** Health commands that need only bash, which Debian's and upstream's images both have. */
 
-/** Succeeds when `GET path` is answered with 200. */
+/** Succeeds when `GET path` returns 200. */
 export function httpHealth(address: string, port: number, path: string): string[] {
   const request = `GET ${path} HTTP/1.0\\r\\nHost: ${address}\\r\\n\\r\\n`;
   return tcp(address, port, `printf '${request}' >&3; timeout 5 head -n 1 <&3 | grep -q ' 200'`);
 }
 
-/** Succeeds when a ZooKeeper member serves: it leads, follows, or stands alone. */
+/** Succeeds when a ZooKeeper server is a leader, a follower or standalone. */
 export function zooKeeperHealth(address: string): string[] {
   return tcp(address, 2181, "printf srvr >&3; timeout 5 grep -q ^Mode: <&3");
 }
 
-/** Succeeds when a connection is accepted. Small images have busybox's nc in place of bash. */
+/** Succeeds when a connection is accepted. Small images have BusyBox's nc instead of bash. */
 export function tcpHealth(address: string, port: number): string[] {
   const [bash = "", ...args] = tcp(address, port, "true");
   const [flag = "", script = ""] = args;

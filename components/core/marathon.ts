@@ -6,10 +6,10 @@ import { httpHealth } from "./health";
 import { publicUrl, zooKeeperUrl } from "./ports";
 import { keyFile, secretsKeySetting } from "./secrets-key";
 
-/** Part of the container's memory that the Java heap of upstream's image gets. */
+/** The share of the container's memory for the Java heap, if upstream's image is used. */
 const heapShare = 0.6;
 
-/** Marathon, one instance on each core machine; the others pass what they are asked to the leader. */
+/** Marathon, with one instance on each core machine. Followers forward requests to the leader. */
 export function marathon(
   machine: PlannedCore,
   { environment, secretsKeys: { marathon: key } }: CoreContext,
@@ -36,7 +36,7 @@ export function marathon(
         MARATHON_UNCONFINED: environment.unconfined.apps.join(","),
         MARATHON_VOLUME_USERS: volumeUsersFlag(environment.volumeUsers),
       }),
-      // An app that is posted soon after another shall not wait for upstream's 5 s to be over.
+      // With upstream's 5 s, an app that is posted right after another would wait for offers.
       MARATHON_MIN_REVIVE_OFFERS_INTERVAL: "250",
       LIBPROCESS_IP: machine.address,
       JAVA_OPTS: `-Xmx${Math.floor(memoryMb * heapShare)}m`,

@@ -5,7 +5,7 @@ import type { CoreContext, ServiceSpec } from "./core-service";
 import { httpHealth } from "./health";
 import { dataFolder, mesosSession, zooKeeperUrl } from "./ports";
 
-/** Pings that an agent may leave unanswered before it is lost: upstream's default. */
+/** Missed pings before an agent is unreachable. This is upstream's default. */
 const agentPings = 5;
 
 /** The Mesos master, one on each core machine; ZooKeeper elects the leader. */
@@ -14,7 +14,7 @@ export function mesosMaster(machine: PlannedCore, { environment }: CoreContext):
   return {
     name: "mesos-master",
     image: "mesos",
-    // A leader that has crashed stays away until every proxy has noticed, or it would get the next leader's requests.
+    // A crashed leader must stay down until every proxy has noticed, or it would get the next leader's requests.
     command: ["sh", "-c", "sleep 1 && exec mesos-master"],
     memoryMb: 1024,
     cpus: 1,

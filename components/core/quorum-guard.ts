@@ -6,8 +6,8 @@ import { copiedVolume } from "../storage/gluster-options";
 import type { CoreService } from "./core-service";
 
 /**
- * Has core machines made again one at a time, each only while the others are healthy. Its guard depends on all that runs on
- * the machine, and so is asked before anything there is touched. When the identity goes, all of the cluster does.
+ * Replaces core machines one at a time, and only while the others are healthy. Each guard depends on everything on its
+ * machine, so Pulumi deletes it first. Guards are skipped when the identity, and so the cluster, is deleted.
  */
 export function guardQuorum(
   environment: Environment,

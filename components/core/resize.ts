@@ -7,13 +7,13 @@ import type { LocalSetUp } from "../local-setup";
 import type { CoreHost } from "../machines/core-host";
 import { dataFolder } from "./ports";
 
-/** What refuses a change of `drover:core` that is not safe. */
+/** The resource that rejects an unsafe change of `drover:core`. */
 export function coreSize({ core }: Environment, cloud: Cloud, opts: pulumi.CustomResourceOptions): CoreSize {
   const members = core.map(({ hostname, id, address }) => ({ hostname, id, address }));
   return new CoreSize("core-size", { members, fixedBy: cloud.coreFixedBy }, opts);
 }
 
-/** What knows whether ZooKeeper or the masters have had another image. */
+/** The resource that records image changes of ZooKeeper and the masters. */
 export function coreVersion(
   environment: Environment,
   local: LocalSetUp,
@@ -23,17 +23,17 @@ export function coreVersion(
   return new CoreVersion("core-version", { images }, opts);
 }
 
-/** The order in which a cluster gets more core machines or fewer (docs/design/updates.md), or another version. */
+/** Orders the steps when core machines are added, removed or upgraded. See docs/design/updates.md. */
 export interface Resize {
-  /** How often that has happened. */
+  /** The number of such changes so far. */
   resizes: pulumi.Output<number>;
-  /** What ZooKeeper and the masters wait for. */
+  /** ZooKeeper and the masters depend on this. */
   handOver: CoreHandOver;
-  /** What to depend on to come after these, and find a healthy core. Before the first such change nothing waits. */
+  /** A dependency that is ready once these resources are and the core is healthy. It waits only after a change. */
   after(name: string, resources: pulumi.Resource[]): pulumi.Output<pulumi.CustomResource>;
 }
 
-/** Makes the hand-over, and gives the order around it. */
+/** Creates the hand-over resource and the ordering around it. */
 export function planResize(
   { restart, readyTimeoutSeconds }: Environment,
   { size, version }: { size: CoreSize; version: CoreVersion },
@@ -41,7 +41,7 @@ export function planResize(
   opts: pulumi.CustomResourceOptions,
 ): Resize {
   const { resizes } = size;
-  // A preview knows no output of what changes, and would show every slave as made again.
+  // Outputs of changing resources are unknown in a preview, which would then show every slave as replaced.
   const changes = pulumi.all([resizes, pulumi.runtime.isDryRun() ? 0 : version.upgrades]);
   const core = pulumi.all(hosts.map(({ ssh }) => ssh));
   const ensemble = { core, dataFolder, restart, timeoutSeconds: readyTimeoutSeconds };

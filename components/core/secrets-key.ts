@@ -5,18 +5,18 @@ import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import type { ServiceFile } from "./core-service";
 
-/** By service: what the secrets in its definitions are sealed with. Absent for a published image, which could not open them. */
+/** The keys that seal secrets, by service. An upstream image has none, because it cannot open sealed secrets. */
 export type SecretsKeys = Partial<Record<"marathon" | "chronos", pulumi.Output<string>>>;
 
 const keyOf = ({ caKey }: { caKey: string }) => createHmac("sha256", caKey).update("secrets of apps").digest("hex");
 
-/** A key hangs on each of the cluster's authorities, and so comes and goes with it. */
+/** Each key is derived from one of the cluster's CAs, and so is rotated with it. */
 export function secretsKeys({ images }: Environment, { generations }: Identity): SecretsKeys {
   const key = pulumi.secret(generations.apply((all) => keyRing(all.map(keyOf))));
   return { ...(!images.marathon && { marathon: key }), ...(!images.chronos && { chronos: key }) };
 }
 
-/** As a setting says it: the content of the file. */
+/** The setting's value that refers to the key file. */
 export const secretsKeySetting = `file://${secretsKeyFile}`;
 
 export function keyFile(content: pulumi.Output<string>): ServiceFile {

@@ -8,20 +8,20 @@ import { users } from "../confinement";
 import type { CoreHost } from "../machines/core-host";
 import type { ServiceSpec } from "./core-service";
 
-/** Beside the containers, to last as long as they do: a local machine that is made again brings them back. */
+/** On the containers' disk, because a recreated machine on Docker restarts its containers and they need the files. */
 const configFolder = "/var/lib/docker/drover-files";
 
 /** What a service's container needs to see its files and folders. */
 export interface ServiceMounts {
   user: string;
   volumes: docker.types.input.ContainerVolume[];
-  /** Changes with the files. */
+  /** Changes when the files change. */
   digest: pulumi.Output<string>;
-  /** There when all of it is on the machine. */
+  /** Ready once all files and folders are on the machine. */
   placed: pulumi.Resource;
 }
 
-/** Puts a service's files on its machine, and gives them and its folders to its user. */
+/** Puts a service's files and folders on its machine, owned by the service's user. */
 export function serviceMounts(
   { name, user = "nobody", files = [], folders = {}, mounts = {}, writable = [] }: ServiceSpec,
   { machine, ssh, ready }: CoreHost,
@@ -29,7 +29,7 @@ export function serviceMounts(
   { parent, dependsOn }: { parent: pulumi.Resource; dependsOn: pulumi.Input<pulumi.Resource>[] },
 ): ServiceMounts {
   const home = `${configFolder}/${name}`;
-  // One output: secret as a whole when a file is, and so also among the resource's outputs.
+  // One output, so that the whole list is secret, also among the resource's outputs, if any file is.
   const uploads = pulumi.output(
     files.map(({ path, content, permissions = "0644" }) => ({ file: path, content, permissions })),
   );

@@ -20,7 +20,7 @@ import { mesosMaster } from "./mesos-master";
 import type { Resize } from "./resize";
 import { zooKeeper } from "./zookeeper";
 
-/** What runs on every core machine, in the order in which it is made. */
+/** The services of every core machine, in order of creation. */
 function coreServices(environment: Environment, identity: Identity): Partial<Record<ServiceName, CoreServicePlan>> {
   const { dhcp, backup: settings } = environment;
   return {
@@ -39,16 +39,15 @@ function coreServices(environment: Environment, identity: Identity): Partial<Rec
   };
 }
 
-/** What a service is on a machine. */
 type CoreServicePlan = (machine: PlannedCore, context: CoreContext) => ServiceSpec;
 
-/** HAProxy does not start without a set of routes, and the edge writes the first, empty one. */
+/** HAProxy needs a route file to start, and the route controller writes the first one. */
 const beside: Partial<Record<ServiceName, ServiceName>> = { haproxy: "edge" };
 
-/** They come first. Others would begin with no names and no routes while these have no majority. */
+/** These start first. Without their quorum, the other services would start with no DNS names and no routes. */
 const voting: readonly ServiceName[] = ["zookeeper", "mesos-master"];
 
-/** Makes all services of the core. */
+/** Creates all core services. */
 export function makeCoreServices(
   context: CoreContext,
   local: LocalSetUp,

@@ -3,12 +3,12 @@ import type { CoreContext, ServiceSpec } from "./core-service";
 import { zooKeeperHealth } from "./health";
 import { dataFolder } from "./ports";
 
-/** Part of the container's memory that the Java heap gets; the rest is for threads and buffers. */
+/** The share of the container's memory for the Java heap. Threads and buffers use the rest. */
 const heapShare = 0.5;
 
 /**
- * ZooKeeper, one member on each core machine. Snapshots and transactions lie in separate folders; old ones are purged,
- * since nobody comes by to do it; the admin server is off because its port is Marathon's.
+ * ZooKeeper, with one member on each core machine. It purges old snapshots and transaction logs itself. The admin
+ * server is off, because it would take Marathon's port.
  */
 export function zooKeeper(machine: PlannedCore, { environment }: CoreContext): ServiceSpec {
   const { core, limits } = environment;

@@ -1,4 +1,4 @@
-/** What was asked for cannot be done, whoever asks: nothing was changed, and asking again does not help. */
+/** An invalid request. Nothing was changed, and retrying does not help. */
 export class BadRequest extends Error {
   constructor(message: string) {
     super(message);

@@ -7,7 +7,7 @@ import { parseSizeGb } from "./create-options";
 import type { Driver } from "./driver";
 import { canonicalName } from "./volume-name";
 
-/** What Docker's protocol has no call for, by the words an operator types. */
+/** Operator commands, which Docker's plugin protocol has no calls for. */
 const usage = `grow <volume> <size in GB> | snapshot <volume> <snapshot> | remove-snapshot <snapshot> | fsck <volume> | let-go`;
 
 const body = z.object({ args: z.array(z.string()) });
@@ -16,7 +16,7 @@ async function perform(driver: Driver, [verb, ...args]: readonly string[]): Prom
   const [first, second] = args;
   if (verb === "grow" && args.length === 2) {
     const isFilled = await driver.grow(canonicalName(first), parseSizeGb(second));
-    return `${first} has ${second} GB now${isFilled ? "" : "; its file system follows at the next mount"}`;
+    return `${first} has ${second} GB now${isFilled ? "" : "; its file system grows at the next mount"}`;
   }
   if (verb === "snapshot" && args.length === 2) {
     await driver.snapshot(canonicalName(first), canonicalName(second, "snapshot"));
@@ -36,7 +36,7 @@ async function perform(driver: Driver, [verb, ...args]: readonly string[]): Prom
   throw new BadRequest(`use: ${usage}`);
 }
 
-/** The driver's own door, on a socket beside Docker's. */
+/** The control API, which has its own socket. */
 export function controlApi(driver: Driver): Router {
   return new Router().on("POST", "/do", async (context) => {
     try {
@@ -47,7 +47,7 @@ export function controlApi(driver: Driver): Router {
   });
 }
 
-/** Asks the driver that runs on this machine, and prints what it says. @returns the exit code */
+/** Sends a command to this machine's driver and prints the result. @returns the exit code */
 export function ask(socketPath: string, args: readonly string[]): Promise<number> {
   return new Promise((resolve) => {
     const fail = (error: Error) => {

@@ -4,7 +4,7 @@ import { BadRequest } from "./bad-request";
 import type { VolumeSpec } from "./cloud/backend";
 import { canonicalName } from "./volume-name";
 
-/** Names of options in lower case, REX-Ray's beside our own, so that its definitions work unchanged. */
+/** Option names in lower case. REX-Ray's are included, so that its definitions work unchanged. */
 const names: Readonly<Record<string, keyof Omit<VolumeSpec, "name">>> = {
   size: "sizeGb",
   fs: "fs",
@@ -25,33 +25,33 @@ const names: Readonly<Record<string, keyof Omit<VolumeSpec, "name">>> = {
 export function parseSizeGb(text: unknown): number {
   const sizeGb = /^\d{1,6}$/.test(String(text)) ? Number(text) : 0;
   if (sizeGb < 1 || sizeGb > maxSizeGb) {
-    throw new BadRequest(`size ${JSON.stringify(text)} is refused: give whole GB from 1 to ${maxSizeGb}`);
+    throw new BadRequest(`size ${JSON.stringify(text)} is invalid: use whole GB from 1 to ${maxSizeGb}`);
   }
   return sizeGb;
 }
 
 function parseFileSystem(text: string): FileSystem {
   const found = fileSystems.find((name) => name === text);
-  if (!found) throw new BadRequest(`fs ${JSON.stringify(text)} is refused: use one of ${fileSystems.join(", ")}`);
+  if (!found) throw new BadRequest(`fs ${JSON.stringify(text)} is invalid: use one of ${fileSystems.join(", ")}`);
   return found;
 }
 
 function parseType(text: string): string {
   if (!/^[A-Za-z0-9][A-Za-z0-9 _.-]{0,63}$/.test(text)) {
-    throw new BadRequest(`type ${JSON.stringify(text)} is refused: name one of the cloud's volume types`);
+    throw new BadRequest(`type ${JSON.stringify(text)} is invalid: name one of the cloud's volume types`);
   }
   return text;
 }
 
 function parseTruth(text: string): boolean {
   if (text !== "true" && text !== "false") {
-    throw new BadRequest(`encrypted ${JSON.stringify(text)} is refused: use true or false`);
+    throw new BadRequest(`encrypted ${JSON.stringify(text)} is invalid: use true or false`);
   }
   return text === "true";
 }
 
 /**
- * What `docker volume create -o …` asks for, checked whole before anything is made.
+ * Validates the options of `docker volume create -o …`.
  * @param options names in any case; size is in GB
  * @param defaultSizeGb size of a volume that is created without one
  * @throws BadRequest that names the option
@@ -72,7 +72,7 @@ export function parseCreateOptions(
       );
     }
     if (typeof value !== "string") throw new BadRequest(`option ${option} must be text`);
-    if (given.has(field)) throw new BadRequest(`options ${given.get(field)} and ${option} say the same: give one`);
+    if (given.has(field)) throw new BadRequest(`options ${given.get(field)} and ${option} are synonyms: use one`);
     given.set(field, option);
     if (field === "sizeGb") spec.sizeGb = parseSizeGb(value);
     else if (field === "fs") spec.fs = parseFileSystem(value);

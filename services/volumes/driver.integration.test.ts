@@ -20,7 +20,7 @@ import { listenOnSocket } from "./plugin/socket";
 const spec: VolumeSpec = { name: "v", sizeGb: 1, fs: "ext4", encrypted: false };
 const log = createLogger("volumes-test", "silent");
 
-/** A cloud with one volume, whose servers only exist as names. */
+/** A mock cloud with one volume. */
 class OneVolume implements Backend {
   readonly server = "here";
   readonly forced: string[] = [];
@@ -87,9 +87,9 @@ beforeEach(() => {
 });
 afterEach(() => leases.stop());
 
-test("an encrypted volume is not granted where one is there that is not", async () => {
+test("rejects an encrypted volume when an unencrypted one of that name exists", async () => {
   await driver.create(spec);
-  await expect(driver.create({ ...spec, encrypted: true })).rejects.toThrow("volume v is there and not encrypted");
+  await expect(driver.create({ ...spec, encrypted: true })).rejects.toThrow("volume v exists and is not encrypted");
 });
 
 test("a volume that a dead slave has left attached can be removed", async () => {
@@ -113,7 +113,7 @@ test("a volume whose lease is lost while it is attached does not stay attached",
   }
 });
 
-test("a volume is given up although its cloud does not detach it, so that its lease goes", async () => {
+test("fencing releases the lease even when the cloud does not detach the volume", async () => {
   await driver.mount("v", "1");
   cloud.detach = () => Promise.reject(new Error("no answer"));
   await driver.fence("v", performance.now());
@@ -161,17 +161,17 @@ test("a lease whose release ZooKeeper missed is released later", async () => {
   }
 });
 
-test("a slave that is to go gives back what nothing uses, and says what something does", async () => {
+test("let-go detaches unused volumes and names one that is in use", async () => {
   await driver.mount("v", "1");
   await driver.letGoOfAll();
   expect(cloud.volume?.attachedTo).toEqual([]);
   expect(leases.holds("v")).toBe(false);
 });
 
-test("the sign of life of a holder is a transaction, since a server that is cut off answers reads", async () => {
+test("the heartbeat is a transaction, because a partitioned server still answers reads", async () => {
   const before = await transactions();
   await leases.acquire("v", 5_000);
-  // The session, four nodes' creation at most; the rest are beats.
+  // The session and up to four nodes account for some transactions. The rest are heartbeats.
   await waitFor("beats", async () => (await transactions()) > before + 7);
   expect(leases.holds("v")).toBe(true);
 });

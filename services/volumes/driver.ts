@@ -11,19 +11,19 @@ import type { LocalVolume } from "./local-volume";
 export interface DriverArgs {
   backend: Backend;
   leases: Leases;
-  /** The volume of a name on this slave, for mounts. */
+  /** Opens a volume on this slave. */
   local: (name: string) => LocalVolume;
-  /** How long another slave's lease may outlive it. */
+  /** How long a dead slave's lease may outlive it. */
   graceMs: number;
   log: Logger;
 }
 
-/** Beyond the grace: for a holder that is just stopping its container in an orderly way. */
+/** Added to the grace period, for a holder that is stopping its container gracefully. */
 const patienceMs = 15_000;
 
 /**
- * A volume stays attached this long after its last use: Docker mounts a new container's volume twice, first to copy the
- * image's files into it, and attaching takes some clouds half a minute.
+ * A volume stays attached this long after its last use. Docker mounts a new container's volume twice, first to copy the
+ * image's files into it, and attaching takes half a minute on some clouds.
  */
 const lingerMs = 2_000;
 
@@ -33,10 +33,10 @@ const watchMs = 5_000;
 /** Pause between two attempts to mount a volume that another container on this slave is using. */
 const conflictPollMs = 500;
 
-/** What an earlier process has mounted, and may no longer be, is cut off after this time. */
+/** A mount from an earlier process that has lost its lease is shut down after this time. */
 const recoveryCutMs = 1_000;
 
-/** The volumes of the cluster, used on this slave. What it does to one volume it does one after the other. */
+/** Manages the cluster's volumes on this slave. Operations on one volume are serialized. */
 export class Driver {
   private readonly queue = new KeyedQueue();
   /** Volumes that are attached here under our lease. */
@@ -46,8 +46,8 @@ export class Driver {
   constructor(private readonly args: DriverArgs) {}
 
   /**
-   * Makes a volume. One that is there stays as it is: Docker asks before every run.
-   * @throws BadRequest when an encrypted one is asked for and the one that is there is not
+   * Creates a volume. An existing one is left unchanged, because Docker calls this before every run.
+   * @throws BadRequest when encryption is requested and the existing volume is not encrypted
    */
   create(spec: VolumeSpec): Promise<void> {
     return this.queue.run(spec.name, async () => {
@@ -71,7 +71,7 @@ export class Driver {
     return this.args.backend.list();
   }
 
-  /** Removes a volume with its data. @throws Error that names who uses it */
+  /** Removes a volume and its data. @throws Error that names its user */
   remove(name: string): Promise<void> {
     return this.queue.run(name, async () => {
       if (this.here.has(name)) await this.letGo(name);
@@ -85,7 +85,7 @@ export class Driver {
     });
   }
 
-  /** Where a volume's data is while it is mounted here. */
+  /** The data folder of a volume that is mounted here. */
   path(name: string): string | undefined {
     return this.here.get(name)?.dataFolder;
   }
@@ -112,7 +112,7 @@ export class Driver {
     }
   }
 
-  /** Ends one mount. After the last the file system is unmounted, and the volume detached a moment later. */
+  /** Ends one mount. After the last one, the file system is unmounted and the volume is detached shortly afterwards. */
   unmount(name: string, id: string): Promise<void> {
     return this.queue.run(name, async () => {
       const local = this.here.get(name);
@@ -137,9 +137,8 @@ export class Driver {
   }
 
   /**
-   * Makes a volume larger.
-   * @returns whether its file system has grown with it: it does so while mounted here where the kernel allows that,
-   * else at the next mount
+   * Grows a volume.
+   * @returns whether its file system has grown too. Otherwise it grows at the next mount
    */
   grow(name: string, sizeGb: number): Promise<boolean> {
     return this.queue.run(name, () =>
@@ -156,7 +155,7 @@ export class Driver {
     );
   }
 
-  /** Keeps a volume's present content under a name. It may be in use here, or nowhere. */
+  /** Takes a snapshot of a volume that is in use on this slave or nowhere. */
   snapshot(name: string, snapshot: string): Promise<void> {
     return this.queue.run(name, () =>
       this.underLease(name, async () => {
@@ -169,7 +168,7 @@ export class Driver {
     );
   }
 
-  /** For a slave that is to go: detaches what nothing uses now, not a moment later. @throws BadRequest at the first in use */
+  /** Detaches all unused volumes at once, before the slave is removed. @throws BadRequest when one is in use */
   async letGoOfAll(): Promise<void> {
     for (const name of this.here.keys()) await this.queue.run(name, () => this.letGo(name));
   }
@@ -178,7 +177,7 @@ export class Driver {
     return this.args.backend.removeSnapshot(snapshot);
   }
 
-  /** The lease is gone: stops what uses the volume here. Not queued, since what is under way may hang. */
+  /** Stops all use of a volume whose lease is lost. It bypasses the queue, because a queued operation may hang. */
   async fence(name: string, cutAtMs: number): Promise<void> {
     const local = this.here.get(name);
     if (!local) return;
@@ -192,21 +191,21 @@ export class Driver {
     try {
       await this.detachHere(name);
     } catch (error) {
-      // Nothing writes to it any more, so the lease may go: its next holder detaches it by force.
-      this.args.log.warn({ volume: name, error: (error as Error).message }, "given up, but not detached");
+      // Nothing writes to the volume any more, so the lease can be released. The next holder detaches it by force.
+      this.args.log.warn({ volume: name, error: (error as Error).message }, "fenced, but not detached");
     }
   }
 
   /**
-   * Takes over what an earlier process has left mounted: kept while containers use it and its lease can be had.
-   * @param mounted names with a mount on this slave
-   * @param leaseLimitMs how long a lease is waited for before its mount is given up
+   * Adopts the mounts of an earlier process. A mount is kept while containers use it and its lease can be acquired.
+   * @param mounted the volumes that are mounted on this slave
+   * @param leaseLimitMs how long to wait for a lease before fencing its mount
    */
   async recoverMounts(mounted: readonly string[], leaseLimitMs: number): Promise<void> {
     await Promise.all(mounted.map((name) => this.queue.run(name, () => this.recoverMount(name, leaseLimitMs))));
   }
 
-  /** Detaches what the cloud has attached here and nothing uses. */
+  /** Detaches unused volumes that the cloud still has attached here. */
   async recoverAttachments(): Promise<void> {
     const { backend, log } = this.args;
     for (const { name, attachedTo } of await backend.list()) {
@@ -227,7 +226,7 @@ export class Driver {
     try {
       await leases.acquire(name, leaseLimitMs);
     } catch (error) {
-      log.error({ volume: name, error: (error as Error).message }, "mounted without a lease: given up");
+      log.error({ volume: name, error: (error as Error).message }, "mounted without a lease: fencing");
       await this.fence(name, performance.now() + recoveryCutMs);
       return;
     }
@@ -263,8 +262,7 @@ export class Driver {
   }
 
   /**
-   * Takes the lease and attaches the volume here, by force where a holder that is gone has left it attached. Undoes both
-   * when that or `use` fails.
+   * Acquires the lease and attaches the volume, detaching it by force from a dead holder. Undoes both on failure.
    */
   private async attach<T>(
     name: string,
@@ -278,7 +276,7 @@ export class Driver {
     let local: LocalVolume | undefined;
     try {
       abandoned?.throwIfAborted();
-      // What could not be given up when its lease was lost.
+      // Fencing may have failed to unmount it when its lease was lost.
       await this.here.get(name)?.unmount();
       const volume = await this.existing(name);
       await this.detachOthers(volume);
@@ -301,7 +299,7 @@ export class Driver {
       );
       return await use(local, volume, device);
     } catch (error) {
-      // One that was known here when its lease was lost is being given up already.
+      // If the lease was lost, fencing is already cleaning up.
       if (!local?.isLost) {
         // The watch tries again if this unmount fails.
         this.watch(name, lingerMs);
@@ -336,7 +334,7 @@ export class Driver {
     this.timers.set(name, timer);
   }
 
-  /** Unmounts, detaches, and gives the lease up. @throws BadRequest when a container uses the volume */
+  /** Unmounts and detaches a volume, and releases its lease. @throws BadRequest when a container uses it */
   private async letGo(name: string): Promise<void> {
     const local = this.here.get(name);
     if (!local) return;
@@ -354,7 +352,7 @@ export class Driver {
     if (volume?.attachedTo.includes(backend.server)) await backend.detach(volume, backend.server);
   }
 
-  /** While the lease is ours no other server may use the volume: one that has it is dead, or was cut off. */
+  /** While this slave holds the lease, any other server with the volume attached is dead or partitioned. */
   private async detachOthers(volume: CloudVolume): Promise<void> {
     const { backend, log } = this.args;
     for (const server of volume.attachedTo.filter((id) => id !== backend.server)) {
@@ -366,7 +364,7 @@ export class Driver {
   private async isThere({ name, encrypted }: VolumeSpec): Promise<boolean> {
     const volume = await this.args.backend.find(name);
     if (encrypted && volume && !volume.encrypted) {
-      throw new BadRequest(`volume ${name} is there and not encrypted: leave the option out, or choose another name`);
+      throw new BadRequest(`volume ${name} exists and is not encrypted: remove the option, or choose another name`);
     }
     return volume !== undefined;
   }
@@ -377,7 +375,7 @@ export class Driver {
     return volume;
   }
 
-  /** Runs something while nobody else can mount the volume; keeps a lease that is already ours. */
+  /** Runs `work` while holding the volume's lease. A lease that was already held is kept. */
   private async underLease<T>(name: string, work: () => Promise<T>): Promise<T> {
     const { leases, graceMs } = this.args;
     const wasHeld = leases.holds(name);

@@ -7,13 +7,13 @@ import type { TestSlave } from "./test/test-slave";
 const graceSeconds = 8;
 const forcedMoves = process.env.DROVER_TEST_FULL_SIZE ? 20 : 5;
 
-/** Unlike `sync`, it fails when the disk has not taken the file. */
+/** Unlike a plain `sync`, this fails when the file has not reached the disk. */
 const fsync = "/bin/busybox dd if=/dev/null of=/data/rows conv=notrunc,fsync 2>/dev/null";
 
-/** A writer that knows what it was promised: each line is on the disk before its number is printed. */
+/** Writes lines, and prints each line's number once it is on the disk. */
 const writer = `i=0; while true; do i=$((i+1)); echo $i >>/data/rows && ${fsync} && echo $i || exit 1; done`;
 
-/** Of a row that was cut off before it was promised, the file's length may be there and the bytes not: they read as 0. */
+/** An unacknowledged row may have extended the file without its bytes, which then read as zeros. */
 const whole = "/bin/busybox tr -d '\\0' </data/rows";
 const lastRow = `${whole} | /bin/busybox tail -n1`;
 
@@ -58,11 +58,11 @@ test("a slave that cannot reach ZooKeeper stops its container and unmounts befor
   const promised = await acknowledged(old);
   expect(Number(await rows)).toBeGreaterThanOrEqual(promised);
 
-  const [given] = await old.logged("given up");
+  const [given] = await old.logged("fenced");
   const attached = await other.logged("attached");
   const taken = attached.find(({ volume }) => volume === "parted");
   expect(Date.parse(String(given?.time))).toBeLessThan(Date.parse(String(taken?.time)));
-  // Nothing had to be taken by force.
+  // No forced detach was needed.
   expect(await other.logged("attached to a server without a lease: detached by force")).toEqual([]);
   link.restore();
   await old.sh("docker rm -f writer");
@@ -88,7 +88,7 @@ test("a slave that was frozen and comes back cannot write", async () => {
   await other.sh("docker rm -f keeper");
   await old.sh("docker rm -f writer");
   await waitFor("nothing mounted", async () => (await mountsOf(other, "frozen")) === 0, 60_000);
-  // The disk itself agrees.
+  // Check the disk itself too.
   expect(await other.run("frozen", lastRow, "--rm")).toBe("taken");
 }, 180_000);
 
@@ -112,7 +112,7 @@ test(`${forcedMoves} forced moves leave one mount, one attachment, and every row
   for (let move = 1; move <= forcedMoves; move++) {
     const next = both[move % 2] as TestSlave;
     await holder.sh(`echo ${move} >>/var/lib/drover/volumes/ball/data/rows; sync`);
-    // The driver dies with its machine's uses; the lease ends with its session, and the device is taken by force.
+    // The lease expires with the killed driver's session, and the device is detached by force.
     await holder.signalDriver("STOP");
     expect(await next.call("VolumeDriver.Mount", { Name: "ball", ID: String(move) })).toMatchObject({ Err: "" });
     await holder.signalDriver("CONT");
@@ -123,7 +123,7 @@ test(`${forcedMoves} forced moves leave one mount, one attachment, and every row
   }
   expect(await holder.sh("cat /var/lib/drover/volumes/ball/data/rows | wc -l")).toBe(String(forcedMoves));
   expect((await holder.devices("ball")).length).toBeLessThanOrEqual(1);
-  for (const slave of both) expect(await slave.logged("giving the volume up failed")).toEqual([]);
+  for (const slave of both) expect(await slave.logged("fencing failed")).toEqual([]);
   const { Volume } = (await holder.call("VolumeDriver.Get", { Name: "ball" })) as {
     Volume: { Status: { attachedTo: string[] } };
   };

@@ -1,4 +1,4 @@
-/** Runs work one after the other for each key, side by side for different keys. */
+/** Serializes work for each key. Different keys run concurrently. */
 export class KeyedQueue {
   private readonly tails = new Map<string, Promise<unknown>>();
 

@@ -22,20 +22,20 @@ import {
 import { ownMounts, processesWith, sectorsOf } from "./kernel/mount-table";
 import { Occupancy } from "./occupancy";
 
-/** Data lies below this folder of the file system, as REX-Ray has it: lost+found is not in the way. */
+/** Data is in this folder of the file system, as with REX-Ray, so that containers do not see lost+found. */
 const dataName = "data";
 
 const pollMs = 20;
 
-/** How long an unmount is tried again while the file system is busy, once nobody should use it any more. */
+/** How long unmounting a busy file system is retried after its users were stopped. */
 const leaveLimitMs = 10_000;
 
-/** One volume on this slave: its device, its mount, who uses it. */
+/** One volume on this slave: its device, its mount and its users. */
 export class LocalVolume {
   readonly mountPoint: string;
   readonly dataFolder: string;
   readonly occupancy: Occupancy;
-  /** Size of the device when the file system was last made to fill it. */
+  /** The device's size when the file system was last grown. */
   private filledSectors = 0;
   private isFilled = false;
   private current: { device: string; fs: FileSystem; number: string } | undefined;
@@ -57,7 +57,7 @@ export class LocalVolume {
     return this.current;
   }
 
-  /** Its lease was lost: it cannot be mounted any more. */
+  /** Whether its lease was lost. It cannot be mounted after that. */
   get isLost(): boolean {
     return this.ended.signal.aborted;
   }
@@ -83,7 +83,7 @@ export class LocalVolume {
     if (isNew) {
       log.info({ device: path, fs }, "formatted");
     } else {
-      if (fs !== volume.fs) log.warn({ found: fs, wanted: volume.fs }, "the file system that is there is kept");
+      if (fs !== volume.fs) log.warn({ found: fs, wanted: volume.fs }, "keeping the existing file system");
       await check(path, fs, log, { signal }).catch((error: Error) => {
         signal.throwIfAborted();
         throw new Error(`cannot mount volume ${this.name}: ${error.message}. ${fsckAdvice(this.name)}`);
@@ -151,8 +151,8 @@ export class LocalVolume {
   }
 
   /**
-   * Stops the containers that use the volume and unmounts it; what still uses it at `cutAtMs` is cut off from it.
-   * Whatever is under way with it ends, and it cannot be mounted again.
+   * Stops the containers that use the volume, and unmounts it. If that is not done by `cutAtMs`, the file system is
+   * shut down. Running operations are aborted.
    */
   async giveUp(cutAtMs: number): Promise<void> {
     this.ended.abort(new Error(`the lease of volume ${this.name} was lost`));
@@ -160,13 +160,13 @@ export class LocalVolume {
     const startedMs = performance.now();
     if (!(await this.quietBefore(cutAtMs))) {
       await shutDown(this.mountPoint);
-      this.log.error({ volume: this.name }, "cut off: its processes did not end, or write out, in time");
+      this.log.error({ volume: this.name }, "shut down: its processes did not exit or flush in time");
     }
     await this.unmountPatiently();
-    this.log.warn({ volume: this.name, tookMs: Math.round(performance.now() - startedMs) }, "given up");
+    this.log.warn({ volume: this.name, tookMs: Math.round(performance.now() - startedMs) }, "fenced");
   }
 
-  /** Ends the processes that use the volume, and writes everything out. @returns whether that was done in time */
+  /** Kills the processes that use the volume, and flushes it. @returns whether that finished in time */
   private async quietBefore(cutAtMs: number): Promise<boolean> {
     for (let users = await this.users(); users.length > 0; users = await this.users()) {
       for (const pid of users) kill(pid);
@@ -180,7 +180,7 @@ export class LocalVolume {
     return Promise.race([written, delay(Math.max(0, cutAtMs - performance.now()), false)]);
   }
 
-  /** Whoever was writing out when the file system was shut down needs a moment to leave it. */
+  /** A process that was flushing during the shutdown keeps the file system busy for a moment. */
   private async unmountPatiently(): Promise<void> {
     const end = performance.now() + leaveLimitMs;
     for (;;) {
@@ -204,6 +204,6 @@ function kill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // It has ended by itself.
+    // It has already exited.
   }
 }

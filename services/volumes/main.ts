@@ -54,13 +54,13 @@ async function serve(settings: Settings, log: Logger): Promise<void> {
       await driver.recoverAttachments();
       return;
     } catch (error) {
-      log.error({ error: (error as Error).message }, "what is attached here cannot be seen; trying again");
+      log.error({ error: (error as Error).message }, "cannot list the attached volumes; retrying");
       await delay(retryMs);
     }
   }
 }
 
-/** `store …`: the local cloud's volumes without a driver, for what an environment declares. */
+/** `store …` manages declared volumes on `cloud: docker`, without a running driver. */
 async function store(args: readonly string[]): Promise<void> {
   const folder = process.env.VOLUMES_LOOP_FOLDER ?? blockStoreFolder;
   const volume = await storeCommand(new LoopBackend(folder, "store"), args);
@@ -81,7 +81,7 @@ async function main(): Promise<void> {
     return;
   }
   const log = createLogger("volumes");
-  // Containers go on with their volumes while the driver is away for a moment: it unmounts nothing when it ends.
+  // The driver unmounts nothing when it exits, so containers keep their volumes while it restarts.
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => process.exit(0));
   try {
     await serve(readSettings(process.env), log);

@@ -5,7 +5,7 @@ import type { Backend } from "./cloud/backend";
 import type { Leases } from "./lease/leases";
 import { lookAtSharedVolume } from "./shared-volume";
 
-/** A cloud counts its calls, so that however many ask, it is asked no more often. */
+/** Clouds limit their request rates, so answers are cached for this long. */
 const keptMs = 4_000;
 
 async function report(backend: Backend, leases: Leases): Promise<VolumeReport> {

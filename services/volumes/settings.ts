@@ -21,20 +21,20 @@ export interface Settings {
   zookeeper: ZookeeperUrl;
   /** This machine's name. */
   slave: string;
-  /** Volumes of other clusters in the same project or subscription are not seen. */
+  /** Other clusters' volumes in the same project or subscription are ignored. */
   cluster: string;
-  /** How long a lease outlives its holder's last sign of life: the ZooKeeper session time-out. */
+  /** The ZooKeeper session timeout: how long a lease outlives its holder's last heartbeat. */
   graceMs: number;
-  /** Below it each volume is mounted at a folder of its name; mounts must propagate to the machine. */
+  /** The parent of the volumes' mount points. Mounts must propagate to the machine. */
   folder: string;
   /** Where Docker looks for plugins. */
   pluginFolder: string;
   controlSocket: string;
   /** The slave's Docker engine. Without it, a Mount call for a volume in use is always rejected. */
   dockerSocket?: string;
-  /** Where the cluster's network is told which volumes there are. */
+  /** The address of the API that lists volumes. */
   listen: { host: string; port: number };
-  /** Who is told. Default: everybody. */
+  /** Credentials for that API. Default: none are required. */
   httpCredentials?: Credentials[];
   defaultSizeGb: number;
   /** Backend loop: the shared folder. */
@@ -47,7 +47,7 @@ export interface Settings {
 
 function parseWord(text: string): string {
   if (!/^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/.test(text)) {
-    throw new Error(`'${text}' is no name: use letters, digits, dots and dashes`);
+    throw new Error(`'${text}' is not a valid name: use letters, digits, dots and dashes`);
   }
   return text;
 }
@@ -68,7 +68,7 @@ const FLAGS = {
   loop_folder: textFlag(blockStoreFolder),
   cinder_auth_url: textFlag(),
   cinder_region: textFlag(),
-  /** Of a volume that names none. Default: the cloud's choice, which may not encrypt. */
+  /** The default volume type. Without it the cloud chooses, and may not encrypt. */
   cinder_default_type: textFlag(),
   cinder_credential_id: textFlag(),
   /** `file:///…`, so that the secret is in no process list. */
@@ -78,7 +78,7 @@ const FLAGS = {
   azure_management_url: textFlag("https://management.azure.com"),
 };
 
-/** Reads VOLUMES_* from the environment. @throws FlagError with all that is wrong */
+/** Reads VOLUMES_* from the environment. @throws FlagError with every problem */
 export function readSettings(environment: Record<string, string | undefined>): Settings {
   const { values } = parseFlags(FLAGS, environment, { prefix: "VOLUMES_" });
   return {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseLook } from "./shared-volume";
 
-test("size, use and copies of the shared volume are as GlusterFS' client tells them", () => {
+test("parses size, usage and replicas from the GlusterFS client's output", () => {
   const text = "4096 5242880 4980736\nconnected = 1\nconnected = 1\nconnected = 0\n";
   expect(parseLook(text)).toEqual({ sizeGb: 20, usedGb: 1, copies: 3, reached: 2 });
 });

@@ -2,7 +2,7 @@ import { sharedVolume } from "@drover/lib/shared-volume";
 import type { SharedVolumeState } from "@drover/lib/volume-report";
 import { command } from "./kernel/command";
 
-/** The mount on the machine itself, whose first process this container sees. */
+/** The mount point on the machine, reached through the machine's first process. */
 const mountPoint = `/proc/1/root${sharedVolume.mountPoint}`;
 
 /**
@@ -12,7 +12,7 @@ const mountPoint = `/proc/1/root${sharedVolume.mountPoint}`;
 const look = `timeout 2 stat --file-system --format='%S %b %f' ${mountPoint} &&
 timeout 2 grep -h '^connected' ${mountPoint}/.meta/graphs/active/${sharedVolume.name}-client-*/private`;
 
-/** Who asks a volume without servers waits long; in processes of their own that harms nobody. */
+/** A volume without servers blocks its callers, so the query runs in a child process with a timeout. */
 const answerLimitMs = 5_000;
 
 const gb = 1024 ** 3;
@@ -27,7 +27,7 @@ export function parseLook(text: string): SharedVolumeState | undefined {
   return { sizeGb: toGb(blocks), usedGb: toGb(blocks - free), copies: copies.length, reached };
 }
 
-/** The shared volume as this slave sees it; undefined where it has none, or gets no answer. */
+/** The shared volume as this slave sees it; undefined if there is none, or it does not respond. */
 export async function lookAtSharedVolume(): Promise<SharedVolumeState | undefined> {
   // Without the client there is no such folder, and grep fails.
   const seen = await command("sh", ["-c", look], { limitMs: answerLimitMs }).catch(() => undefined);

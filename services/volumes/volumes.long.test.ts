@@ -26,7 +26,7 @@ const unused = (volume: string) =>
 test.each([
   ["ext4", "drover"],
   ["xfs", "rexray"],
-])("Docker makes a volume with %s by the driver %s, uses it, and removes it", async (fs, driver) => {
+])("Docker creates, uses and removes a volume with %s through the driver %s", async (fs, driver) => {
   const name = `docker-${fs}`;
   await slave.sh(`docker volume create -d ${driver} -o size=1 -o fs=${fs} ${name}`);
   const [shown] = JSON.parse(await slave.sh(`docker volume inspect ${name}`)) as [Record<string, unknown>];
@@ -38,13 +38,13 @@ test.each([
   );
   expect(seen).toMatch(new RegExp(`^kept\\n/dev/loop\\d+ /data ${fs} `));
   await unused(name);
-  // Once, under the name it was made by.
+  // It is listed once, under the driver that created it.
   expect(await slave.sh(`docker volume ls --format '{{.Driver}}' --filter name=${name}`)).toBe(driver);
   await slave.sh(`docker volume rm ${name}`);
   expect(await slave.call("VolumeDriver.Get", { Name: name })).toMatchObject({ Err: `there is no volume ${name}` });
 });
 
-test("a volume that Docker has looked at before its first use can be used under the name rexray", async () => {
+test("a volume that Docker inspected before its first use works with the driver rexray", async () => {
   // Docker asks the two names in random order.
   const names = Array.from({ length: 8 }, (_, index) => `seen-${index}`);
   for (const name of names) await slave.call("VolumeDriver.Create", { Name: name });
@@ -58,19 +58,19 @@ test("a volume that Docker has looked at before its first use can be used under 
   }
 }, 180_000);
 
-test("what is refused is named, and nothing is made", async () => {
+test("invalid requests name their cause and create nothing", async () => {
   const create = (Name: unknown, Opts: object = {}) => slave.call("VolumeDriver.Create", { Name, Opts });
   for (const name of ["..", "../x", "a/b", "a;id", "$(id)", "a b", "a".repeat(300), ""]) {
-    expect((await create(name)).Err).toContain(`volume name ${JSON.stringify(name).slice(0, 80)} is refused`);
+    expect((await create(name)).Err).toContain(`volume name ${JSON.stringify(name).slice(0, 80)} is invalid`);
   }
-  expect((await create("v", { size: "0" })).Err).toContain('size "0" is refused');
-  expect((await create("v", { size: "-3" })).Err).toContain('size "-3" is refused');
-  expect((await create("v", { size: "1000000000" })).Err).toContain('size "1000000000" is refused');
+  expect((await create("v", { size: "0" })).Err).toContain('size "0" is invalid');
+  expect((await create("v", { size: "-3" })).Err).toContain('size "-3" is invalid');
+  expect((await create("v", { size: "1000000000" })).Err).toContain('size "1000000000" is invalid');
   expect((await create("v", { colour: "red" })).Err).toContain('option "colour" is unknown');
   expect((await create("v", { type: "ssd" })).Err).toContain("the loop backend has thin and thick");
   expect((await create("v", { encrypted: "true" })).Err).toContain("the loop backend cannot encrypt");
   expect((await create("v", { snapshot: "none" })).Err).toContain("there is no snapshot none");
-  await expect(slave.sh("docker volume create -d drover -o size=huge v")).rejects.toThrow('size "huge" is refused');
+  await expect(slave.sh("docker volume create -d drover -o size=huge v")).rejects.toThrow('size "huge" is invalid');
   expect(await slave.call("VolumeDriver.List", {})).toEqual({ Volumes: [], Err: "" });
   expect(await slave.sh("ls -A /var/lib/drover/block-store/volumes")).toBe("");
 });
@@ -173,7 +173,7 @@ test("a disk with any signature is never formatted", async () => {
   await slave.sh("docker volume rm foreign");
 });
 
-test("a driver that is killed finds the truth again: uses are kept, leftovers go", async () => {
+test("a restarted driver keeps mounts that are in use and cleans up the others", async () => {
   await slave.run("kept", "sleep 600", "-d", "--name=user");
   await slave.call("VolumeDriver.Create", { Name: "left" });
   await slave.call("VolumeDriver.Mount", { Name: "left", ID: "a" });
@@ -212,7 +212,7 @@ test("a driver that is killed at any instant of its work leaves nothing behind",
   await slave.sh("docker volume rm cut");
 });
 
-test("a volume gets a loop device where eight others are taken, as by the snaps of Ubuntu", async () => {
+test("a volume gets a loop device when eight others are taken, as by Ubuntu's snaps", async () => {
   const names = Array.from({ length: 9 }, (_, index) => `many-${index}`);
   for (const name of names) await slave.sh(`docker volume create -d drover -o size=1 ${name}`);
   const volumes = names.map((name) => `-v ${name}:/${name}`).join(" ");

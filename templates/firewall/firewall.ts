@@ -1,22 +1,22 @@
 export interface FirewallArgs {
-  /** The cluster's network in CIDR form, which reaches everything. */
+  /** The cluster's network in CIDR form. It may reach every port. */
   inside: string;
-  /** Ports that are open to others, beside SSH's. */
+  /** Ports that are open to outside networks, in addition to SSH. */
   open: readonly number[];
-  /** Networks of those others. */
+  /** Those outside networks. */
   from: readonly string[];
 }
 
 const script = "/usr/local/sbin/drover-firewall";
 const rulesFolder = "/etc/drover/firewall";
 
-/** One set of rules, in a chain of its own; what no rule lets through is dropped. */
+/** One chain of rules that drops everything it does not accept. */
 function renderRules(passes: readonly string[]): string {
   const both = [
-    // What the machine has asked for itself.
+    // Replies to the machine's own connections.
     "-m conntrack --ctstate ESTABLISHED,RELATED",
     "-i lo",
-    // What its containers send is not from outside.
+    // Traffic from the machine's own containers.
     "-i docker+",
     "-i br-+",
     "-p tcp --dport 22",
@@ -25,7 +25,7 @@ function renderRules(passes: readonly string[]): string {
   return `*mangle\n:DROVER - [0:0]\n${lines.join("")}-A DROVER -j DROP\nCOMMIT\n`;
 }
 
-/** Packets pass here before Docker sends those for a published port elsewhere. */
+/** Packets pass this chain before Docker redirects those for published ports. */
 const controlScript = `#!/bin/sh
 set -eu
 for ip in iptables ip6tables; do
@@ -57,9 +57,8 @@ WantedBy=multi-user.target
 `;
 
 /**
- * What a cloud's network does for its machines, for those that have none around them: packages, files and units of their
- * user data. Only the cluster's own machines reach their services; over IPv6, where no service is meant to listen, nobody
- * does.
+ * User data for a firewall on existing servers, which have no cloud security group. Only the cluster's machines reach
+ * the services, and nobody does over IPv6.
  */
 export function firewall({ inside, open, from }: FirewallArgs) {
   const four = [

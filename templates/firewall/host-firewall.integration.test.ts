@@ -5,7 +5,7 @@ import { hostFirewall } from "./host-firewall";
 const cloud = { metadata: "10.77.0.254", platform: "10.77.0.253" };
 const network = { inside: "10.77.0.0/24", core: ["10.77.0.1-10.77.0.19"] };
 
-/** Somebody at the other end of a cable; what is elsewhere on a cloud, is this machine's own here. */
+/** A peer on a veth pair. All addresses that the test uses are local to it. */
 const neighbour = (name: string, device: string, address: string) => `
 unshare --net sleep 60 & other=$!
 until [ "$(readlink /proc/$other/ns/net)" != "$(readlink /proc/$$/ns/net)" ]; do sleep 0.01; done
@@ -15,7 +15,9 @@ ip route add ${address} dev ${device}
 $${name} sh -c 'ip address add ${address} dev eth0; ip link set eth0 up; ip route add default dev eth0'
 `;
 
-/** Runs steps on a machine. `knock <who>` gives the places that answer; nothing listens, but being refused is an answer. */
+/**
+ * Runs steps on a machine. `knock <who>` prints the reachable targets. Nothing listens, so a refused connection counts.
+ */
 function answers(
   role: "core" | "slave",
   places: readonly string[],
@@ -51,7 +53,7 @@ it("renders rules for the real cloud addresses by default", () => {
   );
 });
 
-it("a slave keeps containers, and not itself, from metadata, SSH and the shared volume, for as long as it is on", () => {
+it("an active slave firewall blocks containers, but not the slave, from metadata, SSH and the shared volume", () => {
   const kept = [`${cloud.metadata}/80`, `${cloud.platform}/80`, "172.17.0.1/22", "10.77.0.10/24007", "10.77.0.20/5051"];
   const open = ["10.77.0.10/2181", "10.77.0.20/31000", `${cloud.platform}/53`];
   const all = [...kept, ...open].sort();
@@ -63,7 +65,7 @@ it("a slave keeps containers, and not itself, from metadata, SSH and the shared 
   expect(answers("slave", all, steps)).toEqual([all, open.sort(), all]);
 });
 
-it("with passwords inside, the user of tasks is kept back also among a slave's own services", () => {
+it("with internal authentication, the task user is blocked even in a system cgroup", () => {
   const open = ["10.77.0.10/8080"];
   const all = [...open, `${cloud.metadata}/80`, "10.77.0.10/2181"].sort();
   const steps = ['knock; knock "setpriv --reuid=nobody"'];
@@ -73,15 +75,18 @@ it("with passwords inside, the user of tasks is kept back also among a slave's o
 it.each([
   [false, [2181, 5050]],
   [true, []],
-])("a core machine has each port for those of the table; passwords inside: %s", (internalAuth, forStrangers) => {
-  const at = (...ports: number[]) => ports.map((port) => `10.77.0.10/${port}`).sort();
-  const all = at(22, 443, 2181, 5050, 24007, 50000, 3888);
-  const steps = Object.entries({ core: "10.77.0.14", slave: "10.77.0.20", stranger: "10.78.0.10" }).map(
-    ([name, address]) => `${neighbour(name, `to-${name}`, address)}knock "$${name}"`,
-  );
-  expect(answers("core", all, steps, internalAuth)).toEqual([
-    all,
-    at(22, 443, 2181, 5050, 24007, 50000),
-    at(22, 443, ...forStrangers),
-  ]);
-});
+])(
+  "a core machine opens each port to the sources in the table (internal authentication: %s)",
+  (internalAuth, forStrangers) => {
+    const at = (...ports: number[]) => ports.map((port) => `10.77.0.10/${port}`).sort();
+    const all = at(22, 443, 2181, 5050, 24007, 50000, 3888);
+    const steps = Object.entries({ core: "10.77.0.14", slave: "10.77.0.20", stranger: "10.78.0.10" }).map(
+      ([name, address]) => `${neighbour(name, `to-${name}`, address)}knock "$${name}"`,
+    );
+    expect(answers("core", all, steps, internalAuth)).toEqual([
+      all,
+      at(22, 443, 2181, 5050, 24007, 50000),
+      at(22, 443, ...forStrangers),
+    ]);
+  },
+);

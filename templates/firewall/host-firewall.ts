@@ -8,9 +8,9 @@ export interface HostFirewallArgs {
   inside: string;
   /** Where core machines are: addresses, networks, or "first-last". */
   core: readonly string[];
-  /** A slave then has task-walls.ts: what is not the machine's own is a task, on the machine's network too. */
+  /** Slaves then use task-walls.ts: every process outside the system cgroups is a task, even on the host network. */
   internalAuth?: boolean;
-  /** With `internalAuth`: some tasks are frameworks, so that all reach what those need. */
+  /** With `internalAuth`: some tasks are frameworks, so all tasks reach the ports that frameworks need. */
   hasFrameworks?: boolean;
   /** Tests pass addresses of their own subnet, so that they never contact a real cloud's. */
   cloud?: CloudAddresses;
@@ -34,7 +34,7 @@ const toItself = "-m addrtype --dst-type LOCAL";
 const from = (place: string) => (place.includes("-") ? `-m iprange --src-range ${place}` : `-s ${place}`);
 const to = (place: string) => (place.includes("-") ? `-m iprange --dst-range ${place}` : `-d ${place}`);
 
-/** The rules that drop what goes to some ports, where a match holds. */
+/** Rules that drop matching packets to some ports. */
 function drop(rows: readonly OpenPort[], match?: string): string[] {
   return ["tcp", "udp"].flatMap((protocol) => {
     const ports = rows
@@ -49,21 +49,21 @@ function portsOf(role: OpenPort["machine"], ...who: OpenPort["reachedFrom"][]): 
   return openPorts.filter(({ machine, reachedFrom }) => machine === role && who.includes(reachedFrom));
 }
 
-/** Who reaches what only the cluster's machines may: where no task is a framework, what frameworks need is that, too. */
+/** The audiences that count as machines only. That includes frameworks if no task is one. */
 function machinesOnly({ internalAuth, hasFrameworks }: HostFirewallArgs): OpenPort["reachedFrom"][] {
   return internalAuth && !hasFrameworks ? ["machines", "frameworks"] : ["machines"];
 }
 
-/** A chain of its own, and which packets of the kernel's chains pass it. */
+/** A chain, and the packets of the built-in chains that jump to it. */
 function chain(name: string, entries: readonly string[], rules: readonly string[]): string[] {
-  // Of a connection only the first packet: its others cost one comparison, and no table has to know it.
+  // Only a connection's first packet is checked. The others cost one comparison and need no connection tracking.
   const jumps = entries.flatMap((entry) => ["tcp --syn", "udp"].map((kind) => `-A ${entry} -p ${kind} -j ${name}`));
   return [`-N ${name}`, ...rules.map((rule) => `-A ${name} ${rule}`), ...jumps];
 }
 
 function incoming(args: HostFirewallArgs): string[] {
   const { role, inside, core, cloud = cloudAddresses } = args;
-  // From where people log in is for the network around the machine to say.
+  // The surrounding network decides where SSH logins may come from.
   const forMachines = portsOf(role, ...machinesOnly(args)).filter(({ service }) => service !== "sshd");
   const rules = [
     ...["-i lo", ...[...core, cloud.platform].map(from)].map((match) => `${match} -j RETURN`),
@@ -73,18 +73,18 @@ function incoming(args: HostFirewallArgs): string[] {
   return chain("DROVER-IN", ["INPUT"], rules);
 }
 
-/** The cluster speaks no IPv6, but some services listen on all addresses. */
+/** The cluster does not use IPv6, but some services listen on all addresses. */
 function incomingBySix(args: HostFirewallArgs): string[] {
   const rows = portsOf(args.role, "core", ...machinesOnly(args)).filter(({ service }) => service !== "sshd");
   return chain("DROVER-IN", ["INPUT"], ["-i lo -j RETURN", ...drop(rows)]);
 }
 
-/** To other machines a task looks like its slave, so it is kept back there. */
+/** Other machines cannot tell a task from its slave, so tasks are filtered on the slave. */
 function fromTasks(args: HostFirewallArgs, version: 4 | 6): string[] {
   const { role, inside, core, internalAuth, hasFrameworks, cloud = cloudAddresses } = args;
   if (role !== "slave") return [];
   const kept = (machine: OpenPort["machine"], match: string) => drop(portsOf(machine, "machines", "core"), match);
-  // To a master whatever comes from a slave's address may be its agent.
+  // A master cannot tell a task's connection from its agent's.
   const agentOnly = internalAuth && !hasFrameworks ? portsOf("core", "frameworks") : [];
   const four = [
     `-d ${cloud.metadata} -j DROP`,
@@ -92,7 +92,7 @@ function fromTasks(args: HostFirewallArgs, version: 4 | 6): string[] {
     ...core.flatMap((place) => [...kept("core", to(place)), ...drop(agentOnly, to(place))]),
     ...kept("slave", to(inside)),
   ];
-  // Neighbours and the metadata service have such addresses also where nobody has set up IPv6.
+  // Neighbours and the metadata service have link-local addresses even where IPv6 is not configured.
   const six = ["-d fe80::/10 -j DROP"];
   const tasks = chain(
     "DROVER-TASKS",
@@ -100,21 +100,21 @@ function fromTasks(args: HostFirewallArgs, version: 4 | 6): string[] {
     [...(version === 4 ? four : six), ...kept("slave", toItself)],
   );
   const own = [
-    // A task without a container could get into these by cron, or by a systemd of its user's own.
+    // A task without a container could enter these cgroups through cron or a user instance of systemd.
     ...["system", "user"].map(
       (slice) => `-m cgroup --path $(group ${slice}.slice) -m owner ! --uid-owner ${unprivilegedUser} -j RETURN`,
     ),
     ...agentOnly.map(
       ({ port }) => `-p tcp --dport ${port} -m cgroup --path $(group tasks.slice) -m owner --uid-owner 0 -j RETURN`,
     ),
-    // Executors speak to their agent.
+    // Executors connect to their agent.
     `-o lo -p tcp --dport ${mesosAgentPort} -j RETURN`,
     "-j DROVER-TASKS",
   ];
   return [...tasks, ...(internalAuth ? chain("DROVER-OUT", ["OUTPUT"], own) : [])];
 }
 
-/** In the mangle table: packets pass it before Docker sends them elsewhere, and Docker leaves it alone. */
+/** The rules are in the mangle table: packets pass it before Docker redirects them, and Docker does not change it. */
 function renderScript(args: HostFirewallArgs): string {
   return `#!/bin/sh
 set -eu
@@ -157,7 +157,7 @@ RestartSec=10
 WantedBy=multi-user.target
 `;
 
-/** Holds a machine to the table of open ports, and keeps its tasks from the cloud's metadata: parts of its user data. */
+/** User data that enforces the table of open ports and blocks tasks from the metadata service. */
 export function hostFirewall(args: HostFirewallArgs) {
   return {
     files: [{ path: script, content: renderScript(args), permissions: "0755" }],

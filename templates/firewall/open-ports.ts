@@ -1,12 +1,12 @@
 import * as ports from "@drover/lib/ports";
 
-/** Where a machine listens to others than itself. */
+/** A port on which a machine accepts remote connections. */
 export interface OpenPort {
   machine: "core" | "slave";
-  /** "22", "53/udp", or "10000-20000" where ports of that range are opened as they are needed. */
+  /** "22", "53/udp", or a range such as "10000-20000". */
   port: string;
   service: string;
-  /** Who gets an answer there: each includes those after it. */
+  /** Who may connect. Each audience includes the later ones. */
   reachedFrom: "outside" | "tasks" | "frameworks" | "machines" | "core";
 }
 
@@ -41,7 +41,7 @@ const rows = [
   ["slave", "31000-32000", "tasks", "tasks"],
 ] as const;
 
-/** What the machines' firewall is made from; docs/security.md has the same rows, with their reasons. */
+/** The source of the machines' firewall rules. docs/security.md has the same rows. */
 export const openPorts: readonly OpenPort[] = rows.map(([machine, port, service, reachedFrom]) => ({
   machine,
   port: String(port),
@@ -49,7 +49,7 @@ export const openPorts: readonly OpenPort[] = rows.map(([machine, port, service,
   reachedFrom,
 }));
 
-/** The row that has a port, "22" or "53/udp", of a machine. */
+/** The row for a machine's port, such as "22" or "53/udp". */
 export function rowOf(machine: string, port: string): OpenPort | undefined {
   return openPorts.find((row) => {
     const [first, last] = row.port.split("-").map(Number);

@@ -1,6 +1,6 @@
 import { hostFirewallUnit } from "./host-firewall";
 
-/** The option of `docker run` that makes a container one of the machine's own services, to the firewall. */
+/** The `docker run` option that makes the firewall treat a container as a system service. */
 export const ofTheMachine = "--cgroup-parent=system.slice";
 
 const runtime = "/usr/local/sbin/drover-runc";
@@ -27,7 +27,9 @@ done
 exec runc "$@"
 `;
 
-/** With the agent go its fetcher, its executors and tasks without a container. No firewall, no tasks. */
+/**
+ * This also covers the agent's fetcher, executors and tasks without a container. The agent needs the firewall to start.
+ */
 const agentSettings = `[Service]
 Slice=tasks.slice
 ExecStartPre=/bin/systemctl is-active ${hostFirewallUnit}
@@ -35,7 +37,7 @@ ExecStartPre=/bin/systemctl is-active ${hostFirewallUnit}
 ExecStartPre=/bin/sh -c "docker info --format {{.CgroupDriver}},{{.DefaultRuntime}} | grep cgroupfs,walled"
 `;
 
-/** A folder's group has only the group's rights, also where everybody else has more. */
+/** Members of a folder's group get only the group's permissions, even if others have more. */
 function hidingUnit(folders: string): string {
   return `[Unit]
 Description=Keep tasks without a container from the volumes of others
@@ -53,8 +55,7 @@ WantedBy=multi-user.target
 }
 
 /**
- * Sets all tasks of a slave apart from its own services, so that the firewall knows them by their control group: parts of
- * its user data.
+ * User data that separates a slave's tasks from its system services, so that the firewall can match them by cgroup.
  * @param volumeFolders below which volumes are mounted
  */
 export function taskWalls(volumeFolders: readonly string[]) {

@@ -1,14 +1,14 @@
 import { type FileSystem, fileSystems } from "@drover/lib/block-volume";
 
-/** A volume that is to be made. */
+/** A volume to create. */
 export interface VolumeSpec {
   name: string;
   sizeGb: number;
   fs: FileSystem;
-  /** One of the cloud's volume types; the cloud's default where it is missing. */
+  /** One of the cloud's volume types. Default: the cloud's choice. */
   type?: string;
   encrypted: boolean;
-  /** Name of the snapshot that the volume begins as. */
+  /** The snapshot to create the volume from. */
   snapshot?: string;
 }
 
@@ -35,14 +35,14 @@ export interface CloudVolume {
   encrypted: boolean;
   /** ISO 8601. */
   createdAt?: string;
-  /** The cloud's ids of the servers it is attached to; more than one only while something is wrong. */
+  /** The cloud's ids of the servers that it is attached to. More than one is an error state. */
   attachedTo: readonly string[];
 }
 
-/** What a volume held at one time. */
+/** A snapshot as its cloud describes it. */
 export interface CloudSnapshot {
   name: string;
-  /** Of which volume; undefined where the cloud does not know any more. */
+  /** The source volume; undefined if the cloud no longer knows it. */
   volume?: string;
   sizeGb: number;
   /** ISO 8601. */
@@ -50,35 +50,35 @@ export interface CloudSnapshot {
 }
 
 /**
- * Block storage of one cloud, seen from one slave. Only volumes that Drover made, for this cluster, are ever found.
- * Every method ends within a time limit of its own and throws a CloudError that names volume, slave, call and request.
+ * One cloud's block storage, as seen from one slave. It finds only the volumes that Drover created for this cluster.
+ * Every method has a timeout, and throws a CloudError that names the volume, slave, call and request.
  */
 export interface Backend {
-  /** What the cloud calls this slave. */
+  /** The cloud's id of this slave. */
   readonly server: string;
-  /** @throws BadRequest when this cloud cannot make such a volume; nothing is asked of the cloud */
+  /** Validates without calling the cloud. @throws BadRequest when it cannot create such a volume */
   check(spec: VolumeSpec): void;
   find(name: string): Promise<CloudVolume | undefined>;
   list(): Promise<CloudVolume[]>;
-  /** Makes the volume; one of that name must not be there. Resolves when it can be attached. */
+  /** Creates a volume whose name is not taken. Resolves when it can be attached. */
   create(spec: VolumeSpec): Promise<CloudVolume>;
   /** Removes a volume that is attached nowhere. */
   remove(volume: CloudVolume): Promise<void>;
-  /** Attaches to this slave, where it may be already, and gives the path of the block device, which is there. */
+  /** Attaches the volume to this slave unless it already is. @returns the path of its block device, which exists */
   attach(volume: CloudVolume): Promise<string>;
-  /** Told that the device is mounted now; the loop backend lets the kernel end the attachment with the mount then. */
+  /** Called after mounting. The loop backend then ties the attachment to the mount. */
   mounted?(device: string): Promise<void>;
   /** Stores the format record with the volume, so that both are deleted together. */
   recordFormat(volume: CloudVolume, formatted: FormatRecord): Promise<void>;
   /** Makes the kernel read the size of an attached device again, where it does not notice growth by itself. */
   refreshSize?(device: string): Promise<void>;
-  /** Detaches from a server where nothing uses the device any more. None attached is no error. */
+  /** Detaches from a server that no longer uses the device. It succeeds if the volume is not attached. */
   detach(volume: CloudVolume, server: string): Promise<void>;
-  /** Detaches from a server that may be dead, cut off or still writing; afterwards it can write no more. */
+  /** Detaches from a server that may be dead, partitioned or still writing. It cannot write afterwards. */
   forceDetach(volume: CloudVolume, server: string): Promise<void>;
-  /** Makes the volume larger. Where it is attached here, the device has the new size afterwards. */
+  /** Grows the volume. If it is attached here, the device has the new size afterwards. */
   grow(volume: CloudVolume, sizeGb: number): Promise<void>;
-  /** Keeps the present content under a name; @throws CloudError when that name is taken */
+  /** Takes a snapshot. @throws CloudError when the name is taken */
   snapshot(volume: CloudVolume, name: string): Promise<void>;
   snapshots(): Promise<CloudSnapshot[]>;
   removeSnapshot(name: string): Promise<void>;

@@ -1,20 +1,20 @@
-/** Where a call to a cloud belongs. */
+/** The context of a call to a cloud. */
 export interface CallContext {
   /** "-" for calls about no volume in particular. */
   volume: string;
   slave: string;
-  /** What was asked, for instance `POST /volumes`. */
+  /** The request, for example `POST /volumes`. */
   call: string;
 }
 
-/** A call that a cloud refused, failed or did not finish in time. */
+/** A call that a cloud rejected, failed or did not finish in time. */
 export class CloudError extends Error {
   constructor(
     readonly context: CallContext,
     detail: string,
     /** HTTP status, where there was an answer. */
     readonly status?: number,
-    /** The cloud's id of the request, by which its operators find it. */
+    /** The cloud's request id, for its operators. */
     readonly requestId?: string,
   ) {
     const { volume, slave, call } = context;

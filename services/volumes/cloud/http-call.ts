@@ -1,13 +1,13 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { CloudError } from "./cloud-error";
 
-/** How patient calls are, in milliseconds; the defaults suit real clouds. */
+/** Timeouts and intervals in milliseconds. The defaults suit real clouds. */
 export interface Pace {
-  /** For one answer. */
+  /** For one response. */
   answerLimitMs: number;
-  /** For a change to be finished: creating, attaching, detaching. */
+  /** For an operation to finish, such as creating, attaching or detaching. */
   changeLimitMs: number;
-  /** Between two looks or tries; grows by a fifth each time up to ten times as long. */
+  /** Between polls or retries. It grows by a fifth each time, up to tenfold. */
   firstPauseMs: number;
 }
 
@@ -28,15 +28,15 @@ export interface Call {
   volume: string;
   method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   url: string;
-  /** Stands in errors instead of the address. */
+  /** Replaces the URL in error messages. */
   shown?: string;
   headers?: Record<string, string>;
   body?: unknown;
-  /** Statuses that are no error beside 2xx. */
+  /** Statuses that count as success in addition to 2xx. */
   accept?: readonly number[];
 }
 
-/** HTTP to a cloud from one slave: every call has a time limit, and is tried again where that can do no harm. */
+/** An HTTP client for a cloud's API. Every call has a timeout, and is retried when that is safe. */
 export class CloudHttp {
   constructor(
     readonly slave: string,
@@ -44,9 +44,9 @@ export class CloudHttp {
   ) {}
 
   /**
-   * One call. Tries again after 429 and 503, which say that nothing was done, and, for methods that may be repeated,
-   * after other 5xx and failed connections; waits as long as Retry-After asks for.
-   * @throws CloudError with the cloud's own words
+   * Sends one request. It retries after 429 and 503, which mean that nothing was done. Idempotent methods are also
+   * retried after other 5xx and connection errors. It honours Retry-After.
+   * @throws CloudError with the cloud's message
    */
   async call(call: Call): Promise<Answer> {
     let pauseMs = this.pace.firstPauseMs;
@@ -66,7 +66,7 @@ export class CloudHttp {
     }
   }
 
-  /** Looks again and again until `look` gives something. @throws CloudError that says what was last seen */
+  /** Polls until there is a result. @throws CloudError with the last observed state */
   async until<T>(volume: string, what: string, look: () => Promise<T | undefined>, seen: () => string): Promise<T> {
     const end = Date.now() + this.pace.changeLimitMs;
     let pauseMs = this.pace.firstPauseMs;

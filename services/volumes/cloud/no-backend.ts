@@ -1,7 +1,7 @@
 import { BadRequest } from "../bad-request";
 import type { Backend, CloudSnapshot, CloudVolume } from "./backend";
 
-/** Where there is no block storage: whoever asks for a volume is told so, and there never is one to do anything to. */
+/** For clusters without block storage. It has no volumes, and rejects creating one. */
 export class NoBackend implements Backend {
   constructor(readonly server: string) {}
 

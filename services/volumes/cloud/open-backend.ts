@@ -12,16 +12,16 @@ import { CloudHttp, usualPace } from "./http-call";
 import { LoopBackend } from "./loop/loop-backend";
 import { NoBackend } from "./no-backend";
 
-/** For an answer of the metadata service, which is on the same network or not there. */
+/** The metadata service is on the local network, so it answers quickly or not at all. */
 const nearbyLimitMs = 5_000;
 
-/** What a cloud backend cannot do without. @throws Error that names the variable */
+/** A setting that a backend requires. @throws Error that names the variable */
 function needed(value: string | undefined, variable: string): string {
-  if (!value) throw new Error(`${variable} is missing: the backend cannot do without it`);
+  if (!value) throw new Error(`${variable} is missing: the backend requires it`);
   return value;
 }
 
-/** The block storage that the settings name. */
+/** Opens the configured backend. */
 export async function openBackend(settings: Settings): Promise<Backend> {
   const { backend, cluster, cinder, azure, loopFolder, slave } = settings;
   if (backend === "loop") return new LoopBackend(loopFolder, slave);

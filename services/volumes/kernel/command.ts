@@ -1,14 +1,14 @@
 import { execFile } from "node:child_process";
 
-/** A command that failed; its own words are in the message. */
+/** A failed command. The message includes its output. */
 export class CommandError extends Error {
   constructor(
     command: string,
-    /** Exit code; undefined when it was killed or passed its limit. */
+    /** Undefined when the command was killed or timed out. */
     readonly code: number | undefined,
     readonly output: string,
   ) {
-    super(`${command}: ${code === undefined ? "killed or out of time" : `exit code ${code}`}: ${output.trim()}`);
+    super(`${command}: ${code === undefined ? "killed or timed out" : `exit code ${code}`}: ${output.trim()}`);
     this.name = "CommandError";
   }
 }
@@ -16,9 +16,9 @@ export class CommandError extends Error {
 export interface CommandOptions {
   /** Default 30 s. */
   limitMs?: number;
-  /** Exit codes that are no failure; default 0 only. */
+  /** Exit codes that count as success. Default: 0. */
   codes?: readonly number[];
-  /** Ends the command by SIGKILL. */
+  /** Kills the command with SIGKILL. */
   signal?: AbortSignal;
 }
 

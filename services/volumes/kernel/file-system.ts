@@ -11,9 +11,9 @@ const longLimitMs = 600_000;
 const blkidNothing = 2;
 
 /**
- * What is on a device.
- * @returns the file system, or undefined when the device carries no signature of anything
- * @throws BadRequest when it carries another signature: such a disk is never formatted
+ * Identifies the file system on a device.
+ * @returns undefined when the device has no signature at all
+ * @throws BadRequest when it has a foreign signature; such a disk is never formatted
  */
 export async function probe(device: string, options: CommandOptions = {}): Promise<FileSystem | undefined> {
   const { code, stdout } = await command("blkid", ["-p", "-o", "export", device], {
@@ -30,7 +30,7 @@ export async function probe(device: string, options: CommandOptions = {}): Promi
   const found = other ?? signatures.trim().split(/\s+/)[0];
   if (found) {
     throw new BadRequest(
-      `${device} carries a signature of ${found}, which is neither ext4 nor xfs: it is neither mounted nor formatted; wipe it by hand if it may go`,
+      `${device} carries a signature of ${found}, which is neither ext4 nor xfs: it is neither mounted nor formatted; wipe it manually if its data is not needed`,
     );
   }
   return undefined;
@@ -47,9 +47,9 @@ export async function format(device: string, fs: FileSystem, options: CommandOpt
 const e2fsckCorrected = 1;
 
 /**
- * Checks a file system before it is mounted and says in the log when its journal had to be replayed. ext4: `e2fsck -p`.
- * xfs has no check before mount, fsck.xfs(8): its log is replayed by the mount itself, which refuses a damaged one.
- * @throws Error with the tool's words when it needs a human
+ * Checks a file system before it is mounted, and logs a journal replay. xfs has no such check, see fsck.xfs(8): the
+ * mount replays its log, and rejects a damaged one.
+ * @throws Error with the tool's output when a manual repair is needed
  */
 export async function check(device: string, fs: FileSystem, log: Logger, options: CommandOptions = {}): Promise<void> {
   if (fs === "ext4") {
@@ -79,7 +79,7 @@ export async function repair(device: string, fs: FileSystem, options: CommandOpt
   return (await command("e2fsck", ["-f", "-y", device], { ...limits, codes: [0, e2fsckCorrected] })).output;
 }
 
-/** Mounts a device. xfs: `nouuid`, since a volume made from a snapshot has its origin's. */
+/** Mounts a device. xfs needs `nouuid`, because a volume from a snapshot has the original's UUID. */
 export async function mount(
   device: string,
   fs: FileSystem,
@@ -91,16 +91,16 @@ export async function mount(
   await command("mount", words, { ...options, limitMs: 110_000 });
 }
 
-/** Unmounts, which writes everything out, and removes the empty folder. */
+/** Unmounts, which flushes all data, and removes the mount point. */
 export async function unmount(mountPoint: string): Promise<void> {
   await command("umount", [mountPoint], { limitMs: 120_000 });
   await rmdir(mountPoint);
 }
 
-/** Makes an unmounted ext4 as large as its device; xfs grows only while it is mounted. Nothing to do is no error. */
+/** Grows an unmounted ext4 to its device's size. xfs grows only while it is mounted. */
 export async function fillUnmounted(device: string, fs: FileSystem, options: CommandOptions = {}): Promise<void> {
   if (fs !== "ext4" || !(await hasRoom(device, options))) return;
-  // resize2fs asks for a full check before.
+  // resize2fs requires a full check first.
   await command("e2fsck", ["-f", "-p", device], { ...options, limitMs: longLimitMs, codes: [0, e2fsckCorrected] });
   await command("resize2fs", [device], { ...options, limitMs: longLimitMs });
 }
@@ -113,26 +113,26 @@ async function hasRoom(device: string, options: CommandOptions): Promise<boolean
   return Math.floor(deviceBytes / blockBytes) > blocks;
 }
 
-/** Makes a mounted file system as large as its device. The kernel wants CAP_SYS_RESOURCE for ext4. */
+/** Grows a mounted file system to its device's size. For ext4 this needs CAP_SYS_RESOURCE. */
 export async function fillMounted(device: string, fs: FileSystem, mountPoint: string): Promise<void> {
   if (fs === "ext4") await command("resize2fs", [device], { limitMs: longLimitMs });
   else await command("xfs_growfs", [mountPoint], { limitMs: longLimitMs });
 }
 
-/** Writes everything out that a file system has in memory. */
+/** Flushes a file system's cached writes. */
 export async function writeOut(mountPoint: string): Promise<void> {
   await command("sync", ["--file-system", mountPoint], { limitMs: 120_000 });
 }
 
 /**
- * Ends all access to a mounted file system at once, for every process and every mount of it. It must be mounted there,
- * and nobody about to unmount it: else the one below would be shut down, which is the machine's own.
+ * Shuts a file system down for all processes and mounts. It must stay mounted at `mountPoint` during the call, or the
+ * machine's own file system below it would be shut down instead.
  */
 export async function shutDown(mountPoint: string): Promise<void> {
   await command("xfs_io", ["-x", "-c", "shutdown", mountPoint], { limitMs: 5_000 });
 }
 
-/** Runs something while the file system is quiet: all data is on the device, and writers wait. */
+/** Runs `work` while the file system is frozen: all data is on the device, and writers block. */
 export async function whileFrozen<T>(mountPoint: string, work: () => Promise<T>): Promise<T> {
   await command("fsfreeze", ["--freeze", mountPoint]);
   try {

@@ -28,7 +28,7 @@ export async function sectorsOf(device: string): Promise<number> {
   return Number(await readFile(`/sys/dev/block/${device}/size`, "utf8"));
 }
 
-/** What is mounted in this process's mount namespace. */
+/** The mounts in this process's mount namespace. */
 export async function ownMounts(): Promise<MountEntry[]> {
   return parseMountInfo(await readFile("/proc/self/mountinfo", "utf8"));
 }
@@ -52,7 +52,7 @@ export async function processesWith(matches: (mount: MountEntry) => boolean): Pr
       }
       if (uses) users.push(Number(entry));
     } catch {
-      // The process ended while it was looked at.
+      // The process has exited meanwhile.
     }
   }
   return users;

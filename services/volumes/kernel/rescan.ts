@@ -3,17 +3,17 @@ import { basename, join } from "node:path";
 
 const gb = 1024 ** 3;
 
-/** What the kernel counts sizes of block devices in, in bytes, whatever their own sectors are. */
+/** The kernel's unit for block device sizes in bytes, regardless of a device's own sector size. */
 const sectorBytes = 512;
 
-/** What makes the kernel ask a disk for its size, below its device's folder: of a SCSI disk, of an NVMe controller. */
+/** The sysfs files that trigger a rescan, for SCSI disks and NVMe controllers. */
 const rescans = ["rescan", "rescan_controller"];
 
 /**
- * Makes the kernel look how large a disk has become.
- * @param root where /sys is
- * @returns its size in GB
- * @throws Error when the kernel has nothing to ask it by
+ * Makes the kernel read a disk's size again.
+ * @param root the parent of /sys
+ * @returns the size in GB
+ * @throws Error when the device cannot be rescanned
  */
 export async function rescan(device: string, root = "/"): Promise<number> {
   const block = join(root, "sys/class/block", basename(device));

@@ -7,10 +7,10 @@ import { isZookeeperError } from "@drover/lib/zookeeper/errors";
 import type { ZookeeperUrl } from "@drover/lib/zookeeper/url";
 import { beatEvery, cutAfter, stepAt } from "./timing";
 
-/** What a lease's node says. */
+/** The content of a lease's node. */
 export interface Holder {
   slave: string;
-  /** One life of one driver process. */
+  /** Identifies one run of a driver process. */
   process: string;
   since: string;
 }
@@ -21,7 +21,7 @@ export type OnLost = (name: string, cutAtMs: number) => Promise<void>;
 export interface LeasesArgs {
   zookeeper: ZookeeperUrl;
   slave: string;
-  /** The session time-out asked for: how long a lease outlives its holder's last sign of life. */
+  /** The requested session timeout: how long a lease outlives its holder's last heartbeat. */
   graceMs: number;
   onLost: OnLost;
   log: Logger;
@@ -29,7 +29,7 @@ export interface LeasesArgs {
 
 const retryMs = 250;
 
-/** One lease per volume: an ephemeral node that its holder's ZooKeeper session keeps. See timing.ts for the order. */
+/** One lease per volume: an ephemeral node in its holder's ZooKeeper session. timing.ts explains the deadlines. */
 export class Leases {
   private readonly process = randomUUID();
   private readonly held = new Set<string>();
@@ -38,7 +38,7 @@ export class Leases {
   private readonly unreleased = new Set<string>();
   private client: ZookeeperClient | undefined;
   private timeoutMs: number;
-  /** When the last request was sent that was answered. */
+  /** When the last answered request was sent. */
   private answeredMs = Number.NEGATIVE_INFINITY;
   private stopped = false;
   private timers: NodeJS.Timeout[] = [];
@@ -47,14 +47,14 @@ export class Leases {
     this.timeoutMs = args.graceMs;
   }
 
-  /** Begins to keep a session, and goes on trying until {@link stop}. */
+  /** Opens a session, and reconnects until {@link stop}. */
   start(): void {
     void this.keepSession();
     const beatMs = this.args.graceMs * beatEvery;
     this.timers = [setInterval(() => void this.beat(), beatMs), setInterval(() => this.look(), beatMs / 4)];
   }
 
-  /** Ends the session, which gives up every lease at once: only when nothing is mounted any more. */
+  /** Closes the session, which releases every lease. Call it only when nothing is mounted. */
   async stop(): Promise<void> {
     this.stopped = true;
     for (const timer of this.timers) clearInterval(timer);
@@ -66,9 +66,9 @@ export class Leases {
   }
 
   /**
-   * Takes the lease of a volume; waits while somebody else has it. One that an earlier process of this slave has left
-   * is taken over at once.
-   * @throws Error that names the holder, or what ZooKeeper said last, after `limitMs`
+   * Acquires a volume's lease, waiting while another slave holds it. A lease from an earlier process of this slave is
+   * taken over at once.
+   * @throws Error after `limitMs`, which names the holder or ZooKeeper's last error
    */
   async acquire(name: string, limitMs: number): Promise<void> {
     const end = performance.now() + limitMs;
@@ -86,19 +86,19 @@ export class Leases {
         this.unreleased.add(name);
       }
       if (performance.now() > end) {
-        throw new Error(`the lease of volume ${name} could not be had within ${Math.round(limitMs)} ms: ${reason}`);
+        throw new Error(`cannot acquire the lease of volume ${name} within ${Math.round(limitMs)} ms: ${reason}`);
       }
       await delay(retryMs);
     }
   }
 
-  /** Gives the lease up. When ZooKeeper cannot be reached, that is retried in the background. */
+  /** Releases a lease. If ZooKeeper is unreachable, this is retried in the background. */
   async release(name: string): Promise<void> {
     if (!this.held.delete(name)) return;
     await this.remove(name);
   }
 
-  /** Who has which volume now, by the volume's name. @throws Error when ZooKeeper does not answer */
+  /** The current holders, by volume name. @throws Error when ZooKeeper does not answer */
   async holders(): Promise<Map<string, Holder>> {
     const client = this.client;
     if (!client) throw new Error("no session with ZooKeeper");
@@ -124,7 +124,7 @@ export class Leases {
     return `${this.folder()}/${name}`;
   }
 
-  /** Undefined when the lease is ours now, else who has it. */
+  /** @returns undefined once the lease is ours, or else its holder */
   private async tryAcquire(name: string): Promise<Holder | undefined> {
     const client = this.client;
     if (!client) throw new Error("no session with ZooKeeper");
@@ -142,7 +142,7 @@ export class Leases {
       if (holder.slave !== this.args.slave) return holder;
       await client.multi([{ type: "remove", path, version }, create]);
     }
-    // A session that was lost meanwhile has taken the node with it.
+    // If the session was lost meanwhile, the node was deleted with it.
     if (client !== this.client) throw new Error("the session with ZooKeeper ended");
     this.answered(sentMs);
     this.held.add(name);
@@ -187,7 +187,7 @@ export class Leases {
           });
         });
         this.client = undefined;
-        // Whoever waits may have the lease already.
+        // A waiting slave may already hold the lease.
         this.loseAll("the session with ZooKeeper ended", performance.now());
       } catch (error) {
         log.warn({ error: (error as Error).message }, "no session with ZooKeeper");
@@ -197,8 +197,8 @@ export class Leases {
   }
 
   /**
-   * Asks for every lease whether it is still ours. The sign of life is the answer to a transaction, which the leader has
-   * seen: reads are also answered by a server that is cut off from the others, while these end the session.
+   * Checks that every lease is still ours. The heartbeat is a transaction, which the leader must see: a partitioned
+   * server would still answer reads while the others expire the session.
    */
   private async beat(): Promise<void> {
     const client = this.client;
@@ -215,10 +215,10 @@ export class Leases {
           throw error;
         });
         const isOurs = owner && (JSON.parse(owner.data.toString()) as Holder).process === this.process;
-        if (!isOurs && this.held.has(name)) this.lose(name, "its node is gone or another's", performance.now());
+        if (!isOurs && this.held.has(name)) this.lose(name, "its node was deleted or taken over", performance.now());
       }
     } catch {
-      // Silence is what look() counts.
+      // The deadline check handles missing answers.
     }
   }
 
@@ -257,9 +257,9 @@ export class Leases {
     const lost = this.args
       .onLost(name, cutAtMs)
       .then(
-        // Where the session has survived, others need not wait for its end.
+        // If the session has survived, other slaves need not wait for it to expire.
         () => this.remove(name),
-        (error: Error) => this.args.log.error({ volume: name, error: error.message }, "giving the volume up failed"),
+        (error: Error) => this.args.log.error({ volume: name, error: error.message }, "fencing failed"),
       )
       .finally(() => this.losing.delete(name));
     this.losing.set(name, lost);

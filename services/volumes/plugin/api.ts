@@ -11,7 +11,7 @@ import { canonicalName } from "../volume-name";
 import type { PluginName, VolumeOwners } from "./names";
 
 export interface PluginArgs {
-  /** Under which Docker asks. */
+  /** The driver name that Docker calls. */
   name: PluginName;
   /** Shared by all names. */
   owners: VolumeOwners;
@@ -24,7 +24,7 @@ const named = z.object({ Name: z.unknown() });
 const used = z.object({ Name: z.unknown(), ID: z.string().default("") });
 const created = z.object({ Name: z.unknown(), Opts: z.record(z.string(), z.unknown()).nullish() });
 
-/** Docker's protocol says: a media type of its own. */
+/** The media type that Docker's protocol requires. */
 const mediaType = "application/vnd.docker.plugins.v1.1+json";
 
 const reply = (value: object) => json({ ...value, Err: "" }, 200, { "Content-Type": mediaType });
@@ -39,7 +39,7 @@ function shown(volume: CloudVolume, name: string, mountpoint: string | undefined
   };
 }
 
-/** Docker's volume plugin protocol, version 1: POST with JSON; an error is a text in `Err`, and Docker takes 400 as it takes 500. */
+/** Docker's volume plugin protocol, version 1. Errors are text in `Err`, and Docker treats 400 and 500 alike. */
 export function pluginApi({ name: plugin, owners, driver, defaultSizeGb, log }: PluginArgs): Router {
   const failure = (error: HttpError): Reply =>
     json({ Err: error.message }, error.status, { "Content-Type": mediaType });
@@ -58,7 +58,7 @@ export function pluginApi({ name: plugin, owners, driver, defaultSizeGb, log }: 
             ? `malformed request: ${z.prettifyError(error)}`
             : String((error as Error).message);
         const isCallersFault = error instanceof BadRequest || error instanceof z.ZodError;
-        // Docker asks for every name it does not know.
+        // Docker sends Get for every name that it does not know.
         if (call !== "VolumeDriver.Get") log[isCallersFault ? "warn" : "error"]({ call, error: message }, "refused");
         throw new HttpError(isCallersFault ? 400 : 500, message);
       }

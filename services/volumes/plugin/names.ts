@@ -4,15 +4,15 @@ export const pluginNames = ["rexray", "drover"] as const;
 export type PluginName = (typeof pluginNames)[number];
 
 /**
- * Under which of its names the driver shows a volume. Docker asks all drivers for a volume that it does not know, in no
- * order, keeps to the first that has it, and from then on refuses the volume under any other name. So only one may have
- * it: the name by which this slave's Docker has made or mounted it, and `rexray` before that. Docker treats
- * names that differ in case as different volumes, so each spelling has its own owner.
+ * Decides under which driver name a volume is visible. Docker asks all drivers for an unknown volume in random order,
+ * keeps the first that has it, and then rejects the volume under any other driver. So only one name may have it: the
+ * one that this slave's Docker created or mounted it with, or else `rexray`. Docker's volume names are case-sensitive,
+ * so each spelling has its own owner.
  */
 export class VolumeOwners {
   private readonly owners = new Map<string, PluginName>();
 
-  /** Docker has made or mounted the volume under this name. */
+  /** Records that Docker has created or mounted the volume with this driver name. */
   claim(volume: string, plugin: PluginName): void {
     this.owners.set(volume, plugin);
   }

@@ -2,7 +2,7 @@ import { mkdir, rm } from "node:fs/promises";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { dirname } from "node:path";
 
-/** Listens on a unix socket that only root may use; one that an earlier process has left is replaced. */
+/** Listens on a Unix socket that only root can use. A stale socket is replaced. */
 export async function listenOnSocket(handler: RequestListener, path: string): Promise<Server> {
   await mkdir(dirname(path), { recursive: true });
   await rm(path, { force: true });

@@ -3,7 +3,7 @@ import { Link } from "@drover/lib/test/link";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 import { BlockStore, TestSlave } from "./test-slave";
 
-/** Slaves with the driver, one folder that plays the cloud's part, and a real ZooKeeper that each reaches by a link of its own. */
+/** Slaves with the driver, a shared block store, and a real ZooKeeper that each slave reaches through its own proxy. */
 export class VolumeSlaves {
   readonly store = new BlockStore();
   readonly slaves: TestSlave[] = [];
@@ -11,8 +11,8 @@ export class VolumeSlaves {
   private zookeeper: TestZookeeper | undefined;
 
   /**
-   * Starts everything, which takes minutes while the image is not built yet; what was started is removed on failure.
-   * @param graceSeconds how long a slave that was lost has its volumes
+   * Starts everything, and cleans up on failure. Building the image takes minutes the first time.
+   * @param graceSeconds how long an unreachable slave keeps its volumes
    */
   static async start(names: readonly string[], graceSeconds: number): Promise<VolumeSlaves> {
     const all = new VolumeSlaves();
@@ -34,7 +34,7 @@ export class VolumeSlaves {
     }
   }
 
-  /** The first slave, for tests of one. */
+  /** The first slave, for tests that need only one. */
   get first(): TestSlave {
     const [slave] = this.slaves;
     if (!slave) throw new Error("no slave was started");

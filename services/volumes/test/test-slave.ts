@@ -41,7 +41,7 @@ let built: Promise<void> | undefined;
 
 export interface SlaveOptions {
   name: string;
-  /** Docker's, for the machine. */
+  /** The machine's container. */
   network: string;
   /** `host:port` of ZooKeeper as the slave reaches it. */
   zookeeper: string;
@@ -121,12 +121,12 @@ export class TestSlave {
     await waitFor("the driver's socket", () => this.sh("test -S /run/docker/plugins/rexray.sock && echo yes"), 120_000);
   }
 
-  /** Sends the driver a signal, by default the one that leaves it no time. */
+  /** Sends the driver a signal. Default: SIGKILL. */
   async signalDriver(signal = "KILL"): Promise<void> {
     await this.sh(`kill -${signal} $(pidof -x /usr/local/bin/node || pidof node)`);
   }
 
-  /** Runs a shell command on the slave and gives what it prints. */
+  /** Runs a shell command on the slave and returns its output. */
   sh(script: string): Promise<string> {
     return docker("exec", this.container, "sh", "-c", script);
   }
@@ -145,7 +145,7 @@ export class TestSlave {
     return docker("exec", this.container, ...words, "box:1", "/bin/busybox", "sh", "-c", script);
   }
 
-  /** One call of Docker's plugin protocol under the name `rexray`, past Docker. */
+  /** Calls the plugin API directly, as the driver `rexray`. */
   async call(method: string, body: object): Promise<Record<string, unknown>> {
     const words = ["exec", this.container, "node", "-e", callScript, method, JSON.stringify(body)];
     return JSON.parse(await docker(...words)) as Record<string, unknown>;
@@ -175,7 +175,7 @@ export class TestSlave {
     await waitFor("the slave's next Docker engine", ask, 120_000, 250);
   }
 
-  /** What the driver tells the cluster's network. */
+  /** The driver's volume report. */
   async report(): Promise<VolumeReport> {
     const script = "fetch('http://127.0.0.1:8093/volumes').then(async (a) => console.log(await a.text()))";
     return JSON.parse(await docker("exec", this.container, "node", "-e", script)) as VolumeReport;
@@ -187,7 +187,7 @@ export class TestSlave {
     return lines.map((line) => JSON.parse(line) as Record<string, unknown>).filter(({ msg }) => msg === message);
   }
 
-  /** Mounts of volumes that the driver has made. */
+  /** The volume mounts that the driver has created. */
   async mounts(): Promise<string[]> {
     const list = await this.sh("cut -d' ' -f5 /proc/self/mountinfo");
     return list.split("\n").filter((path) => path.startsWith("/var/lib/drover/volumes/"));
@@ -201,7 +201,7 @@ export class TestSlave {
 
   pause = () => docker("pause", this.container);
   unpause = () => docker("unpause", this.container);
-  /** The machine dies: nothing on it gets to do anything. */
+  /** Kills the machine without any shutdown. */
   kill = () => docker("kill", this.container);
   async boot(): Promise<void> {
     await docker("start", this.container);

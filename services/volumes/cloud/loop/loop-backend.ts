@@ -10,16 +10,16 @@ import { CloudError } from "../cloud-error";
 import { bind, devicesOf, refreshSize, unbind } from "./loop-devices";
 import { VolumeFolder } from "./volume-folder";
 
-/** How long the kernel may take to end a binding that nothing uses: the mounts of a killed machine go a little later. */
+/** How long the kernel may take to release an unused loop device. A killed machine's mounts disappear with a delay. */
 const unbindLimitMs = 3_000;
 
 const pollMs = 50;
 
-/** Image files in one folder that all machines share play the cloud's part; an attachment is a bound loop device. */
+/** Block storage as image files in a folder that all machines share. Attaching binds a loop device. */
 export class LoopBackend implements Backend {
   private readonly folder: VolumeFolder;
 
-  /** @param server name of this machine, which no other machine of the folder has */
+  /** @param server this machine's name, unique among those that share the folder */
   constructor(
     root: string,
     readonly server: string,
@@ -29,9 +29,9 @@ export class LoopBackend implements Backend {
 
   check({ type, encrypted }: VolumeSpec): void {
     if (type !== undefined && type !== "thin" && type !== "thick") {
-      throw new BadRequest(`type ${JSON.stringify(type)} is refused: the loop backend has thin and thick`);
+      throw new BadRequest(`type ${JSON.stringify(type)} is invalid: the loop backend has thin and thick`);
     }
-    if (encrypted) throw new BadRequest("encrypted is refused: the loop backend cannot encrypt; leave it out");
+    if (encrypted) throw new BadRequest("the loop backend cannot encrypt: remove the option encrypted");
   }
 
   find(name: string): Promise<CloudVolume | undefined> {
@@ -52,7 +52,7 @@ export class LoopBackend implements Backend {
     return this.call(spec.name, "create", async () => {
       await this.folder.create(spec);
       const volume = await this.folder.read(spec.name);
-      if (!volume) throw new Error("it is gone again");
+      if (!volume) throw new Error("it was deleted meanwhile");
       return volume;
     });
   }
@@ -73,7 +73,7 @@ export class LoopBackend implements Backend {
     });
   }
 
-  /** The binding goes with the mount, also when the machine is killed: no device is left bound to anything. */
+  /** Ties the binding to the mount, so that a killed machine leaves no bound loop device behind. */
   mounted(device: string): Promise<void> {
     return unbind(device);
   }
@@ -91,9 +91,9 @@ export class LoopBackend implements Backend {
   }
 
   /**
-   * A dead machine's mounts are gone, and with them what kept the device bound. One that is only cut off or frozen
-   * still has the file system mounted: it is shut down for all its users, and what is on the disk moves to another
-   * file, so that not even the last write of its unmount arrives.
+   * A dead machine's mounts are gone, which unbinds its device. A partitioned or frozen machine still has the file
+   * system mounted. That is shut down, and the data moves to a new file, so that not even the unmount's last write
+   * reaches it.
    */
   forceDetach({ name }: CloudVolume, server: string): Promise<void> {
     return this.call(name, "force detach", async () => {
@@ -125,7 +125,7 @@ export class LoopBackend implements Backend {
     return this.call("-", `remove snapshot ${snapshot}`, () => this.folder.removeSnapshot(snapshot));
   }
 
-  /** Ends all bindings of a volume. @returns the devices that are in use and stay bound */
+  /** Unbinds all loop devices of a volume. @returns those that are in use and stay bound */
   private async unbindAll(name: string): Promise<string[]> {
     const image = this.folder.image(name);
     const end = Date.now() + unbindLimitMs;
@@ -146,7 +146,7 @@ export class LoopBackend implements Backend {
   }
 }
 
-/** Mounts of one device share one file system in the kernel, so ours can shut down everybody's. */
+/** All mounts of a device share one file system in the kernel, so shutting down ours stops every user. */
 async function shutDownEverywhere(device: string): Promise<void> {
   const mountPoint = await mkdtemp(join(tmpdir(), "drover-cut-"));
   try {

@@ -3,19 +3,19 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import * as z from "zod";
 import { command } from "../../kernel/command";
 
-/** A container starts without nodes for loop devices, and losetup sees no device that has none. */
+/** A container starts without loop device nodes, and losetup ignores devices that have none. */
 async function makeNodes(): Promise<void> {
   for (const name of await readdir("/sys/block")) {
     if (!name.startsWith("loop") || existsSync(`/dev/${name}`)) continue;
     const [major = "", minor = ""] = (await readFile(`/sys/block/${name}/dev`, "utf8")).trim().split(":");
-    // 1: another call has just made it.
+    // Exit code 1: a concurrent call has created it.
     await command("mknod", [`/dev/${name}`, "b", major, minor], { codes: [0, 1] });
   }
 }
 
 /**
- * Loop devices bound to a file. They belong to the whole host, and the path they show is that of whoever bound them;
- * so a file is known by its device and inode.
+ * The loop devices that are bound to a file. They are host-wide, and show the path as their creator saw it, so files
+ * are matched by device and inode.
  */
 export async function devicesOf(image: string): Promise<string[]> {
   await makeNodes();
@@ -41,10 +41,10 @@ function deviceNumber(dev: number): string {
   return `${major}:${minor}`;
 }
 
-/** How often a free device is looked for: one that the kernel has just made has no node here before the next time. */
+/** A device that the kernel has just created has no node here until the next attempt. */
 const bindAttempts = 5;
 
-/** Binds a free loop device to a file. The kernel makes one more when all are in use. */
+/** Binds a free loop device to a file. The kernel adds one when all are in use. */
 export async function bind(image: string): Promise<string> {
   for (let attempt = 1; ; attempt++) {
     await makeNodes();
@@ -56,13 +56,13 @@ export async function bind(image: string): Promise<string> {
   }
 }
 
-/** Asks for the end of a binding. The kernel puts it off while the device is open or mounted. */
+/** Requests unbinding. The kernel defers it while the device is open or mounted. */
 export async function unbind(device: string): Promise<void> {
-  // 1: it is not bound any more.
+  // Exit code 1: it is already unbound.
   await command("losetup", ["--detach", device], { codes: [0, 1] });
 }
 
-/** Makes a device as large as its file is now. */
+/** Updates a device's size to that of its file. */
 export async function refreshSize(device: string): Promise<void> {
   await command("losetup", ["--set-capacity", device]);
 }

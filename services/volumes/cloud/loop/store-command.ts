@@ -6,7 +6,7 @@ import type { Backend, CloudVolume, VolumeSpec } from "../backend";
 const usage =
   "store make <volume> size=<GB> [fs=<file system>] [type=<type>] | store show <volume> | store remove <volume>";
 
-/** Makes a volume, or makes the one that is there as large. @throws BadRequest when it is there as something else */
+/** Creates a volume, or grows the existing one. @throws BadRequest when the existing one is incompatible */
 async function make(backend: Backend, spec: VolumeSpec): Promise<void> {
   backend.check(spec);
   const found = await backend.find(spec.name);
@@ -23,7 +23,7 @@ async function make(backend: Backend, spec: VolumeSpec): Promise<void> {
 }
 
 /**
- * What an environment asks of the local cloud itself, past any driver that runs.
+ * Runs a command of the provider directly on the block store, bypassing any driver.
  * @returns the volume afterwards; undefined when there is none
  * @throws BadRequest, CloudError
  */

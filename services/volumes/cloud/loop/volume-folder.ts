@@ -22,11 +22,11 @@ const facts = z.object({
   createdAt: z.string(),
 });
 
-/** The loop cloud's records: a folder that all machines share. Every change of it is one atomic step. */
+/** The loop backend's storage: a folder that all machines share. Every change is atomic. */
 export class VolumeFolder {
   constructor(private readonly root: string) {}
 
-  /** The file that is the disk. */
+  /** The volume's image file. */
   image(name: string): string {
     return join(this.root, "volumes", name, "disk.img");
   }
@@ -49,7 +49,9 @@ export class VolumeFolder {
     }
   }
 
-  /** Makes the files aside and moves them into place. @throws Error EEXIST, ENOTEMPTY when the name is taken */
+  /**
+   * Creates the files in a temporary folder and renames it. @throws Error EEXIST or ENOTEMPTY when the name is taken
+   */
   async create({ name, sizeGb, fs, type = "thin", snapshot }: VolumeSpec): Promise<void> {
     const aside = join(this.root, "volumes", `.${name}.${randomUUID()}`);
     try {
@@ -86,7 +88,7 @@ export class VolumeFolder {
     await command("sync", [dirname(path)]);
   }
 
-  /** Notes a server as the one that has the volume. @returns who has it now */
+  /** Claims the volume for a server unless it is claimed. @returns the holder */
   async claimFor(name: string, server: string): Promise<string> {
     try {
       await symlink(server, this.claim(name));
@@ -108,7 +110,7 @@ export class VolumeFolder {
     await file.close();
   }
 
-  /** Moves the data to a new file and empties the old one, which a device somewhere may still be bound to. */
+  /** Moves the data to a new file and truncates the old one, to which a device may still be bound. */
   async replaceImage(name: string): Promise<void> {
     const image = this.image(name);
     const copy = `${image}.${randomUUID()}`;
@@ -157,7 +159,7 @@ export class VolumeFolder {
     return join(this.root, "snapshots", `${snapshot}.img`);
   }
 
-  /** A symbolic link to the name of the volume that a snapshot is of. */
+  /** A symbolic link to the name of a snapshot's source volume. */
   private origin(snapshot: string): string {
     return join(this.root, "snapshots", `${snapshot}.of`);
   }
@@ -170,7 +172,7 @@ export class VolumeFolder {
     return join(this.root, "volumes", name, "volume.json");
   }
 
-  /** A symbolic link is made with its content in one step, or not at all. */
+  /** A symbolic link, because it is created atomically with its content. */
   private claim(name: string): string {
     return join(this.root, "volumes", name, "attached-to");
   }
