@@ -27,6 +27,7 @@ export const ruleNames = [
   "removals",
   "replaced-data",
   "budget",
+  "backups",
 ] as const;
 
 export type RuleName = (typeof ruleNames)[number];

@@ -1,4 +1,5 @@
 import type { Rule } from "../rule";
+import { backups } from "./backups";
 import { budget } from "./budget";
 import { clearSecrets } from "./clear-secrets";
 import { confined, containerLimits, containerLogs, containerRestart, dockerSocket, privileged } from "./containers";
@@ -45,4 +46,5 @@ export const rules: readonly Rule[] = [
   removals,
   replacedData,
   budget,
+  backups,
 ];

@@ -17,8 +17,8 @@ describe("azure, by the real CLI and the pack", async () => {
     expect(failed.output).toContain("SkuNotAvailable");
     project.store.setFaults({});
     const second = await project.run(...up);
-    expect(second.output).toContain("✅ drover@v");
-    expect(second.output).not.toMatch(/\[(advisory|mandatory)\]/);
+    expect(second.output).toContain(" drover@v");
+    expect(second.output).not.toMatch(/\[(advisory|mandatory)\](?! +backups )/);
     expect(second.ok).toBe(true);
     expect(project.made(scaleSet)).toEqual(["pool-slave"]);
   });

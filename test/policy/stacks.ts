@@ -122,6 +122,7 @@ export function openStack(more: Inputs = {}): TestStack {
   const config = {
     cloud: "openstack",
     purpose: "production",
+    backup: { repository: "s3:s3.example.org/backups", password: "secret" },
     slaves: 3,
     core: core(zones),
     openstack: { zones, externalNetwork: "public", image: "debian-12" },
@@ -189,6 +190,7 @@ export function azure(more: Inputs = {}): TestStack {
   const config = {
     cloud: "azure",
     purpose: "production",
+    backup: { repository: "s3:s3.example.org/backups", password: "secret" },
     slaves: 4,
     core: core(zones),
     azure: { location: "westeurope", image: { version: "0.20250101.1984" } },

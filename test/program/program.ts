@@ -84,7 +84,7 @@ disableTraces();
 
 /** Images as set-up would have left them; `digest` stands for their content. */
 function setUp(digest: string): LocalSetUp {
-  const images = Object.fromEntries(imageNames.map((name) => [name, `drover/${name}:${digest}`]));
+  const images = Object.fromEntries([...imageNames, "backup"].map((name) => [name, `drover/${name}:${digest}`]));
   const machine = "drover/machine:0123456789ab";
   return {
     store: `drover-images-${digest}`,

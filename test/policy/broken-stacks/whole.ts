@@ -4,6 +4,11 @@ import { type Broken, withInputs, without, withResource } from "./break";
 /** Data, names, numbers, and what an update takes away. */
 export const brokenWholes: Broken[] = [
   [
+    "production without backups",
+    { ...azure(), environment: { ...azure().environment, backup: undefined } },
+    ["backups: production has no scheduled backups: set drover:backup"],
+  ],
+  [
     "data without protection",
     {
       ...openStack(),
