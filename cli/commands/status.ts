@@ -8,12 +8,10 @@ import { renderFindings } from "../terminal/format";
 export function addStatus(drover: Command): void {
   drover
     .command("status")
-    .description(
-      "Say whether a cluster is well, what isn't and since when, and how to reach it: 1 when something is wrong.",
-    )
+    .description("Check a cluster's health and show its endpoints. Exits with 1 if a check fails.")
     .addArgument(environmentArgument())
-    .option("--json", "for programs")
-    .addOption(timeoutOption(2.5, "how long each machine and service may take to answer"))
+    .option("--json", "print JSON")
+    .addOption(timeoutOption(2.5, "how long each machine and service may take to respond"))
     .addHelpText("after", examples("status", "status ci --json"))
     .action(exitsWith(status));
 }
@@ -24,9 +22,11 @@ async function status(stack: string, { json, timeout }: { json?: boolean; timeou
   const { isWell, findings } = report;
   if (json) process.stdout.write(`${JSON.stringify(report, null, 2)}\n`);
   else {
-    const wrong = findings.filter(({ ok }) => !ok).length;
-    const state = isWell ? "all is well" : `${wrong} of ${findings.length} things are not well`;
-    process.stdout.write(`\n${renderFindings(findings)}${renderClosingBlock(stack, outputs, state)}`);
+    const failed = findings.filter(({ ok }) => !ok).length;
+    const state = isWell ? "healthy" : `unhealthy, ${failed} of ${findings.length} checks failed`;
+    // Scripts match the name in JSON.
+    const shown = findings.map((each) => (each.what === "front door" ? { ...each, what: "load balancer" } : each));
+    process.stdout.write(`\n${renderFindings(shown)}${renderClosingBlock(stack, outputs, state)}`);
   }
   return isWell ? 0 : exitCodes.failed;
 }

@@ -1,8 +1,8 @@
 import type { Outputs } from "../pulumi/stack";
 import type { Finding } from "../terminal/format";
-import { lookAtCluster } from "./look";
+import { checkCluster } from "./check-cluster";
 
-/** What `drover status --json` tells of a cluster. */
+/** The output of `drover status --json`. */
 export interface StatusReport extends Pick<Outputs, "endpoints" | "machines" | "zookeeper" | "dnsServers"> {
   stack: string;
   isWell: boolean;
@@ -13,7 +13,7 @@ export interface StatusReport extends Pick<Outputs, "endpoints" | "machines" | "
 }
 
 export async function statusReport(stack: string, outputs: Outputs, timeoutMs?: number): Promise<StatusReport> {
-  const findings = await lookAtCluster(stack, outputs, timeoutMs);
+  const findings = await checkCluster(stack, outputs, timeoutMs);
   const { endpoints, machines, zookeeper, dnsServers, credentials } = outputs;
   const isWell = findings.every(({ ok }) => ok);
   const health = findings.find(({ what }) => what === "front door")?.text ?? "";

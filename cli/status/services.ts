@@ -1,20 +1,20 @@
-import { appTrouble } from "@drover/lib/marathon/trouble";
+import { appTrouble, troubleEmbeds } from "@drover/lib/marathon/trouble";
 import type { App, QueueEntry } from "@drover/lib/marathon/types";
+import type { MachineName } from "@drover/lib/marathon/why-waiting";
 import type { Cluster } from "../cluster/cluster";
+import { allJobs, hasFailed, type Job, lastRun } from "../jobs/jobs";
 import type { Finding } from "../terminal/format";
 import { formatDuration } from "../terminal/format";
+import { someOf } from "./edge";
 
-/** Apps that are named before the rest is only counted. */
-const shownApps = 5;
-
-/** What the leading master says of the slaves. */
+/** The leading master's `/state-summary`. */
 interface MesosState {
   /** The master's own address. */
   hostname: string;
   slaves: { hostname: string; active: boolean; deactivated?: boolean }[];
 }
 
-/** Agents that Mesos has given up, as the master keeps them in its registry. */
+/** The unreachable agents in the master's registry. */
 interface Registry {
   unreachable?: { slaves?: { timestamp: { nanoseconds: number } }[] };
 }
@@ -22,8 +22,8 @@ interface Registry {
 const lasting = (since: number | undefined, now: number) => (since ? `, for ${formatDuration(now - since)}` : "");
 
 /**
- * Slaves alive against those that there are to be.
- * @param lostAt when the last one was lost, in milliseconds
+ * Compares the active slaves with the configured ones.
+ * @param lostAt when the last slave became unreachable, in milliseconds
  */
 export function slavesFinding(
   { slaves }: MesosState,
@@ -33,31 +33,43 @@ export function slavesFinding(
 ): Finding {
   const active = new Set(slaves.filter((slave) => slave.active).map(({ hostname }) => hostname));
   const deactivated = new Set(slaves.filter((slave) => slave.deactivated).map(({ hostname }) => hostname));
-  const away = outputs.machines.filter(({ role, address }) => role === "slave" && !active.has(address));
-  const ok = active.size >= outputs.slaves && away.length === 0;
-  const alive = `${active.size} of ${outputs.slaves} alive`;
-  if (ok) return { what: "slaves", ok, text: alive };
+  const inactive = outputs.machines.filter(({ role, address }) => role === "slave" && !active.has(address));
+  const ok = active.size >= outputs.slaves && inactive.length === 0;
+  const count = `${active.size} of ${outputs.slaves} active`;
+  if (ok) return { what: "slaves", ok, text: count };
   const names = (isDrained: boolean) =>
-    away.filter(({ address }) => deactivated.has(address) === isDrained).map(({ hostname }) => hostname);
+    inactive.filter(({ address }) => deactivated.has(address) === isDrained).map(({ hostname }) => hostname);
   const [missing, drained] = [names(false), names(true)];
   const text = [
-    alive,
-    ...(drained.length > 0 ? [`drained, until \`drover undrain\`: ${drained.join(", ")}`] : []),
+    count,
+    ...(drained.length > 0 ? [`drained (see \`drover undrain\`): ${drained.join(", ")}`] : []),
     ...(missing.length > 0 ? [`missing: ${missing.join(", ")}`] : []),
   ].join("; ");
   return { what: "slaves", ok, text: drained.length > 0 && missing.length === 0 ? text : text + lasting(lostAt, now) };
 }
 
-/** Apps that are not as they are wanted, and why. */
-export function appsFinding(apps: readonly App[], queue: readonly QueueEntry[], now: number): Finding {
+/** Lists the unhealthy apps with the reasons. */
+export function appsFinding(
+  apps: readonly App[],
+  queue: readonly QueueEntry[],
+  now: number,
+  machineName?: MachineName,
+): Finding {
   const troubles = apps.flatMap((app) => {
-    const trouble = appTrouble(app, queue);
+    const trouble = appTrouble(app, queue, machineName);
     const since = trouble?.since === undefined ? undefined : Date.parse(trouble.since);
     return trouble ? [`${app.id.slice(1)}: ${trouble.text}${lasting(since, now)}`] : [];
   });
-  if (troubles.length === 0) return { what: "apps", ok: true, text: `${apps.length}, all well` };
-  const more = troubles.length > shownApps ? [`… ${troubles.length} in all`] : [];
-  return { what: "apps", ok: false, text: [...troubles.slice(0, shownApps), ...more].join("; ") };
+  if (troubles.length === 0) return { what: "apps", ok: true, text: `${apps.length} healthy` };
+  return { what: "apps", ok: false, text: someOf(troubles) };
+}
+
+/** Lists the enabled jobs whose last run failed. */
+export function jobsFinding(jobs: readonly Job[], now: number): Finding {
+  const failed = jobs
+    .filter((job) => hasFailed(job) && job.state !== "disabled")
+    .map((job) => `${job.name} ${lastRun(job, now)}${job.failure ? `: ${job.failure}` : ""}`);
+  return { what: "jobs", ok: failed.length === 0, text: someOf(failed) || `${jobs.length}, none failing` };
 }
 
 async function mesosFindings(cluster: Cluster): Promise<Finding[]> {
@@ -68,7 +80,7 @@ async function mesosFindings(cluster: Cluster): Promise<Finding[]> {
   const lost = (registry.unreachable?.slaves ?? []).map(({ timestamp }) => timestamp.nanoseconds / 1e6);
   const lostAt = lost.length > 0 ? Math.max(...lost) : undefined;
   return [
-    { what: "mesos", ok: true, text: `${cluster.machineName(state.hostname)} leads` },
+    { what: "mesos", ok: true, text: `leader ${cluster.machineName(state.hostname)}` },
     slavesFinding(state, cluster.outputs, lostAt, Date.now()),
   ];
 }
@@ -77,34 +89,37 @@ async function marathonFindings(cluster: Cluster): Promise<Finding[]> {
   const { marathon } = cluster;
   const [leader = "", apps, queue] = await Promise.all([
     marathon.leader(),
-    marathon.apps(["apps.counts", "apps.deployments", "apps.lastTaskFailure"]),
+    marathon.apps(troubleEmbeds),
     marathon.queue(),
   ]);
   return [
     {
       what: "marathon",
       ok: leader !== "",
-      text: leader ? `${cluster.machineName(hostOf(leader))} leads` : "nobody leads",
+      text: leader ? `leader ${cluster.machineName(hostOf(leader))}` : "no leader",
     },
-    appsFinding(apps, queue, Date.now()),
+    appsFinding(apps, queue, Date.now(), (address) => cluster.machineName(address)),
   ];
 }
 
 async function chronosFindings(cluster: Cluster): Promise<Finding[]> {
-  const { leader } = await cluster.request<{ leader: string }>("chronos", "/v1/scheduler/leader");
-  const text = leader ? `${cluster.machineName(hostOf(leader))} leads` : "nobody leads";
-  return [{ what: "chronos", ok: Boolean(leader), text }];
+  const [{ leader }, jobs] = await Promise.all([
+    cluster.request<{ leader: string }>("chronos", "/v1/scheduler/leader"),
+    allJobs(cluster),
+  ]);
+  const text = leader ? `leader ${cluster.machineName(hostOf(leader))}` : "no leader";
+  return [{ what: "chronos", ok: Boolean(leader), text }, jobsFinding(jobs, Date.now())];
 }
 
 /** "10.77.0.10" of "10.77.0.10:8080". */
 const hostOf = (leader: string) => leader.replace(/:\d+$/, "");
 
-/** What the three services behind the front door say, each for itself: one that does not answer is a finding, too. */
+/** Checks Mesos, Marathon and Chronos. A service that does not respond is a failed check. */
 export async function serviceFindings(cluster: Cluster): Promise<Finding[]> {
-  const looks = { mesos: mesosFindings, marathon: marathonFindings, chronos: chronosFindings };
+  const checks = { mesos: mesosFindings, marathon: marathonFindings, chronos: chronosFindings };
   const found = await Promise.all(
-    Object.entries(looks).map(([what, look]) =>
-      look(cluster).catch((error: Error): Finding[] => [{ what, ok: false, text: error.message }]),
+    Object.entries(checks).map(([what, check]) =>
+      check(cluster).catch((error: Error): Finding[] => [{ what, ok: false, text: error.message }]),
     ),
   );
   return found.flat();

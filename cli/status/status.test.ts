@@ -4,10 +4,10 @@ import { expect, it, onTestFinished } from "vitest";
 import { generateKeyPair } from "../../operations/ssh/key-pair";
 import type { Outputs } from "../pulumi/stack";
 import { anApp } from "../test/app";
+import { checkCluster } from "./check-cluster";
 import { coreFindings, failingContainers, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";
-import { frontDoorFindings } from "./front-door";
-import { lookAtCluster } from "./look";
+import { loadBalancerFindings } from "./load-balancer";
 import { appsFinding, slavesFinding } from "./services";
 
 const now = Date.parse("2026-01-01T00:00:00Z");
@@ -20,7 +20,7 @@ const outputs = {
   ],
 } as unknown as Outputs;
 
-it("a slave that is gone is named, with the time since when", () => {
+it("names a missing slave, and how long it has been missing", () => {
   const slaves = [
     { hostname: "10.0.0.20", active: true },
     { hostname: "10.0.0.21", active: false },
@@ -28,28 +28,28 @@ it("a slave that is gone is named, with the time since when", () => {
   expect(slavesFinding({ hostname: "", slaves }, outputs, now - 300_000, now)).toEqual({
     what: "slaves",
     ok: false,
-    text: "1 of 2 alive; missing: slave-001, for 5 min",
+    text: "1 of 2 active; missing: slave-001, for 5 min",
   });
 });
 
-it("a slave in maintenance is told from one that is gone", () => {
+it("distinguishes a drained slave from a missing one", () => {
   const slaves = [
     { hostname: "10.0.0.20", active: true },
     { hostname: "10.0.0.21", active: false, deactivated: true },
   ];
   const { text } = slavesFinding({ hostname: "", slaves }, outputs, now - 300_000, now);
-  expect(text).toBe("1 of 2 alive; drained, until `drover undrain`: slave-001");
+  expect(text).toBe("1 of 2 active; drained (see `drover undrain`): slave-001");
 });
 
-it("apps that are not well are named, and no more than a few", () => {
+it("names the first few unhealthy apps", () => {
   const broken = Array.from({ length: 9 }, (_, i) => anApp({ id: `/a${i}`, tasksHealthy: 0, tasksUnhealthy: 2 }));
   const { ok, text } = appsFinding([anApp(), ...broken], [], now);
   expect(ok).toBe(false);
   expect(text).toMatch(/^a0: 0 of 2 healthy: 2 of its tasks fail their health check; .*; … 9 in all$/);
-  expect(appsFinding([anApp()], [], now)).toEqual({ what: "apps", ok: true, text: "1, all well" });
+  expect(appsFinding([anApp()], [], now)).toEqual({ what: "apps", ok: true, text: "1 healthy" });
 });
 
-it("core machines: who is away, what does not run there, who leads", () => {
+it("reports unreachable core machines, stopped services and ZooKeeper's leader", () => {
   const list = "zookeeper\trunning\tUp 2 hours (healthy)\nchronos\texited\tExited (137) 5 minutes ago\n";
   expect(failingContainers(list)).toEqual(["chronos: Exited (137) 5 minutes ago"]);
   const found = coreFindings([
@@ -58,13 +58,13 @@ it("core machines: who is away, what does not run there, who leads", () => {
     { hostname: "ops120", problem: "SSH to ops120 failed" },
   ]);
   expect(found.map(({ ok, text }) => [ok, text])).toEqual([
-    [false, "2 of 3 answer; SSH to ops120 failed"],
+    [false, "2 of 3 reachable; SSH to ops120 failed"],
     [false, "ops100 chronos: Exited (137) 5 minutes ago"],
-    [false, "2 of 3 members serve, ops100 leads"],
+    [false, "2 of 3 members serving, leader ops100"],
   ]);
 });
 
-it("apps that are not served as asked are named once, with the label that is wrong", () => {
+it("reports each routing problem once", () => {
   const unserved = {
     appId: "/shop/web",
     message: "not served: label HAPROXY_0_STICKY: 'treu' is neither true nor false",
@@ -77,22 +77,22 @@ it("apps that are not served as asked are named once, with the label that is wro
   ]);
 });
 
-it("certificates: which one ends first, and why there is none", () => {
+it("reports the first certificate to expire, and failed orders", () => {
   const shop = { name: "shop.example", ends: "2026-03-01T00:00:00Z" };
   const later = { name: "*.example", ends: "2026-05-01T00:00:00Z" };
-  const text = "2 for other names; 1 being ordered; the first ends 2026-03-01: shop.example";
+  const text = "2 for other names; 1 being ordered; shop.example expires first, on 2026-03-01";
   expect(certificatesFinding([later, shop, { name: "new.example" }])).toEqual([
     { what: "certificates", ok: true, text },
   ]);
   const problem = "DNS problem: NXDOMAIN looking up A for shop.example";
   expect(certificatesFinding([later, { ...shop, problem }])[0]).toMatchObject({
     ok: false,
-    text: `shop.example, until 2026-03-01: ${problem}`,
+    text: `shop.example, expires 2026-03-01: ${problem}`,
   });
   expect(certificatesFinding([])).toEqual([]);
 });
 
-it("the shared volume: a copy that is away, and entries to heal", () => {
+it("reports an offline replica and pending heals of the shared volume", () => {
   const brick = { brick: "10.0.0.10:/b", connected: true, pending: 0, splitBrain: 0 };
   const nameOf = () => "ops100";
   expect(volumeFinding([brick, brick], nameOf).ok).toBe(true);
@@ -106,18 +106,18 @@ it("the shared volume: a copy that is away, and entries to heal", () => {
     ),
   ).toMatchObject({
     ok: false,
-    text: "no copy on ops100; 3 entries are to be healed",
+    text: "replica offline on ops100; 3 entries pending heal",
   });
 });
 
 it.each([
-  ["2027-01-20", "2026-07-01", true, "`npm run up -- ci` makes a new one from 2026-07-01 on"],
-  ["2026-01-20", "2025-07-01", false, "`npm run up -- ci` makes a new one"],
-  ["2026-01-20", undefined, false, "its authority ends then, and `drover rotate ci` makes a new one"],
-])("a certificate that ends on %s and is due on %s is told with what renews it", (ends, due, ok, renewal) => {
+  ["2027-01-20", "2026-07-01", true, "`drover up ci` renews it from 2026-07-01"],
+  ["2026-01-20", "2025-07-01", false, "`drover up ci` renews it"],
+  ["2026-01-20", undefined, false, "its CA expires then. Run `drover rotate ci`"],
+])("says how to renew a certificate that expires on %s and is due on %s", (ends, due, ok, renewal) => {
   const certificate = { ends: new Date(ends), due: due ? new Date(due) : undefined };
-  const [, told] = frontDoorFindings("ci", { isWell: true, text: "answers", certificate }, new Date(now));
-  expect(told).toEqual({ what: "certificate", ok, text: `valid until ${ends}: ${renewal}` });
+  const [, finding] = loadBalancerFindings("ci", { isHealthy: true, text: "answers", certificate }, new Date(now));
+  expect(finding).toEqual({ what: "certificate", ok, text: `valid until ${ends}: ${renewal}` });
 });
 
 it("times out on a cluster that accepts connections and never answers", async () => {
@@ -126,7 +126,7 @@ it("times out on a cluster that accepts connections and never answers", async ()
   await once(silent, "listening");
   onTestFinished(() => void silent.close());
   const url = `https://ci.localhost:${(silent.address() as AddressInfo).port}`;
-  const findings = await lookAtCluster("ci", {
+  const findings = await checkCluster("ci", {
     ...outputs,
     endpoints: { frontDoor: url, mesos: url, marathon: url, chronos: url },
     frontDoorAddress: "127.0.0.1",

@@ -1,0 +1,35 @@
+import { Cluster } from "../cluster/cluster";
+import { coreTargets } from "../cluster/ssh-targets";
+import { type Outputs, stackEnvironment } from "../pulumi/stack";
+import type { Finding } from "../terminal/format";
+import { checkCoreMachines, coreFindings, volumeFinding } from "./core-machines";
+import { certificatesFinding, routeFindings } from "./edge";
+import { checkLoadBalancer, loadBalancerFindings } from "./load-balancer";
+import { serviceFindings } from "./services";
+import { vitalsFindings } from "./vitals";
+
+/**
+ * Runs all checks concurrently, so that unresponsive parts cost one timeout in total.
+ * @param timeoutMs for each machine and service
+ */
+export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 2_500): Promise<Finding[]> {
+  const cluster = new Cluster(stack, outputs, timeoutMs);
+  const core = coreTargets(stack, outputs);
+  // Gluster has no heal status for a single replica.
+  const isReplicated = stackEnvironment(stack).sharedVolume.enabled && core.length > 1;
+  const [loadBalancer, services, { machines, volume }] = await Promise.all([
+    checkLoadBalancer(outputs, timeoutMs),
+    serviceFindings(cluster),
+    checkCoreMachines(core, isReplicated, timeoutMs),
+  ]);
+  return [
+    ...loadBalancerFindings(stack, loadBalancer, new Date()),
+    // All route controllers have the same certificates.
+    ...certificatesFinding(machines.find(({ edge }) => edge)?.edge?.certificates ?? []),
+    ...coreFindings(machines),
+    ...vitalsFindings(machines),
+    ...services,
+    ...routeFindings(machines.flatMap(({ edge }) => edge?.problems ?? [])),
+    ...(volume ? [volumeFinding(volume, (address) => cluster.machineName(address))] : []),
+  ];
+}

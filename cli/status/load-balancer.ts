@@ -1,0 +1,58 @@
+import { X509Certificate } from "node:crypto";
+import type { TLSSocket } from "node:tls";
+import { fixedLookup } from "@drover/lib/http/fixed-lookup";
+import { open } from "@drover/lib/marathon/connection";
+import { dueAt } from "../../operations/pki/renewal";
+import { HEALTH_PATH } from "../../templates/haproxy/settings";
+import type { Outputs } from "../pulumi/stack";
+import type { Finding } from "../terminal/format";
+
+/** A certificate that expires within this time has missed its renewal. */
+const warnBeforeMs = 30 * 24 * 3600 * 1000;
+
+/** The load balancer as seen through its public host name. */
+export interface LoadBalancerState {
+  isHealthy: boolean;
+  /** Completes "load balancer …". Scripts match "answers" in `drover status --json`. */
+  text: string;
+  /** Undefined if there was no response. */
+  certificate?: { ends: Date; due: Date | undefined };
+}
+
+/** Checks that the load balancer responds and has healthy backends. */
+export async function checkLoadBalancer(
+  { endpoints, caCertificate }: Outputs,
+  limitMs: number,
+): Promise<LoadBalancerState> {
+  const url = new URL(HEALTH_PATH, endpoints.frontDoor);
+  // Not every resolver knows that .localhost is the loopback address.
+  const lookup = url.hostname.endsWith(".localhost") ? fixedLookup("127.0.0.1") : undefined;
+  try {
+    // A resumed TLS session has no certificate.
+    const request = { method: "GET", timeoutMs: limitMs, agent: false } as const;
+    const response = await open(url, { urls: [], ca: caCertificate, lookup }, request);
+    const shown = new X509Certificate((response.socket as TLSSocket).getPeerCertificate().raw);
+    const certificate = { ends: new Date(shown.validTo), due: dueAt(shown.toString(), caCertificate) };
+    response.resume();
+    const isHealthy = response.statusCode === 200;
+    const text = isHealthy ? "answers" : `answers ${response.statusCode}: no healthy Mesos master or Marathon`;
+    return { isHealthy, text, certificate };
+  } catch (error) {
+    return { isHealthy: false, text: `is unreachable: ${(error as Error).message}` };
+  }
+}
+
+const dayOf = (date: Date) => date.toISOString().slice(0, 10);
+
+/** The findings for the load balancer and its certificate. Internal certificates are renewed with it and expire later. */
+export function loadBalancerFindings(stack: string, state: LoadBalancerState, now: Date): Finding[] {
+  const { isHealthy, text, certificate } = state;
+  const endpoint = { what: "front door", ok: isHealthy, text };
+  if (!certificate) return [endpoint];
+  const { ends, due } = certificate;
+  const renewal = due
+    ? `\`drover up ${stack}\` renews it${due > now ? ` from ${dayOf(due)}` : ""}`
+    : `its CA expires then. Run \`drover rotate ${stack}\``;
+  const ok = ends.getTime() - now.getTime() > warnBeforeMs;
+  return [endpoint, { what: "certificate", ok, text: `valid until ${dayOf(ends)}: ${renewal}` }];
+}
