@@ -2,7 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { registryPushLogin } from "@drover/lib/access";
 import type { Command } from "commander";
-import { openRegistryDoor } from "../../operations/registry/door";
+import { openRegistryProxy } from "../../operations/registry/local-proxy";
 import { pushImage } from "../../operations/registry/push-image";
 import { awaitApp } from "../../operations/workloads/await-app";
 import { appRegistry } from "../../templates/cloud-init/app-registry";
@@ -14,7 +14,7 @@ import { buildFolder, buildImages } from "../images/build";
 import { appImage } from "../images/catalogue";
 import { say } from "../terminal/progress";
 
-/** What the registry's address is for definitions. */
+/** The registry's address inside the cluster. */
 const registry = `${appRegistry.host}:${appRegistry.port}`;
 
 const buildLimitMs = 60 * 60_000;
@@ -23,8 +23,8 @@ const registryLimitSeconds = 60;
 export function addPush(drover: Command): void {
   drover
     .command("push")
-    .description("Bring an image to the cluster's own registry, and print the name that it has in an app's definition.")
-    .argument("<image>", "one of this computer's Docker, or a folder with a Dockerfile, which is built")
+    .description("Push an image to the cluster's registry, and print its name and digest for use in a definition.")
+    .argument("<image>", "a local Docker image, or a folder with a Dockerfile to build")
     .addOption(environmentOption())
     .addHelpText("after", examples("push ./web", "push web:2 -e ci"))
     .action(exitsWith(push));
@@ -32,10 +32,10 @@ export function addPush(drover: Command): void {
 
 const isFolder = (path: string) => existsSync(path) && statSync(path).isDirectory();
 
-/** Builds a folder under the name that it is to have in the cluster, and gives that. */
-async function built(path: string): Promise<string> {
+/** Builds a folder. @returns the image's name in the cluster */
+async function build(path: string): Promise<string> {
   const folder = resolve(path);
-  if (!existsSync(join(folder, "Dockerfile"))) throw new Error(`${folder} has no Dockerfile to build an image from`);
+  if (!existsSync(join(folder, "Dockerfile"))) throw new Error(`${folder} has no Dockerfile`);
   const name = `${registry}/${basename(folder)}`;
   say(`building ${folder}`);
   const recipe = appImage(basename(folder));
@@ -48,12 +48,12 @@ async function built(path: string): Promise<string> {
   return name;
 }
 
-/** Where the registry is reached from outside, once it is up. */
+/** The registry's public URL, once it is healthy. */
 async function registryAddress(cluster: Cluster): Promise<string> {
   const found = await cluster.marathon.tryFindApp("/docker", ["apps.lastTaskFailure"]);
   if (!found) {
     throw new Error(
-      `${cluster.name} has no registry: drover:appRegistry in stacks/Pulumi.${cluster.name}.yaml is for it`,
+      `${cluster.name} has no registry: drover:appRegistry in stacks/Pulumi.${cluster.name}.yaml enables it`,
     );
   }
   const wait = { before: found.lastTaskFailure, timeoutSeconds: registryLimitSeconds };
@@ -63,16 +63,16 @@ async function registryAddress(cluster: Cluster): Promise<string> {
 function push(path: string, { environment }: { environment: string }): Promise<number> {
   return withCluster(environment, async (cluster) => {
     const address = await registryAddress(cluster);
-    const image = isFolder(path) ? await built(path) : path;
+    const image = isFolder(path) ? await build(path) : path;
     const { frontDoorAddress, caCertificate } = cluster.outputs;
-    const door = await openRegistryDoor(address, { address: frontDoorAddress, caCertificate });
+    const proxy = await openRegistryProxy(address, { address: frontDoorAddress, caCertificate });
     try {
       say(`${image}: pushing`);
-      const target = { registry: door.address, ...registryPushLogin(cluster.outputs.credentials) };
+      const target = { registry: proxy.address, ...registryPushLogin(cluster.outputs.credentials) };
       const name = await pushImage(image, target, (line) => say(`${image}: ${line}`));
       process.stdout.write(`${registry}/${name}\n`);
     } finally {
-      door.close();
+      proxy.close();
     }
     return 0;
   });

@@ -4,13 +4,13 @@ import { engineMessage, unlessMissing } from "../docker/engine-errors";
 import { registryServer, repository, tagOf } from "../docker/image-name";
 import { followProgress } from "../docker/progress";
 
-/** Time between two lines of progress. */
 const progressPauseMs = 2_000;
 
-/** What the engine tells of a push: a layer's bytes, and in the end the digest of all. */
+/** A message of Docker's push stream. */
 interface Message {
   error?: string;
   id?: string;
+  status?: string;
   progressDetail?: { current?: number; total?: number };
   aux?: { Digest?: string };
 }
@@ -23,45 +23,47 @@ export interface Target {
 }
 
 /**
- * The name that an image of this computer has in a registry of our own: its name without the registry that it is from.
- * @throws Error when there is no such image, or it has no name
+ * A local image's name without its registry.
+ * @throws Error if the image does not exist or has no name
  */
 async function nameOf(docker: Docker, image: string): Promise<string> {
   const found = await unlessMissing(docker.getImage(image).inspect());
-  if (!found) throw new Error(`there is neither a folder nor an image ${image} on this computer`);
+  if (!found) throw new Error(`there is neither a folder nor an image ${image} on this host`);
   const names = found.RepoTags ?? [];
   const name = names.find((one) => one === `${repository(image)}:${tagOf(image)}`) ?? names[0];
-  if (!name) throw new Error(`the image ${image} has no name: \`docker tag ${image} <name>\` gives it one`);
+  if (!name) throw new Error(`the image ${image} has no name. Run: docker tag ${image} <name>`);
   return name.replace(`${registryServer(name)}/`, "");
 }
 
-/** Follows a push to its end and gives the digest. */
-async function pushed(stream: NodeJS.ReadableStream, tell: (line: string) => void): Promise<string> {
+/** Reads a push stream to its end. @returns the image's digest */
+export async function awaitDigest(stream: NodeJS.ReadableStream, progress: (line: string) => void): Promise<string> {
   const layers = new Map<string, { current: number; total: number }>();
-  let told = Date.now();
+  let reportedAt = Date.now();
   let digest = "";
-  await followProgress<Message>(stream, ({ id, progressDetail: { current, total } = {}, aux }) => {
-    digest = aux?.Digest ?? digest;
+  await followProgress<Message>(stream, ({ id, status = "", progressDetail: { current, total } = {}, aux }) => {
+    // The containerd image store reports the digest only in a status line.
+    digest = aux?.Digest ?? /digest: (sha256:[0-9a-f]{64})/.exec(status)?.[1] ?? digest;
     if (!id || !current || !total) return;
-    // Compressed layers end smaller than they began.
+    // Compression makes the byte counts inconsistent.
     layers.set(id, { current: Math.min(current, total), total });
-    if (Date.now() - told < progressPauseMs) return;
-    told = Date.now();
+    if (Date.now() - reportedAt < progressPauseMs) return;
+    reportedAt = Date.now();
     const megabytes = (key: "current" | "total") =>
       ([...layers.values()].reduce((sum, layer) => sum + layer[key], 0) / 1e6).toFixed(0);
-    tell(`${megabytes("current")} of ${megabytes("total")} MB`);
+    progress(`${megabytes("current")} of ${megabytes("total")} MB`);
   });
+  if (digest === "") throw new Error("Docker did not report the image's digest");
   return digest;
 }
 
 /**
- * Pushes an image of this computer's Docker. The login goes to the engine with the request, and into no file.
- * @returns name and digest, `web@sha256:…`
+ * Pushes a local image. The credentials go to Docker with the request, and are not stored.
+ * @returns the name and digest, `web@sha256:…`
  */
 export async function pushImage(
   image: string,
   { registry, username, password }: Target,
-  tell: (line: string) => void,
+  progress: (line: string) => void,
 ): Promise<string> {
   const host = new DockerHost(undefined);
   try {
@@ -71,7 +73,7 @@ export async function pushImage(
       await docker.getImage(image).tag({ repo, tag });
       try {
         const authconfig = { username, password, serveraddress: registry };
-        const digest = await pushed(await docker.getImage(repo).push({ tag, authconfig }), tell);
+        const digest = await awaitDigest(await docker.getImage(repo).push({ tag, authconfig }), progress);
         return `${repository(name)}@${digest}`;
       } finally {
         await docker.getImage(`${repo}:${tag}`).remove();

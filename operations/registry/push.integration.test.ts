@@ -10,7 +10,7 @@ import { docker } from "@drover/lib/test/image";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { removeTestRegistry, startTestRegistry, type TestRegistry } from "../../images/registry/test/test-registry";
 import { createCertificateAuthority, issueServerCertificate } from "../pki/certificates";
-import { openRegistryDoor } from "./door";
+import { openRegistryProxy } from "./local-proxy";
 import { pushImage } from "./push-image";
 
 const host = "docker.test.invalid";
@@ -21,8 +21,8 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => removeTestRegistry(registry));
 
-/** In the place of the front door: speaks TLS, and passes on what is for the registry by its name. */
-async function frontDoor(): Promise<{ url: string; door: Parameters<typeof openRegistryDoor>[1] }> {
+/** A mock load balancer that terminates TLS and forwards the registry's host name. */
+async function frontDoor(): Promise<{ url: string; door: Parameters<typeof openRegistryProxy>[1] }> {
   const authority = await createCertificateAuthority("test");
   const { serverCertificate, serverKey } = await issueServerCertificate(authority, "test.invalid");
   const server = createServer({ cert: serverCertificate, key: serverKey }, (asked, reply) => {
@@ -40,7 +40,7 @@ async function frontDoor(): Promise<{ url: string; door: Parameters<typeof openR
   return { url, door: { caCertificate: authority.caCertificate, address: "127.0.0.1" } };
 }
 
-it("an image gets to the registry by the front door, with the password only, and keeps its names here", async () => {
+it("pushes through the load balancer only with the password, and keeps the local tags", async () => {
   const image = "example.org/drover-test/pushed:2";
   const archive = join(mkdtempSync(join(tmpdir(), "drover-push-")), "small.tar");
   execFileSync("tar", ["-cf", archive, "-C", __dirname, "push.integration.test.ts"]);
@@ -50,7 +50,7 @@ it("an image gets to the registry by the front door, with the password only, and
   const names = () => docker("inspect", "--format", "{{.RepoTags}} {{.RepoDigests}}", image);
   const before = await names();
   const { url, door: front } = await frontDoor();
-  const door = await openRegistryDoor(url, front);
+  const door = await openRegistryProxy(url, front);
   onTestFinished(() => door.close());
   const push = (what: string, password: string) =>
     pushImage(what, { registry: door.address, username: "admin", password }, () => {});
