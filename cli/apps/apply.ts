@@ -1,14 +1,12 @@
 import { changeApp } from "@drover/lib/marathon/change-app";
 import { stateOf } from "@drover/lib/marathon/trouble";
+import type { TaskFailure } from "@drover/lib/marathon/types";
 import { awaitApp } from "../../operations/workloads/await-app";
 import type { ClusterApi } from "../cluster/api";
 import { say } from "../terminal/progress";
 import { awaitAddress } from "./await-address";
 
-/**
- * Changes an app, waits until it is well, and prints its address: nothing else goes to standard output, so that a script
- * may use it.
- */
+/** Changes an app, waits until it is healthy, and prints its address. */
 export async function applyToApp(
   cluster: ClusterApi,
   id: string,
@@ -17,18 +15,33 @@ export async function applyToApp(
 ): Promise<number> {
   const before = (await cluster.marathon.tryFindApp(id, ["apps.lastTaskFailure"]))?.lastTaskFailure;
   await changeApp(cluster.marathon, id, change);
-  const told = new Set<string>();
-  const tell = (line: string) => {
-    // States come and go while an app fails again and again.
-    if (!told.has(line)) say(line);
-    told.add(line);
-  };
-  const app = await awaitApp(cluster, id, { before, timeoutSeconds }, tell).catch((error: Error) => {
-    const next = `A new \`drover deploy\` takes its place, \`drover remove ${id.slice(1)}\` ends it.`;
-    throw new Error(`${error.message}\nMarathon goes on trying. ${next}`);
-  });
-  say(`${id.slice(1)} is up, ${stateOf(app)}`);
-  const address = await awaitAddress(cluster, app);
-  if (address) process.stdout.write(`${address}\n`);
+  await reportWhenUp(cluster, id, before, timeoutSeconds);
   return 0;
+}
+
+/**
+ * Waits until an app is healthy. Prints only its address to standard output, for scripts.
+ * @param before the app's last failure before the change
+ */
+export async function reportWhenUp(
+  cluster: ClusterApi,
+  id: string,
+  before: TaskFailure | undefined,
+  timeoutSeconds: number,
+): Promise<void> {
+  const name = id.slice(1);
+  const printed = new Set<string>();
+  const progress = (line: string): void => {
+    // A crashing app cycles through the same states.
+    if (!printed.has(line)) say(line);
+    printed.add(line);
+  };
+  const app = await awaitApp(cluster, id, { before, timeoutSeconds }, progress).catch(async (error: Error) => {
+    const hasEarlier = (await cluster.marathon.versions(id).catch(() => [])).length > 1;
+    const undo = hasEarlier ? `drover rollback ${name}` : `drover remove ${name}`;
+    throw new Error(`${error.message}\nMarathon keeps trying. Deploy a corrected definition, or run: ${undo}`);
+  });
+  say(app.instances === 0 ? `${name} is stopped` : `${name} is up, ${stateOf(app)}`);
+  const address = await awaitAddress(cluster, app, (warning) => say(`warning: ${warning}`));
+  if (address) process.stdout.write(`${address}\n`);
 }

@@ -1,18 +1,19 @@
 import { appAddress } from "@drover/lib/marathon/app-address";
 import { appTrouble } from "@drover/lib/marathon/trouble";
+import { shortMessage } from "@drover/lib/marathon/why-waiting";
 import { describe, expect, it } from "vitest";
 import { anApp, aQueueEntry } from "../test/app";
 
-describe("what keeps an app from being well", () => {
+describe("why an app is unhealthy", () => {
   const oneLess = { tasksRunning: 1, tasksHealthy: 1, deployments: [{ id: "d" }] };
 
-  it("is nothing where all instances are healthy, or on their way", () => {
+  it("is empty while all instances are healthy or starting", () => {
     expect(appTrouble(anApp(), [])).toBeUndefined();
     expect(appTrouble(anApp(oneLess), [])).toBeUndefined();
     expect(appTrouble(anApp(oneLess), [aQueueEntry([])])).toBeUndefined();
   });
 
-  it("is told with the constraint and the resources that no slave has", () => {
+  it("names the constraint and the resources that no slave has", () => {
     const app = anApp({ ...oneLess, cpus: 64, constraints: [["machine", "LIKE", "slave-9"]] });
     expect(appTrouble(app, [aQueueEntry(["UnfulfilledConstraint", "InsufficientCpus"])])).toEqual({
       text: "1 of 2 healthy: no slave meets its constraints (machine LIKE slave-9), or has 64 cpus free",
@@ -20,7 +21,7 @@ describe("what keeps an app from being well", () => {
     });
   });
 
-  it("is the last failure of this definition while the next start is put off", () => {
+  it("names the last failure of this configuration during backoff", () => {
     const { version } = anApp();
     const lastTaskFailure = { message: "Container exited with status 1", host: "10.0.0.20", version } as never;
     const state = "1 of 2 healthy: the next try is in 7 s";
@@ -31,7 +32,7 @@ describe("what keeps an app from being well", () => {
     expect(appTrouble(changed, [aQueueEntry([], 7)])?.text).toBe(state);
   });
 
-  it("is what the new version waits for, while the old one runs", () => {
+  it("names what blocks a new version while the old one runs", () => {
     const deploying = anApp({ deployments: [{ id: "d" }], cpus: 64 });
     expect(appTrouble(deploying, [aQueueEntry([])])).toBeUndefined();
     expect(appTrouble(deploying, [aQueueEntry(["InsufficientCpus"])])?.text).toBe(
@@ -44,12 +45,18 @@ describe("what keeps an app from being well", () => {
     );
   });
 
-  it("is a failing health check, and a missing task that nobody is about to start", () => {
+  it("names a failing health check, and a missing task that is not queued", () => {
     expect(appTrouble(anApp({ tasksHealthy: 1, tasksUnhealthy: 1 }), [])?.text).toBe(
       "1 of 2 healthy: 1 of its tasks fail their health check",
     );
     expect(appTrouble(anApp({ tasksRunning: 1, healthChecks: [] }), [])?.text).toBe("1 of 2 running");
   });
+});
+
+it("a long message with line breaks becomes one line that keeps its end", () => {
+  const text = shortMessage(`pull failed:\n${"x".repeat(300)}\nmanifest unknown`);
+  expect(text).toMatch(/^pull failed: x+ … x+ manifest unknown$/);
+  expect(text).toHaveLength(200);
 });
 
 it.each([
@@ -58,6 +65,6 @@ it.each([
   ["port 10000 of every slave", { labels: { HAPROXY_0_MODE: "tcp" } }],
   ["port 10000 of every slave", { labels: { HAPROXY_GROUP: "internal" } }],
   [undefined, { container: undefined }],
-])("an app is reached at %s", (address, changes) => {
+])("an app's address is %s", (address, changes) => {
   expect(appAddress(anApp(changes), "https://test:8443")).toBe(address);
 });

@@ -1,19 +1,36 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { appAddress } from "@drover/lib/marathon/app-address";
 import type { App } from "@drover/lib/marathon/types";
+import { poll } from "@drover/lib/poll";
 import type { ClusterApi } from "../cluster/api";
 
-const pollMs = 500;
+/** How long the ingress proxy may take to route to a new app. */
+const routing = { timeoutMs: 5_000, intervalMs: 500 };
 
-/** How long the front door may take to know a new app, in milliseconds. */
-const doorLimitMs = 5_000;
+const maxLabelLength = 63;
 
-/** How an app is reached, once the front door knows the way; undefined for one without a port. */
-export async function awaitAddress(cluster: ClusterApi, app: App): Promise<string | undefined> {
+/** An app's address, once the ingress proxy routes to it. Undefined if it has no port or cannot be served. */
+export async function awaitAddress(
+  cluster: Pick<ClusterApi, "endpoints" | "getPublic">,
+  app: App,
+  warn: (message: string) => void = () => {},
+): Promise<string | undefined> {
   const address = appAddress(app, cluster.endpoints.frontDoor ?? "");
-  if (!address?.startsWith("https://") || app.instances === 0) return address;
-  const until = Date.now() + doorLimitMs;
-  // An app may well have no page at /, so that a wait that ends without one is no failure.
-  while (Date.now() < until && [404, 503].includes((await cluster.getPublic(address)).status)) await delay(pollMs);
+  if (!address?.startsWith("https://")) return address;
+  if (app.id.split(/[./]/).some((label) => label.length > maxLabelLength)) {
+    warn(`${app.id.slice(1)} is not served: each part of a host name is limited to ${maxLabelLength} characters`);
+    return undefined;
+  }
+  if (app.instances === 0) return address;
+  try {
+    // An app may have no page at /, so a timeout is not a failure.
+    await poll(async () => ![404, 503].includes((await cluster.getPublic(address)).status), routing);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    warn(
+      code === "ERR_TLS_CERT_ALTNAME_INVALID"
+        ? `the cluster's own certificate does not cover ${new URL(address).hostname}. Use ACME, or add a HAPROXY_0_VHOST label with a name directly below the domain`
+        : `cannot check ${address}: ${message}`,
+    );
+  }
   return address;
 }

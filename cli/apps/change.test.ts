@@ -2,7 +2,7 @@ import { changeApp } from "@drover/lib/marathon/change-app";
 import { expect, it } from "vitest";
 import { mockCluster } from "../test/cluster";
 
-it("a change takes the place of the app's own deployment, and leaves one with others alone", async () => {
+it("a change cancels the app's own deployment, but not one that includes other apps", async () => {
   const deployments = [
     { id: "own", affectedApps: ["/web"], affectedPods: [] },
     { id: "shared", affectedApps: ["/web", "/db"], affectedPods: [] },
@@ -15,5 +15,5 @@ it("a change takes the place of the app's own deployment, and leaves one with ot
   const restart = () => changeApp(cluster.marathon, "/web", (force) => cluster.marathon.restartApp("/web", force));
   expect(await restart()).toEqual({ deploymentId: "new" });
   expect(asked.at(-1)).toBe("POST /v2/apps/web/restart?force=true");
-  await expect(restart()).rejects.toThrow("web is being changed together with db: try again when that has ended");
+  await expect(restart()).rejects.toThrow("web is being changed together with db. Try again");
 });

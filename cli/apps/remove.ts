@@ -1,19 +1,24 @@
-import { setTimeout as delay } from "node:timers/promises";
-import type { MarathonClient } from "@drover/lib/marathon/client";
+import { type MarathonClient, resourcePath } from "@drover/lib/marathon/client";
+import { poll } from "@drover/lib/poll";
 
-const pollMs = 300;
+const stopping = { timeoutMs: 60_000, intervalMs: 300 };
 
-/** Tasks may take their time to end; Marathon goes on when nobody waits any more. */
-const limitMs = 60_000;
-
-/** Removes an app, and waits until its tasks have ended. Does nothing where there is none. */
+/** Removes an app, if it exists, and waits until its tasks have stopped. */
 export async function removeApp(marathon: MarathonClient, id: string): Promise<void> {
   const removal = await marathon.deleteApp(id);
-  const until = Date.now() + limitMs;
-  while (removal && (await marathon.deployments()).some((deployment) => deployment.id === removal.deploymentId)) {
-    if (Date.now() > until) {
-      throw new Error(`its tasks have not ended in ${limitMs / 1000} s; Marathon goes on ending them`);
-    }
-    await delay(pollMs);
-  }
+  if (removal) await awaitStop(marathon, (deployment) => deployment.id === removal.deploymentId);
+}
+
+/** Removes a pod and waits until its tasks have stopped. */
+export async function removePod(marathon: MarathonClient, id: string): Promise<void> {
+  await marathon.text("DELETE", resourcePath("pods", id), { query: { force: "true" } });
+  await awaitStop(marathon, ({ affectedPods }) => affectedPods.includes(id));
+}
+
+async function awaitStop(
+  marathon: MarathonClient,
+  isRemoval: (deployment: { id: string; affectedPods: string[] }) => boolean,
+): Promise<void> {
+  if (await poll(async () => !(await marathon.deployments()).some(isRemoval), stopping)) return;
+  throw new Error(`the tasks have not stopped after ${stopping.timeoutMs / 1000} s. Marathon keeps stopping them`);
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { lineInTask } from "./task-shell";
 
-/** What `docker exec` is given on a slave whose only container is the task's. */
+/** The arguments that reach `docker exec` on a mock slave. */
 function givenToDocker(command: readonly string[], hasTerminal: boolean): string[] {
   const bin = mkdtempSync(join(tmpdir(), "drover-slave-"));
   onTestFinished(() => rmSync(bin, { recursive: true }));
@@ -22,7 +22,7 @@ function givenToDocker(command: readonly string[], hasTerminal: boolean): string
   return execFileSync("sh", ["-c", line], { env, encoding: "utf8" }).split("\0").slice(0, -1);
 }
 
-it("a command reaches the task's container as it was typed", () => {
+it("a command reaches the task's container unchanged", () => {
   const words = ["printf", "%s\n", "it's $HOME", '"two  spaces"'];
   expect(givenToDocker(words, false)).toEqual(["exec", "--interactive", "--tty=false", "c0ffee", ...words]);
   expect(givenToDocker(["ls | wc -l"], true)).toEqual([

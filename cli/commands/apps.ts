@@ -1,7 +1,8 @@
 import { appAddress } from "@drover/lib/marathon/app-address";
-import { appTrouble } from "@drover/lib/marathon/trouble";
+import { appTrouble, troubleEmbeds } from "@drover/lib/marathon/trouble";
 import type { App, QueueEntry } from "@drover/lib/marathon/types";
 import type { Command } from "commander";
+import type { ClusterApi } from "../cluster/api";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { renderTable } from "../terminal/format";
@@ -9,35 +10,35 @@ import { renderTable } from "../terminal/format";
 export function addApps(drover: Command): void {
   drover
     .command("apps")
-    .description("List the apps: how many instances are healthy, running and wanted, the address, and what is wrong.")
+    .description("List apps with their instance counts and addresses, and why any is unhealthy.")
     .addOption(environmentOption())
-    .option("--json", "for programs")
+    .option("--json", "print JSON")
     .addHelpText("after", examples("apps", "apps -e ci --json"))
     .action(exitsWith(apps));
 }
 
-/** What is told of an app. */
-function appRow(app: App, queue: readonly QueueEntry[], frontDoor: string) {
+/** An entry of `drover apps --json`. */
+function appRow(app: App, queue: readonly QueueEntry[], cluster: ClusterApi) {
   const { id, tasksHealthy, tasksRunning, instances } = app;
   return {
     id,
     healthy: app.healthChecks.length > 0 ? tasksHealthy : null,
     running: tasksRunning,
     wanted: instances,
-    address: appAddress(app, frontDoor) ?? null,
-    trouble: appTrouble(app, queue)?.text ?? null,
+    address: appAddress(app, cluster.endpoints.frontDoor ?? "") ?? null,
+    trouble: appTrouble(app, queue, (address) => cluster.machineName(address))?.text ?? null,
   };
 }
 
 function apps({ environment, json = false }: { environment: string; json?: boolean }): Promise<number> {
-  return withClusterApi(environment, async ({ marathon, endpoints }) => {
-    const embed = ["apps.counts", "apps.deployments", "apps.lastTaskFailure"] as const;
-    const [found, queue] = await Promise.all([marathon.apps(embed), marathon.queue()]);
-    const rows = found.map((app) => appRow(app, queue, endpoints.frontDoor ?? ""));
+  return withClusterApi(environment, async (cluster) => {
+    const { marathon } = cluster;
+    const [found, queue] = await Promise.all([marathon.apps(troubleEmbeds), marathon.queue()]);
+    const rows = found.map((app) => appRow(app, queue, cluster));
     if (json) {
       process.stdout.write(`${JSON.stringify(rows, null, 2)}\n`);
     } else if (rows.length === 0) {
-      process.stderr.write("There are no apps yet: `drover deploy apps/demo-nginx/app.json` starts one.\n");
+      process.stderr.write("There are no apps. Create one with: drover deploy <file>\n");
     } else {
       const lines = rows.map(({ id, healthy, running, wanted, address, trouble }) => [
         id.slice(1),

@@ -1,42 +1,66 @@
-import { readFileSync } from "node:fs";
-import type { AppRequest } from "@drover/lib/marathon/types";
+import { dcosWarnings } from "@drover/lib/definitions/dcos";
+import { formatProblem } from "@drover/lib/definitions/problem";
+import { readDefinitionFile } from "@drover/lib/definitions/read-file";
+import { nameOf, type Workload, workloadsIn } from "@drover/lib/definitions/workloads";
 import type { Command } from "commander";
-import { applyToApp } from "../apps/apply";
-import { appId } from "../apps/find";
+import { assertValid, awaitPlan, sendPlan } from "../apps/deploy-plan";
+import { planDeployment, renderPlan, summarizeStep } from "../apps/plan";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
+import { say } from "../terminal/progress";
 
 export function addDeploy(drover: Command): void {
   drover
     .command("deploy")
     .description(
-      "Start an app, or bring it to what its file says; wait until it is healthy and print its address, or say why it isn't.",
+      "Create or update apps, groups, pods and jobs. Waits until the apps are healthy, and prints their addresses. " +
+        "Removes nothing.",
     )
-    .argument("<file>", "an app as Marathon knows it, in JSON")
+    .argument("<file...>", "definitions in JSON or YAML")
+    .option("--dry-run", "show what would change")
+    .option("--strict", "fail on warnings, such as unknown fields")
     .addOption(environmentOption())
     .addOption(timeoutOption())
-    .addHelpText("after", examples("deploy apps/demo-nginx/app.json", "deploy app.json -e ci --timeout 60"))
+    .addHelpText("after", examples("deploy apps/demo-nginx/app.json", "deploy web.yaml job.json --dry-run --strict"))
     .action(exitsWith(deploy));
 }
 
-/** The app that a file describes. @throws Error that says what is wrong with the file */
-export function readApp(file: string): AppRequest & { id: string } {
-  let found: unknown;
-  try {
-    found = JSON.parse(readFileSync(file, "utf8"));
-  } catch (error) {
-    throw new Error(`${file} cannot be used: ${(error as Error).message}`);
-  }
-  const id = (found as { id?: unknown } | null)?.id;
-  if (typeof id !== "string" || id === "") {
-    throw new Error(`${file} is no app: it needs an "id", such as "web"; apps/demo-nginx/app.json is an example`);
-  }
-  return { ...(found as AppRequest), id: appId(id) };
+interface DeployOptions {
+  environment: string;
+  timeout: number;
+  dryRun?: boolean;
+  strict?: boolean;
 }
 
-function deploy(file: string, options: { environment: string; timeout: number }): Promise<number> {
-  const app = readApp(file);
-  return withClusterApi(options.environment, (cluster) =>
-    applyToApp(cluster, app.id, options.timeout, ({ force }) => cluster.marathon.putApp(app.id, app, { force })),
-  );
+function readWorkloads(paths: readonly string[], strict: boolean): Workload[] {
+  const files = paths.map((path) => readDefinitionFile(path));
+  const workloads = files.flatMap(workloadsIn);
+  const discoveryWarnings = dcosWarnings(workloads);
+  const warnings = [
+    ...files.flatMap(({ file, warnings }) => warnings.map((warning) => formatProblem(file, warning))),
+    ...workloads.flatMap((each) => discoveryWarnings(each).map(({ path, message }) => each.describe(path, message))),
+  ];
+  if (strict && warnings.length > 0)
+    throw new Error(`${warnings.join("\n")}\nNothing was changed, because of --strict.`);
+  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
+  return workloads;
+}
+
+function deploy(paths: string[], { environment, timeout, dryRun, strict = false }: DeployOptions): Promise<number> {
+  const workloads = readWorkloads(paths, strict);
+  return withClusterApi(environment, async (cluster) => {
+    const plan = await planDeployment(cluster, workloads);
+    if (dryRun) {
+      assertValid(plan);
+      process.stdout.write(renderPlan(plan));
+    } else {
+      await sendPlan(cluster, plan);
+      for (const step of plan.steps) say(summarizeStep(step));
+    }
+    for (const name of plan.unlisted.map((id) => nameOf({ id }))) {
+      say(`${name} is not in the group's file, and is kept. To remove it, run: drover remove ${name}`);
+    }
+    if (!dryRun) await awaitPlan(cluster, plan, timeout);
+    return 0;
+  });
 }

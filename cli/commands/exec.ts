@@ -10,11 +10,8 @@ export function addExec(drover: Command): void {
   drover
     .command("exec")
     .description("Open a shell in a running instance of an app, or run a command there.")
-    .argument("<app>", "its id")
-    .argument(
-      "[command...]",
-      "behind --; one argument is a line for the instance's shell, several reach the command as they are",
-    )
+    .argument("<app>", "the app's id")
+    .argument("[command...]", "after --; one argument is run by a shell, and several are passed unchanged")
     .addOption(environmentOption())
     .addHelpText(
       "after",
@@ -28,7 +25,7 @@ function execute(name: string, command: readonly string[], { environment }: { en
     const { id, tasks = [] } = await findApp(cluster.marathon, name, ["apps.tasks"]);
     const task = tasks.find(({ state }) => state === "TASK_RUNNING");
     if (!task)
-      throw new Error(`no instance of ${id.slice(1)} runs: \`drover apps\` says why, \`drover logs\` what it wrote`);
+      throw new Error(`${id.slice(1)} has no running instance. See \`drover apps\` and \`drover logs ${id.slice(1)}\``);
     const hasTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
     const line = lineInTask(task.id, command, hasTerminal);
     return sshInTerminal(environment, cluster.outputs, await slaveLogin(cluster, task.host), { line, hasTerminal });

@@ -7,9 +7,9 @@ import { renderTable } from "../terminal/format";
 export function addJobs(drover: Command): void {
   drover
     .command("jobs")
-    .description("List Chronos' jobs: when they run, what they do now, and how the last run went.")
+    .description("List Chronos jobs with their state, last result and schedule.")
     .addOption(environmentOption())
-    .option("--json", "for programs")
+    .option("--json", "print JSON")
     .addHelpText("after", examples("jobs", "jobs -e ci --json"))
     .action(exitsWith(jobs));
 }
@@ -19,8 +19,8 @@ async function jobs({ environment, json = false }: { environment: string; json?:
   if (json) process.stdout.write(`${JSON.stringify(found, null, 2)}\n`);
   else if (found.length === 0) process.stderr.write("There are no jobs yet.\n");
   else {
-    const lines = found.map((job) => [job.name, job.state, lastRun(job, Date.now()), job.runs]);
-    process.stdout.write(renderTable([["JOB", "STATE", "LAST RUN", "RUNS"], ...lines]));
+    const lines = found.map((job) => [job.name, job.state, lastRun(job, Date.now()), job.runs, job.failure ?? ""]);
+    process.stdout.write(renderTable([["JOB", "STATE", "LAST RUN", "SCHEDULE", ""], ...lines]));
   }
   return 0;
 }

@@ -1,9 +1,11 @@
+import { nameOf } from "@drover/lib/definitions/workloads";
 import { type LogOptions, printAppLog } from "@drover/lib/marathon/app-log";
 import type { Command } from "commander";
-import { findApp } from "../apps/find";
+import { findWorkload } from "../apps/find";
 import { type Cluster, withCluster, withClusterApi } from "../cluster/cluster";
 import { sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith, wholeNumber } from "../command-line";
+import { printJobLog } from "../jobs/jobs";
 import { savedLogin } from "../login/saved-login";
 import { printFromConsole } from "../logs/console-log";
 import { machineLog, printFromMachines, serviceLog } from "../logs/machine-log";
@@ -13,52 +15,71 @@ export function addLogs(drover: Command): void {
   drover
     .command("logs")
     .description(
-      "Print what all instances of an app write, a service of the cluster on all its machines, or a machine's journal.",
+      "Print the output of an app's instances, a job's last run, a cluster service, or a machine's journal. " +
+        "For a failing app, this includes the last task that exited.",
     )
-    .argument("<name>", "an app, a service such as marathon, or a machine; /marathon is always the app")
-    .option("-f, --follow", "go on with what comes")
-    .option("-n, --lines <count>", "how many lines of the past", wholeNumber, 100)
+    .argument("<name>", "an app, job, service or machine; /marathon is always the app")
+    .option("-f, --follow", "keep printing new output")
+    .option("-n, --lines <count>", "the number of past lines", wholeNumber, 100)
+    .option("-p, --previous", "an app's last task that exited, or a job's run before the last")
+    .option("--job", "the job, if something else has the same name")
     .addOption(environmentOption())
-    .addHelpText("after", examples("logs demo-nginx -f", "logs mesos-master -n 20", "logs slave-000"))
+    .addHelpText(
+      "after",
+      examples("logs demo-nginx -f", "logs web --previous", "logs mesos-master -n 20", "logs slave-000"),
+    )
     .action(exitsWith(logs));
 }
 
-const print = (text: string) => process.stdout.write(text);
-const complain = (text: string) => process.stderr.write(`${text}\n`);
+type Options = LogOptions & { environment: string; job?: boolean };
 
-async function logs(name: string, options: LogOptions & { environment: string }): Promise<number> {
-  // Whoever reads it has seen enough: `drover logs … | head`.
+const print = (text: string): void => void process.stdout.write(text);
+const warn = (text: string): void => void process.stderr.write(`${text}\n`);
+
+async function logs(name: string, given: Options): Promise<number> {
+  // The reader has closed the pipe, as in `drover logs … | head`.
   process.stdout.on("error", () => process.exit(0));
-  const { environment, follow = false, lines } = options;
-  if (savedLogin(environment) && isApp(name, environment, options)) {
-    await withClusterApi(environment, async (door) => {
-      await printFromConsole(door, (await findApp(door.marathon, name)).id, { follow, lines }, print);
+  const options = { ...given, follow: given.follow ?? false };
+  const { environment } = options;
+  if (savedLogin(environment) && !isInfrastructure(name, options)) {
+    const isPrinted = await withClusterApi(environment, async (door) => {
+      const { kind, id } = await findWorkload(door, name, options.job);
+      if (kind === "app") await printFromConsole(door, id, options, print);
+      return kind === "app";
     });
-    return 0;
+    if (isPrinted) return 0;
   }
-  return withCluster(environment, async (cluster) => {
-    const found = await printLog(cluster, name, { follow, lines });
-    return found ? 0 : exitCodes.failed;
-  });
+  return withCluster(environment, async (cluster) => ((await printLog(cluster, name, options)) ? 0 : exitCodes.failed));
 }
 
-/** By the environment's file alone. */
-function isApp(name: string, stack: string, options: LogOptions): boolean {
-  const environment = stackEnvironment(stack);
+/** Whether the name is a machine's or a service's, according to the environment file. */
+function isInfrastructure(name: string, options: Options): boolean {
+  const environment = stackEnvironment(options.environment);
   const isMachine = [...environment.core, ...environment.slaves].some(({ hostname }) => hostname === name);
-  return !isMachine && !serviceLog(name, environment, options);
+  return isMachine || serviceLog(name, environment, options) !== undefined;
 }
 
-async function printLog(cluster: Cluster, name: string, options: LogOptions): Promise<boolean> {
-  const { machines } = cluster.outputs;
+async function printLog(cluster: Cluster, name: string, options: Options): Promise<boolean> {
   const service = serviceLog(name, stackEnvironment(cluster.name), options);
-  const chosen = machines.filter(({ hostname, role }) => (service ? role === service.role : hostname === name));
-  if (chosen.length > 0) {
-    const targets = chosen.map((machine) => sshTarget(cluster.name, cluster.outputs, machine));
-    return printFromMachines(targets, service?.command ?? machineLog(options), options.follow, print, complain);
+  const machines = cluster.outputs.machines.filter(({ hostname, role }) =>
+    service ? role === service.role : hostname === name,
+  );
+  if (machines.length > 0 && !options.job) {
+    if (options.previous) throw new Error("--previous applies only to apps and jobs");
+    const targets = machines.map((machine) => sshTarget(cluster.name, cluster.outputs, machine));
+    return printFromMachines(targets, service?.command ?? machineLog(options), options.follow, print, warn);
   }
-  const { id } = await findApp(cluster.marathon, name);
-  const hasBegun = await printAppLog(cluster, id, options, print, complain);
-  if (!hasBegun) complain(`${id.slice(1)} has not started yet: \`drover apps\` says what it waits for`);
-  return hasBegun;
+  const found = await findWorkload(cluster, name, options.job);
+  if (found.kind === "group") throw new Error(`${nameOf(found)} is a group. Name one of its apps`);
+  if (found.kind === "pod") throw new Error(`${nameOf(found)} is a pod. Its logs are in Mesos' UI: drover open mesos`);
+  const printer = { app: printAppLog, job: printJobLog }[found.kind];
+  let isEmpty = true;
+  const printed = (text: string): void => {
+    isEmpty = false;
+    print(text);
+  };
+  const hasTasks = await printer(cluster, found.id, options, printed, warn);
+  if (!hasTasks) warn(`${nameOf(found)} ${options.previous ? "has no previous task" : "has not started yet"}`);
+  else if (isEmpty && options.lines > 0) warn(`${nameOf(found)} has written no output`);
+  return hasTasks;
 }

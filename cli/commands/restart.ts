@@ -7,8 +7,8 @@ import { environmentOption, examples, exitsWith, timeoutOption } from "../comman
 export function addRestart(drover: Command): void {
   drover
     .command("restart")
-    .description("Replace all instances of an app by new ones, a few at a time, and wait for them.")
-    .argument("<app>", "its id")
+    .description("Replace an app's instances in a rolling restart, and wait until they are healthy.")
+    .argument("<app>", "the app's id")
     .addOption(environmentOption())
     .addOption(timeoutOption())
     .addHelpText("after", examples("restart demo-nginx"))

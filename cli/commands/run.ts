@@ -7,8 +7,8 @@ import { say } from "../terminal/progress";
 export function addRun(drover: Command): void {
   drover
     .command("run")
-    .description("Start a job of Chronos now, whatever its schedule says.")
-    .argument("<job>", "its name")
+    .description("Start a Chronos job now, regardless of its schedule.")
+    .argument("<job>", "the job's name")
     .addOption(environmentOption())
     .addHelpText("after", examples("run backup"))
     .action(exitsWith(run));
@@ -16,6 +16,6 @@ export function addRun(drover: Command): void {
 
 async function run(name: string, { environment }: { environment: string }): Promise<number> {
   await withClusterApi(environment, (cluster) => runJob(cluster, name));
-  say(`${name} is started; \`drover jobs\` shows how it went`);
+  say(`Queued a run of ${name}. \`drover jobs\` shows its result, and \`drover logs ${name}\` its output`);
   return 0;
 }

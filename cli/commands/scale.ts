@@ -7,9 +7,9 @@ import { environmentOption, examples, exitsWith, timeoutOption, wholeNumber } fr
 export function addScale(drover: Command): void {
   drover
     .command("scale")
-    .description("Set how many instances an app has, and wait for them.")
-    .argument("<app>", "its id")
-    .argument("<instances>", "0 stops it and keeps its definition", wholeNumber)
+    .description("Set an app's number of instances, and wait until they are healthy.")
+    .argument("<app>", "the app's id")
+    .argument("<instances>", "0 stops the app and keeps its definition", wholeNumber)
     .addOption(environmentOption())
     .addOption(timeoutOption())
     .addHelpText("after", examples("scale demo-nginx 3"))

@@ -16,7 +16,7 @@ const answers = {
   "PUT /v1/scheduler/job/backup": [{ status: 204, body: undefined }],
 };
 
-it("tells when jobs run and how the last run went", async () => {
+it("lists the schedule and the last result", async () => {
   const { cluster } = await mockCluster(answers);
   const jobs = await allJobs(cluster);
   const now = Date.parse("2026-01-02T05:30:00Z");
@@ -26,7 +26,7 @@ it("tells when jobs run and how the last run went", async () => {
   ]);
 });
 
-it("starts a job, and none that was misspelt", async () => {
+it("starts a job, and rejects a misspelt name", async () => {
   const { cluster, asked } = await mockCluster(answers);
   await runJob(cluster, "backup");
   expect(asked.at(-1)).toBe("PUT /v1/scheduler/job/backup");

@@ -10,7 +10,7 @@ import { anApp } from "../test/app";
 import { mockCluster } from "../test/cluster";
 import { serviceLog } from "./machine-log";
 
-it("prints whole lines behind their name, whatever parts they come in", () => {
+it("prefixes whole lines with their name, across chunk boundaries", () => {
   let printed = "";
   const lines = new NamedLines("a", (text) => {
     printed += text;
@@ -32,7 +32,7 @@ it.each([
   expect(lastLines(Buffer.from(text), lines).toString()).toBe(last);
 });
 
-it("follows an app: what is there, what comes, a new instance from its beginning, and the end", async () => {
+it("follows an app through past lines, new lines and a new instance, until it is removed", async () => {
   const ids = ["web.instance-aaaaaaaa-0000", "web.instance-bbbbbbbb-0000"];
   const files: Record<string, string> = { [`${ids[0]}/stdout`]: "one\ntwo\nthree\n" };
   const agent = createServer(async (request, response) => {
@@ -72,7 +72,7 @@ it("follows an app: what is there, what comes, a new instance from its beginning
   );
 });
 
-it("knows where each service's log is, and Chronos as an app where it is one", () => {
+it("finds each service's log, except for a Chronos that runs as an app", () => {
   const local = stackEnvironment("local");
   const options = { lines: 5, follow: true };
   expect(serviceLog("marathon", local, options)).toEqual({

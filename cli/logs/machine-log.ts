@@ -5,11 +5,11 @@ import { shellCommand } from "../../operations/ssh/shell";
 import type { Environment } from "../../stacks/environment";
 import { serviceNames } from "../../stacks/settings/services";
 
-/** Limit of reading what there is, and the longest that a timer can be, for following. */
+/** Following uses the longest timeout that a timer supports. */
 const readLimitMs = 30_000;
 const followLimitMs = 2 ** 31 - 1;
 
-/** Where a service's log is: on each machine of a role, by a command. */
+/** The command that prints a service's log, and the machines to run it on. */
 export interface ServiceLog {
   role: "core" | "slave";
   command: string;
@@ -17,7 +17,7 @@ export interface ServiceLog {
 
 const journal = ({ lines, follow }: LogOptions) => ["journalctl", `--lines=${lines}`, ...(follow ? ["--follow"] : [])];
 
-/** The log of a service of the cluster itself; undefined when there is none of that name, or it is an app. */
+/** Undefined if the name is not a cluster service, or the service runs as an app. */
 export function serviceLog(name: string, { chronos }: Environment, options: LogOptions): ServiceLog | undefined {
   if (name === "mesos-agent" || name === "volumes") {
     return { role: "slave", command: shellCommand(["sudo", ...journal(options), `--unit=${name}`]) };
@@ -31,22 +31,22 @@ export function serviceLog(name: string, { chronos }: Environment, options: LogO
   };
 }
 
-/** The journal of a machine: what runs on it, but for the output of containers. */
+/** The command that prints a machine's journal, which excludes the output of containers. */
 export function machineLog(options: LogOptions): string {
   return shellCommand(["sudo", ...journal(options)]);
 }
 
 /**
- * Prints what a command gives on each of several machines, line by line behind the machine's name.
- * @param complain is told of a machine where that fails
- * @returns whether it worked anywhere
+ * Runs a command on several machines, and prefixes each line with the machine's name.
+ * @param warn receives the error of each machine on which it fails
+ * @returns whether it succeeded on any machine
  */
 export async function printFromMachines(
   machines: readonly SshTarget[],
   command: string,
   follow: boolean,
   print: (text: string) => void,
-  complain: (text: string) => void,
+  warn: (text: string) => void,
 ): Promise<boolean> {
   const done = await Promise.all(
     machines.map(async (machine) => {
@@ -57,7 +57,7 @@ export async function printFromMachines(
         await connection.exec(command, follow ? followLimitMs : readLimitMs, undefined, lines);
         return true;
       } catch (error) {
-        complain((error as Error).message);
+        warn((error as Error).message);
         return false;
       } finally {
         connection?.close();

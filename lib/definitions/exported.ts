@@ -16,7 +16,7 @@ export function kindOf(fields: Fields): Kind | undefined {
   const has = (...names: string[]): boolean => names.some((name) => name in fields);
   if (has("schedule", "parents")) return "job";
   if (has("containers")) return "pod";
-  if (has("apps", "groups", "pods")) return "group";
+  if (has("apps", "groups", "pods", "enforceRole")) return "group";
   if (has("id", "cmd", "args")) return "app";
   if (has("command") || (has("name") && has("container"))) return "job";
   return has("container") ? "app" : undefined;

@@ -15,6 +15,11 @@ const reasons: Record<string, string> = {
  * @throws DefinitionError
  */
 export function readDefinitionFile(path: string, { strict = false, name = path } = {}): DefinitionFile {
+  return readDefinitions(name, readFileBytes(path, name), { strict });
+}
+
+/** @throws DefinitionError if the file is unreadable or too large */
+export function readFileBytes(path: string, name = path): Buffer {
   let content: Buffer | undefined;
   try {
     if (statSync(path).size <= limits.jsonBytes) content = readFileSync(path);
@@ -23,5 +28,5 @@ export function readDefinitionFile(path: string, { strict = false, name = path }
     throw new DefinitionError(name, [{ message: reasons[code] ?? message }]);
   }
   if (content === undefined) throw tooLarge(name);
-  return readDefinitions(name, content, { strict });
+  return content;
 }

@@ -42,6 +42,14 @@ const schemas: Record<Kind, z.ZodType> = {
  * @throws DefinitionError
  */
 export function readDefinitions(file: string, content: Uint8Array | string, { strict = false } = {}): DefinitionFile {
+  const { errors, ...found } = inspectDefinitions(file, content);
+  if (errors.length === 0 && !(strict && found.warnings.length > 0)) return found;
+  // A misspelt field often explains a missing one.
+  throw new DefinitionError(file, [...errors, ...found.warnings]);
+}
+
+/** Like {@link readDefinitions}, but also returns invalid definitions. @throws DefinitionError for syntax and size */
+export function inspectDefinitions(file: string, content: Uint8Array | string): DefinitionFile & { errors: Problem[] } {
   if (content.length > limits.jsonBytes) throw tooLarge(file);
   const decoded = typeof content === "string" ? { text: content, warnings: [] } : decodeText(content);
   const parsed = parseText(file, decoded.text);
@@ -51,9 +59,7 @@ export function readDefinitions(file: string, content: Uint8Array | string, { st
     entriesIn(source.value, []).flatMap(({ value, path }) => readEntry(source, value, path, errors, warnings)),
   );
   if (errors.length === 0 && definitions.length === 0) errors.push({ message: "the file contains no definition" });
-  if (errors.length === 0 && !(strict && warnings.length > 0)) return { file, definitions, warnings };
-  // A misspelt field often explains a missing one.
-  throw new DefinitionError(file, [...errors, ...warnings]);
+  return { file, definitions, warnings, errors };
 }
 
 export function tooLarge(file: string): DefinitionError {

@@ -1,14 +1,14 @@
 import { appHostName } from "./app-host-name";
 import type { App } from "./types";
 
-/** A check by TCP, and no host name asked for: whatever it speaks, a browser does not. */
+/** Whether a port is not HTTP: its label says so, or the app has a TCP health check and no virtual host. */
 function isPlainTcp({ labels, healthChecks }: App, index: number): boolean {
   const mode = labels[`HAPROXY_${index}_MODE`];
   if (mode) return mode === "tcp";
   return !labels[`HAPROXY_${index}_VHOST`] && healthChecks.some(({ protocol }) => /^(MESOS_)?TCP$/.test(protocol));
 }
 
-/** The service ports of an app, in its own order; every proxy of the cluster serves them. */
+/** An app's service ports, by port index. */
 export function servicePorts(app: App): { servicePort: number; protocol: string }[] {
   const isOnHost = app.networks.every(({ mode }) => mode === "host");
   return isOnHost
@@ -16,16 +16,13 @@ export function servicePorts(app: App): { servicePort: number; protocol: string 
     : (app.container?.portMappings ?? []);
 }
 
-/** Whether the front door serves an app; any other is for the cluster only. */
+/** Whether the ingress proxy serves an app. */
 function isPublic({ labels }: App): boolean {
   const groups = labels.HAPROXY_GROUP?.split(",").map((group) => group.trim()) ?? ["*"];
   return groups.includes("*") || groups.includes("external");
 }
 
-/**
- * How an app is reached: by name at the front door; where it speaks something else than HTTP, or is for the cluster only,
- * by its service port. Undefined for one without a port.
- */
+/** An app's public URL, or its service port if it is internal or not HTTP. Undefined if it has no port. */
 export function appAddress(app: App, frontDoor: string): string | undefined {
   const ports = servicePorts(app);
   const index = ports.findIndex(({ protocol }) => protocol !== "udp");
@@ -37,7 +34,7 @@ export function appAddress(app: App, frontDoor: string): string | undefined {
   return url.origin;
 }
 
-/** Addresses that an app has at the front door besides its own: by the host names in its labels HAPROXY_n_VHOST. */
+/** The additional URLs from an app's `HAPROXY_<n>_VHOST` labels. */
 export function furtherAddresses(app: App, frontDoor: string): string[] {
   if (!isPublic(app)) return [];
   const { port } = new URL(frontDoor);

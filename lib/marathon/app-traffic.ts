@@ -1,9 +1,9 @@
-/** What one proxy has passed on to an app since its last reload. */
+/** One proxy's traffic to an app since its last reload. */
 export interface AppTraffic {
-  /** Of HTTP; of anything else connections. */
+  /** HTTP requests, or connections for other protocols. */
   requests: number;
-  /** Answers of 500 and more, and tasks that did not answer. */
+  /** 5xx responses and failed connections to tasks. */
   errors: number;
-  /** Until the answer begins, the mean of the last 1024, in milliseconds; 0 where it is not HTTP. */
+  /** The mean response time of the last 1,024 requests; 0 for other protocols. */
   answerMs: number;
 }

@@ -1,17 +1,16 @@
 import type { MarathonClient } from "./client";
 import { MarathonError } from "./error";
 
-/** An app is being changed together with others, which nobody may stop for its sake. */
+/** A running deployment also changes other apps, so it must not be cancelled. */
 export class AppIsLocked extends Error {}
 
 /**
- * Changes an app. A deployment of this app alone that is under way is given up for it: it may never end, since what it
- * brings cannot start. One that concerns others, too, is left alone.
- * @param change is told whether to force
+ * Changes apps or pods. Cancels a running deployment that concerns only these, because it may never finish.
+ * @throws AppIsLocked if a running deployment concerns others as well
  */
 export async function changeApp<T>(
   marathon: MarathonClient,
-  id: string,
+  id: string | readonly string[],
   change: (options: { force: boolean }) => Promise<T>,
 ): Promise<T> {
   try {
@@ -19,13 +18,15 @@ export async function changeApp<T>(
   } catch (error) {
     const locking = error instanceof MarathonError ? error.lockingDeployments : [];
     if (locking.length === 0) throw error;
+    const ids = [id].flat();
     const others = (await marathon.deployments())
       .filter((deployment) => locking.includes(deployment.id))
       .flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods])
-      .filter((affected) => affected !== id);
+      .filter((affected) => !ids.includes(affected));
     if (others.length === 0) return change({ force: true });
+    const names = (all: readonly string[]): string => all.map((each) => each.slice(1)).join(", ");
     throw new AppIsLocked(
-      `${id.slice(1)} is being changed together with ${others.map((other) => other.slice(1)).join(", ")}: try again when that has ended`,
+      `${names(ids)} is being changed together with ${names(others)}. Try again when that deployment has finished`,
     );
   }
 }

@@ -13,9 +13,9 @@ export type AppEmbed =
   | "apps.readiness";
 
 export interface MarathonClientOptions extends ConnectionOptions {
-  /** Silence after which a call is tried at the next address. Default 10,000 ms. */
+  /** The timeout for each address. Default: 10,000 ms. */
   timeoutMs?: number;
-  /** How one request gets its answer. Default: over the network of this computer. */
+  /** Replaces the HTTP transport, for example with a tunnel. */
   exchange?: (url: URL, request: Request) => Promise<Answer>;
 }
 
@@ -24,7 +24,7 @@ interface CallOptions {
   body?: unknown;
 }
 
-/** Marathon's REST API over a list of instances: the one that answered last is asked first. */
+/** A client for Marathon's REST API. It tries the instance that responded last first. */
 export class MarathonClient {
   private preferred = 0;
 
@@ -40,11 +40,11 @@ export class MarathonClient {
   /** The app, or undefined when there is none with this id. */
   async tryFindApp(id: string, embed: readonly AppEmbed[] = []): Promise<App | undefined> {
     const found = await this.unlessAbsent(this.call<{ app?: App }>("GET", appPath(id), { query: { embed } }));
-    // For what is no id, such as `.` or `a/tasks`, the answer is about something else.
+    // An invalid id, such as `.` or `a/tasks`, addresses another route.
     return found?.app && withEmptyFields(found.app);
   }
 
-  /** When the app was changed, newest first; a PUT of `{ version }` goes back to what it was then. */
+  /** The app's versions, newest first. */
   async versions(id: string): Promise<string[]> {
     return (await this.call<{ versions: string[] }>("GET", `${appPath(id)}/versions`)).versions;
   }
@@ -55,8 +55,8 @@ export class MarathonClient {
   }
 
   /**
-   * Creates the app or brings it to this definition.
-   * @param replace true: fields left out get their defaults; false: they keep their values.
+   * Creates or updates an app.
+   * @param replace whether omitted fields revert to their defaults
    */
   putApp(id: string, app: AppRequest, { replace = true, force = false } = {}): Promise<DeploymentResult> {
     const query = { partialUpdate: String(!replace), force: String(force) };
@@ -91,7 +91,7 @@ export class MarathonClient {
     await this.call("DELETE", `/v2/persistent-volumes/${encodeURIComponent(instanceId)}`);
   }
 
-  /** Replaces all tasks of an app by new ones, a few at a time. */
+  /** Replaces all tasks of an app in a rolling restart. */
   restartApp(id: string, { force = false } = {}): Promise<DeploymentResult> {
     return this.call("POST", `${appPath(id)}/restart`, { query: { force: String(force) } });
   }
@@ -105,7 +105,7 @@ export class MarathonClient {
     return (await this.unlessAbsent(this.call<{ leader: string }>("GET", "/v2/leader")))?.leader;
   }
 
-  /** Whether any of the instances answers its health check. */
+  /** Whether any instance responds to `/ping`. */
   async ping(): Promise<boolean> {
     try {
       await this.text("GET", "/ping", {});
@@ -115,48 +115,52 @@ export class MarathonClient {
     }
   }
 
-  /** Any other call of the API. Throws MarathonError for a 4xx or 5xx, MarathonUnreachable without an answer. */
+  /** Sends any request. @throws MarathonError for a 4xx or 5xx, MarathonUnreachable without a response */
   async call<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
     const text = await this.text(method, path, options);
     try {
       // Deleting a pod returns no body.
       return (text === "" && method === "DELETE" ? undefined : JSON.parse(text)) as T;
     } catch {
-      throw new Error(`${method} ${path} was answered with something else than JSON: ${text.slice(0, 200)}`);
+      throw new Error(`${method} ${path} did not return JSON: ${text.slice(0, 200)}`);
     }
   }
 
   /**
-   * Tries the addresses in turn. A 502, 503 or 504 says that an instance knows no leader or that the leader cannot answer
-   * (yet), so the next one is asked. A POST is repeated only where nothing can have come of it: after a 502, by which a
-   * standby has not reached the leader, and a refused connection.
+   * Like {@link call}, for a response that is not JSON. A 502, 503 or 504 means that an instance has no ready leader, so the
+   * next one is tried. A POST is retried only if it cannot have taken effect: after a 502 or a refused connection.
    */
-  private async text(method: string, path: string, { query = {}, body }: CallOptions): Promise<string> {
+  async text(method: string, path: string, { query = {}, body }: CallOptions): Promise<string> {
     const { urls, timeoutMs = 10_000 } = this.options;
     const reasons: string[] = [];
-    let refusal: MarathonError | undefined;
+    let rejection: MarathonError | undefined;
     for (let tried = 0; tried < urls.length; tried++) {
       const index = (this.preferred + tried) % urls.length;
       const url = urlOf(urls[index] ?? "", path, query);
       try {
         const request = { method, body, timeoutMs };
-        const answer = this.options.exchange?.(url, request) ?? exchange(url, this.options, request);
-        const { status, body: text } = await answer;
+        const response = this.options.exchange?.(url, request) ?? exchange(url, this.options, request);
+        const { status, body: text } = await response;
         if (status < 400) {
           this.preferred = index;
           return text;
         }
         const error = new MarathonError(status, parseErrorBody(text), `${method} ${url.host}${path}`);
-        const mayBeRepeated = method === "POST" ? status === 502 : [502, 503, 504].includes(status);
-        if (!mayBeRepeated) throw error;
-        refusal = error;
+        const isRetryable = method === "POST" ? status === 502 : [502, 503, 504].includes(status);
+        if (!isRetryable) throw error;
+        rejection = error;
       } catch (error) {
         if (error instanceof MarathonError) throw error;
         reasons.push(`${url.host}: ${(error as Error).message}`);
         if (method === "POST" && (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") break;
       }
     }
-    throw refusal ?? new MarathonUnreachable(`${method} ${path}`, reasons);
+    throw rejection ?? new MarathonUnreachable(`${method} ${path}`, reasons);
+  }
+
+  /** A GET that returns undefined for a 404. */
+  tryGet<T>(path: string): Promise<T | undefined> {
+    return this.unlessAbsent(this.call<T>("GET", path));
   }
 
   private async unlessAbsent<T>(call: Promise<T>): Promise<T | undefined> {
@@ -169,19 +173,22 @@ export class MarathonClient {
   }
 }
 
-/** Marathon leaves out what has nothing in it. */
+/** Adds the empty fields that Marathon omits. */
 function withEmptyFields(app: App): App {
   const empty = { env: {}, constraints: [], fetch: [], dependencies: [], healthChecks: [], readinessChecks: [] };
   const portDefinitions = app.portDefinitions?.map((port) => ({ ...port, labels: port.labels ?? {} }));
   return { ...empty, ...app, ...(portDefinitions ? { portDefinitions } : {}) };
 }
 
-/** `/v2/apps/a/b` for the app `/a/b`; ids may be given with or without the leading slash. */
-function appPath(id: string): string {
-  // A URL would resolve it: to remove the app `../groups` would be to remove everything.
-  if (id.split("/").includes("..")) throw new MarathonError(400, { message: "no app has .. in its id" }, id);
-  return `/v2/apps/${id.split("/").filter(Boolean).map(encodeURIComponent).join("/")}`;
+/** `/v2/apps/a/b` for the app `/a/b`. The leading slash of the id is optional. */
+export function resourcePath(collection: "apps" | "groups" | "pods", id: string): string {
+  // A URL resolves `..`, so deleting the app `../groups` would delete everything.
+  if (id.split("/").includes("..")) throw new MarathonError(400, { message: "an id cannot contain .." }, id);
+  return ["/v2", collection, ...id.split("/").filter(Boolean).map(encodeURIComponent)].join("/");
 }
+
+// The trailing slash keeps an empty id from addressing the whole collection.
+const appPath = (id: string): string => resourcePath("apps", id).replace(/^\/v2\/apps$/, "$&/");
 
 function urlOf(base: string, path: string, query: CallOptions["query"] = {}): URL {
   const url = new URL(base.replace(/\/+$/, "") + path);

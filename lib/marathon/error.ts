@@ -1,13 +1,13 @@
 import type { ErrorBody } from "./types";
 
-/** A 4xx or 5xx answer of Marathon. */
+/** A 4xx or 5xx response from Marathon. */
 export class MarathonError extends Error {
   constructor(
     readonly status: number,
     readonly body: ErrorBody,
     call: string,
   ) {
-    super(`${call} was answered ${status}: ${describe(body)}`);
+    super(`${call} returned ${status}: ${describe(body)}`);
     this.name = "MarathonError";
   }
 
@@ -17,31 +17,31 @@ export class MarathonError extends Error {
   }
 }
 
-/** None of the given addresses gave an answer. */
+/** No instance responded. */
 export class MarathonUnreachable extends Error {
   constructor(call: string, reasons: string[]) {
-    super(`${call}: no Marathon answered (${reasons.join("; ")})`);
+    super(`${call}: no Marathon responded (${reasons.join("; ")})`);
     this.name = "MarathonUnreachable";
   }
 }
 
-/** Whether it may be so only for a moment: a Marathon without a leader has another one soon. */
+/** Whether an error is transient, as during a leader election. */
 export function isPassing(error: unknown): error is Error {
   return error instanceof MarathonUnreachable || (error instanceof MarathonError && error.status >= 500);
 }
 
-/** Reads an error answer; a body that is not Marathon's own (a proxy's page) becomes the message. */
+/** Parses an error response. Another body, such as a proxy's error page, becomes the message. */
 export function parseErrorBody(text: string): ErrorBody {
   try {
     const body: unknown = JSON.parse(text);
     if (typeof body === "object" && body !== null && "message" in body) return body as ErrorBody;
   } catch {
-    // not JSON: the text itself is the message
+    // Not JSON, so the text is the message.
   }
   return { message: wordsOf(text) };
 }
 
-/** What a proxy's page says, in one line; any other text as it is. At most 500 characters. */
+/** The text of a response without HTML tags, truncated to 500 characters. */
 export function wordsOf(page: string): string {
   const text = page.startsWith("<")
     ? page

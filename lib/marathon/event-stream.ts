@@ -7,25 +7,25 @@ import type { MarathonEvent } from "./types";
 export interface EventStreamOptions extends ConnectionOptions {
   /** Event types to receive; default all. */
   types?: readonly string[];
-  /** Deployments come without the apps that they change, which may be many. */
+  /** Omits the changed apps from deployment events, because there may be many. */
   isLight?: boolean;
-  /** Silence after which the stream counts as dead. Marathon sends a blank line every 10 s. Default 60,000 ms. */
+  /** The idle timeout. Marathon sends a blank line every 10 s. Default: 60,000 ms. */
   silenceLimitMs?: number;
   /** Pause before a new attempt. Default 1,000 ms. */
   retryDelayMs?: number;
 }
 
 export interface EventStreamHandlers {
-  /** The stream (again) stands. Events since it broke are lost: read the state afresh. */
+  /** The stream is connected. Earlier events are lost, so reload the state. */
   onConnected(url: string): void;
   onEvent(event: MarathonEvent): void;
-  /** The stream broke or could not be opened; the next address is tried after the pause. */
+  /** The stream failed. The next address is tried after the retry delay. */
   onDisconnected(error: Error): void;
 }
 
 const maxRedirects = 3;
 
-/** Marathon's event stream, kept open over leader changes until closed. */
+/** Marathon's event stream. It reconnects across leader changes until it is closed. */
 export class EventStream {
   private readonly closing = new AbortController();
 
@@ -55,32 +55,32 @@ export class EventStream {
 
   /** Reads until the stream ends, which is always an error. */
   private async read(url: URL): Promise<void> {
-    const answer = await this.openStream(url, maxRedirects);
+    const response = await this.openStream(url, maxRedirects);
     this.handlers.onConnected(url.href);
     const parser = new ServerSentEventParser();
-    answer.setEncoding("utf8");
-    for await (const text of answer) {
+    response.setEncoding("utf8");
+    for await (const text of response) {
       for (const message of parser.push(text as string)) this.handlers.onEvent(JSON.parse(message.data));
     }
     throw new Error(`${url.host} ended the event stream`);
   }
 
-  /** A standby redirects to the leader. Followed by hand, so that the credentials go along. */
+  /** Follows a standby's redirect to the leader, with the credentials. */
   private async openStream(url: URL, redirectsLeft: number): Promise<IncomingMessage> {
-    const answer = await open(url, this.options, {
+    const response = await open(url, this.options, {
       method: "GET",
       accept: "text/event-stream",
       timeoutMs: this.options.silenceLimitMs ?? 60_000,
       signal: this.closing.signal,
     });
-    const { statusCode = 0, headers } = answer;
-    if (statusCode === 200) return answer;
-    const text = await readText(answer);
+    const { statusCode = 0, headers } = response;
+    if (statusCode === 200) return response;
+    const text = await readText(response);
     if (statusCode >= 300 && statusCode < 400 && headers.location !== undefined) {
-      if (redirectsLeft === 0) throw new Error(`${url.host} redirects in a circle: leadership is changing`);
+      if (redirectsLeft === 0) throw new Error(`${url.host} redirects in a loop: the leader is changing`);
       return this.openStream(new URL(headers.location, url), redirectsLeft - 1);
     }
-    throw new Error(`${url.host} answered ${statusCode} to the event stream: ${text.slice(0, 200)}`);
+    throw new Error(`${url.host} returned ${statusCode} for the event stream: ${text.slice(0, 200)}`);
   }
 }
 

@@ -75,7 +75,7 @@ export interface PodHealthCheck {
   delaySeconds: number;
 }
 
-/** A folder that lives as long as the pod's instance, or one of the host. */
+/** An ephemeral directory of the instance, or a host directory. */
 export type PodVolume = { name: string } | { name: string; host: string };
 
 export interface PodScheduling {

@@ -1,4 +1,4 @@
-/** Why an offer was not used, in the order in which it is checked; the names of `/v2/queue`. */
+/** Why an offer was declined, in the order of the checks, as `/v2/queue` names them. */
 export const rejectReasons = [
   "UnfulfilledRole",
   "UnfulfilledConstraint",

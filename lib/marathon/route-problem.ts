@@ -1,7 +1,7 @@
-/** Why an app, or a part of it, is not served as asked. An edge's `/health` has them as `problems`. */
+/** Why an app is not routed as requested. The route controller's `/health` lists these as `problems`. */
 export interface RouteProblem {
   appId: string;
   message: string;
-  /** False: nothing leads to the app. */
+  /** False if the app has no route at all. */
   isServed: boolean;
 }

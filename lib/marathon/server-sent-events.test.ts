@@ -8,7 +8,7 @@ const messages = [
   { event: "message", data: "x\ny" },
 ];
 
-test("messages do not depend on where the network cuts the stream", () => {
+test("messages do not depend on chunk boundaries", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(stream.length)), (cuts) => {
       const parser = new ServerSentEventParser();

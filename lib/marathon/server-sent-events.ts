@@ -4,20 +4,17 @@ export interface ServerSentEvent {
   data: string;
 }
 
-/**
- * Cuts a `text/event-stream` (WHATWG HTML, "Server-sent events") into messages: lines end in LF, CRLF or CR, a blank line
- * ends a message, lines that begin with a colon are comments.
- */
+/** Parses a `text/event-stream` as the WHATWG HTML standard defines it. */
 export class ServerSentEventParser {
   private rest = "";
   private event = "";
   private data: string[] = [];
 
-  /** Takes the next piece of text and gives the messages that are complete with it. */
+  /** Adds a chunk, and returns the messages that it completes. */
   push(text: string): ServerSentEvent[] {
     const messages: ServerSentEvent[] = [];
     const buffered = this.rest + text;
-    // A CR at the very end may be the first half of CRLF: it waits for the next piece.
+    // A trailing CR may be the first half of CRLF, so it waits for the next chunk.
     const whole = buffered.endsWith("\r") ? buffered.slice(0, -1) : buffered;
     const lines = whole.split(/\r\n|\n|\r/);
     this.rest = (lines.pop() ?? "") + buffered.slice(whole.length);

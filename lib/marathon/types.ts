@@ -1,7 +1,4 @@
-/**
- * Marathon's REST JSON: what apps, tasks, groups and deployments look like in requests and answers.
- * The new networking form (Marathon 1.5 and later) throughout. Sizes are in MB, times in seconds.
- */
+/** The JSON of Marathon's REST API, in the networking format of 1.5 and later. Sizes are in MB, times in seconds. */
 
 import type { Attribute } from "../mesos/types";
 import type { RejectReason } from "./reject-reasons";
@@ -22,7 +19,7 @@ export interface PortMapping {
   containerPort: number;
   /** 0: any free port of the agent; absent: not reachable through the host. */
   hostPort?: number;
-  /** Port of the load balancers, unique over the cluster; 0 in a request: allocate one. */
+  /** The service port, unique in the cluster. 0 in a request allocates one. */
   servicePort: number;
   protocol: PortProtocol;
   name?: string;
@@ -50,7 +47,7 @@ export interface ExternalVolume {
   external: { name: string; provider: string; options: Record<string, string>; size?: number; shared?: boolean };
 }
 
-/** A volume that is made on an agent and outlives the tasks that use it. */
+/** A volume on one agent that outlives its tasks. */
 export interface PersistentVolume {
   containerPath: string;
   mode: "RW";
@@ -66,13 +63,13 @@ export interface PersistentVolume {
 
 export type Volume = HostVolume | ExternalVolume | PersistentVolume;
 
-/** What becomes of the tasks of an app with persistent volumes when their agent is lost. */
+/** What happens to a resident app's tasks when their agent is unreachable. */
 export interface Residency {
   relaunchEscalationTimeoutSeconds: number;
   taskLostBehavior: "WAIT_FOREVER" | "RELAUNCH_AFTER_TIMEOUT";
 }
 
-/** More than what is reserved for a task, as far as its agent has it; Mesos 1.10 and later. */
+/** Limits above the reserved resources. Needs Mesos 1.10. */
 export interface ResourceLimits {
   cpus?: number | "unlimited";
   mem?: number | "unlimited";
@@ -141,13 +138,13 @@ export interface Fetch {
   destPath?: string;
 }
 
-/** An environment: each variable is a text, or refers to one of the definition's secrets by its name. */
+/** Environment variables: strings, or references to the definition's secrets. */
 export type Variables = Record<string, string | { secret: string }>;
 
-/** By name: what `POST /v2/secrets` has made of a value. */
+/** Sealed values from `POST /v2/secrets`, by name. */
 export type Secrets = Record<string, { source: string }>;
 
-/** An app with all defaults filled in, as Marathon keeps and answers it. */
+/** An app with all defaults filled in, as Marathon stores it. */
 export interface AppDefinition {
   id: string;
   cmd?: string;
@@ -186,7 +183,7 @@ export interface AppDefinition {
   tty?: boolean;
   /** ISO 8601 with milliseconds; also the version's id. */
   version: string;
-  /** Absent in answers to POST. */
+  /** Absent in responses to POST. */
   versionInfo?: { lastScalingAt: string; lastConfigChangeAt: string };
 }
 
@@ -196,7 +193,7 @@ type PartialDeep<T> = T extends readonly unknown[] | string
     ? { [K in keyof T]?: PartialDeep<T[K]> }
     : T;
 
-/** What a client posts: everything but the id may be left out. */
+/** A submitted app. Every field is optional. */
 export type AppRequest = { id?: string } & PartialDeep<
   Omit<AppDefinition, "id" | "version" | "versionInfo" | "container">
 > & {
@@ -233,7 +230,7 @@ export interface Task {
   startedAt?: string;
   version: string;
   ipAddresses: IpAddress[];
-  /** Empty before the first result; before 1.11 absent then. */
+  /** Empty before the first result. Marathon before 1.11 omits it then. */
   healthCheckResults?: HealthCheckResult[];
   localVolumes: LocalVolume[];
   region?: string;
@@ -297,7 +294,7 @@ export interface ReadinessCheckResult {
   lastResponse?: { status: number; contentType: string; body: string };
 }
 
-/** An app as `GET /v2/apps` answers it; the last four only when embedded. */
+/** An app in `GET /v2/apps`. The optional fields need `embed`. */
 export interface App extends AppDefinition {
   tasksStaged: number;
   tasksRunning: number;
@@ -311,7 +308,7 @@ export interface App extends AppDefinition {
   taskStats?: Record<string, unknown>;
 }
 
-/** How many offers were not taken for a reason. */
+/** The number of offers that were declined for a reason. */
 export interface Refusal {
   reason: RejectReason;
   declined: number;
@@ -324,21 +321,21 @@ export interface VolumeHolder {
   appId: string;
 }
 
-/** What waits for offers, as `GET /v2/queue` lists it. */
+/** An app or pod that is waiting for offers, in `GET /v2/queue`. */
 export interface QueueEntry {
   app?: AppDefinition;
-  /** In the place of an app; only what it needs is named here. */
+  /** Present instead of `app`. Only its resources are typed. */
   pod?: { containers: { resources: Needs }[]; executorResources: Needs };
   count: number;
   since: string;
-  /** After failures the next launch waits. */
+  /** The launch backoff. */
   delay: { timeLeftSeconds: number; overdue: boolean };
   processedOffersSummary: {
     processedOffersCount: number;
     unusedOffersCount: number;
-    /** Why the offers of the last round were not taken. */
+    /** Why the last offers were declined. */
     rejectSummaryLastOffers: Refusal[];
-    /** The same of all offers since it waits. */
+    /** Why offers were declined since the entry was queued. */
     rejectSummaryLaunchAttempt: Refusal[];
     /** Present while no offer can be used because another task has the app's block volume. */
     waitingForVolume?: VolumeHolder;
@@ -349,7 +346,7 @@ type Needs = Pick<AppDefinition, "cpus" | "mem">;
 
 export interface Group {
   id: string;
-  /** With what `embed` asks for. */
+  /** Depends on `embed`. */
   apps?: Partial<App>[];
   groups?: Group[];
   pods?: unknown[];
@@ -361,7 +358,7 @@ export interface Group {
 
 export type DeploymentActionName = `${"Start" | "Scale" | "Restart" | "Stop"}${"Application" | "Pod"}`;
 
-/** What is done to one app or pod; either is named. */
+/** An action on either an app or a pod. */
 export interface DeploymentAction {
   action: DeploymentActionName;
   app?: string;
@@ -376,12 +373,12 @@ export interface Deployment {
   affectedPods: string[];
   steps: { actions: DeploymentAction[] }[];
   currentActions: DeploymentAction[];
-  /** 0 until the first step is in hand, then counted from 1. */
+  /** Counted from 1; 0 before the first step starts. */
   currentStep: number;
   totalSteps: number;
 }
 
-/** Answer of every call that starts a deployment. */
+/** The response to a request that starts a deployment. */
 export interface DeploymentResult {
   version: string;
   deploymentId: string;

@@ -1,11 +1,11 @@
 import type { Dial } from "../http/tunnel";
 import type { MarathonClient } from "./client";
 
-/** A cluster as those see it who work with its apps. */
+/** The access to a cluster that operations on apps need. */
 export interface Workplace {
   marathon: MarathonClient;
-  /** Ways into the cluster's network. */
+  /** Opens connections into the cluster's network. */
   link: { dial: Dial };
-  /** The name of the machine that has an address; the address itself where it has none that is known. */
+  /** The name of the machine with an address, or the address if it is unknown. */
   machineName(address: string): string;
 }

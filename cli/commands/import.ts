@@ -1,0 +1,46 @@
+import { inspectDefinitions } from "@drover/lib/definitions/read";
+import { readFileBytes } from "@drover/lib/definitions/read-file";
+import type { Command } from "commander";
+import { examples, exitCodes, exitsWith } from "../command-line";
+import { assertEmpty, convert, renderReport, writeFiles } from "../import/convert";
+import { downloadGroups } from "../import/source";
+
+export function addImport(drover: Command): void {
+  drover
+    .command("import")
+    .description(
+      "Write the apps, pods and groups of another Marathon or of DC/OS to files, and report what works on Drover. " +
+        "No cluster is changed. Exits with 1 if a definition is unsupported.",
+    )
+    .argument("<source>", "Marathon's URL, or a saved response of Marathon or Chronos")
+    .option("-o, --out <directory>", "a new or empty directory", "imported")
+    .option("--ca <file>", "the CA certificate of the source")
+    .option("--json", "print the report as JSON")
+    .addHelpText("after", "\nLog in with user:password@ in the URL, or with a token in DCOS_AUTH_TOKEN.")
+    .addHelpText(
+      "after",
+      examples(
+        "import http://marathon.example.org:8080",
+        "import https://dcos.example.org/service/marathon --ca ca.pem",
+      ),
+    )
+    .action(exitsWith(importFrom));
+}
+
+async function importFrom(source: string, options: { out: string; ca?: string; json?: boolean }): Promise<number> {
+  const { out, ca, json } = options;
+  assertEmpty(out);
+  const [name, content] = /^https?:\/\//i.test(source)
+    ? [new URL(source).host, await downloadGroups(source, { ca, token: process.env.DCOS_AUTH_TOKEN })]
+    : [source, readFileBytes(source)];
+  // Invalid definitions are reported one by one.
+  const converted = convert(inspectDefinitions(name, content));
+  if (converted.length === 0) throw new Error(`${name} has no apps, pods or jobs`);
+  writeFiles(out, converted);
+  const reports = converted.map(({ report }) => report);
+  const unsupported = reports.filter(({ errors }) => errors.length > 0).length;
+  process.stdout.write(json ? `${JSON.stringify(reports, null, 2)}\n` : renderReport(reports));
+  process.stderr.write(`Wrote ${reports.length} definitions to ${out}, of which ${unsupported} are unsupported.\n`);
+  if (unsupported < reports.length) process.stderr.write(`Next: drover deploy --dry-run ${out}/*.json\n`);
+  return unsupported > 0 ? exitCodes.failed : 0;
+}

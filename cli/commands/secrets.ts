@@ -1,0 +1,78 @@
+import { createInterface } from "node:readline/promises";
+import { Writable } from "node:stream";
+import { text } from "node:stream/consumers";
+import type { Pod } from "@drover/lib/marathon/pod-types";
+import type { Variables } from "@drover/lib/marathon/types";
+import { isSealed } from "@drover/lib/sealed-secret";
+import type { Command } from "commander";
+import { withClusterApi } from "../cluster/cluster";
+import { environmentOption, examples } from "../command-line";
+import { renderTable } from "../terminal/format";
+
+export function addSecrets(drover: Command): void {
+  const secrets = drover
+    .command("secrets")
+    .description("Seal secrets for definitions, and list where they are used. Only tasks can read a sealed value.")
+    .addHelpText("after", examples("secrets", "secrets seal < token.txt"));
+  secrets
+    .command("list", { isDefault: true })
+    .description("List the variables that hold secrets.")
+    .option("--json", "print JSON")
+    .addOption(environmentOption())
+    .action(list);
+  secrets
+    .command("seal")
+    .description("Read a value from standard input, without its last line break, and print it sealed.")
+    .addOption(environmentOption())
+    .action(seal);
+}
+
+const secretNames = (variables: Variables = {}): string[] =>
+  Object.entries(variables).flatMap(([name, value]) => (typeof value !== "string" || isSealed(value) ? name : []));
+
+async function list({ environment, json }: { environment: string; json?: boolean }): Promise<void> {
+  type Job = { name: string; environmentVariables: { name: string; value: string }[] };
+  const [apps, pods, jobs] = await withClusterApi(environment, (cluster) =>
+    Promise.all([
+      cluster.marathon.apps(),
+      cluster.marathon.call<Partial<Pod>[]>("GET", "/v2/pods"),
+      cluster.request<Job[]>("chronos", "/v1/scheduler/jobs"),
+    ]),
+  );
+  const uses = (kind: string, id = "", ...all: (Variables | undefined)[]) =>
+    all.flatMap((each) => secretNames(each)).map((variable) => ({ kind, name: id.replace(/^\//, ""), variable }));
+  const rows = [
+    ...apps.flatMap(({ id, env }) => uses("app", id, env)),
+    ...pods.flatMap((pod) => uses("pod", pod.id, pod.environment, ...(pod.containers ?? []).map((c) => c.environment))),
+    ...jobs.flatMap(({ name, environmentVariables }) =>
+      uses("job", name, Object.fromEntries(environmentVariables.map((each) => [each.name, each.value]))),
+    ),
+  ];
+  if (json) process.stdout.write(`${JSON.stringify(rows, null, 2)}\n`);
+  else if (rows.length === 0) process.stderr.write("No app, pod or job uses a secret.\n");
+  else process.stdout.write(renderTable([["KIND", "NAME", "VARIABLE"], ...rows.map((row) => Object.values(row))]));
+}
+
+/** The value is never an argument, which other users and the shell's history would see. */
+async function readSecret(): Promise<string> {
+  if (!process.stdin.isTTY) return (await text(process.stdin)).replace(/\r?\n$/, "");
+  process.stderr.write("Secret value (hidden): ");
+  const output = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const terminal = createInterface({ input: process.stdin, output, terminal: true });
+  const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
+  try {
+    return await Promise.race([terminal.question(""), closed]);
+  } finally {
+    terminal.close();
+    process.stderr.write("\n");
+  }
+}
+
+async function seal({ environment }: { environment: string }): Promise<void> {
+  const value = await readSecret();
+  if (value === "") throw new Error("the secret is empty");
+  const { source } = await withClusterApi(environment, ({ marathon }) =>
+    marathon.call<{ source: string }>("POST", "/v2/secrets", { body: { value } }),
+  );
+  process.stdout.write(`${source}\n`);
+}

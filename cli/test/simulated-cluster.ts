@@ -1,0 +1,119 @@
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { type AddressInfo, connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { jobDefaults } from "@drover/lib/definitions/read";
+import { json } from "@drover/lib/http/reply";
+import { Router } from "@drover/lib/http/router";
+import { Command } from "commander";
+import { onTestFinished, vi } from "vitest";
+import { addJobRoutes } from "../../services/chronos/api/job-routes";
+import { errorReply } from "../../services/chronos/api/replies";
+import type { Leader } from "../../services/chronos/leader/leader";
+import { Statistics } from "../../services/chronos/leader/statistics";
+import { SimulatedChronos } from "../../services/chronos/test/simulated-chronos";
+import { SimulatedMarathon } from "../../services/marathon/test/simulated-marathon";
+import { ClusterApi } from "../cluster/api";
+
+export interface CommandResult {
+  code: number;
+  stdout: string;
+  /** Includes the message of an error that the command threw. */
+  stderr: string;
+}
+
+/**
+ * Runs commands against the real Marathon and Chronos APIs, on a simulated Mesos with a fake clock. The test file must
+ * mock `@drover/lib/mesos/scheduler`, and route `withCluster` and `withClusterApi` to `api`.
+ */
+export class SimulatedCluster {
+  readonly folder = mkdtempSync(join(tmpdir(), "drover-commands-"));
+  /** Sandbox files by `<task id>/<name>`. */
+  readonly sandboxes: Record<string, string> = {};
+  api!: ClusterApi;
+
+  private constructor(
+    readonly marathon: SimulatedMarathon,
+    readonly chronos: SimulatedChronos,
+  ) {}
+
+  /** Stops when the test ends. */
+  static async start(): Promise<SimulatedCluster> {
+    const marathon = await SimulatedMarathon.start({
+      MARATHON_ENABLE_FEATURES: "external_volumes,task_killing,secrets",
+      MARATHON_SECRETS_KEY: "a key that only this test knows, and long enough",
+    });
+    const cluster = new SimulatedCluster(marathon, await SimulatedChronos.start());
+    const router = cluster.routes();
+    const server = createServer((request, response) => void router.handle(request, response)).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    const url = `http://127.0.0.1:${port}`;
+    // The fake clock must not time requests out.
+    const api = new ClusterApi("test", { frontDoor: url, mesos: url, chronos: url }, { urls: [marathon.url] }, 2 ** 30);
+    cluster.api = Object.assign(api, {
+      link: { dial: async () => connect(port, "127.0.0.1") },
+      outputs: { machines: [] },
+      machineName: () => "slave-000",
+      getPublic: async () => ({ status: 200, body: "" }),
+    });
+    onTestFinished(async () => {
+      await marathon.close();
+      server.close().closeAllConnections();
+      rmSync(cluster.folder, { recursive: true });
+    });
+    return cluster;
+  }
+
+  /** Chronos, and what commands read from the Mesos master, an agent and the console. */
+  private routes(): Router {
+    const router = new Router({ onError: errorReply, onUnexpectedError: () => {} });
+    const leader = { registry: this.chronos.registry, statistics: new Statistics(), kill() {} } as unknown as Leader;
+    const options = { leaderOf: () => leader, defaults: jobDefaults, secretsKey: undefined, historyLimit: 5 };
+    addJobRoutes(router, "/v1/scheduler", false, options);
+    const volumes = [{ name: "pgdata", sizeGb: 2, holder: { slave: "slave-001" } }];
+    return router
+      .on("GET", "/api/volumes", () => json({ volumes, snapshots: [{ name: "monday", volume: "pgdata", sizeGb: 2 }] }))
+      .on("GET", "/state-summary", () =>
+        json({ slaves: [{ id: "agent", hostname: "10.0.0.20" }], frameworks: [{ id: "c", name: "chronos" }] }),
+      )
+      .on("POST", "/api/v1", async ({ request }) => {
+        const { path, offset, length } = JSON.parse(await text(request)).read_file;
+        const [, taskId, name] = /executors\/(.+)\/runs\/latest\/(.+)$/.exec(path) ?? [];
+        const bytes = Buffer.from(this.sandboxes[`${taskId}/${name}`] ?? "");
+        return json({ read_file: { size: bytes.length, data: bytes.toString("base64", offset, offset + length) } });
+      });
+  }
+
+  /** Writes a file. @returns its path */
+  file(content: unknown, name = "app.json"): string {
+    writeFileSync(join(this.folder, name), typeof content === "string" ? content : JSON.stringify(content, null, 2));
+    return join(this.folder, name);
+  }
+
+  async run(add: (drover: Command) => void, ...args: string[]): Promise<CommandResult> {
+    const result = { code: 0, stdout: "", stderr: "" };
+    const spies = (["stdout", "stderr"] as const).map((stream) =>
+      vi.spyOn(process[stream], "write").mockImplementation((chunk) => {
+        result[stream] += chunk;
+        return true;
+      }),
+    );
+    const drover = new Command().exitOverride();
+    add(drover);
+    try {
+      await drover.parseAsync([drover.commands[0]?.name() ?? "", ...args], { from: "user" });
+      result.code = Number(process.exitCode ?? 0);
+    } catch (error) {
+      result.code = 1;
+      result.stderr += (error as Error).message;
+    } finally {
+      process.exitCode = undefined;
+      for (const spy of spies) spy.mockRestore();
+    }
+    return { ...result, stderr: result.stderr.replaceAll(`${this.folder}/`, "").replace(/^\[ *[-\d.]+s\] /gm, "") };
+  }
+}
