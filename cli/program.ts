@@ -16,6 +16,7 @@ import { addEnv } from "./commands/env";
 import { addEnvironments, addUse } from "./commands/environments";
 import { addExec } from "./commands/exec";
 import { addImages } from "./commands/images";
+import { addImport } from "./commands/import";
 import { addInit } from "./commands/init";
 import { addJobs } from "./commands/jobs";
 import { addLogin, addLogout } from "./commands/login";
@@ -28,17 +29,21 @@ import { addRemove } from "./commands/remove";
 import { addReplace } from "./commands/replace";
 import { addRestart } from "./commands/restart";
 import { addRestore } from "./commands/restore";
+import { addRollback } from "./commands/rollback";
 import { addRotate } from "./commands/rotate";
 import { addRun } from "./commands/run";
 import { addSbom } from "./commands/sbom";
 import { addScale } from "./commands/scale";
+import { addSecrets } from "./commands/secrets";
 import { addSetup } from "./commands/setup";
+import { addShow } from "./commands/show";
 import { addSsh } from "./commands/ssh";
 import { addState, addUnlock } from "./commands/state";
 import { addStatus } from "./commands/status";
 import { addTest } from "./commands/test";
 import { addUp } from "./commands/up";
 import { addVerify } from "./commands/verify";
+import { addVolumes } from "./commands/volumes";
 
 /** A command's line in the help, and a loader for the function that defines the command. */
 type Entry = readonly [summary: string, load: () => (drover: Command) => void];
@@ -61,15 +66,20 @@ const groups: Record<string, Record<string, Entry>> = {
   },
   "Apps and jobs": {
     apps: ["List apps", () => addApps],
-    deploy: ["Deploy an app and wait until it is healthy", () => addDeploy],
+    deploy: ["Deploy apps, groups, pods or jobs", () => addDeploy],
+    show: ["Print a definition or an app's versions", () => addShow],
+    rollback: ["Return an app to an earlier version", () => addRollback],
     push: ["Push an image to the cluster's registry", () => addPush],
     scale: ["Set an app's number of instances", () => addScale],
     restart: ["Restart an app's instances", () => addRestart],
-    remove: ["Remove an app", () => addRemove],
-    logs: ["Print the logs of an app, service or machine", () => addLogs],
+    remove: ["Remove an app, pod or job", () => addRemove],
+    logs: ["Print the logs of an app, job, service or machine", () => addLogs],
     exec: ["Run a command in an app's instance", () => addExec],
     jobs: ["List Chronos jobs", () => addJobs],
     run: ["Start a Chronos job now", () => addRun],
+    volumes: ["List volumes and manage snapshots", () => addVolumes],
+    secrets: ["Seal secrets and list their uses", () => addSecrets],
+    import: ["Convert definitions from Marathon or DC/OS", () => addImport],
   },
   Machines: {
     ssh: ["Log in to a machine", () => addSsh],

@@ -135,7 +135,7 @@ function readInputs(
   source: string | undefined,
 ): Pick<Declaration, "apps" | "local" | "certificateFiles"> {
   try {
-    const [apps, local] = [declaredApps(environment), readLocalSetUp()];
+    const [apps, local] = [declaredApps(environment, (line) => void pulumi.log.warn(line)), readLocalSetUp()];
     checkImages(apps, environment, local);
     checkCloud(environment);
     return { apps, local, certificateFiles: readCertificateFiles(environment) };

@@ -27,7 +27,7 @@ import { updateArgs } from "../pulumi/update-args";
 import { assertRotationStepIsSafe } from "../rotation/check-step";
 import { setUpImages, setUpPulumi, setUpTools } from "../setup";
 import { renderClosingBlock } from "../status/closing-block";
-import { frontDoorState } from "../status/front-door";
+import { checkLoadBalancer } from "../status/load-balancer";
 import { kernelDevices } from "../steps/kernel-devices";
 import { runStep } from "../steps/step";
 import { say } from "../terminal/progress";
@@ -131,7 +131,7 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   }
   forgetReplacement(stack);
   const values = await outputs(stack);
-  const door = await frontDoorState(values, probeTimeoutMs);
-  process.stdout.write(renderClosingBlock(stack, values, `front door ${door.text}`));
+  const door = await checkLoadBalancer(values, probeTimeoutMs);
+  process.stdout.write(renderClosingBlock(stack, values, `load balancer ${door.text}`));
   return 0;
 }

@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 
 it("`npm run up` prints the endpoints and next steps, and no secret", () => {
-  const block = up.output.slice(up.output.lastIndexOf("Cluster selftest: front door answers"));
+  const block = up.output.slice(up.output.lastIndexOf("Cluster selftest: load balancer answers"));
   for (const words of [
     "https://selftest.drover.localhost:8453",
     "https://mesos.selftest.drover.localhost:8453",
@@ -27,7 +27,7 @@ it("`npm run up` prints the endpoints and next steps, and no secret", () => {
     "slave-000 10.76.0.20, slave-001 10.76.0.21",
     "10.76.0.10:2181,10.76.0.11:2181,10.76.0.12:2181",
     "pulumi stack output credentials --show-secrets -s selftest",
-    "npm run down",
+    "drover down selftest",
   ]) {
     expect(block).toContain(words);
   }

@@ -71,7 +71,7 @@ it("`scale`, `apps`, `logs`, `exec` and `status` work on the app", async () => {
   });
   expect(logs?.stdout).toMatch(/^slave-\d+\/[0-9a-f]{4} \| .*GET \/\?from=a-test /m);
   expect(inTask?.stdout).toBe("two  words|it's $HOME|");
-  expect(status?.stdout).toContain("Cluster selftest: all is well");
+  expect(status?.stdout).toContain("Cluster selftest: healthy");
 });
 
 it("`open` only prints the URL without a terminal", async () => {
@@ -108,11 +108,25 @@ it("`run` starts a job immediately, and `jobs` reports the result", async () => 
   expect(job).toEqual({ name, runs: schedule, state: "idle", lastSuccess: expect.any(String), lastError: null });
 });
 
+it("a failed job shows its exit code and output, and can be removed", async () => {
+  const [job, file] = ["failing-job", join(folder, "job.yaml")];
+  const command = "echo disk is full >&2; exit 7";
+  writeFileSync(file, `name: ${job}\ncommand: ${command}\nschedule: R/2099-01-01T00:00:00Z/P1D\nretries: 0\nmem: 32\n`);
+  await succeeded(drover("deploy", file));
+  onTestFinished(async () => void (await succeeded(drover("remove", job, "--yes"))));
+  await succeeded(drover("run", job));
+  await until("the job's failure", 60, async () => {
+    const { stdout } = await drover("jobs");
+    ensure(stdout.includes("status 7"), stdout);
+  });
+  expect((await succeeded(drover("logs", job))).stdout).toContain("| disk is full");
+});
+
 it("`remove` deletes the app and its tasks", async () => {
   await succeeded(drover("remove", name, "--yes"));
   const { tasks } = await cluster.frontDoor.marathon<{ tasks: { appId: string }[] }>("/v2/tasks");
   expect(tasks.filter(({ appId }) => appId === `/${name}`)).toEqual([]);
-  expect((await drover("logs", name)).output).toContain(`there is no app ${name}`);
+  expect((await drover("logs", name)).output).toContain(`there is no app or job ${name}`);
 });
 
 it("`audit` reports who removed the app, and every core machine stores the entry", async () => {

@@ -82,7 +82,7 @@ it.each([
 it("the next `up` reports the interruption and finishes without duplicates", async () => {
   const { output } = await updated("npm run up -- ci after three kills", npm("up", ["ci"]), updateLog("ci"));
   expect(output).toMatch(/ci: removed the lock of an update that was killed \(process \d+, /);
-  expect(output).toContain("Cluster ci: front door answers");
+  expect(output).toContain("Cluster ci: load balancer answers");
   expect(Object.keys(await runningContainers("ci"))).toEqual(["front-door", "ops100", "slave-000"]);
   const second = await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", "ci"]));
   expect(await pulumiProcesses()).toEqual([]);

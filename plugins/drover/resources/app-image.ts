@@ -4,7 +4,7 @@ import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { exchange } from "@drover/lib/marathon/connection";
 import type { Progress } from "../../../operations/progress";
 import type { FrontDoor } from "../../../operations/ready/checks";
-import { openRegistryDoor } from "../../../operations/registry/door";
+import { openRegistryProxy } from "../../../operations/registry/local-proxy";
 import type { ResourceHandler } from "../server/resource";
 
 export interface AppImageInputs {
@@ -37,7 +37,7 @@ async function push({ image, frontDoor, username, password }: AppImageInputs, pr
   // Docker's client is loaded for a push only: every update starts this provider.
   const { pushImage } = await import("../../../operations/registry/push-image");
   await registryAnswers(new URL("/v2/", url), frontDoor);
-  const door = await openRegistryDoor(url, frontDoor);
+  const door = await openRegistryProxy(url, frontDoor);
   try {
     await pushImage(image, { registry: door.address, ...registryPushLogin({ username, password }) }, progress);
   } finally {

@@ -46,6 +46,10 @@ export class SimulatedMarathon {
     return marathon;
   }
 
+  get url(): string {
+    return `http://127.0.0.1:${this.http?.port}`;
+  }
+
   get leader(): Leader {
     return this.leadership.leader as Leader;
   }
@@ -68,7 +72,7 @@ export class SimulatedMarathon {
 
   async call(method: string, path: string, json?: unknown): Promise<{ status: number; body: Json }> {
     const options = { method, json, agent: this.agent, timeoutMs: 60_000 };
-    const { status, body } = await sendRequest(`http://127.0.0.1:${this.http?.port}${path}`, options);
+    const { status, body } = await sendRequest(`${this.url}${path}`, options);
     return { status, body: JSON.parse(body || "null") };
   }
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { exec } from "../../../cli/host/exec";
 import { type Outputs, outputs, stackExists } from "../../../cli/pulumi/stack";
-import { lookAtCluster } from "../../../cli/status/look";
+import { checkCluster } from "../../../cli/status/check-cluster";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
 import { stack as testStack } from "../../cluster/support/environment";
@@ -72,7 +72,7 @@ export class Cluster {
 
   /** The problems that `drover status` reports; empty when the cluster is healthy. */
   async problems(values = this.outputs): Promise<string> {
-    const failed = (await lookAtCluster(stack, values, statusTimeoutMs)).filter(({ ok }) => !ok);
+    const failed = (await checkCluster(stack, values, statusTimeoutMs)).filter(({ ok }) => !ok);
     return failed.map(({ what, text }) => `${what}: ${text}`).join("; ");
   }
 
