@@ -4,12 +4,12 @@ import { shellWord } from "../../operations/ssh/shell";
 import { compile } from "../compile/compile";
 import { writeAtomically } from "../compile/stamp";
 import { providerTarget } from "../compile/targets";
-import { stateDir } from "../host/paths";
+import { root } from "../host/paths";
 import { hasCurrentDockerPlugin, installDockerPlugin } from "./docker-plugin";
 import type { Step } from "./step";
 
-/** Pulumi cannot find a plugin in an npm package, so Pulumi.yaml names this folder. */
-const launcherFile = join(stateDir, "provider", "pulumi-resource-drover");
+/** Pulumi cannot find a plugin in an npm package, so Pulumi.yaml names this folder, whatever the state folder is. */
+const launcherFile = join(root, ".drover", "provider", "pulumi-resource-drover");
 
 async function launcher(): Promise<string> {
   return `#!/bin/sh\nexec node ${shellWord((await compile(providerTarget)).code)} "$@"\n`;
