@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { exec } from "../../cli/host/exec";
@@ -7,6 +7,8 @@ import { baseImage } from "../../cli/images/base-image";
 import { pack, UserProject } from "./support/project";
 
 const stack = `package-${process.pid}`;
+const stackFile = `stacks/Pulumi.${stack}.yaml`;
+const unchanged = /Resources:\s+\d+ unchanged\s+Duration/;
 const timeout = 45 * 60_000;
 
 function userProject(): UserProject {
@@ -15,17 +17,13 @@ function userProject(): UserProject {
   return project;
 }
 
-/** Creates a project with a small cluster, and verifies it. Registers the cluster's removal in case the test fails. */
-async function startCluster(project: UserProject): Promise<void> {
-  await project.drover("init", "--cloud", "docker", stack, "--slaves", "1");
-  const file = `stacks/Pulumi.${stack}.yaml`;
-  project.write(
-    file,
-    `${project.read(file)}  drover:core: { ops100: { id: 1 } }\n  drover:readyTimeoutSeconds: "900"\n`,
-  );
-  onTestFinished(async () => void (await project.drover("down", stack, "--yes")), timeout);
-  expect(await project.drover("up", stack)).toMatch(/\+ \d+ created/);
-  await project.drover("verify", stack);
+/** Creates a small cluster, and registers its removal in case the test fails. */
+async function startCluster(project: UserProject, drover: (...args: string[]) => Promise<string>): Promise<void> {
+  await drover("init", "--cloud", "docker", stack, "--slaves", "1");
+  const more = '  drover:core: { ops100: { id: 1 } }\n  drover:readyTimeoutSeconds: "900"\n';
+  project.write(stackFile, project.read(stackFile) + more);
+  onTestFinished(async () => void (await drover("down", stack, "--yes")), timeout);
+  expect(await drover("up", stack)).toMatch(/\+ \d+ created/);
 }
 
 async function expectNothingLeft(): Promise<void> {
@@ -53,7 +51,8 @@ it("a tarball runs a cluster, and a second project on the same backend changes n
   const shared = { PULUMI_BACKEND_URL: `file://${downloads.folder}`, PULUMI_CONFIG_PASSPHRASE: "shared" };
   for (const { env } of [first, second]) Object.assign(env, shared);
   await first.install("--ignore-scripts", await pack(downloads.folder));
-  await startCluster(first);
+  await startCluster(first, (...args) => first.drover(...args));
+  await first.drover("verify", stack);
 
   const preview = await first.pulumi("preview", "-s", stack, "--debug", "--policy-pack", "node_modules/drover/policy");
   expect(preview).toContain("✅ drover@v");
@@ -65,29 +64,44 @@ it("a tarball runs a cluster, and a second project on the same backend changes n
   }
   await second.install("--ignore-scripts");
   await useOtherBaseImage(second);
-  expect(await second.drover("up", stack)).toMatch(/Resources:\s+\d+ unchanged\s+Duration/);
+  expect(await second.drover("up", stack)).toMatch(unchanged);
 
   await second.drover("down", stack, "--yes");
   await expectNothingLeft();
 });
 
-it("a git URL runs a cluster", { timeout }, async () => {
-  const [repository, project] = [userProject(), userProject()];
+it("a cluster moves from a checkout to a package from a git URL without changes", { timeout }, async () => {
+  const [checkout, project] = [userProject(), userProject()];
   // The working tree is committed to a new repository, so that uncommitted changes are tested too.
   const list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
   for (const file of (await exec("git", list, { cwd: packageRoot, limitMs: 60_000 })).split("\0")) {
     const source = join(packageRoot, file);
-    if (file !== "" && existsSync(source)) cpSync(source, repository.path(file), { verbatimSymlinks: true });
+    if (file !== "" && existsSync(source)) cpSync(source, checkout.path(file), { verbatimSymlinks: true });
   }
   const identity = ["-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"];
-  await repository.run("git", ["init", "--quiet"]);
-  await repository.run("git", ["add", "--all"]);
-  await repository.run("git", [...identity, "commit", "--quiet", "--no-verify", "--message", "Test"]);
+  await checkout.run("git", ["init", "--quiet"]);
+  await checkout.run("git", ["add", "--all"]);
+  await checkout.run("git", [...identity, "commit", "--quiet", "--no-verify", "--message", "Test"]);
   project.env.npm_config_allow_git = "root";
-  await project.install(`git+file://${repository.folder}`);
-  rmSync(repository.folder, { recursive: true });
+  await project.install(`git+file://${checkout.folder}`);
 
-  await startCluster(project);
+  // Saves the checkout's `npm ci`. Hard links work only within one file system.
+  await checkout.run("sh", [
+    "-c",
+    'cp -al "$0" . || cp -a --remove-destination "$0" .',
+    join(packageRoot, "node_modules"),
+  ]);
+  let drover = (...args: string[]) => checkout.run("./drover", args);
+  await startCluster(checkout, (...args) => drover(...args));
+
+  // The steps of docs/package.md.
+  cpSync(checkout.path(stackFile), project.path(stackFile));
+  renameSync(checkout.path(".drover"), project.path(".drover"));
+  drover = (...args) => project.drover(...args);
+  checkout.remove();
+  await project.drover("init");
+  expect(await project.drover("up", stack)).toMatch(unchanged);
+  await project.drover("verify", stack);
   await project.drover("down", stack, "--yes");
   await expectNothingLeft();
 });
