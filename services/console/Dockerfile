@@ -1,5 +1,4 @@
-# The cluster's web page, and the server that it speaks to. With a small young generation it keeps to 64 MB, however large
-# the answers are that it reads.
+# The web console. A small young generation keeps it within 64 MB while it parses large responses.
 FROM debian:bookworm-slim
 COPY node /usr/local/bin/node
 COPY console.cjs /usr/local/lib/drover/console.cjs

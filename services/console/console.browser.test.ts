@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { loginTicket, viewerLogin } from "@drover/lib/access";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
@@ -9,17 +8,17 @@ import { writePageTo } from "../../cli/terminal/browser";
 import { bundleChronos, ChronosProcess } from "../chronos/test/chronos-process";
 import { TestCluster } from "../marathon/test/test-cluster";
 import { Commands } from "../mesos/test/commands";
-import { barriers, startBrowser, visit } from "./test/browser";
+import { accessibilityViolations, startBrowser, visit } from "./test/browser";
 import { startConsole } from "./test/console-process";
-import { owner, startFrontProxy } from "./test/front-proxy";
-import { breakApp, createApp, logIn, newVisitor, removeApp, rollBack, scaleApp } from "./test/steps";
+import { owner, startIngressProxy } from "./test/ingress-proxy";
+import { breakApp, createApp, logIn, newVisitor, openSection, removeApp, rollBack, scaleApp } from "./test/steps";
 
-/** Several waits for what is to be on screen. */
-const testLimitMs = 300_000;
+/** Each test waits for several screens. */
+const timeoutMs = 300_000;
 
 let cluster: TestCluster;
 let browser: Browser;
-let door: Awaited<ReturnType<typeof startFrontProxy>>;
+let proxy: Awaited<ReturnType<typeof startIngressProxy>>;
 let page: Page;
 
 beforeAll(async () => {
@@ -35,7 +34,7 @@ beforeAll(async () => {
     CONSOLE_MESOS_URLS: mesos.masterUrl,
     CONSOLE_MARATHON_URLS: marathon.url,
     CONSOLE_CHRONOS_URLS: chronos.url,
-    // There is no edge here.
+    // No route controller runs in this test.
     CONSOLE_EDGE_URLS: mesos.masterUrl,
     CONSOLE_ZOOKEEPER_SERVERS: mesos.zookeeper.server,
     CONSOLE_CLUSTER: "local",
@@ -43,56 +42,55 @@ beforeAll(async () => {
     CONSOLE_MACHINES: "ops100=127.0.0.1",
   });
   mesos.add(console);
-  door = await startFrontProxy(mesos.directory, console.port, Number(new URL(mesos.masterUrl).port));
+  proxy = await startIngressProxy(mesos.directory, console.port, Number(new URL(mesos.masterUrl).port));
   await marathon.waitUntilLeader();
   await chronos.waitUntilReady();
 }, 120_000);
 
 afterAll(async () => {
   await browser?.close();
-  await door?.stop();
+  await proxy?.stop();
   await cluster?.mesos.remove();
 }, 60_000);
 
 it(
-  "is the front door's start page, behind a login",
+  "requires a login, and returns to the requested page",
   async () => {
-    page = await newVisitor(browser, `${door.url}/#/machines`);
+    page = await newVisitor(browser, `${proxy.url}/#/machines`);
     await logIn(page, { ...owner, password: "wrong" });
     await page.getByRole("alert").getByText("The user or the password is wrong").waitFor();
-    expect(await barriers(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     await logIn(page, owner);
-    // Where one wanted to go.
     await page.getByRole("heading", { name: "Machines" }).waitFor();
 
     await page.getByRole("button", { name: "Log out" }).click();
     await page.getByRole("heading", { name: "Log in" }).waitFor();
-    // As some write it: what the page asks for must not have it in its address.
-    await visit(page, door.url.replace("//", `//${owner.username}:${owner.password}@`));
+    // Credentials in the page's URL must not break its requests.
+    await visit(page, proxy.url.replace("//", `//${owner.username}:${owner.password}@`));
     await logIn(page, owner);
-    await page.getByRole("heading", { name: "All is well" }).waitFor();
-    expect(await barriers(page)).toEqual([]);
+    await page.getByRole("heading", { name: "Cluster is healthy" }).waitFor();
+    expect(await accessibilityViolations(page)).toEqual([]);
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "takes a ticket of `drover open`, once it is there also at the other services",
+  "accepts a ticket from `drover open`, and the session covers subdomains",
   async () => {
-    const { origin } = new URL(door.url);
-    const way = new URL(`/_drover/login#${loginTicket(owner, 60)}`, door.url);
-    const visitor = await newVisitor(browser, `file://${await writePageTo(way, cluster.mesos.directory)}`);
-    await visitor.getByRole("heading", { name: "All is well" }).waitFor();
+    const { origin } = new URL(proxy.url);
+    const loginUrl = new URL(`/_drover/login#${loginTicket(owner, 60)}`, proxy.url);
+    const visitor = await newVisitor(browser, `file://${await writePageTo(loginUrl, cluster.mesos.directory)}`);
+    await visitor.getByRole("heading", { name: "Cluster is healthy" }).waitFor();
     expect(visitor.url()).toBe(`${origin}/`);
     await visit(visitor, origin.replace("//", "//console."));
-    await visitor.getByRole("heading", { name: "All is well" }).waitFor();
+    await visitor.getByRole("heading", { name: "Cluster is healthy" }).waitFor();
     await visitor.context().close();
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "starts an app, scales it, and follows the log of all its instances",
+  "creates an app, scales it, and follows the log of all its instances",
   async () => {
     const cmd = "while true; do echo hello from $HOST; sleep 1; done";
     const definition = { id: "/greeter", cmd, cpus: 0.1, mem: 32, constraints: [["hostname", "GROUP_BY"]] };
@@ -103,35 +101,32 @@ it(
     await scaleApp(page, 2, "running");
     const log = page.getByRole("log");
     for (const host of ["127.0.0.1", "127.0.0.2"]) await log.getByText(`hello from ${host}`).last().waitFor();
-    expect(await barriers(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
   },
-  testLimitMs,
+  timeoutMs,
 );
 
-/**
- * Opens a shell in an instance, types a line, and waits for what it prints. Another one is opened when the browser gives up
- * what it loads: see {@link visit}.
- */
+/** Opens a shell, types a line and waits for its output. It reopens the shell after a network change: see {@link visit}. */
 async function typeInShell(host: string, line: string, printed: string): Promise<void> {
   const shell = page.getByRole("region", { name: "Shell" });
   const open = page.getByRole("button", { name: `Open a shell on ${host}` });
-  const isThere = shell.getByText("lead out of the terminal");
+  const ready = shell.getByText("to leave the terminal");
   await open.click();
-  await isThere
-    .or(shell.getByText("open it again"))
+  await ready
+    .or(shell.getByText("Open the shell again"))
     .waitFor()
     .catch(async () => {
-      throw new Error(`no shell has opened: ${await page.locator("main").innerText()}`);
+      throw new Error(`the shell did not open: ${await page.locator("main").innerText()}`);
     });
-  if (!(await isThere.isVisible())) await open.click();
-  await isThere.waitFor();
+  if (!(await ready.isVisible())) await open.click();
+  await ready.waitFor();
   await page.keyboard.type(`${line}\n`);
   await shell.getByText(printed).first().waitFor({ state: "attached" });
 }
 
-/** Whether a page may open a web socket for shells; there is no such instance. */
+/** Whether a page may open the shell's WebSocket. The task does not exist. */
 function opensShells(page: Page): Promise<boolean> {
-  const address = `${door.url.replace("http", "ws")}/api/shell/greeter?task=none`;
+  const address = `${proxy.url.replace("http", "ws")}/api/shell/greeter?task=none`;
   return page.evaluate(
     (address) =>
       new Promise<boolean>((resolve) => {
@@ -143,41 +138,32 @@ function opensShells(page: Page): Promise<boolean> {
   );
 }
 
-/** For the docs: the app, and a shell that is open. */
-async function takePicture(): Promise<void> {
-  await page.keyboard.type("PS1='$ '; clear; ls; tail -n 4 stdout\n");
-  await page.getByRole("region", { name: "Shell" }).getByText("stderr").first().waitFor({ state: "attached" });
-  const clip = { x: 0, y: 0, width: 1000, height: 880 };
-  await page.screenshot({ path: join(__dirname, "../../docs/console.png"), fullPage: true, clip });
-}
-
 it(
-  "opens a shell in an instance, for nobody but its own page",
+  "opens a shell in an instance, and only for its own origin",
   async () => {
     const violations: string[] = [];
     page.on("console", (message) => {
       if (message.text().includes("Content Security Policy")) violations.push(message.text());
     });
     await typeInShell("127.0.0.2", "echo $((40 + 2)) in $(tail -n 1 stdout)", "42 in hello from 127.0.0.2");
-    expect(await barriers(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     expect(violations).toEqual([]);
-    if (process.env.SCREENSHOTS) await takePicture();
     await page.keyboard.press("Shift+Escape");
     await page.keyboard.press("Enter");
     await page.getByRole("region", { name: "Shell" }).waitFor({ state: "detached" });
 
     expect(await opensShells(page)).toBe(true);
-    // An app of the same domain: the browser sends it the user's cookie.
+    // An app on a subdomain. The browser sends the user's cookie with its requests too.
     const other = await page.context().newPage();
-    await visit(other, door.url.replace("//", "//app."));
+    await visit(other, proxy.url.replace("//", "//app."));
     expect(await opensShells(other)).toBe(false);
     await other.close();
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "opens a shell in a container of Docker's, which leaves nothing behind and ends with it",
+  "opens a shell in a Docker container, which cleans up its processes and exits with the task",
   async () => {
     const box = { image: baseImage, parameters: [{ key: "label", value: "drover.test=console" }] };
     const app = { id: "/boxed", cmd: "sleep 600", cpus: 0.1, mem: 32, container: { type: "DOCKER", docker: box } };
@@ -189,21 +175,21 @@ it(
     const container = await docker("ps", "--quiet", ...labels);
     const processes = () => docker("top", container, "-o", "pid,args");
     expect(await processes()).toContain("sleep 4711");
-    await page.getByRole("button", { name: "Close the shell" }).click();
-    await waitFor("the end of what the shell has started", async () => !(await processes()).includes("sleep 4711"));
+    await page.getByRole("button", { name: "Close shell" }).click();
+    await waitFor("the shell's processes to exit", async () => !(await processes()).includes("sleep 4711"));
     expect(await processes()).toContain("sleep 600");
 
     await typeInShell("127", "echo sum-$((40 + 3))", "sum-43");
     await page.getByRole("button", { name: "Suspend" }).click();
-    await page.getByText("The shell has ended.").waitFor();
-    await page.getByRole("link", { name: "Apps" }).click();
+    await page.getByText("The shell has exited.").waitFor();
+    await openSection(page, "Apps");
     await page.getByRole("link", { name: "greeter", exact: true }).click();
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "shows errors where they are, and why an app does not start, and takes a deployment back",
+  "marks errors by line, explains why an app does not start, and rolls back the deployment",
   async () => {
     await page.getByRole("button", { name: "Edit" }).click();
     const editor = page.getByRole("textbox", { name: "Definition" });
@@ -211,83 +197,111 @@ it(
     await editor.fill(good.replace('"cpus": 0.1', '"cpus": -1'));
     const line = good.split("\n").findIndex((each) => each.includes('"cpus"')) + 1;
     await page.getByRole("button", { name: `Line ${line}` }).waitFor();
-    expect(await barriers(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
 
-    // What Marathon tells of an app passes the check.
+    // Marathon's own output is valid input.
     await editor.fill(good);
     await editor.and(page.locator("[aria-invalid=false]")).waitFor();
     await breakApp(page);
-    await page.getByRole("link", { name: "Home" }).click();
-    await page.getByRole("heading", { name: "One thing is not well" }).waitFor();
-    await page.getByRole("link", { name: "greeter" }).click();
+    await openSection(page, "Home");
+    await page.getByRole("heading", { name: "1 problem" }).waitFor();
+    await page.getByRole("list", { name: "Problems" }).getByRole("link", { name: "greeter" }).click();
 
     await rollBack(page);
     await page.getByText("2 of 2 running").waitFor();
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "goes back to what an app was before",
+  "previews and deploys an earlier version",
   async () => {
     await scaleApp(page, 1, "running");
-    // Opened anew, the page has the newest versions for sure.
-    await page.getByRole("link", { name: "Apps" }).click();
+    // Reopening the page guarantees a current list of versions.
+    await openSection(page, "Apps");
     await page.getByRole("table", { name: "apps" }).getByRole("link", { name: "greeter", exact: true }).click();
-    // The first is the one that could not start.
-    await page.getByRole("button", { name: "Go back to this one" }).nth(1).click();
-    await page.getByRole("dialog").getByRole("button", { name: "Go back" }).click();
+    const versions = page.getByRole("table", { name: "versions" });
+    // The first is the version that could not start.
+    await versions.getByRole("button", { name: "Preview rollback" }).nth(1).click();
+    await versions.getByText("+ instances: 2").waitFor();
+    await versions.getByRole("button", { name: "Roll back" }).nth(1).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Deploy this version" }).click();
     await page.getByText("2 of 2 running").waitFor();
-    expect(await barriers(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "shows all to a user who may only look, and offers no changes",
+  "shows everything to a read-only user, and offers no changes",
   async () => {
-    const visitor = await newVisitor(browser, `${door.url}/#/apps/greeter`);
+    const visitor = await newVisitor(browser, `${proxy.url}/#/apps/greeter`);
     await logIn(visitor, viewerLogin(owner));
     await visitor.getByText("2 of 2 running").waitFor();
-    await visitor.getByText("may only look").waitFor();
+    await visitor.getByText("read-only").waitFor();
     await visitor.getByRole("region", { name: "Definition" }).getByText('"cpus": 0.1').waitFor();
-    expect(await visitor.getByRole("button").allTextContents()).toEqual(["Skip to the content", "Log out"]);
-    const refused = await visitor.evaluate(async () => (await fetch("/api/apps/greeter", { method: "DELETE" })).status);
-    expect(refused).toBe(403);
+    await visitor
+      .getByRole("table", { name: "ended tasks" })
+      .getByRole("row", { name: "killed Command" })
+      .first()
+      .waitFor();
+    const buttons = await visitor.getByRole("button").allTextContents();
+    expect(buttons.filter((label) => !/^(Show|Changes|Preview)/.test(label))).toEqual(["Skip to content", "Log out"]);
+    const status = await visitor.evaluate(async () => (await fetch("/api/apps/greeter", { method: "DELETE" })).status);
+    expect(status).toBe(403);
     expect(await opensShells(visitor)).toBe(false);
 
-    // As when the session ends while one looks.
+    // Simulates an expired session.
     await visitor.route(/\/(api\/live|health)$/, (route) => route.fulfill({ status: 401 }));
     await visitor.reload();
     await visitor.getByRole("link", { name: "Log in again" }).waitFor();
     await visitor.context().close();
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "creates a job, shows it behind the one that it follows, and runs it",
+  "creates and runs dependent jobs, and shows why one failed",
   async () => {
     const create = async (definition: object) => {
-      await page.getByRole("link", { name: "Jobs" }).click();
+      await openSection(page, "Jobs");
       await page.getByRole("link", { name: "New job" }).click();
       await page.getByRole("textbox", { name: "Definition" }).fill(JSON.stringify(definition));
-      await page.getByRole("button", { name: "Create it" }).click();
+      await page.getByRole("button", { name: "Create job" }).click();
     };
     const job = { command: "echo done", cpus: 0.1, mem: 32 };
     await create({ ...job, name: "backup", schedule: "sometimes" });
     await page.getByRole("alert").getByText("sometimes").waitFor();
     await create({ ...job, name: "backup", schedule: "R/2030-01-01T00:00:00Z/P1D" });
     await page.getByRole("heading", { name: "backup" }).waitFor();
-    await create({ ...job, name: "check", parents: ["backup"] });
+    await create({
+      ...job,
+      name: "check",
+      parents: ["backup"],
+      retries: 0,
+      command: "echo disk is $((99 + 1))% full >&2; exit 3",
+    });
     await page.getByText("after backup").waitFor();
 
-    await page.getByRole("link", { name: "Jobs" }).click();
+    await openSection(page, "Jobs");
     await page.getByRole("button", { name: "Run now: backup" }).click();
-    // One after the other.
-    await page.getByRole("row", { name: /check.* succeeded/ }).waitFor();
-    expect(await barriers(page)).toEqual([]);
+    await page.getByRole("row", { name: /check.* failed/ }).waitFor();
+    expect(await accessibilityViolations(page)).toEqual([]);
 
+    await page.getByRole("link", { name: "check" }).click();
+    const run = page.getByRole("table", { name: "runs" }).getByRole("row", { name: "exited with status 3" });
+    await page.getByRole("figure", { name: "stderr" }).getByText("disk is 100% full").waitFor();
+    // The slave's page lists the same task.
+    await run.getByRole("link").click();
+    await page
+      .getByRole("row", { name: /^check failed .*exited with status 3/ })
+      .getByRole("link", { name: "check" })
+      .click();
+    await page.getByRole("button", { name: "Remove", exact: true }).click();
+    await page.getByRole("button", { name: "Remove job" }).click();
+    await page.getByText("This job does not exist.").waitFor();
+
+    await openSection(page, "Jobs");
     await page.getByRole("link", { name: "backup" }).click();
     await page.getByRole("button", { name: "Edit" }).click();
     const editor = page.getByRole("textbox", { name: "Definition" });
@@ -295,46 +309,46 @@ it(
     await page.getByRole("button", { name: "Save" }).click();
     await page.getByText("every 2 hours").waitFor();
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "removes an app, after a question",
+  "removes an app after confirmation",
   async () => {
-    await page.getByRole("link", { name: "Apps" }).click();
+    await openSection(page, "Apps");
     await page.getByRole("link", { name: "greeter", exact: true }).click();
-    await page.getByRole("button", { name: "Remove" }).click();
-    await page.getByRole("dialog").getByRole("button", { name: "No" }).click();
+    await page.getByRole("button", { name: "Remove", exact: true }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Cancel" }).click();
     await page.getByText("2 of 2 running").waitFor();
     await removeApp(page);
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "shows what an ended task of any framework has written, by a link of Mesos's own page",
+  "serves the output of any framework's ended task to the links on Mesos' page",
   async () => {
     const commands = new Commands(cluster.mesos.zk);
     onTestFinished(() => commands.end());
     await commands.run("a:task#1", "echo '<b>'$((6 * 7))");
     await commands.state("a:task#1", "TASK_FINISHED");
-    const visitor = await newVisitor(browser, door.url.replace("//", "//mesos."));
+    const visitor = await newVisitor(browser, proxy.url.replace("//", "//mesos."));
     await logIn(visitor, viewerLogin(owner));
     await visitor.getByRole("row", { name: "a:task#1" }).getByRole("link", { name: "stdout" }).click();
     await visitor.getByText("<b>42").waitFor();
   },
-  testLimitMs,
+  timeoutMs,
 );
 
 it(
-  "misses a slave that has died, until it is back",
+  "reports a dead slave until it returns",
   async () => {
     const [, agent] = cluster.mesos.agents;
-    await page.getByRole("link", { name: "Home" }).click();
+    await openSection(page, "Home");
     await agent?.end("SIGKILL");
-    await page.getByText("127.0.0.2 Is lost to Mesos").waitFor();
+    await page.getByText("127.0.0.2 Unreachable").waitFor();
     agent?.start();
-    await page.getByRole("heading", { name: "All is well" }).waitFor();
+    await page.getByRole("heading", { name: "Cluster is healthy" }).waitFor();
   },
-  testLimitMs,
+  timeoutMs,
 );

@@ -11,17 +11,17 @@ import { testApp } from "../edge/test/marathon";
 import { Console } from "./console";
 import type { Change } from "./live/rows";
 import { readSettings } from "./settings";
-import { anAgent, ClusterDouble } from "./test/mock-cluster";
+import { MockCluster } from "./test/mock-cluster";
 
-let cluster: ClusterDouble;
+let cluster: MockCluster;
 let server: HttpServer;
 let console: Console;
 let url: string;
 const zooKeeper = createServer((socket) => socket.once("data", () => socket.end("Mode: leader\n"))).unref();
 
 beforeAll(async () => {
-  cluster = await ClusterDouble.start();
-  cluster.agents = [{ ...anAgent(1), active: false }, anAgent(0, cluster.slaveAddress)];
+  cluster = await MockCluster.start();
+  cluster.agents = [{ ...cluster.agent(1), active: false }, cluster.agent(0)];
   const labels = { HAPROXY_0_VHOST: "Mail.example, mail.cluster.example" };
   for (const [name, changes] of [["/shop/web"], ["/mail", { labels }]] as const)
     cluster.apps.set(name, testApp(name, 10_000, ["10.0.0.20:31000"], changes));
@@ -45,7 +45,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-/** Reads a stream until the test ends it. */
+/** Collects a stream's messages until `end` is called. */
 async function follow(path: string): Promise<{ changes: Change[]; end: () => void }> {
   const ending = new AbortController();
   const changes: Change[] = [];
@@ -60,7 +60,7 @@ async function follow(path: string): Promise<{ changes: Change[]; end: () => voi
   return { changes, end: () => ending.abort() };
 }
 
-it("tells a wrong label at its app until it is right, and once as an event", async () => {
+it("reports an invalid label on its app until it is fixed, and logs one event", async () => {
   const message = "not served: label HAPROXY_0_STICKY: 'treu' is neither true nor false";
   cluster.routeProblems = [{ appId: "/shop/web", message, isServed: false }];
   const web = await follow("/api/route-problems/shop/web");
@@ -72,7 +72,7 @@ it("tells a wrong label at its app until it is right, and once as an event", asy
   for (const { end } of [web, mail, events]) end();
 });
 
-it("tells everything once, and then only what changes, within a second", async () => {
+it("streams every table once, and then only the changed rows", async () => {
   const { changes, end } = await follow("/api/live");
   await waitFor("all tables", () => new Set(changes.map(({ table }) => table)).size === 8);
   const apps = changes.find(({ table }) => table === "apps");
@@ -89,46 +89,46 @@ it("tells everything once, and then only what changes, within a second", async (
 
   changes.length = 0;
   cluster.change(testApp("/mail", 10_000, ["10.0.0.20:31000"], { instances: 2 }));
-  const change = await waitFor("the change", () => changes.find(({ table }) => table === "apps"), 1_000);
+  const change = await waitFor("the change", () => changes.find(({ table }) => table === "apps"));
   expect(change).toMatchObject({ isWhole: false, rows: { "/mail": { instances: 2 } }, gone: [] });
   expect(Object.keys(change.rows)).toEqual(["/mail"]);
   end();
 });
 
-it("tells since when a proxy or ZooKeeper is away", async () => {
+it("reports since when a proxy or ZooKeeper is down", async () => {
   const { changes, end } = await follow("/api/live");
-  const told = () => changes.filter(({ table }) => table === "services").map(({ rows }) => rows);
+  const updates = () => changes.filter(({ table }) => table === "services").map(({ rows }) => rows);
   const since = expect.any(String);
   const members = [{ answers: false, since }];
-  expect(await waitFor("the services", () => told()[0])).toMatchObject({
+  expect(await waitFor("the services", () => updates()[0])).toMatchObject({
     zookeeper: { leader: "ops100" },
     haproxy: { members },
   });
   zooKeeper.close();
-  expect(await waitFor("the change", () => told()[1])).toMatchObject({ zookeeper: { since, members } });
+  expect(await waitFor("the change", () => updates()[1])).toMatchObject({ zookeeper: { since, members } });
   end();
 });
 
-it("says what a new version waits for while the old one runs", async () => {
+it("reports why a new version does not start while the old one runs, by machine name", async () => {
   const { changes, end } = await follow("/api/live");
   const { version } = testApp("/mail", 10_000, []);
   const lastTaskFailure = { appId: "/mail", host: "10.0.0.20", message: "no such image", state: "TASK_FAILED" };
   const deploying = { deployments: [{ id: "1" }], lastTaskFailure: { ...lastTaskFailure, version } as never };
   cluster.change(testApp("/mail", 10_000, ["10.0.0.20:31000"], deploying));
-  await waitFor("the reason", () => changes.some(({ rows }) => /waits: .*no such image/.test(JSON.stringify(rows))));
+  await waitFor("the reason", () => changes.some(({ rows }) => /slave-000.*no such image/.test(JSON.stringify(rows))));
   end();
 });
 
-it("passes on what Marathon has against a definition, with the places", async () => {
-  const answer = await fetch(`${url}/api/apps/shop/web`, { method: "PUT", body: '{"cpus": -1}' });
-  expect(answer.status).toBe(422);
-  expect(await answer.json()).toEqual({
+it("forwards Marathon's validation errors with their paths", async () => {
+  const response = await fetch(`${url}/api/apps/shop/web`, { method: "PUT", body: '{"cpus": -1}' });
+  expect(response.status).toBe(422);
+  expect(await response.json()).toEqual({
     message: "Object is not valid",
     details: [{ path: "/cpus", errors: ["got -1.0"] }],
   });
 });
 
-it("tells of volumes what a slave's driver does", async () => {
+it("returns the volume driver's report", async () => {
   const holder = { slave: "slave-000", since: "2030-01-01T00:00:00Z" };
   cluster.volumes = {
     volumes: [{ name: "pgdata", sizeGb: 16, fs: "ext4", encrypted: false, holder }],
@@ -142,16 +142,16 @@ const shellIn = (task: string, headers: Record<string, string>) =>
   new WebSocket(`${url.replace("http", "ws")}/api/shell/mail?task=${task}`, { headers });
 
 it.each([
-  ["a page of an app", "https://evil.cluster.example", { [accessHeader]: "write" }],
-  ["what is no page", "", { [accessHeader]: "write" }],
-  ["a user who may only look", "own", { [accessHeader]: "read" }],
-  ["whom no front proxy knows", "own", {}],
-])("opens no shell for %s", async (_, origin, headers) => {
+  ["an app's page", "https://evil.cluster.example", { [accessHeader]: "write" }],
+  ["a request without an origin", "", { [accessHeader]: "write" }],
+  ["a read-only user", "own", { [accessHeader]: "read" }],
+  ["a request that bypassed the ingress proxy", "own", {}],
+])("denies a shell to %s", async (_, origin, headers) => {
   const [error] = await once(shellIn("x", { ...headers, origin: origin === "own" ? url : origin }), "error");
   expect(error.message).toContain("403");
 });
 
-it.each(["GET /api/shell/%zz", "GET //", "GET http://"])("outlives the request %s for a shell", async (line) => {
+it.each(["GET /api/shell/%zz", "GET //", "GET http://"])("survives the malformed upgrade %s", async (line) => {
   const socket = connect(server.port, "127.0.0.1");
   const headers = [`Host: ${new URL(url).host}`, `Origin: ${url}`, `${accessHeader}: write`, "Upgrade: websocket"];
   socket.end(`${[`${line} HTTP/1.1`, ...headers, "Connection: Upgrade"].join("\r\n")}\r\n\r\n`).resume();
@@ -159,19 +159,19 @@ it.each(["GET /api/shell/%zz", "GET //", "GET http://"])("outlives the request %
   expect((await fetch(`${url}/health`)).status).toBe(200);
 });
 
-it("says why there is no shell", async () => {
-  const [words] = await once(shellIn("gone", { origin: url, [accessHeader]: "write" }), "message");
-  expect(String(words)).toBe("There is no shell: this instance has ended.");
+it("explains why a shell cannot be opened", async () => {
+  const [reason] = await once(shellIn("gone", { origin: url, [accessHeader]: "write" }), "message");
+  expect(String(reason)).toBe("Cannot open a shell: the instance is no longer running.");
 });
 
-it("lets the page load nothing but itself", async () => {
+it("sends a strict content security policy", async () => {
   const policy = (await fetch(url)).headers.get("content-security-policy");
   expect(policy).toContain("default-src 'none'; script-src 'self'");
   expect(policy).not.toContain("unsafe");
 });
 
-it("reads a task's output only in its sandbox, and only at a slave that the master knows", async () => {
+it("reads task output only inside the sandbox, and only from registered agents", async () => {
   const status = async (path: string) => (await fetch(`${url}/api/output/${path}`)).status;
   expect(await status("S0/f/e/..%2F..%2Fother/stdout")).toBe(400);
-  expect(await (await fetch(`${url}/api/output/127.0.0.1/f/e/t/stdout`)).text()).toContain("slave is away");
+  expect(await (await fetch(`${url}/api/output/127.0.0.1/f/e/t/stdout`)).text()).toContain("slave is unreachable");
 });

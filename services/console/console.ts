@@ -9,24 +9,27 @@ import { MarathonClient } from "@drover/lib/marathon/client";
 import { isPassing, MarathonError } from "@drover/lib/marathon/error";
 import type { ErrorBody } from "@drover/lib/marathon/types";
 import { addAppRoutes } from "./api/app-routes";
+import { addDefinitionRoutes } from "./api/definition-routes";
 import { EventStream } from "./api/event-stream";
 import { addJobRoutes } from "./api/job-routes";
 import { addOutputRoutes } from "./api/output-routes";
 import { addPageRoutes, type PageFiles } from "./api/page-routes";
 import { addProblemRoutes } from "./api/problem-routes";
 import { ShellSockets } from "./api/shell-socket";
+import { addTaskRoutes } from "./api/task-routes";
 import { addTrafficRoutes } from "./api/traffic-routes";
 import { addVolumeRoutes } from "./api/volume-routes";
-import { Instances } from "./instances";
+import { setCredentials } from "./credentials";
 import { ClusterWatch } from "./live/cluster-watch";
 import { EventLog } from "./live/event-log";
 import { RouteProblems } from "./live/route-problems";
 import type { Change } from "./live/rows";
 import { watchedServices } from "./live/watched-services";
-import { setOwnCredentials } from "./own-credentials";
+import { ServiceClient } from "./service-client";
 import type { Settings } from "./settings";
+import { TaskHistory } from "./tasks/task-history";
 
-/** The console's server: the page, what it is told of, and what it can do. */
+/** The console's server: static files, live updates and the API. */
 export class Console {
   private readonly watch: ClusterWatch;
   private readonly events: EventLog;
@@ -39,42 +42,46 @@ export class Console {
     page: PageFiles,
     log: Logger,
   ) {
-    setOwnCredentials(settings);
-    const { mesos_urls, marathon_urls, chronos_urls, front_door: frontDoor, machines } = settings;
+    setCredentials(settings);
+    const { mesos_urls, marathon_urls, chronos_urls, front_door: publicUrl, machines } = settings;
     const marathon = new MarathonClient({ urls: marathon_urls, credentials: settings.core_credentials?.[0] });
-    const mesos = new Instances("mesos", mesos_urls);
-    const chronos = chronos_urls && new Instances("chronos", chronos_urls);
+    const mesos = new ServiceClient("mesos", mesos_urls);
+    const chronos = chronos_urls && new ServiceClient("chronos", chronos_urls);
     this.watch = new ClusterWatch({
       name: settings.cluster,
       marathon,
       services: watchedServices(settings),
       mesos,
       chronos,
-      frontDoor,
-      machineName: (address) => machines.get(address) ?? address,
+      publicUrl,
+      backupUrl: settings.backup_url,
+      coreMachineName: (address) => machines.get(address) ?? address,
     });
     this.events = new EventLog(marathon.options);
     this.problems = new RouteProblems(settings.edge_urls, (rows) => this.events.add(rows));
     this.shells = new ShellSockets(marathon, mesos, log);
     this.router = new Router({
       onError: (error) =>
-        json(error instanceof Refusal ? error.body : { message: error.message }, error.status, error.headers),
+        json(error instanceof MarathonRejection ? error.body : { message: error.message }, error.status, error.headers),
       translate,
       onUnexpectedError: (error, { method, path }) =>
         log.error({ error: (error as Error).message, method, path }, "request failed"),
     });
     addPageRoutes(this.router, page);
     addAppRoutes(this.router, marathon, mesos);
+    addDefinitionRoutes(this.router, marathon);
     addTrafficRoutes(this.router, settings.edge_urls);
     addProblemRoutes(this.router, this.problems);
     addOutputRoutes(this.router, mesos);
-    addVolumeRoutes(this.router, mesos);
-    if (chronos) addJobRoutes(this.router, chronos);
+    addVolumeRoutes(this.router, marathon, mesos);
+    const history = new TaskHistory(mesos);
+    addTaskRoutes(this.router, marathon, history);
+    if (chronos) addJobRoutes(this.router, chronos, history);
     this.router
-      .on("GET", "/health", () => text("The console serves.\n"))
+      .on("GET", "/health", () => text("ok\n"))
       .on("GET", "/api/events", ({ response }) => {
         const stream = new EventStream(response);
-        stream.left.addEventListener(
+        stream.closed.addEventListener(
           "abort",
           this.events.listen((events) => stream.send(JSON.stringify(events))),
         );
@@ -83,7 +90,7 @@ export class Console {
       .on("GET", "/api/live", ({ request, response }) => {
         const stream = new EventStream(response);
         stream.send(userRow(request.headers[accessHeader] !== "read"));
-        stream.left.addEventListener(
+        stream.closed.addEventListener(
           "abort",
           this.watch.listen((change) => stream.send(change)),
         );
@@ -91,10 +98,10 @@ export class Console {
       });
   }
 
-  /** Who may ask for what is the front proxy's matter: templates/haproxy/access.ts. */
+  /** The ingress proxy authorizes requests: see templates/haproxy/access.ts. */
   readonly handle: RequestListener = (request, response) => void this.router.handle(request, response);
 
-  /** Takes the web sockets of a node:http server. */
+  /** Serves shells on the server's WebSocket upgrades. */
   attach(server: Server): void {
     server.on("upgrade", (request, socket, head) => {
       if (isAuthenticated(request, this.settings.core_credentials)) this.shells.upgrade(request, socket, head);
@@ -110,14 +117,14 @@ export class Console {
   }
 }
 
-/** Tells the page who looks at it. */
+/** The first live message: the user's permission. */
 function userRow(mayChange: boolean): string {
   const change: Change<"user"> = { table: "user", isWhole: true, rows: { "": { mayChange } }, gone: [] };
   return JSON.stringify(change);
 }
 
-/** What Marathon has against a definition, with the places in it. */
-class Refusal extends HttpError {
+/** Marathon rejected a request. Keeps the response body, which names the invalid fields. */
+class MarathonRejection extends HttpError {
   readonly body: ErrorBody;
 
   constructor({ status, body }: MarathonError) {
@@ -128,6 +135,6 @@ class Refusal extends HttpError {
 
 function translate(error: unknown): HttpError | undefined {
   if (isPassing(error)) return new HttpError(502, error.message);
-  if (error instanceof MarathonError) return new Refusal(error);
+  if (error instanceof MarathonError) return new MarathonRejection(error);
   return error instanceof AppIsLocked ? new HttpError(409, error.message) : undefined;
 }

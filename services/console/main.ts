@@ -2,12 +2,15 @@ import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { Console } from "./console";
-import style from "./page/console.css";
+
 import icon from "./page/icon.svg";
 import html from "./page/index.html";
 import loginPage from "./page/login/login.html";
 import loginScript from "./page/login/main?browser";
 import script from "./page/main?browser";
+import baseStyle from "./page/styles/base.css";
+import codeStyle from "./page/styles/code.css";
+import componentStyle from "./page/styles/components.css";
 import terminalScript from "./page/terminal/main?browser";
 import { readSettings } from "./settings";
 
@@ -18,7 +21,7 @@ async function main(): Promise<void> {
     const files = {
       "index.html": html,
       "console.js": script,
-      "console.css": style,
+      "console.css": baseStyle + componentStyle + codeStyle,
       "icon.svg": icon,
       "login.html": loginPage,
       "login.js": loginScript,

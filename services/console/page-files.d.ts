@@ -1,4 +1,4 @@
-/** Files of the page that the bundle holds as texts. */
+/** The bundler inlines these files as strings. */
 declare module "*.css" {
   const text: string;
   export default text;
@@ -11,7 +11,7 @@ declare module "*.svg" {
   const text: string;
   export default text;
 }
-/** A program for browsers, bundled: cli/images/browser-program.ts. */
+/** A bundled browser script: see cli/images/browser-program.ts. */
 declare module "*?browser" {
   const text: string;
   export default text;

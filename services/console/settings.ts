@@ -5,39 +5,40 @@ const table = {
   listen: requiredFlag(parseListen),
   mesos_urls: requiredFlag(parseUrls),
   marathon_urls: requiredFlag(parseUrls),
-  /** The edges beside the front proxies, which know what passes through them. */
+  /** The route controllers of the ingress proxies, which count traffic. */
   edge_urls: requiredFlag(parseUrls),
-  /** The front proxies themselves, without TLS. */
+  /** The ingress proxies' plain HTTP ports. */
   proxy_urls: optionalFlag(parseUrls),
   /** `address:port,…` */
   zookeeper_servers: optionalFlag((text) => text.split(",").map((server) => new URL(`zk://${server}`).href)),
-  /** Absent where Chronos has no instances beside the console. */
+  /** Absent when Chronos runs on Marathon. */
   chronos_urls: optionalFlag(parseUrls),
-  /** What apps' addresses are below: `https://<domain>`, with the port where it is not HTTPS' own. */
-  front_door: requiredFlag(parseFrontDoor),
-  /** The environment, as \`drover -e\` knows it. */
+  /** This machine's backup service. Absent unless backups are scheduled. */
+  backup_url: optionalFlag((text) => new URL(text)),
+  /** The public URL, `https://<domain>[:port]`. Apps are served on its subdomains. */
+  front_door: requiredFlag(parsePublicUrl),
+  /** The environment's name. */
   cluster: requiredFlag((text) => text),
-  /** Asked of the front proxies, and shown to Mesos' masters, Marathon and Chronos. */
+  /** Required from the ingress proxies, and sent to the Mesos masters, Marathon and Chronos. */
   core_credentials: optionalFlag(parseCredentials),
-  /** Shown to agents, edges and volume drivers. */
+  /** Sent to agents, route controllers and volume drivers. */
   visitor_credentials: optionalFlag(parseCredentials),
   machines: { parse: parseMachines, initial: "" },
 };
 
 export type Settings = FlagValues<typeof table>;
 
-/** Reads CONSOLE_* from the environment. @throws FlagError with all that is wrong */
+/** Reads the CONSOLE_* variables. @throws FlagError that lists every invalid one */
 export function readSettings(environment: Record<string, string | undefined>): Settings {
   return parseFlags(table, environment, { prefix: "CONSOLE_" }).values;
 }
 
-function parseFrontDoor(text: string): URL {
-  if (!/^https:\/\//.test(text) || !URL.canParse(text))
-    throw new Error(`'${text}' is no URL that begins with https://`);
+function parsePublicUrl(text: string): URL {
+  if (!/^https:\/\//.test(text) || !URL.canParse(text)) throw new Error(`'${text}' is not an https:// URL`);
   return new URL(text);
 }
 
-/** `ops100=10.77.0.10,…`: names by address. */
+/** Parses `ops100=10.77.0.10,…` into a map from address to name. */
 function parseMachines(text: string): Map<string, string> {
   const pairs = text.split(",").filter(Boolean);
   return new Map(

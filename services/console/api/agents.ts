@@ -1,43 +1,43 @@
 import { connect } from "node:net";
 import type { Dial } from "@drover/lib/http/tunnel";
-import type { Instances } from "../instances";
+import { visitorCredentials } from "../credentials";
 import { type Agent, slaveRow } from "../live/slaves-watch";
-import { visitorCredentials } from "../own-credentials";
+import type { ServiceClient } from "../service-client";
 
-export interface Place {
-  /** Mesos' id of the agent. */
+export interface AgentLocation {
   id: string;
+  /** The slave's name, such as `slave-000`. */
   name: string;
-  /** What Mesos calls its machine, and `dial` knows. */
+  /** The agent's host name in Mesos. `dial` accepts it. */
   hostname: string;
   address: string;
   port: number;
 }
 
-/** The slaves' names, and ways to their agents. */
+/** The registered agents, and how to connect to them. */
 export interface Agents {
-  /** Those that answer. */
-  active: readonly Place[];
+  /** The agents that are connected to the master. */
+  active: readonly AgentLocation[];
   dial: Dial;
   machineName(address: string): string;
 }
 
-/** Where a `libprocess` id such as `slave(1)@10.77.0.20:5051` is. */
-function placeOf(agent: Agent): Place {
+/** Takes the address from the libprocess id, such as `slave(1)@10.77.0.20:5051`. */
+function locate(agent: Agent): AgentLocation {
   const [, address = agent.hostname, port = agent.port] = /@(.+):(\d+)$/.exec(agent.pid) ?? [];
   return { id: agent.id, name: slaveRow(agent).name, hostname: agent.hostname, address, port: Number(port) };
 }
 
-/** Asks the master where the agents are. */
-export async function findAgents(mesos: Instances): Promise<Agents> {
+/** Queries the master for the agents. */
+export async function findAgents(mesos: ServiceClient): Promise<Agents> {
   const { slaves } = await mesos.json<{ slaves: Agent[] }>("/state-summary");
-  const places = new Map(slaves.map((agent) => [agent.hostname, placeOf(agent)]));
+  const byHostname = new Map(slaves.map((agent) => [agent.hostname, locate(agent)]));
   const dial: Dial = async (host, port) =>
-    connect({ host: places.get(host)?.address ?? host, port: places.get(host)?.port ?? port });
+    connect({ host: byHostname.get(host)?.address ?? host, port: byHostname.get(host)?.port ?? port });
   dial.credentialsFor = async () => visitorCredentials();
   return {
-    active: slaves.filter(({ active }) => active).map(placeOf),
+    active: slaves.filter(({ active }) => active).map(locate),
     dial,
-    machineName: (host) => places.get(host)?.name ?? host,
+    machineName: (host) => byHostname.get(host)?.name ?? host,
   };
 }

@@ -5,10 +5,10 @@ import { appProblems } from "@drover/lib/marathon/model/app-validation";
 import { rolesFor } from "@drover/lib/marathon/model/roles";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
 
-/** As components/core/marathon.ts starts it. */
+/** Must match the flags in components/core/marathon.ts. */
 const rules = { role: "*", features: new Set(["task_killing", "external_volumes", "secrets"]) };
 
-/** What Marathon would have against a definition by itself; what it has against it beside other apps, only it can say. */
+/** Validates an app with Marathon's rules. Only Marathon can detect conflicts with other apps. */
 export function checkApp(definition: unknown): ErrorDetail[] {
   try {
     const request = readNewApp(definition, "/", rules);

@@ -3,21 +3,22 @@ import type { Context, Router } from "@drover/lib/http/router";
 import { printAppLog } from "@drover/lib/marathon/app-log";
 import { changeApp } from "@drover/lib/marathon/change-app";
 import type { MarathonClient } from "@drover/lib/marathon/client";
+import { troubleEmbeds } from "@drover/lib/marathon/trouble";
 import type { App, AppRequest, Task } from "@drover/lib/marathon/types";
-import type { Instances } from "../instances";
+import type { ServiceClient } from "../service-client";
 import { findAgents } from "./agents";
 import { EventStream } from "./event-stream";
 
-/** More instances than these are only counted. */
-const shownTasks = 200;
+/** Further tasks are only counted. */
+const maxTasks = 200;
 
-/** The most instances whose log is read together. */
-const readLogs = 20;
+/** The log merges at most this many instances. */
+const maxLogs = 20;
 
-const pastLines = 200;
+const defaultLogLines = 200;
 
-/** What can be done with apps, as Marathon's client does it. */
-export function addAppRoutes(router: Router, marathon: MarathonClient, mesos: Instances): void {
+/** Adds the routes that read and change apps. */
+export function addAppRoutes(router: Router, marathon: MarathonClient, mesos: ServiceClient): void {
   const idOf = ({ params: { id = "" } }: Context) => `/${id}`;
   const change = async (context: Context, work: (id: string, force: boolean) => Promise<unknown>): Promise<Reply> => {
     const id = idOf(context);
@@ -28,21 +29,11 @@ export function addAppRoutes(router: Router, marathon: MarathonClient, mesos: In
   router
     .on("GET", "/api/apps/*id", async (context) => {
       const id = idOf(context);
-      const app = await marathon.tryFindApp(id, [
-        "apps.tasks",
-        "apps.counts",
-        "apps.deployments",
-        "apps.lastTaskFailure",
-      ]);
-      if (!app) throw new HttpError(404, `there is no app ${id.slice(1)}`);
+      const app = await marathon.tryFindApp(id, ["apps.tasks", ...troubleEmbeds]);
+      if (!app) throw new HttpError(404, `App ${id.slice(1)} does not exist.`);
       return json(withFewerTasks(app));
     })
     .on("GET", "/api/versions/*id", async (context) => json(await marathon.versions(idOf(context))))
-    .on("POST", "/api/check-app", async (context) => {
-      // Marathon's rules take memory that a console in which nobody types does without.
-      const { checkApp } = await import("./app-check");
-      return json(checkApp(await context.json()));
-    })
     .on("POST", "/api/apps", async (context) => json(await marathon.createApp(await body(context)), 201))
     .on("PUT", "/api/apps/*id", async (context) => {
       const definition = await body(context);
@@ -63,8 +54,9 @@ export function addAppRoutes(router: Router, marathon: MarathonClient, mesos: In
       const { dial, machineName } = await findAgents(mesos);
       const stream = new EventStream(context.response);
       const send = (text: string) => stream.send(JSON.stringify(text));
-      const lines = Number(context.query.get("lines") ?? pastLines);
-      const options = { lines, follow: context.query.get("follow") !== "false", most: readLogs, signal: stream.left };
+      const lines = Number(context.query.get("lines") ?? defaultLogLines);
+      const [follow, previous] = [context.query.get("follow") !== "false", context.query.get("previous") === "true"];
+      const options = { lines, follow, previous, most: maxLogs, signal: stream.closed };
       await printAppLog({ marathon, link: { dial }, machineName }, idOf(context), options, send, (text) =>
         send(`${text}\n`),
       ).catch((error: Error) => send(`${error.message}\n`));
@@ -73,12 +65,12 @@ export function addAppRoutes(router: Router, marathon: MarathonClient, mesos: In
     });
 }
 
-/** Those that have trouble first, then the newest. */
+/** Keeps unhealthy tasks first, then the newest. */
 function withFewerTasks({ tasks = [], ...app }: App): App {
-  const hasTrouble = ({ state, healthCheckResults = [] }: Task) =>
+  const isUnhealthy = ({ state, healthCheckResults = [] }: Task) =>
     state !== "TASK_RUNNING" || healthCheckResults.some(({ alive }) => !alive);
   const sorted = [...tasks].sort(
-    (a, b) => Number(hasTrouble(b)) - Number(hasTrouble(a)) || b.stagedAt.localeCompare(a.stagedAt),
+    (a, b) => Number(isUnhealthy(b)) - Number(isUnhealthy(a)) || b.stagedAt.localeCompare(a.stagedAt),
   );
-  return { ...app, tasks: sorted.slice(0, shownTasks) };
+  return { ...app, tasks: sorted.slice(0, maxTasks) };
 }

@@ -5,7 +5,7 @@ import { rawClient } from "@drover/lib/test/raw-client";
 import { expect, it, onTestFinished } from "vitest";
 import { EventStream } from "./event-stream";
 
-async function asked() {
+async function openRequest() {
   const { server, port, close } = await listen(() => {}, 0, "127.0.0.1");
   onTestFinished(() => close(0));
   const request = once(server, "request");
@@ -13,15 +13,15 @@ async function asked() {
   return { browser, response: (await request)[1] as ServerResponse };
 }
 
-it("tells of a browser that has gone before the stream began", async () => {
-  const { browser, response } = await asked();
+it("aborts when the browser disconnected before the stream started", async () => {
+  const { browser, response } = await openRequest();
   browser.destroy();
   await once(response, "close");
-  await once(new EventStream(response).left, "abort");
+  await once(new EventStream(response).closed, "abort");
 });
 
-it("outlives a message to a stream that has ended and is not read yet", async () => {
-  const { browser, response } = await asked();
+it("ignores a message sent after end() while data is still unread", async () => {
+  const { browser, response } = await openRequest();
   const stream = new EventStream(response);
   stream.send("0".repeat(7_000_000));
   stream.end();

@@ -1,38 +1,38 @@
 import type { ServerResponse } from "node:http";
 import { finished } from "node:stream";
 
-/** A comment this often keeps proxies from closing a stream on which nothing happens. */
+/** A periodic comment keeps proxies from closing an idle stream. */
 const keepAliveMs = 10_000;
 
-/** Then the browser opens it again, and the front door looks whether it still may. */
-const lifeMs = 15 * 60_000;
+/** The browser then reconnects, so the ingress proxy checks its session again. */
+const lifetimeMs = 15 * 60_000;
 
-/** A reader that leaves so much unread is cut off: it connects again, and begins afresh. */
-const mostUnreadBytes = 8 * 1024 * 1024;
+/** A slower reader is disconnected. It reconnects and starts over. */
+const maxUnreadBytes = 8 * 1024 * 1024;
 
-/** A stream of messages to one browser, until it goes. */
+/** Server-sent events to one browser. */
 export class EventStream {
-  private readonly leaving = new AbortController();
+  private readonly closing = new AbortController();
 
   constructor(private readonly response: ServerResponse) {
     response.writeHead(200, { "Content-Type": "text/event-stream", "Cache-Control": "no-store" });
     response.flushHeaders();
     const keepAlive = setInterval(() => this.write(":\n\n"), keepAliveMs);
-    const life = setTimeout(() => this.end(), lifeMs);
-    // Unlike the event `close`, this also tells of a browser that has gone already.
+    const lifetime = setTimeout(() => this.end(), lifetimeMs);
+    // Unlike the `close` event, this also fires if the browser has already disconnected.
     finished(response, () => {
-      clearTimeout(life);
+      clearTimeout(lifetime);
       clearInterval(keepAlive);
-      this.leaving.abort();
+      this.closing.abort();
     });
   }
 
-  /** Aborted when the browser has gone. */
-  get left(): AbortSignal {
-    return this.leaving.signal;
+  /** Aborted when the connection closes. */
+  get closed(): AbortSignal {
+    return this.closing.signal;
   }
 
-  /** @param json one line */
+  /** @param json must be a single line */
   send(json: string): void {
     this.write(`data: ${json}\n\n`);
   }
@@ -41,9 +41,9 @@ export class EventStream {
     this.response.end();
   }
 
-  /** A stream that has ended stays until it is read, and writing to it would end the process. */
+  /** An ended response lingers until it is read, and writing to it would crash the process. */
   private write(text: string): void {
-    if (this.response.writableLength > mostUnreadBytes) this.response.destroy();
+    if (this.response.writableLength > maxUnreadBytes) this.response.destroy();
     else if (!this.response.writableEnded) this.response.write(text);
   }
 }

@@ -1,23 +1,25 @@
 import { HttpError, json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
+import type { MarathonClient } from "@drover/lib/marathon/client";
 import { volumesPort } from "@drover/lib/ports";
 import type { VolumeReport } from "@drover/lib/volume-report";
-import { ask, type Instances } from "../instances";
+import { httpRequest, type ServiceClient } from "../service-client";
 import { findAgents } from "./agents";
 
-/** So many drivers are asked, one after the other, before it is said that none answers. */
-const asked = 3;
+/** How many volume drivers are tried, in turn. */
+const maxAttempts = 3;
 
-/** Adds what there is to know of volumes. Each slave's driver knows all of them, so one answer is enough. */
-export function addVolumeRoutes(router: Router, mesos: Instances): void {
+/** Adds the volume routes. Each slave's driver reports all block volumes, so one response is enough. */
+export function addVolumeRoutes(router: Router, marathon: MarathonClient, mesos: ServiceClient): void {
+  router.on("GET", "/api/persistent-volumes", async () => json((await marathon.persistentVolumes()) ?? []));
   router.on("GET", "/api/volumes", async () => {
     const reasons: string[] = [];
-    for (const { name, address } of (await findAgents(mesos)).active.slice(0, asked)) {
+    for (const { name, address } of (await findAgents(mesos)).active.slice(0, maxAttempts)) {
       const url = new URL(`http://${address}:${volumesPort}/volumes`);
-      const answer = await ask(url).catch((error: Error) => ({ status: 0, body: error.message }));
-      if (answer.status === 200) return json(JSON.parse(answer.body) as VolumeReport);
-      reasons.push(`${name}: ${answer.body.trim()}`);
+      const response = await httpRequest(url).catch((error: Error) => ({ status: 0, body: error.message }));
+      if (response.status === 200) return json(JSON.parse(response.body) as VolumeReport);
+      reasons.push(`${name}: ${response.body.trim()}`);
     }
-    throw new HttpError(502, `No slave tells of volumes: ${reasons.join("; ") || "there is none at the moment"}`);
+    throw new HttpError(502, `No volume driver responded: ${reasons.join("; ") || "no slave is active"}`);
   });
 }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { testApp } from "../../edge/test/marathon";
 import { appVolumes } from "./app-volumes";
 
-it("knows an app's volumes by its definition, each once", () => {
+it("lists each volume in an app's definition once", () => {
   const at = { containerPath: "/data", mode: "RW" as const };
   const external = { name: "PgData", provider: "dvdi", options: {} };
   const folders = ["/mnt/gv0", "/mnt/gv0/sites", "/mnt/gv00", "/etc"];

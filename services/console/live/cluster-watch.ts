@@ -1,84 +1,88 @@
 import type { MarathonClient } from "@drover/lib/marathon/client";
-import type { Instances } from "../instances";
+import { version } from "../../../package.json";
+import type { ServiceClient } from "../service-client";
+import { watchBackups } from "./backups-watch";
 import { JobsWatch } from "./jobs-watch";
 import { type Listener, LiveTables } from "./live-tables";
 import { MarathonWatch } from "./marathon-watch";
-import { Rounds } from "./rounds";
+import { Poller } from "./poller";
 import { ServicesWatch, type WatchedService } from "./services-watch";
 import { SlavesWatch } from "./slaves-watch";
 
-/** How long the cluster is still watched when nobody looks any more: somebody may only load the page again. */
+/** Watching continues this long after the last browser disconnects, in case it is only reloading. */
 const lingerMs = 10_000;
 
-/** Between two questions to services and slaves, which have no events: a change is to be on screen within a second. */
+/** Services and slaves emit no events, and a change should be on screen within a second. */
 const everyMs = 500;
 
-/** The same while nobody looks, so that whoever comes is told since when something is not well. */
-const unwatchedEveryMs = 30_000;
+/** The interval without any browser. It records when a problem started. */
+const idleEveryMs = 30_000;
 
 export interface WatchedCluster {
   name: string;
   marathon: MarathonClient;
   services: readonly WatchedService[];
-  mesos: Instances;
-  chronos?: Instances;
-  frontDoor: URL;
-  /** The name of the core machine that has an address. */
-  machineName: (address: string) => string;
+  mesos: ServiceClient;
+  chronos?: ServiceClient;
+  backupUrl?: URL;
+  publicUrl: URL;
+  coreMachineName: (address: string) => string;
 }
 
-/** Watches the cluster while somebody looks, so that a console that nobody uses costs the cluster next to nothing. */
+/** Watches the cluster closely only while a browser is connected, so that an unused console causes almost no load. */
 export class ClusterWatch {
   private readonly tables = new LiveTables();
   private watches: { end(): void }[] = [];
   private listeners = 0;
-  private ending: NodeJS.Timeout | undefined;
-  private readonly machines: readonly { read(): Promise<void> }[];
-  private readonly glances = setInterval(() => void this.glance(), unwatchedEveryMs).unref();
+  private linger: NodeJS.Timeout | undefined;
+  private readonly services: ServicesWatch;
+  private readonly slaves: SlavesWatch;
+  private readonly idleTimer = setInterval(() => void this.pollIfIdle(), idleEveryMs).unref();
 
   constructor(private readonly cluster: WatchedCluster) {
-    const { services, machineName, mesos } = cluster;
-    this.machines = [new ServicesWatch(services, machineName, this.tables), new SlavesWatch(mesos, this.tables)];
+    this.services = new ServicesWatch(cluster.services, cluster.coreMachineName, this.tables);
+    this.slaves = new SlavesWatch(cluster.mesos, this.tables);
   }
 
-  /** Returns what ends it. */
+  /** @returns a function that unsubscribes */
   listen(listener: Listener): () => void {
     this.listeners++;
-    clearTimeout(this.ending);
-    if (this.watches.length === 0) this.watches = this.begin();
-    const leave = this.tables.listen(listener);
+    clearTimeout(this.linger);
+    if (this.watches.length === 0) this.watches = this.startWatches();
+    const unsubscribe = this.tables.listen(listener);
     return () => {
-      leave();
+      unsubscribe();
       this.listeners--;
-      if (this.listeners === 0) this.ending = setTimeout(() => this.rest(), lingerMs).unref();
+      if (this.listeners === 0) this.linger = setTimeout(() => this.stopWatches(), lingerMs).unref();
     };
   }
 
   end(): void {
-    clearInterval(this.glances);
-    this.rest();
+    clearInterval(this.idleTimer);
+    this.stopWatches();
   }
 
-  private async glance(): Promise<void> {
-    if (this.watches.length === 0) await Promise.allSettled(this.machines.map((watch) => watch.read()));
+  private async pollIfIdle(): Promise<void> {
+    if (this.watches.length === 0) await Promise.allSettled([this.services.read(), this.slaves.read()]);
   }
 
-  private rest(): void {
+  private stopWatches(): void {
     for (const watch of this.watches) watch.end();
     this.watches = [];
     this.tables.clear();
   }
 
-  private begin(): { end(): void }[] {
-    const { name, marathon, chronos, frontDoor } = this.cluster;
-    const { tables } = this;
-    // What a glance has left is old.
+  private startWatches(): { end(): void }[] {
+    const { name, marathon, chronos, publicUrl, backupUrl } = this.cluster;
+    const { tables, services, slaves } = this;
+    // Rows from idle polls are stale.
     tables.clear();
-    tables.replace("cluster", new Map([["", { name }]]));
+    tables.replace("cluster", new Map([["", { name, version, hasBackups: backupUrl !== undefined }]]));
     return [
-      ...this.machines.map((watch) => new Rounds(() => watch.read(), everyMs)),
-      new MarathonWatch(marathon, frontDoor, tables),
+      ...[services, slaves].map((watch) => new Poller(() => watch.read(), everyMs)),
+      new MarathonWatch(marathon, publicUrl, (host) => slaves.nameOf(host), tables),
       ...(chronos ? [new JobsWatch(chronos, tables)] : []),
+      ...(backupUrl ? [watchBackups(backupUrl, tables)] : []),
     ];
   }
 }

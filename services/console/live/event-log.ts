@@ -1,17 +1,13 @@
 import type { ConnectionOptions } from "@drover/lib/marathon/connection";
 import { EventStream } from "@drover/lib/marathon/event-stream";
-import { eventRows } from "./event-words";
+import { eventRows } from "./event-rows";
 import type { EventRow } from "./rows";
 
-/** Older ones are forgotten. */
-const keptEvents = 1_000;
+const maxEvents = 1_000;
 
 type Listener = (events: readonly EventRow[]) => void;
 
-/**
- * What happened to apps, as Marathon tells it. Marathon itself keeps no events, so that this listens always, not only while
- * somebody looks.
- */
+/** Recent app events. Marathon stores none, so the log stays subscribed even when no browser is connected. */
 export class EventLog {
   private readonly stream: EventStream;
   private readonly listeners = new Set<Listener>();
@@ -23,13 +19,13 @@ export class EventLog {
       {
         onConnected: () => {},
         onEvent: (event) => this.add(eventRows(event)),
-        // It tries again by itself; the services' table says who does not answer.
+        // The stream reconnects by itself, and the services table reports the outage.
         onDisconnected: () => {},
       },
     );
   }
 
-  /** Tells what there is, oldest first, and then whatever comes. Returns what ends it. */
+  /** Sends the stored events, oldest first, and then each new one. @returns a function that unsubscribes */
   listen(listener: Listener): () => void {
     listener(this.events);
     this.listeners.add(listener);
@@ -40,10 +36,9 @@ export class EventLog {
     this.stream.close();
   }
 
-  /** Also for what others than Marathon know. */
   add(rows: EventRow[]): void {
     if (rows.length === 0) return;
-    this.events = [...this.events, ...rows].slice(-keptEvents);
+    this.events = [...this.events, ...rows].slice(-maxEvents);
     for (const listener of this.listeners) listener(rows);
   }
 }

@@ -1,9 +1,9 @@
-import type { Instances } from "../instances";
+import type { ServiceClient } from "../service-client";
 import type { LiveTables } from "./live-tables";
-import { Rounds } from "./rounds";
+import { Poller } from "./poller";
 import type { JobRow } from "./rows";
 
-/** Chronos has no events. */
+/** Chronos emits no events, so it is polled. */
 const everyMs = 800;
 
 /** A job as `/v1/scheduler/jobs` lists it. */
@@ -22,21 +22,23 @@ export interface ChronosJob {
 interface Summary {
   name: string;
   state: string;
+  /** Only for cron schedules. */
+  nextRun?: string;
 }
 
 /** Keeps the jobs up to date. */
 export class JobsWatch {
-  private readonly rounds: Rounds;
+  private readonly poller: Poller;
 
   constructor(
-    private readonly chronos: Instances,
+    private readonly chronos: ServiceClient,
     private readonly tables: LiveTables,
   ) {
-    this.rounds = new Rounds(() => this.read(), everyMs);
+    this.poller = new Poller(() => this.read(), everyMs);
   }
 
   end(): void {
-    this.rounds.end();
+    this.poller.end();
   }
 
   private async read(): Promise<void> {
@@ -44,18 +46,19 @@ export class JobsWatch {
       this.chronos.json<ChronosJob[]>("/v1/scheduler/jobs"),
       this.chronos.json<{ jobs: Summary[] }>("/v1/scheduler/jobs/summary"),
     ]);
-    const states = new Map(summaries.map(({ name, state }) => [name, state]));
-    this.tables.replace("jobs", new Map(jobs.map((job) => [job.name, jobRow(job, states.get(job.name) ?? "idle")])));
+    const summaryOf = new Map(summaries.map((summary) => [summary.name, summary]));
+    this.tables.replace("jobs", new Map(jobs.map((job) => [job.name, jobRow(job, summaryOf.get(job.name))])));
   }
 }
 
-function jobRow(job: ChronosJob, state: string): JobRow {
+function jobRow(job: ChronosJob, summary: Summary | undefined): JobRow {
   return {
     name: job.name,
     schedule: job.schedule || undefined,
     timeZone: job.scheduleTimeZone || undefined,
+    nextRun: summary?.nextRun,
     parents: job.parents ?? [],
-    state,
+    state: summary?.state ?? "idle",
     isDisabled: job.disabled,
     successes: job.successCount,
     failures: job.errorCount,

@@ -1,15 +1,15 @@
 import type { TableName, Tables } from "./rows";
 
-/** Is told of each change as the JSON of a `Change`. */
+/** Receives each `Change` as JSON. */
 export type Listener = (change: string) => void;
 
-/** The rows that the page shows. Whoever listens gets all of them once, and then only those that change. */
+/** The rows that the page shows. A listener receives all rows once, and then only changes. */
 export class LiveTables {
-  /** Rows as JSON: what is sent, what is compared, and the smallest that they can be kept. */
+  /** Rows are stored as JSON, which is compact and ready to compare and send. */
   private readonly tables = new Map<TableName, Map<string, string>>();
   private readonly listeners = new Set<Listener>();
 
-  /** These are all rows of a table now. */
+  /** Replaces all rows of a table. */
   replace<Name extends TableName>(name: Name, rows: ReadonlyMap<string, Tables[Name]>): void {
     const known = this.tables.get(name);
     if (!known) {
@@ -24,7 +24,7 @@ export class LiveTables {
     );
   }
 
-  /** Some rows of a table are like this now; undefined: gone. Nothing happens before the table was there as a whole. */
+  /** Updates some rows; undefined deletes a row. Has no effect before the table's first `replace`. */
   update<Name extends TableName>(name: Name, rows: ReadonlyMap<string, Tables[Name] | undefined>): void {
     const known = this.tables.get(name);
     if (!known) return;
@@ -44,14 +44,13 @@ export class LiveTables {
     if (changed.length > 0 || gone.length > 0) this.publish(changeJson(name, false, changed, gone));
   }
 
-  /** Returns what ends it. */
+  /** @returns a function that unsubscribes */
   listen(listener: Listener): () => void {
     for (const name of this.tables.keys()) listener(this.whole(name));
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
-  /** Forgets all rows: nobody keeps them up to date any more. */
   clear(): void {
     this.tables.clear();
   }

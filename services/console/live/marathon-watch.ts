@@ -1,42 +1,41 @@
 import { appAddress, furtherAddresses, servicePorts } from "@drover/lib/marathon/app-address";
-import type { AppEmbed, MarathonClient } from "@drover/lib/marathon/client";
+import type { MarathonClient } from "@drover/lib/marathon/client";
 import { EventStream } from "@drover/lib/marathon/event-stream";
-import { appTrouble } from "@drover/lib/marathon/trouble";
+import { appTrouble, troubleEmbeds } from "@drover/lib/marathon/trouble";
 import type { App, Deployment, DeploymentAction, MarathonEvent, QueueEntry } from "@drover/lib/marathon/types";
 import { upOf } from "@drover/lib/marathon/why-waiting";
 import { appVolumes } from "./app-volumes";
 import type { LiveTables } from "./live-tables";
-import { Rounds } from "./rounds";
+import { Poller } from "./poller";
 import type { AppRow, DeploymentRow } from "./rows";
 
-/** Between two readings of everything: what an app waits for changes without an event. */
-const wholeEveryMs = 3_000;
+/** The launch queue changes without events, so everything is also polled. */
+const fullReadEveryMs = 3_000;
 
-/** More apps than these are read all at once. */
-const singleReads = 10;
+/** When more apps than this have changed, one request reads all apps. */
+const maxSingleReads = 10;
 
-const embeds: readonly AppEmbed[] = ["apps.counts", "apps.deployments", "apps.lastTaskFailure"];
-
-/** Keeps apps and deployments up to date: after an event only the apps that it is about are read again. */
+/** Keeps apps and deployments up to date. After an event, only the affected apps are read again. */
 export class MarathonWatch {
   private readonly touched = new Map<string, string>();
   private readonly lastEventAt = new Map<string, string>();
-  private wholeReadAt = 0;
-  private readonly rounds: Rounds;
+  private fullReadAt = 0;
+  private readonly poller: Poller;
   private readonly events: EventStream;
 
   constructor(
     private readonly marathon: MarathonClient,
-    private readonly frontDoor: URL,
+    private readonly publicUrl: URL,
+    private readonly machineName: (address: string) => string,
     private readonly tables: LiveTables,
   ) {
-    this.rounds = new Rounds(() => this.read(), wholeEveryMs);
+    this.poller = new Poller(() => this.read(), fullReadEveryMs);
     this.events = new EventStream(
       { ...marathon.options, isLight: true },
       {
         onConnected: () => this.readAll(),
-        onEvent: (event) => this.take(event),
-        // The next round finds out, and the services' table says so.
+        onEvent: (event) => this.onEvent(event),
+        // The services table reports the outage.
         onDisconnected: () => {},
       },
     );
@@ -44,33 +43,33 @@ export class MarathonWatch {
 
   end(): void {
     this.events.close();
-    this.rounds.end();
+    this.poller.end();
   }
 
   private readAll(): void {
-    this.wholeReadAt = 0;
-    this.rounds.wake();
+    this.fullReadAt = 0;
+    this.poller.wake();
   }
 
-  private take(event: MarathonEvent): void {
+  private onEvent(event: MarathonEvent): void {
     const apps = appsOf(event);
     for (const id of apps) this.touched.set(id, event.timestamp);
-    if (apps.length > 0) this.rounds.wake();
+    if (apps.length > 0) this.poller.wake();
   }
 
   private async read(): Promise<void> {
     const touched = [...this.touched];
     this.touched.clear();
     for (const [id, time] of touched) this.lastEventAt.set(id, time);
-    const isWhole = touched.length > singleReads || Date.now() - this.wholeReadAt >= wholeEveryMs;
+    const isWhole = touched.length > maxSingleReads || Date.now() - this.fullReadAt >= fullReadEveryMs;
     const [queue, deployments, apps] = await Promise.all([
       this.marathon.queue(),
       this.marathon.deployments(),
-      isWhole ? this.marathon.apps(embeds) : this.some(touched.map(([id]) => id)),
+      isWhole ? this.marathon.apps(troubleEmbeds) : this.readApps(touched.map(([id]) => id)),
     ]);
     const rows = new Map(apps.map((app) => [app.id, this.row(app, queue)]));
     if (isWhole) {
-      this.wholeReadAt = Date.now();
+      this.fullReadAt = Date.now();
       for (const id of this.lastEventAt.keys()) if (!rows.has(id)) this.lastEventAt.delete(id);
       this.tables.replace("apps", rows);
     } else {
@@ -79,13 +78,13 @@ export class MarathonWatch {
     this.tables.replace("deployments", new Map(deployments.map((each) => [each.id, deploymentRow(each)])));
   }
 
-  private async some(ids: readonly string[]): Promise<App[]> {
-    const apps = await Promise.all(ids.map((id) => this.marathon.tryFindApp(id, embeds)));
+  private async readApps(ids: readonly string[]): Promise<App[]> {
+    const apps = await Promise.all(ids.map((id) => this.marathon.tryFindApp(id, troubleEmbeds)));
     return apps.filter((app) => app !== undefined);
   }
 
   private row(app: App, queue: readonly QueueEntry[]): AppRow {
-    const trouble = appTrouble(app, queue);
+    const trouble = appTrouble(app, queue, this.machineName);
     const volumes = appVolumes(app);
     return {
       id: app.id,
@@ -94,8 +93,9 @@ export class MarathonWatch {
       isChecked: app.healthChecks.length > 0,
       cpus: app.cpus,
       memMb: app.mem,
-      address: appAddress(app, this.frontDoor.href),
-      furtherAddresses: furtherAddresses(app, this.frontDoor.href),
+      image: app.container?.docker?.image,
+      address: appAddress(app, this.publicUrl.href),
+      furtherAddresses: furtherAddresses(app, this.publicUrl.href),
       ports: servicePorts(app).flatMap(({ servicePort, protocol }) => (protocol === "udp" ? [] : [servicePort])),
       ...(volumes.length > 0 && { volumes }),
       trouble: trouble?.text,
@@ -106,7 +106,7 @@ export class MarathonWatch {
   }
 }
 
-/** The apps that an event is about; their ids are in different places. */
+/** The ids of the apps that an event affects. Each event type has them in a different field. */
 export function appsOf(event: MarathonEvent): string[] {
   const { appId, appDefinition, plan } = event as {
     appId?: string;
@@ -117,7 +117,7 @@ export function appsOf(event: MarathonEvent): string[] {
   return [...new Set([...(appId ? [appId] : []), ...(appDefinition ? [appDefinition.id] : []), ...changed])];
 }
 
-const verbs: Record<string, string> = { Start: "starts", Scale: "scales", Restart: "restarts", Stop: "stops" };
+const verbs: Record<string, string> = { Start: "Starting", Scale: "Scaling", Restart: "Restarting", Stop: "Stopping" };
 
 function deploymentRow({
   id,
@@ -127,7 +127,7 @@ function deploymentRow({
   currentStep,
   totalSteps,
 }: Deployment): DeploymentRow {
-  const verbOf = ({ action }: DeploymentAction) => verbs[action.replace(/Application$|Pod$/, "")] ?? "changes";
+  const verbOf = ({ action }: DeploymentAction) => verbs[action.replace(/Application$|Pod$/, "")] ?? "Updating";
   return {
     id,
     startedAt: version,

@@ -1,62 +1,70 @@
-/** What the page is told of, and goes on being told: a table of rows by key for each kind of thing. */
+import type { BackupStatus } from "@drover/lib/backup/status";
+
+/** The tables that `/api/live` streams. Field names are public API. Times are in ISO 8601. */
 export interface Tables {
-  /** One row, at an empty key. */
+  /** One row, with an empty key. */
   cluster: ClusterRow;
-  /** Who looks at the page; one row, at an empty key. */
+  /** One row, with an empty key. */
   user: UserRow;
-  /** By id, `/shop/web`. */
+  /** By id, such as `/shop/web`. */
   apps: AppRow;
-  /** Slaves, by the agent's id. */
+  /** By agent id. */
   slaves: SlaveRow;
-  /** Those that Mesos lists no more, by the agent's id. */
+  /** Slaves that Mesos no longer lists, by agent id. */
   lostSlaves: LostSlaveRow;
-  /** `zookeeper`, `mesos`, `marathon`, … */
+  /** By name, such as `zookeeper`. */
   services: ServiceRow;
   deployments: DeploymentRow;
   /** By name. */
   jobs: JobRow;
+  /** One row, with an empty key. Absent unless backups are scheduled. */
+  backups: BackupRow;
 }
 
 export type TableName = keyof Tables;
 
 export interface ClusterRow {
-  /** The environment, as `drover -e` knows it. */
+  /** The environment's name. */
   name: string;
+  /** Drover's version. */
+  version: string;
+  /** Whether backups are scheduled. */
+  hasBackups: boolean;
 }
 
 export interface UserRow {
-  /** False: may only look. */
+  /** False for a read-only user. */
   mayChange: boolean;
 }
 
 export interface AppRow {
   id: string;
-  /** How many there are to be. */
+  /** The desired count. */
   instances: number;
-  /** Healthy ones, or running ones where nobody checks. */
+  /** Healthy instances, or running ones if the app has no health check. */
   up: number;
+  /** Whether the app has a health check. */
   isChecked: boolean;
-  /** Of one instance. */
+  /** Per instance. */
   cpus: number;
   memMb: number;
-  /** A URL, or in words. */
+  image?: string;
+  /** A URL, or a description of how to connect. */
   address?: string;
-  /** URLs by the host names that its labels ask for. */
+  /** URLs for the virtual hosts in the app's labels. */
   furtherAddresses: string[];
-  /** Service ports of TCP. */
+  /** TCP service ports. */
   ports: number[];
-  /** Names of those that it uses; absent where it uses none. */
+  /** Volume names; absent if there are none. */
   volumes?: string[];
-  /** Why it is not as it is wanted. */
+  /** Why the app is not in its desired state, and since when. */
   trouble?: string;
-  /** ISO 8601 */
   since?: string;
   isDeploying: boolean;
-  /** Time of the last event that was about it: when this is another one, its instances may be others. */
+  /** The page reloads the app's tasks when this changes. */
   lastEventAt?: string;
 }
 
-/** What is in use of what there is. */
 export interface Load {
   used: number;
   total: number;
@@ -67,8 +75,12 @@ export interface SlaveRow {
   address: string;
   /** Availability zone or rack. */
   zone?: string;
+  /** The agent's attributes, which constraints can match. */
+  attributes: Record<string, string | number>;
+  mesosVersion?: string;
+  /** `silent`: disconnected from the master. */
   state: "active" | "silent" | "drained";
-  /** ISO 8601: when it was first seen not to be active. */
+  /** When the slave was first seen inactive. */
   since?: string;
   tasks: number;
   cpus: Load;
@@ -77,32 +89,30 @@ export interface SlaveRow {
 }
 
 export interface LostSlaveRow {
-  /** Absent when this console has never seen it. */
+  /** Absent if this console never saw the slave registered. */
   name?: string;
-  /** ISO 8601 */
   since?: string;
 }
 
 export interface ServiceRow {
   name: string;
-  /** Its own page. */
+  /** The service's own web page. */
   url?: string;
-  /** False where all members are alike. */
+  /** Whether the members elect a leader. */
   elects: boolean;
-  /** `since`, ISO 8601: when it was first seen not to answer. */
+  /** `since`: when the member was first seen down. */
   members: { machine: string; answers: boolean; since?: string }[];
-  /** The machine of the member that leads. */
+  /** The leader's machine. */
   leader?: string;
-  /** ISO 8601: when it was first seen that nobody leads. */
+  /** When the service was first seen without a leader. */
   since?: string;
 }
 
 export interface DeploymentRow {
   id: string;
-  /** ISO 8601 */
   startedAt: string;
   apps: string[];
-  /** "scales", "restarts", … with the app's id. */
+  /** The current actions; `verb` is "Scaling", for example. */
   actions: { verb: string; app: string }[];
   step: number;
   steps: number;
@@ -110,37 +120,44 @@ export interface DeploymentRow {
 
 export interface JobRow {
   name: string;
-  /** ISO 8601's repeating interval; absent for one that follows others. */
+  /** An ISO 8601 repeating interval or a cron expression. Absent for a dependent job. */
   schedule?: string;
   timeZone?: string;
+  /** Only for a cron expression; an interval contains its next run. */
+  nextRun?: string;
   parents: string[];
-  /** "idle", "queued", "1 running" */
+  /** "idle", "queued" or "1 running". */
   state: string;
   isDisabled: boolean;
   successes: number;
   failures: number;
-  /** ISO 8601 */
   lastSuccess?: string;
   lastFailure?: string;
 }
 
-/** Something that happened. */
+export interface BackupRow {
+  /** Absent while the backup service is unavailable. */
+  status?: BackupStatus;
+  /** Complete sentences. */
+  warnings: string[];
+}
+
+/** One entry of `/api/events`. */
 export interface EventRow {
-  /** ISO 8601 */
   time: string;
-  /** Id of the app that it happened to. */
   app?: string;
-  /** Address of the machine where it happened. */
+  /** The slave's address. */
   host?: string;
   text: string;
   isBad: boolean;
 }
 
-/** One message of the stream `api/live`. */
+/** One message of `/api/live`. */
 export interface Change<Name extends TableName = TableName> {
   table: Name;
-  /** These are all rows: others are gone. */
+  /** True if `rows` replaces the whole table. */
   isWhole: boolean;
   rows: Record<string, Tables[Name]>;
+  /** The keys of deleted rows. */
   gone: string[];
 }

@@ -1,17 +1,16 @@
+import { FirstSeen } from "./first-seen";
 import type { LiveTables } from "./live-tables";
-import type { Look } from "./member-looks";
-import { Onsets } from "./onsets";
+import type { Probe } from "./probes";
 import type { ServiceRow } from "./rows";
 
-/** A service, and how its members are asked. */
 export interface WatchedService extends Pick<ServiceRow, "name" | "url" | "elects"> {
   members: readonly string[];
-  look: Look;
+  probe: Probe;
 }
 
-/** Keeps up with which instances of the cluster's services answer, and which of them lead. */
+/** Tracks which members of the core services are up, and which ones lead. */
 export class ServicesWatch {
-  private readonly onsets = new Onsets();
+  private readonly firstSeen = new FirstSeen();
 
   constructor(
     private readonly services: readonly WatchedService[],
@@ -24,24 +23,24 @@ export class ServicesWatch {
     this.tables.replace("services", new Map(rows.map((row) => [row.name, row])));
   }
 
-  private async row({ name, url, elects, members, look }: WatchedService): Promise<ServiceRow> {
-    const looks = await Promise.all(
+  private async row({ name, url, elects, members, probe }: WatchedService): Promise<ServiceRow> {
+    const results = await Promise.all(
       members
         .map((base) => new URL(base))
-        .map(async (member) => ({ machine: this.machineName(member.hostname), ...(await look(member)) })),
+        .map(async (member) => ({ machine: this.machineName(member.hostname), ...(await probe(member)) })),
     );
-    const leader = looks.find(({ leader }) => leader)?.leader;
+    const leader = results.find(({ leader }) => leader)?.leader;
     return {
       name,
       url,
       elects,
-      members: looks.map(({ machine, answers }) => ({
+      members: results.map(({ machine, answers }) => ({
         machine,
         answers,
-        since: this.onsets.since(`${name} ${machine}`, !answers),
+        since: this.firstSeen.since(`${name} ${machine}`, !answers),
       })),
       leader: leader && this.machineName(leader),
-      since: this.onsets.since(name, elects && !leader),
+      since: this.firstSeen.since(name, elects && !leader),
     };
   }
 }

@@ -1,10 +1,10 @@
-import { ask, type Instances } from "../instances";
+import { httpRequest, type ServiceClient } from "../service-client";
+import { FirstSeen } from "./first-seen";
 import type { LiveTables } from "./live-tables";
 import { type Registry, stillLost } from "./lost-slaves";
-import { Onsets } from "./onsets";
 import type { LostSlaveRow, SlaveRow } from "./rows";
 
-/** Between two readings of the registry while the agents stay the same. */
+/** The registry is also read whenever the list of agents changes. */
 const registryEveryMs = 10_000;
 
 interface Resources {
@@ -21,11 +21,12 @@ export interface Agent {
   /** `slave(1)@<address>:<port>` */
   pid: string;
   active: boolean;
-  /** Drained, or being so. */
+  /** Draining or drained. */
   deactivated?: boolean;
-  /** In seconds; with this master. */
+  version?: string;
+  /** With the current master, in epoch seconds. */
   registered_time: number;
-  /** There when it had registered before. */
+  /** Present if the agent had registered before. */
   reregistered_time?: number;
   attributes: Record<string, string | number>;
   resources: Resources;
@@ -37,57 +38,65 @@ export interface Agent {
 
 /** Keeps the slaves and their load up to date. */
 export class SlavesWatch {
-  private readonly onsets = new Onsets();
-  /** By the agent's id: Mesos forgets the names of those that it gives up. */
+  private readonly firstSeen = new FirstSeen();
+  /** By agent id. Mesos forgets the names of unreachable agents. */
   private readonly names = new Map<string, string>();
-  /** Kept, so that one that is only started again makes up for no other. */
-  private readonly beginnings = new Map<string, number>();
-  private lost = { beside: "", readAt: 0, rows: new Map<string, LostSlaveRow>() };
+  private readonly namesByHost = new Map<string, string>();
+  /** Each agent's first known start, so that a restart does not count as a replacement. */
+  private readonly startTimes = new Map<string, number>();
+  private lost = { agentIds: "", readAt: 0, rows: new Map<string, LostSlaveRow>() };
 
   constructor(
-    private readonly mesos: Instances,
+    private readonly mesos: ServiceClient,
     private readonly tables: LiveTables,
   ) {}
 
   async read(): Promise<void> {
     const { slaves } = await this.mesos.json<{ slaves: Agent[] }>("/state-summary");
-    const beside = slaves.map(({ id }) => id).join();
-    if (beside !== this.lost.beside || Date.now() - this.lost.readAt > registryEveryMs)
-      this.lost = { beside, readAt: Date.now(), rows: await this.readLost(slaves) };
+    const rows = new Map(slaves.map((agent) => [agent.id, this.row(agent)]));
+    const agentIds = [...rows.keys()].join();
+    if (agentIds !== this.lost.agentIds || Date.now() - this.lost.readAt > registryEveryMs)
+      this.lost = { agentIds, readAt: Date.now(), rows: await this.readLost(slaves) };
     this.tables.replace("lostSlaves", this.lost.rows);
-    this.tables.replace("slaves", new Map(slaves.map((agent) => [agent.id, this.row(agent)])));
+    this.tables.replace("slaves", rows);
+  }
+
+  /** The name of the slave at an address, or the address if it is unknown. */
+  nameOf(host: string): string {
+    return this.namesByHost.get(host) ?? host;
   }
 
   private row(agent: Agent): SlaveRow {
     const row = slaveRow(agent);
     this.names.set(agent.id, row.name);
-    return { ...row, since: this.onsets.since(agent.id, row.state !== "active") };
+    this.namesByHost.set(row.address, row.name);
+    return { ...row, since: this.firstSeen.since(agent.id, row.state !== "active") };
   }
 
-  /** Those that the summary leaves out: given up, or waited for by a new master. */
+  /** The agents that the summary omits: unreachable ones, and those that a new master is still waiting for. */
   private async readLost(agents: readonly Agent[]): Promise<Map<string, LostSlaveRow>> {
     const registry = await this.mesos.json<Registry>("/registrar(1)/registry");
     const rows = new Map<string, LostSlaveRow>();
-    const there = new Set(agents.map(({ id }) => id));
+    const registered = new Set(agents.map(({ id }) => id));
     for (const { info } of registry.slaves?.slaves ?? []) {
       const id = info.id.value;
-      if (!there.has(id))
-        rows.set(id, { name: this.names.get(id) ?? info.hostname, since: this.onsets.since(id, true) });
+      if (!registered.has(id))
+        rows.set(id, { name: this.names.get(id) ?? info.hostname, since: this.firstSeen.since(id, true) });
     }
-    const beginnings = await Promise.all(agents.map((agent) => this.beginning(agent).catch(() => 0)));
-    for (const { id, at } of stillLost(registry, beginnings))
+    const startTimes = await Promise.all(agents.map((agent) => this.startTime(agent).catch(() => 0)));
+    for (const { id, at } of stillLost(registry, startTimes))
       rows.set(id, { name: this.names.get(id), since: new Date(at).toISOString() });
     return rows;
   }
 
-  /** In milliseconds. To a new master all agents are new: then they are asked themselves, once. */
-  private async beginning({ id, pid, registered_time, reregistered_time }: Agent): Promise<number> {
-    if (reregistered_time === undefined) this.beginnings.set(id, registered_time * 1000);
-    if (!this.beginnings.has(id)) {
-      const { body } = await ask(new URL(`http://${pid.split("@")[1]}/metrics/snapshot`), { timeoutMs: 1_000 });
-      this.beginnings.set(id, Date.now() - JSON.parse(body)["slave/uptime_secs"] * 1000);
+  /** In milliseconds. A master failover resets `registered_time`, so the agent's uptime is used then. */
+  private async startTime({ id, pid, registered_time, reregistered_time }: Agent): Promise<number> {
+    if (reregistered_time === undefined) this.startTimes.set(id, registered_time * 1000);
+    if (!this.startTimes.has(id)) {
+      const { body } = await httpRequest(new URL(`http://${pid.split("@")[1]}/metrics/snapshot`), { timeoutMs: 1_000 });
+      this.startTimes.set(id, Date.now() - JSON.parse(body)["slave/uptime_secs"] * 1000);
     }
-    return this.beginnings.get(id) ?? 0;
+    return this.startTimes.get(id) ?? 0;
   }
 }
 
@@ -98,6 +107,8 @@ export function slaveRow(agent: Agent): SlaveRow {
     name: String(attributes.machine ?? hostname),
     address: hostname,
     zone: zone === undefined ? undefined : String(zone),
+    attributes,
+    mesosVersion: agent.version,
     state: agent.deactivated ? "drained" : agent.active ? "active" : "silent",
     tasks: agent.TASK_STAGING + agent.TASK_STARTING + agent.TASK_RUNNING,
     cpus: { used: used.cpus, total: resources.cpus },

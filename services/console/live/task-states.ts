@@ -1,15 +1,27 @@
-/** What Mesos' task states say of an instance. */
-export const taskStates: Record<string, string> = {
-  TASK_STAGING: "is being prepared",
-  TASK_STARTING: "starts",
-  TASK_RUNNING: "runs",
-  TASK_KILLING: "ends",
-  TASK_KILLED: "was ended",
-  TASK_FINISHED: "has ended",
-  TASK_FAILED: "failed",
-  TASK_ERROR: "could not start",
-  TASK_LOST: "was lost",
-  TASK_DROPPED: "did not reach its machine",
-  TASK_GONE: "went with its machine",
-  TASK_UNREACHABLE: "cannot be reached",
+/** The colour of a status. */
+export type Tone = "good" | "warn" | "bad" | "neutral";
+
+/** A status for display. */
+export interface Status {
+  label: string;
+  tone: Tone;
+}
+
+const tones: Record<string, Tone> = {
+  TASK_STAGING: "warn",
+  TASK_STARTING: "warn",
+  TASK_RUNNING: "good",
+  TASK_KILLING: "warn",
+  TASK_KILLED: "neutral",
+  TASK_FINISHED: "neutral",
 };
+
+/** `TASK_GONE_BY_OPERATOR` becomes "gone by operator". States without a tone above are failures. */
+export function describeState(state: string): Status {
+  return { label: state.replace("TASK_", "").replaceAll("_", " ").toLowerCase(), tone: tones[state] ?? "bad" };
+}
+
+/** Whether a task in this state no longer runs, as far as Mesos knows. */
+export function hasEnded(state: string): boolean {
+  return !/^TASK_(STAGING|STARTING|RUNNING|KILLING|UNREACHABLE)$/.test(state);
+}

@@ -1,18 +1,17 @@
 import type { AppTraffic } from "@drover/lib/marathon/app-traffic";
 
-/** What goes to an app at the moment. */
 export interface TrafficRate {
-  /** A second. */
+  /** Per second. */
   requests: number;
-  /** A second. */
+  /** Per second. */
   errors: number;
-  /** Until answers begin; 0 while there are none. */
+  /** The mean time to first byte; 0 without requests. */
   answerMs: number;
 }
 
 /**
- * What all proxies together passed on between two readings.
- * @param before by proxy; one that is in only one of the readings does not count
+ * The traffic through all proxies between two samples.
+ * @param before counters by proxy. A proxy that is missing from either sample is ignored.
  */
 export function trafficRate(
   before: ReadonlyMap<string, AppTraffic>,
@@ -21,10 +20,10 @@ export function trafficRate(
 ): TrafficRate {
   const rate = { requests: 0, errors: 0, answerMs: 0 };
   for (const [proxy, now] of after) {
-    const then = before.get(proxy);
-    if (!then) continue;
-    // It began anew, from zero, when there is less than before.
-    const { requests, errors } = now.requests < then.requests ? { requests: 0, errors: 0 } : then;
+    const previous = before.get(proxy);
+    if (!previous) continue;
+    // A smaller counter means that the proxy restarted from zero.
+    const { requests, errors } = now.requests < previous.requests ? { requests: 0, errors: 0 } : previous;
     rate.requests += now.requests - requests;
     rate.errors += now.errors - errors;
     rate.answerMs += now.answerMs * (now.requests - requests);

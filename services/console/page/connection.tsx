@@ -1,16 +1,16 @@
-import { call } from "./call";
-import { useConnection, useMayChange } from "./live";
+import { call } from "./api";
+import { useConnection, useTable } from "./live";
 
-/** Whether what one sees is new, and if not, what helps. */
+/** Warns when the page is no longer live. */
 export function Connection() {
   const connection = useConnection();
   return (
     <p class="connection" role="status">
-      {connection === "lost" && "Not connected: what you see is old. Trying again …"}
+      {connection === "lost" && "Connection lost. This page is out of date. Reconnecting…"}
       {connection === "logged out" && (
         <>
-          Your session has ended: what you see is old.{" "}
-          {/* Elsewhere, so that nothing that was typed here is lost; this page then goes on by itself. */}
+          Your session has expired. This page is out of date.{" "}
+          {/* A new tab preserves unsaved input. This page then reconnects by itself. */}
           <a href="/_drover/login" target="_blank" rel="noreferrer">
             Log in again
           </a>
@@ -21,17 +21,17 @@ export function Connection() {
 }
 
 export function LogOut() {
-  const mayChange = useMayChange();
+  const user = useTable("user")?.get("");
   const logOut = async () => {
     await call("DELETE", "/_drover/session");
     location.reload();
   };
   return (
-    <span>
-      {!mayChange && <small>may only look </small>}
+    <>
+      {user?.mayChange === false && <span class="chip">read-only</span>}
       <button type="button" onClick={logOut}>
         Log out
       </button>
-    </span>
+    </>
   );
 }

@@ -1,31 +1,30 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Change, TableName, Tables } from "../live/rows";
-import { type CallError, call } from "./call";
-import { follow } from "./follow";
+import { type ApiError, call } from "./api";
+import { subscribe } from "./subscribe";
 
-/** Shorter interruptions, as when a proxy takes a new configuration, are not worth a word. */
-const noticeMs = 4_000;
+/** Shorter interruptions, such as a proxy reload, are not reported. */
+const graceMs = 4_000;
 
-/** A table's rows by key; undefined until the cluster has answered. */
+/** A table's rows by key; undefined until the first response. */
 export type Rows<Name extends TableName> = ReadonlyMap<string, Tables[Name]> | undefined;
 
-/** Of the page to the console's server. */
 export type Connection = "good" | "lost" | "logged out";
 
-/** What the console's server tells: the newest rows, and whether it still tells. */
+/** The page's copy of the live tables, and the state of its connection. */
 class Live {
   private readonly tables = new Map<TableName, ReadonlyMap<string, Tables[TableName]>>();
   private readonly listeners = new Set<() => void>();
-  private isWaiting = false;
-  private losing: ReturnType<typeof setTimeout> | undefined;
+  private isFrameRequested = false;
+  private graceTimer: ReturnType<typeof setTimeout> | undefined;
   connection: Connection = "good";
 
   constructor() {
-    follow("live", {
-      onBegin: () => this.connected("good"),
-      onMessage: (change) => this.take(change as Change),
+    subscribe("live", {
+      onOpen: () => this.setConnection("good"),
+      onMessage: (change) => this.apply(change as Change),
       onLost: () => {
-        this.losing ??= setTimeout(() => void this.askWhy(), noticeMs);
+        this.graceTimer ??= setTimeout(() => void this.diagnose(), graceMs);
       },
     });
   }
@@ -39,34 +38,34 @@ class Live {
     return () => this.listeners.delete(listener);
   }
 
-  /** Streams do not tell why they end. */
-  private async askWhy(): Promise<void> {
-    const reason = await call("HEAD", "/health").catch((error: CallError) => error);
-    this.losing = undefined;
-    if (reason) this.connected(reason.status === 401 ? "logged out" : "lost");
+  /** EventSource does not expose the HTTP status, so a separate request finds the cause. */
+  private async diagnose(): Promise<void> {
+    const error = await call("HEAD", "/health").catch((error: ApiError) => error);
+    this.graceTimer = undefined;
+    if (error) this.setConnection(error.status === 401 ? "logged out" : "lost");
   }
 
-  private connected(connection: Connection): void {
-    clearTimeout(this.losing);
-    this.losing = undefined;
+  private setConnection(connection: Connection): void {
+    clearTimeout(this.graceTimer);
+    this.graceTimer = undefined;
     this.connection = connection;
-    this.tell();
+    this.notify();
   }
 
-  private take({ table, isWhole, rows, gone }: Change): void {
+  private apply({ table, isWhole, rows, gone }: Change): void {
     const known = new Map(isWhole ? [] : this.tables.get(table));
     for (const [key, row] of Object.entries(rows)) known.set(key, row);
     for (const key of gone) known.delete(key);
     this.tables.set(table, known);
-    this.tell();
+    this.notify();
   }
 
-  /** Many changes at once are shown together, with the next picture. */
-  private tell(): void {
-    if (this.isWaiting) return;
-    this.isWaiting = true;
+  /** Batches changes into the next animation frame. */
+  private notify(): void {
+    if (this.isFrameRequested) return;
+    this.isFrameRequested = true;
     requestAnimationFrame(() => {
-      this.isWaiting = false;
+      this.isFrameRequested = false;
       for (const listener of this.listeners) listener();
     });
   }
@@ -74,13 +73,13 @@ class Live {
 
 const live = new Live();
 
-/** Shows the component again whenever `read` gives something else. */
+/** Re-renders the component whenever the result of `read` changes. */
 function useLive<T>(read: () => T): T {
   const [value, setValue] = useState(read);
   useEffect(() => {
-    const look = () => setValue(read);
-    look();
-    return live.listen(look);
+    const update = () => setValue(read);
+    update();
+    return live.listen(update);
   }, []);
   return value;
 }
@@ -89,13 +88,23 @@ export function useTable<Name extends TableName>(name: Name): Rows<Name> {
   return useLive(() => live.rows(name));
 }
 
-/** The environment's name, empty until the server has told it. */
-export function useClusterName(): string {
-  return useTable("cluster")?.get("")?.name ?? "";
+/** A table's rows as a list, which is empty until the first response. */
+export function useRows<Name extends TableName>(name: Name): Tables[Name][] {
+  return [...(useTable(name)?.values() ?? [])];
 }
 
-/** False for a user who may only look. */
-export function useMayChange(): boolean {
+export function useCluster(): Tables["cluster"] | undefined {
+  return useTable("cluster")?.get("");
+}
+
+/** Maps a slave's address to its name. An unknown address is returned unchanged. */
+export function useSlaveName(): (address: string) => string {
+  const slaves = useRows("slaves");
+  return (host) => slaves.find(({ address }) => address === host)?.name ?? host;
+}
+
+/** False for a read-only user. */
+export function useCanWrite(): boolean {
   return useTable("user")?.get("")?.mayChange ?? false;
 }
 

@@ -1,4 +1,4 @@
 import { render } from "preact";
-import { Shell } from "./shell";
+import { Layout } from "./layout";
 
-render(<Shell />, document.body);
+render(<Layout />, document.body);

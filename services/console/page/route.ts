@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
-import { idPath } from "./call";
+import { idPath } from "./api";
 
-/** Where in the console one is: `#/apps/shop/web` is the page `apps` with the name `shop/web`. */
+/** `#/apps/shop/web` is the page `apps` with the name `shop/web`. */
 export interface Route {
   page: string;
   name: string;
@@ -23,12 +23,13 @@ function decode(part: string): string {
 export function useRoute(): Route {
   const [route, setRoute] = useState(() => parseRoute(location.hash));
   useEffect(() => {
-    const look = () => setRoute(parseRoute(location.hash));
-    addEventListener("hashchange", look);
-    return () => removeEventListener("hashchange", look);
+    const update = () => setRoute(parseRoute(location.hash));
+    addEventListener("hashchange", update);
+    return () => removeEventListener("hashchange", update);
   }, []);
   return route;
 }
 
-export const linkToApp = (id: string) => `#/apps/${idPath(id)}`;
-export const linkToJob = (name: string) => `#/jobs/${encodeURIComponent(name)}`;
+export const linkToApp = (id: string): string => `#/apps/${idPath(id)}`;
+export const linkToJob = (name: string): string => `#/jobs/${encodeURIComponent(name)}`;
+export const linkToSlave = (name: string): string => `#/machines/${encodeURIComponent(name)}`;

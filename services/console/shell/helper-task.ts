@@ -2,17 +2,16 @@ import { randomUUID } from "node:crypto";
 import { fixedMaster } from "@drover/lib/mesos/fixed-master";
 import { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import type { Event, Offer, Operation, Resource } from "@drover/lib/mesos/types";
-import { credentialsFor } from "../own-credentials";
+import { credentialsFor } from "../credentials";
 
-/** Any of these is enough for a process that sleeps. */
+/** Either resource alone is enough for a sleeping process. */
 const needed: Readonly<Record<string, number>> = { mem: 32, cpus: 0.01 };
 
-/** Until the slave has been offered, and the task runs there. */
-const startLimitMs = 15_000;
+/** Covers waiting for an offer and launching the task. */
+const startTimeoutMs = 15_000;
 
-/** A container of Mesos' own, until it is ended; it also ends when this process does. */
+/** A task in a Mesos container. It runs until `end` is called or this process exits. */
 export interface HelperTask {
-  /** The task's id. */
   id: string;
   containerId: string;
   end(): void;
@@ -30,27 +29,30 @@ function launch(offer: Offer, id: string, script: string): Operation {
 }
 
 /**
- * Runs a shell script as a task on a slave, by a framework that lives as long as the task.
- * @param master URL of any master
- * @param script gets the task's id as its first argument
- * @throws Error when the slave has nothing free, or the task does not start
+ * Runs a shell script as a task on one slave, through a temporary framework.
+ * @param master the URL of any master
+ * @param script receives the task's id as its first argument
+ * @throws Error if the slave has no free resources, or the task does not start
  */
 export async function startHelper(master: string, agentId: string, script: string): Promise<HelperTask> {
   const id = `shell.${randomUUID()}`;
   const end = () => {
     void driver.teardown().catch(() => driver.stop());
   };
-  let limit: NodeJS.Timeout | undefined;
+  let timer: NodeJS.Timeout | undefined;
   let driver: SchedulerDriver;
   const running = new Promise<string>((resolve, reject) => {
     const fail = (message: string) => reject(new Error(message));
-    limit = setTimeout(() => fail("the slave has nothing free for it; `drover exec` needs nothing"), startLimitMs);
+    timer = setTimeout(
+      () => fail("the slave has no free resources. Use `drover exec`, which needs none"),
+      startTimeoutMs,
+    );
     let isLaunched = false;
-    const take = async (offers: readonly Offer[]) => {
+    const onOffers = async (offers: readonly Offer[]) => {
       const fits = (offer: Offer) => offer.agent_id.value === agentId && resourcesOf(offer).length > 0;
       const wanted = isLaunched ? undefined : offers.find(fits);
       isLaunched ||= wanted !== undefined;
-      // Marathon may be waiting for them.
+      // Marathon may be waiting for these offers.
       const others = offers.filter((offer) => offer !== wanted);
       if (others.length > 0) await driver.decline(others.map((offer) => offer.id));
       if (!wanted) return;
@@ -58,7 +60,7 @@ export async function startHelper(master: string, agentId: string, script: strin
       await driver.suppress();
     };
     const onEvent = (event: Event) => {
-      if (event.type === "OFFERS") take(event.offers.offers).catch((error: Error) => fail(error.message));
+      if (event.type === "OFFERS") onOffers(event.offers.offers).catch((error: Error) => fail(error.message));
       if (event.type !== "UPDATE") return;
       const { status } = event.update;
       driver.acknowledge(status).catch(() => {});
@@ -87,6 +89,6 @@ export async function startHelper(master: string, agentId: string, script: strin
     end();
     throw error;
   } finally {
-    clearTimeout(limit);
+    clearTimeout(timer);
   }
 }

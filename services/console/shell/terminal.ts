@@ -3,9 +3,8 @@ import { basicHeader } from "@drover/lib/credentials";
 import { encodeRecord, RecordDecoder } from "@drover/lib/mesos/recordio";
 import { postJson } from "@drover/lib/mesos/stream";
 import type { CommandInfo } from "@drover/lib/mesos/types";
-import { visitorCredentials } from "../own-credentials";
+import { visitorCredentials } from "../credentials";
 
-/** A container in another one. */
 interface NestedId {
   value: string;
   parent: { value: string };
@@ -16,14 +15,14 @@ export interface Size {
   rows: number;
 }
 
-/** A command in a terminal, beside what runs in a container of Mesos' own. The agent ends it when this connection ends. */
+/** A nested container session with a TTY. The agent kills its command when the connection closes. */
 export class Terminal {
   private constructor(
     private readonly output: IncomingMessage,
     private readonly input: ClientRequest,
   ) {}
 
-  /** @param agent URL of the agent's API @throws MesosHttpError with the agent's words */
+  /** @param agent the URL of the agent API @throws MesosHttpError with the agent's message */
   static async open(agent: string, container_id: NestedId, command: CommandInfo): Promise<Terminal> {
     const session = { container_id, command, container: { type: "MESOS", tty_info: {} } };
     const call = { type: "LAUNCH_NESTED_CONTAINER_SESSION", launch_nested_container_session: session };
@@ -34,14 +33,14 @@ export class Terminal {
     });
     const headers = { ...login, "Content-Type": "application/recordio", "Message-Content-Type": "application/json" };
     const input = request(agent, { method: "POST", headers });
-    // The end of the output tells all that there is to tell.
-    input.on("error", () => {}).on("response", (answer) => answer.resume());
+    // Any failure also closes the output stream, which reports it.
+    input.on("error", () => {}).on("response", (response) => response.resume());
     const terminal = new Terminal(response, input);
     terminal.send({ type: "CONTAINER_ID", container_id });
     return terminal;
   }
 
-  /** What appears, until the command has ended. @throws Error when the agent is lost */
+  /** Yields the output until the command exits. @throws Error if the connection to the agent breaks */
   async *read(): AsyncGenerator<Buffer> {
     const decoder = new RecordDecoder();
     for await (const chunk of this.output as AsyncIterable<Buffer>) {
@@ -60,7 +59,7 @@ export class Terminal {
     this.process({ type: "CONTROL", control: { type: "TTY_INFO", tty_info: { window_size: { rows, columns } } } });
   }
 
-  /** @param listener is called when it has ended, whoever has ended it */
+  /** @param listener called when either side closes the session */
   onEnd(listener: () => void): void {
     this.output.once("close", listener);
   }

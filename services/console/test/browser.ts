@@ -10,18 +10,15 @@ function findChromium(): string | undefined {
   return folders.map((folder) => join(folder, "chromium")).find((path) => existsSync(path));
 }
 
-/** The distribution's Chromium, installed when it is missing. */
+/** Launches the distribution's Chromium, and installs it first if it is missing. */
 export async function startBrowser(): Promise<Browser> {
-  // Without a font there would be nothing to see in pictures.
+  // Screenshots need a font.
   if (!findChromium()) await installPackages("Chromium", ["chromium", "fonts-dejavu-core"], "only these");
-  // Root has no sandbox, and it only opens pages of ours.
+  // Chromium cannot sandbox itself as root. It opens only the project's own pages.
   return chromium.launch({ executablePath: findChromium(), args: ["--no-sandbox"] });
 }
 
-/**
- * Goes to an address. Chromium gives up what it loads whenever a network of this computer comes or goes, as those of other
- * tests do.
- */
+/** Navigates to a URL. Chromium aborts its requests whenever another test adds or removes a network on the host. */
 export async function visit(page: Page, address: string): Promise<void> {
   await page.goto(address).catch(async (error: Error) => {
     if (!error.message.includes("ERR_NETWORK_CHANGED")) throw error;
@@ -29,8 +26,8 @@ export async function visit(page: Page, address: string): Promise<void> {
   });
 }
 
-/** What keeps people from using a page as it is now, by axe-core's rules; one line a problem. */
-export async function barriers(page: Page): Promise<string[]> {
+/** The page's axe-core violations, one line each. */
+export async function accessibilityViolations(page: Page): Promise<string[]> {
   await page.evaluate(axe);
   return page.evaluate(async () => {
     const { violations } = await (globalThis as unknown as { axe: typeof import("axe-core") }).axe.run();

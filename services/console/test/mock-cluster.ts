@@ -1,98 +1,154 @@
 import { randomInt } from "node:crypto";
 import type { ServerResponse } from "node:http";
+import type { BackupStatus } from "@drover/lib/backup/status";
 import { json, text } from "@drover/lib/http/reply";
 import { type Context, Router } from "@drover/lib/http/router";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import type { RouteProblem } from "@drover/lib/marathon/route-problem";
-import type { App, QueueEntry } from "@drover/lib/marathon/types";
+import type { App, InstanceVolumes, QueueEntry } from "@drover/lib/marathon/types";
 import { volumesPort } from "@drover/lib/ports";
 import type { VolumeReport } from "@drover/lib/volume-report";
 import type { ChronosJob } from "../live/jobs-watch";
 import type { Registry } from "../live/lost-slaves";
 import type { Agent } from "../live/slaves-watch";
+import type { JobRun } from "../tasks/task-row";
+import { agentApi, frameworkId, type MockTask, masterView } from "./mock-agent";
 
-/** Mesos, Marathon and Chronos at one address, as far as the console asks them; a test changes what they answer. */
-export class ClusterDouble {
-  /** What has passed to each app, whoever asks. */
+export interface MockJob extends ChronosJob {
+  command: string;
+  cpus: number;
+  mem: number;
+  /** Default: idle. */
+  state?: string;
+  runs?: JobRun[];
+}
+
+/** The APIs of Mesos, Marathon, Chronos and the backup service that the console uses. Tests change its fields. */
+export class MockCluster {
+  /** The traffic counters of every app. */
   readonly traffic = { requests: 0, errors: 0, answerMs: 0 };
   routeProblems: RouteProblem[] = [];
   readonly apps = new Map<string, App>();
+  /** Newest first. */
+  oldVersions: App[] = [];
   queue: QueueEntry[] = [];
   agents: Agent[] = [];
+  tasks: MockTask[] = [];
   registry: Registry = {};
-  jobs: ChronosJob[] = [];
+  jobs: MockJob[] = [];
   volumes: VolumeReport = { volumes: [], snapshots: [] };
-  /** Where a slave is whose volume driver answers: its port is the same everywhere, so that the address is this test's own. */
-  readonly slaveAddress = `127.${process.pid & 127}.${randomInt(256)}.${randomInt(1, 255)}`;
-  private driver: HttpServer | undefined;
-  /** `GET /v2/apps`, … in the order in which they came. */
-  readonly asked: string[] = [];
+  persistentVolumes: InstanceVolumes[] = [];
+  /** Set it before reading `settings` to schedule backups. Unsetting it later makes the service unavailable. */
+  backups: BackupStatus | undefined;
+  /** Each request so far, such as `GET /v2/apps`. */
+  readonly requests: string[] = [];
+  url = "";
+  /** The volume driver's port is fixed, so each mock has its own loopback address for slaves. */
+  private readonly slaveAddress = `127.${process.pid & 127}.${randomInt(256)}.${randomInt(1, 255)}`;
+  private idleAgentPort = 0;
+  private readonly servers: HttpServer[] = [];
   private readonly streams = new Set<ServerResponse>();
 
-  private constructor(private readonly server: { current?: HttpServer }) {}
-
-  static async start(): Promise<ClusterDouble> {
-    const double = new ClusterDouble({});
-    const router = double.router();
-    double.server.current = await listen((request, response) => {
-      double.asked.push(`${request.method} ${request.url?.split("?")[0]}`);
-      void router.handle(request, response);
-    }, 0);
-    const driver = new Router().on("GET", "/volumes", () => json(double.volumes));
-    double.driver = await listen(driver.handle, volumesPort, double.slaveAddress);
-    return double;
+  static async start(): Promise<MockCluster> {
+    const cluster = new MockCluster();
+    const driver = new Router().on("GET", "/volumes", () => json(cluster.volumes));
+    cluster.url = `http://127.0.0.1:${await cluster.serve(cluster.coreApi(), 0, "127.0.0.1")}`;
+    cluster.idleAgentPort = await cluster.serve(agentApi(() => []));
+    await cluster.serve(driver, volumesPort);
+    return cluster;
   }
 
-  get url(): string {
-    return `http://127.0.0.1:${this.server.current?.port}`;
-  }
-
-  /** What `CONSOLE_*` says of it. */
+  /** The console's settings for this cluster. */
   get settings(): Record<string, string> {
     return {
       CONSOLE_MESOS_URLS: this.url,
       CONSOLE_MARATHON_URLS: this.url,
       CONSOLE_CHRONOS_URLS: this.url,
       CONSOLE_EDGE_URLS: this.url,
-      CONSOLE_CLUSTER: "test",
+      ...(this.backups && { CONSOLE_BACKUP_URL: this.url }),
+      CONSOLE_CLUSTER: "demo",
       CONSOLE_FRONT_DOOR: "https://cluster.example",
       CONSOLE_MACHINES: "ops100=127.0.0.1",
     };
   }
 
-  /** Changes an app, and tells it on the event stream. */
-  change(app: App): void {
-    this.apps.set(app.id, app);
-    this.tell(app.id, { taskStatus: "TASK_RUNNING" });
+  /** A half-allocated agent, whose API reports no tasks. */
+  agent(number: number, port = this.idleAgentPort): Agent {
+    return {
+      id: `S${number}`,
+      hostname: `10.0.${Math.floor(number / 200)}.${(number % 200) + 20}`,
+      port,
+      pid: `slave(1)@${this.slaveAddress}:${port}`,
+      active: true,
+      version: "1.11.0",
+      registered_time: 0,
+      attributes: { machine: `slave-${String(number).padStart(3, "0")}`, zone: `zone-${(number % 3) + 1}` },
+      resources: { cpus: 8, mem: 16_384, disk: 102_400 },
+      used_resources: { cpus: 4, mem: 8_192, disk: 1_024 },
+      ...{ TASK_STAGING: 0, TASK_STARTING: 0, TASK_RUNNING: 25 },
+    };
   }
 
-  /** Tells on the event stream what happened to one of an app's tasks. */
-  tell(appId: string, status: { taskStatus: string; message?: string; host?: string }): void {
+  /** An agent whose API serves its share of `tasks`. */
+  async startAgent(number: number): Promise<Agent> {
+    const api = agentApi(() => this.tasks.filter(({ agentId }) => agentId === `S${number}`));
+    return this.agent(number, await this.serve(api));
+  }
+
+  /** Replaces an app, and emits an event for it. */
+  change(app: App): void {
+    this.apps.set(app.id, app);
+    this.emit(app.id, { taskStatus: "TASK_RUNNING" });
+  }
+
+  /** Emits a task's status update on the event stream. */
+  emit(appId: string, status: { taskStatus: string; message?: string; host?: string }): void {
     const event = { eventType: "status_update_event", timestamp: new Date().toISOString(), appId, ...status };
     for (const stream of this.streams) stream.write(`event: status_update_event\ndata: ${JSON.stringify(event)}\n\n`);
   }
 
   async stop(): Promise<void> {
-    await this.server.current?.close(0);
-    await this.driver?.close(0);
+    await Promise.all(this.servers.map((server) => server.close(0)));
   }
 
-  private router(): Router {
+  private async serve(router: Router, port = 0, host = this.slaveAddress): Promise<number> {
+    const server = await listen(
+      (request, response) => {
+        this.requests.push(`${request.method} ${request.url?.split("?")[0]}`);
+        void router.handle(request, response);
+      },
+      port,
+      host,
+    );
+    this.servers.push(server);
+    return server.port;
+  }
+
+  private coreApi(): Router {
     const leader = () => json({ leader: new URL(this.url).host });
+    const versionsOf = (id = "") => [...this.apps.values(), ...this.oldVersions].filter((app) => app.id === `/${id}`);
+    const jobOf = ({ params }: Context) => this.jobs.find(({ name }) => name === params.name);
+    const definitionOf = ({ state: _, runs: __, ...definition }: MockJob) => definition;
     return new Router()
       .on("GET", "/health", () => json({ problems: this.routeProblems }))
+      .on("GET", "/traffic/*app", () => json(this.traffic))
+      .on("GET", "/status", () => json(this.backups ?? {}, this.backups ? 200 : 503))
       .on("GET", "/ping", () => text("pong"))
       .on("GET", "/weights", () => json([]))
       .on("GET", "/state-summary", () => json({ slaves: this.agents }))
+      .on("GET", "/tasks", () => json({ tasks: this.tasks.map(masterView) }))
       .on("GET", "/registrar(1)/registry", () => json(this.registry))
-      .on("GET", "/metrics/snapshot", () => json({ "slave/uptime_secs": 3_600 }))
-      .on("GET", "/traffic/*app", () => json(this.traffic))
+      .on("GET", "/v2/info", () => json({ frameworkId }))
       .on("GET", "/v2/leader", leader)
       .on("GET", "/v2/queue", () => json({ queue: this.queue }))
       .on("GET", "/v2/deployments", () => json([]))
+      .on("GET", "/v2/persistent-volumes", () => json({ volumes: this.persistentVolumes }))
       .on("GET", "/v2/apps", () => json({ apps: [...this.apps.values()].map(({ tasks: _, ...app }) => app) }))
-      .on("GET", "/v2/apps/*id/versions", ({ params: { id } }) =>
-        json({ versions: [this.apps.get(`/${id}`)?.version, "2024-01-01T00:00:00.000Z"] }),
+      .on("GET", "/v2/apps/*id/versions", ({ params }) =>
+        json({ versions: versionsOf(params.id).map(({ version }) => version) }),
+      )
+      .on("GET", "/v2/apps/*id/versions/:version", ({ params }) =>
+        json(versionsOf(params.id).find(({ version }) => version === params.version)),
       )
       .on("GET", "/v2/apps/*id", ({ params: { id } }) => {
         const app = this.apps.get(`/${id}`);
@@ -103,10 +159,17 @@ export class ClusterDouble {
       )
       .on("GET", "/v2/events", (context) => this.events(context))
       .on("GET", "/v1/scheduler/leader", leader)
-      .on("GET", "/v1/scheduler/jobs", () => json(this.jobs))
+      .on("GET", "/v1/scheduler/jobs", () => json(this.jobs.map(definitionOf)))
       .on("GET", "/v1/scheduler/jobs/summary", () =>
-        json({ jobs: this.jobs.map(({ name }) => ({ name, state: "idle" })) }),
+        json({
+          jobs: this.jobs.map(({ name, state = "idle", schedule, disabled }) => ({ name, state, schedule, disabled })),
+        }),
       )
+      .on("GET", "/v1/scheduler/job/stat/:name", (context) => json({ taskStatHistory: jobOf(context)?.runs ?? [] }))
+      .on("GET", "/v1/scheduler/job/:name", (context) => {
+        const job = jobOf(context);
+        return job ? json(definitionOf(job)) : json({ message: "Job not found" }, 400);
+      })
       .on("PUT", "/v1/scheduler/job/:name", () => json({}));
   }
 
@@ -116,21 +179,4 @@ export class ClusterDouble {
     this.streams.add(response);
     response.on("close", () => this.streams.delete(response));
   }
-}
-
-/** An agent that is half in use. @param address where it is, if anywhere */
-export function anAgent(number: number, address?: string): Agent {
-  const hostname = `10.0.${Math.floor(number / 200)}.${(number % 200) + 20}`;
-  return {
-    id: `S${number}`,
-    hostname,
-    port: 5051,
-    pid: `slave(1)@${address ?? hostname}:5051`,
-    active: true,
-    registered_time: 0,
-    attributes: { machine: `slave-${String(number).padStart(3, "0")}`, zone: `zone-${(number % 3) + 1}` },
-    resources: { cpus: 8, mem: 16_384, disk: 100_000 },
-    used_resources: { cpus: 4, mem: 8_192, disk: 1_000 },
-    ...{ TASK_STAGING: 0, TASK_STARTING: 0, TASK_RUNNING: 25 },
-  };
 }

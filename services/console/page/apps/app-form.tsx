@@ -1,29 +1,28 @@
-import { Outcome, useAction } from "../parts/action";
-import { useObjections } from "../parts/objections";
-import { type Filled, fields, formDefinition } from "./form-fields";
+import { Outcome, useAction } from "../components/action";
+import { useValidation } from "../components/validation";
+import { type FormValues, fields, formDefinition } from "./form-fields";
 
 interface AppFormProps {
-  filled: Filled;
-  onChange: (changed: Filled) => void;
+  values: FormValues;
+  onChange: (changed: FormValues) => void;
   submit: (definition: object) => Promise<unknown>;
 }
 
-/** What most apps need, a field each; what is wrong is said below its field. */
-export function AppForm({ filled, onChange, submit }: AppFormProps) {
+/** The common settings of an app. Each error appears below its field. */
+export function AppForm({ values, onChange, submit }: AppFormProps) {
   const action = useAction();
-  const definition = formDefinition(filled);
-  const objections = useObjections(JSON.stringify(definition), "check-app", action);
+  const { errors, read } = useValidation("app", JSON.stringify(formDefinition(values)));
   const errorsOf = (name: string | undefined) =>
-    objections
-      .filter(({ path }) => fields.find(({ places }) => places.test(path))?.name === name)
-      .flatMap(({ errors }) => errors)
+    errors
+      .filter(({ field = "" }) => fields.find(({ path }) => field.startsWith(path))?.name === name)
+      .map(({ message }) => message)
       .join(", ");
-  const send = (event: Event) => {
+  const onSubmit = (event: Event) => {
     event.preventDefault();
-    void action.run(() => submit(definition), "It starts.");
+    void action.run(async () => submit(await read()), "App created.");
   };
   return (
-    <form class="fields" onSubmit={send}>
+    <form class="fields card" onSubmit={onSubmit}>
       {fields.map(({ name, label, ...field }) => (
         <p key={name}>
           <label for={name}>{label}</label>
@@ -33,7 +32,7 @@ export function AppForm({ filled, onChange, submit }: AppFormProps) {
             aria-describedby={`about-${name}`}
             spellcheck={false}
             autocapitalize="off"
-            value={filled[name] ?? ""}
+            value={values[name] ?? ""}
             onInput={({ currentTarget }) => onChange({ [name]: currentTarget.value })}
           />
           <small id={`about-${name}`} class={errorsOf(name) && "bad"} aria-live="polite">
@@ -44,8 +43,8 @@ export function AppForm({ filled, onChange, submit }: AppFormProps) {
       <p class="error" aria-live="polite">
         {errorsOf(undefined)}
       </p>
-      <button type="submit" disabled={action.isRunning}>
-        Start it
+      <button type="submit" class="primary" disabled={action.isRunning}>
+        Create app
       </button>
       <Outcome action={action} />
     </form>

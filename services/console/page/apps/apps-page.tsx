@@ -1,28 +1,16 @@
-import type { AppRow } from "../../live/rows";
+import { Since } from "../components/ago";
+import { Badge } from "../components/badge";
+import { capitalize, formatResources } from "../components/format";
+import { IfCanWrite } from "../components/if-can-write";
+import { Empty, PageHeader } from "../components/page-parts";
+import { SearchableTable } from "../components/searchable-table";
 import { useTable } from "../live";
-import { CutList } from "../parts/cut-list";
-import { IfMayChange } from "../parts/if-may-change";
 import { linkToApp } from "../route";
+import { Address } from "./address";
+import { appStatus, reasonOf } from "./app-status";
 import { Deployments } from "./deployments";
 
-/** "2 of 3 healthy" */
-export function stateInWords({ instances, up, isChecked }: AppRow): string {
-  if (instances === 0 && up === 0) return "suspended";
-  return `${up} of ${instances} ${isChecked ? "healthy" : "running"}`;
-}
-
-/** What is wrong, without the state, which is said beside it. */
-export function reasonOf(app: AppRow): string | undefined {
-  return app.trouble?.replace(new RegExp(`^${stateInWords(app)}(: )?`), "");
-}
-
-/** An address that a browser can open, as a link. */
-export function Address({ address }: { address?: string }) {
-  if (!address?.startsWith("https://")) return <>{address ?? "–"}</>;
-  return <a href={address}>{address.replace("https://", "")}</a>;
-}
-
-/** All apps, those with trouble first. */
+/** All apps, with the failing ones first. */
 export function AppsPage() {
   const apps = useTable("apps");
   const rows = [...(apps?.values() ?? [])].sort(
@@ -30,40 +18,41 @@ export function AppsPage() {
   );
   return (
     <>
-      <h1>Apps</h1>
-      <IfMayChange>
-        <p>
-          <a class="button" href="#/new-app">
+      <PageHeader title="Apps">
+        <IfCanWrite>
+          <a class="button primary" href="#/new-app">
             New app
           </a>
-        </p>
-      </IfMayChange>
+        </IfCanWrite>
+      </PageHeader>
       <Deployments />
-      {apps && rows.length === 0 && <p>There are none yet.</p>}
-      {!apps && <p>Asking Marathon …</p>}
-      {rows.length > 0 && (
-        <CutList
+      {rows.length === 0 ? (
+        <Empty>{apps ? "No apps yet." : "Waiting for Marathon…"}</Empty>
+      ) : (
+        <SearchableTable
           items="apps"
           rows={rows}
-          textOf={({ id, trouble = "" }) => `${id} ${trouble}`}
-          headings={["Name", "Instances", "Address"]}
+          textOf={({ id, image = "", trouble = "" }) => `${id} ${image} ${trouble}`}
+          headings={["Name", "Status", "Image", "Per instance", "Address"]}
         >
           {(app) => (
             <tr key={app.id}>
               <th scope="row">
                 <a href={linkToApp(app.id)}>{app.id.slice(1)}</a>
-                {app.trouble && <small class="bad">{reasonOf(app)}</small>}
+                {app.trouble && <small class="bad reason">{capitalize(reasonOf(app) ?? "")}</small>}
               </th>
               <td>
-                {stateInWords(app)}
-                {app.isDeploying && " …"}
+                <Badge {...appStatus(app)} />
+                {app.trouble && app.since ? <Since time={app.since} /> : app.isDeploying && <small>deploying</small>}
               </td>
-              <td>
+              <td class="wrap">{app.image ? <code>{app.image}</code> : "–"}</td>
+              <td class="nowrap">{formatResources(app.cpus, app.memMb)}</td>
+              <td class="wrap">
                 <Address address={app.address} />
               </td>
             </tr>
           )}
-        </CutList>
+        </SearchableTable>
       )}
     </>
   );

@@ -1,35 +1,35 @@
 import type { DeploymentRow } from "../../live/rows";
-import { call } from "../call";
-import { useTable } from "../live";
-import { Outcome, useAction } from "../parts/action";
-import { Ago } from "../parts/ago";
-import { IfMayChange } from "../parts/if-may-change";
+import { call } from "../api";
+import { Outcome, useAction } from "../components/action";
+import { Ago } from "../components/ago";
+import { IfCanWrite } from "../components/if-can-write";
+import { useRows } from "../live";
 import { linkToApp } from "../route";
 
-/** What is being changed at the moment. @param app only what concerns this one */
+/** The running deployments. @param app shows only those that affect this app */
 export function Deployments({ app }: { app?: string }) {
-  const rows = [...(useTable("deployments")?.values() ?? [])].filter(({ apps }) => !app || apps.includes(app));
+  const rows = useRows("deployments").filter(({ apps }) => !app || apps.includes(app));
   const action = useAction();
   const rollBack = ({ id }: DeploymentRow) =>
-    action.run(() => call("DELETE", `deployments/${id}`), "It goes back to what there was.");
+    action.run(() => call("DELETE", `deployments/${id}`), "Rollback started.");
   return (
-    <section aria-label="Deployments" class="deployments">
+    <section aria-label="Deployments">
       {rows.map((row) => (
-        <p key={row.id}>
-          {row.actions.length === 0 && "About to begin"}
+        <p key={row.id} class="notice tone-info actions">
+          {row.actions.length === 0 && "Starting a deployment"}
           {row.actions.map(({ verb, app }) => (
             <span key={app}>
-              <a href={linkToApp(app)}>{app.slice(1)}</a> {verb}{" "}
+              {verb} <a href={linkToApp(app)}>{app.slice(1)}</a>
             </span>
           ))}
           <small>
-            (step {Math.max(1, row.step)} of {row.steps}, began <Ago time={row.startedAt} />)
-          </small>{" "}
-          <IfMayChange>
+            step {Math.max(1, row.step)} of {row.steps}, started <Ago time={row.startedAt} />
+          </small>
+          <IfCanWrite>
             <button type="button" onClick={() => rollBack(row)}>
               Roll back
             </button>
-          </IfMayChange>
+          </IfCanWrite>
         </p>
       ))}
       <Outcome action={action} />

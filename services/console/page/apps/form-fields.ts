@@ -1,35 +1,29 @@
-/** What the form for an app asks, each with the places of a definition that it is about. */
+/** The form's fields, each with the path that it sets in the definition. */
 export const fields = [
-  { name: "id", label: "Name", places: /^\/id/ },
+  { name: "id", label: "Name", path: "id" },
   {
     name: "image",
     label: "Image",
-    hint: "Without one, the command runs on the slave itself.",
-    places: /^\/container\/docker/,
+    hint: "Optional. Without an image, the command runs directly on the slave.",
+    path: "container.docker",
   },
-  { name: "cmd", label: "Command", hint: "Without one, the image's own.", places: /^\/cmd/ },
-  { name: "cpus", label: "CPUs", places: /^\/cpus/ },
-  { name: "mem", label: "Memory in MB", places: /^\/mem/ },
-  { name: "instances", label: "Instances", places: /^\/instances/ },
+  { name: "cmd", label: "Command", hint: "Optional with an image. Overrides its default command.", path: "cmd" },
+  { name: "cpus", label: "CPUs", path: "cpus" },
+  { name: "mem", label: "Memory in MB", path: "mem" },
+  { name: "instances", label: "Instances", path: "instances" },
   {
     name: "port",
     label: "Port",
-    hint: "Where the image's program listens. Without a port, a program is to listen at $PORT0.",
-    places: /^\/container\/portMappings/,
+    hint: "The container's port. If it is empty, the app must listen on $PORT0.",
+    path: "container.portMappings",
   },
-  {
-    name: "health",
-    label: "Health check",
-    hint: "A path that answers by HTTP when all is well, such as /.",
-    places: /^\/healthChecks/,
-  },
+  { name: "health", label: "Health check", hint: "Optional. An HTTP path, such as /health.", path: "healthChecks" },
 ] as const;
 
-/** What stands in the fields. */
-export type Filled = Partial<Record<(typeof fields)[number]["name"], string>>;
+export type FormValues = Partial<Record<(typeof fields)[number]["name"], string>>;
 
-/** Runs on every slave, and shows something. */
-export const example: Filled = {
+/** Needs no image, and writes to the log. */
+export const example: FormValues = {
   id: "hello",
   cmd: "while true; do echo Hello from $HOST; sleep 5; done",
   cpus: "0.1",
@@ -37,11 +31,10 @@ export const example: Filled = {
   instances: "1",
 };
 
-/** What is no number stays a text, so that Marathon's rules say so. */
+/** Other text is kept, so that validation reports it. */
 const numberIn = (text = "") => (text.trim() === "" ? undefined : Number.isFinite(Number(text)) ? Number(text) : text);
 
-/** The definition that a form stands for. */
-export function formDefinition({ id, image, cmd, cpus, mem, instances, port, health }: Filled): object {
+export function formDefinition({ id, image, cmd, cpus, mem, instances, port, health }: FormValues): object {
   const portMappings = port ? [{ containerPort: numberIn(port), hostPort: 0 }] : undefined;
   return {
     id,

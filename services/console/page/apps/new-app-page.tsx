@@ -1,39 +1,38 @@
 import { useState } from "preact/hooks";
-import { call } from "../call";
-import { JsonEditor } from "../parts/json-editor";
+import { call } from "../api";
+import { DefinitionEditor } from "../components/definition-editor";
+import { PageHeader } from "../components/page-parts";
 import { linkToApp } from "../route";
 import { AppForm } from "./app-form";
 import { example, formDefinition } from "./form-fields";
 
-/** An app from a form, or from a definition as Marathon's API takes it. */
+/** Creates an app from a form or from a Marathon definition. */
 export function NewAppPage() {
-  const [filled, setFilled] = useState(example);
-  const [isJson, setIsJson] = useState(false);
+  const [values, setValues] = useState(example);
+  const [isText, setIsText] = useState(false);
   const create = async (definition: object) => {
     const { id } = await call<{ id: string }>("POST", "apps", definition);
     location.hash = linkToApp(id);
   };
   return (
     <>
-      <h1>New app</h1>
-      <p>
-        <button type="button" onClick={() => setIsJson(!isJson)}>
-          {isJson ? "Drop the JSON, back to the form" : "Go on in JSON"}
+      <PageHeader title="New app">
+        <button type="button" onClick={() => setIsText(!isText)}>
+          {isText ? "Discard and use the form" : "Edit as JSON or YAML"}
         </button>
-      </p>
-      {isJson ? (
-        <JsonEditor
-          initial={JSON.stringify(formDefinition(filled), null, 2)}
-          label="Definition"
-          button="Start it"
+      </PageHeader>
+      {isText ? (
+        <DefinitionEditor
+          kind="app"
+          initial={JSON.stringify(formDefinition(values), null, 2)}
+          button="Create app"
           submit={create}
-          checkPath="check-app"
-          done="It starts."
+          done="App created."
         />
       ) : (
         <AppForm
-          filled={filled}
-          onChange={(changed) => setFilled((known) => ({ ...known, ...changed }))}
+          values={values}
+          onChange={(changed) => setValues((known) => ({ ...known, ...changed }))}
           submit={create}
         />
       )}

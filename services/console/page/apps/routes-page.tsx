@@ -1,9 +1,11 @@
+import { Empty, PageHeader } from "../components/page-parts";
+import { SearchableTable } from "../components/searchable-table";
 import { useTable } from "../live";
-import { CutList } from "../parts/cut-list";
 import { linkToApp } from "../route";
-import { Addresses, dnsName } from "./routes";
+import { Addresses } from "./address";
+import { dnsName, InternalAddresses } from "./routes";
 
-/** By which names and ports all apps are reached. */
+/** The host names and ports of all apps. */
 export function RoutesPage() {
   const apps = useTable("apps");
   const rows = [...(apps?.values() ?? [])]
@@ -11,37 +13,32 @@ export function RoutesPage() {
     .sort((a, b) => a.id.localeCompare(b.id));
   return (
     <>
-      <h1>Routes</h1>
-      <p>How apps are reached from outside, and from each other. An app's own page tells what comes to it.</p>
-      {!apps && <p>Asking Marathon …</p>}
-      {apps && rows.length === 0 && <p>No app has a port.</p>}
-      {rows.length > 0 && (
-        <CutList
+      <PageHeader title="Routes" />
+      {rows.length === 0 ? (
+        <Empty>{apps ? "No app has a port." : "Waiting for Marathon…"}</Empty>
+      ) : (
+        <SearchableTable
           items="routes"
           rows={rows}
           textOf={({ id, address, furtherAddresses, ports }) =>
-            `${id} ${address} ${furtherAddresses.join(" ")} ${dnsName(id)} ${ports.join(" ")}`
+            [id, address, ...furtherAddresses, dnsName(id), ...ports].join(" ")
           }
-          headings={["App", "Address", "From other apps"]}
+          headings={["App", "From outside", "From other apps"]}
         >
           {(row) => (
             <tr key={row.id}>
               <th scope="row">
                 <a href={linkToApp(row.id)}>{row.id.slice(1)}</a>
               </th>
-              <td>
+              <td class="wrap">
                 <Addresses row={row} />
               </td>
-              <td>
-                {row.ports.map((port) => (
-                  <div key={port}>
-                    {dnsName(row.id)}:{port}
-                  </div>
-                ))}
+              <td class="wrap">
+                <InternalAddresses row={row} />
               </td>
             </tr>
           )}
-        </CutList>
+        </SearchableTable>
       )}
     </>
   );

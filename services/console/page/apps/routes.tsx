@@ -2,76 +2,76 @@ import { appHostName } from "@drover/lib/marathon/app-host-name";
 import { useEffect, useState } from "preact/hooks";
 import type { AppRow } from "../../live/rows";
 import type { TrafficRate } from "../../live/traffic-rate";
-import { idPath } from "../call";
-import { follow } from "../follow";
-import { Plot, plottedValues } from "../parts/plot";
-import { Address } from "./apps-page";
-import { RouteProblems } from "./route-problems";
+import { idPath } from "../api";
+import { capitalize } from "../components/format";
+import { Facts, Section } from "../components/page-parts";
+import { Plot, plottedValues } from "../components/plot";
+import { subscribe } from "../subscribe";
 
-/** The name by which mesos-dns knows where an app's instances are. */
-export const dnsName = (id: string) => appHostName(id, "marathon.mesos");
+/** An app's name in mesos-dns. */
+export const dnsName = (id: string): string => appHostName(id, "marathon.mesos");
 
-/** Where an app is reached: at its own address, and by the host names that its labels ask for. */
-export function Addresses({ row: { address, furtherAddresses } }: { row: AppRow }) {
-  return [address, ...furtherAddresses].map((each) => (
-    <div key={each}>
-      <Address address={each} />
+/** The `name:port` pairs at which other apps connect. */
+export function InternalAddresses({ row: { id, ports } }: { row: AppRow }) {
+  return ports.map((port) => (
+    <div key={port}>
+      <code>{`${dnsName(id)}:${port}`}</code>
     </div>
   ));
 }
 
-/** How an app is reached, and what comes to it from outside. */
+/** How to connect to an app, its routing errors, and its traffic. */
 export function Routes({ row }: { row: AppRow }) {
   const { id, ports } = row;
   if (ports.length === 0) return null;
-  const name = dnsName(id);
+  const service = dnsName(id)
+    .replace(/\.marathon\.mesos$/, "")
+    .replaceAll(".", "-");
   return (
-    <section aria-label="Routes">
-      <h2>Routes</h2>
+    <Section title="Networking">
       <RouteProblems id={id} />
-      <dl class="ways">
-        <dt>Address</dt>
-        <dd>
-          <Addresses row={row} />
-        </dd>
-        <dt>From other apps</dt>
-        <dd>
-          {ports.map((port) => (
-            <code key={port}>
-              {name}:{port}{" "}
-            </code>
-          ))}
-        </dd>
-        <dt>By DNS</dt>
-        <dd>
-          <code>{name}</code> has the machines' addresses, SRV{" "}
-          <code>_{name.replace(/\.marathon\.mesos$/, "").replaceAll(".", "-")}._tcp.marathon.mesos</code> the instances'
-          ports, too
-        </dd>
-        <dt>By port</dt>
-        <dd>{ports.join(", ")} of every machine</dd>
-      </dl>
+      <Facts
+        facts={{
+          "From other apps": <InternalAddresses row={row} />,
+          "Service ports": `${ports.join(", ")} on every machine`,
+          "DNS A record": <code>{dnsName(id)}</code>,
+          "DNS SRV record": <code>_{service}._tcp.marathon.mesos</code>,
+        }}
+      />
       <Traffic id={id} />
-    </section>
+    </Section>
   );
 }
 
-/** What the front proxies pass on to it, since one looks. */
+/** Why the proxies do not serve the app as configured, usually an invalid label. */
+function RouteProblems({ id }: { id: string }) {
+  const [messages, setMessages] = useState<readonly string[]>([]);
+  useEffect(
+    () => subscribe(`route-problems/${idPath(id)}`, { onMessage: (all) => setMessages(all as string[]) }),
+    [id],
+  );
+  return messages.map((message) => (
+    <p key={message} class="notice tone-bad">
+      {capitalize(message)}
+    </p>
+  ));
+}
+
+/** The app's traffic through the ingress proxies since the page was opened. */
 function Traffic({ id }: { id: string }) {
   const [rates, setRates] = useState<readonly TrafficRate[]>([]);
   useEffect(
     () =>
-      follow(`traffic/${idPath(id)}`, {
-        onBegin: () => {},
+      subscribe(`traffic/${idPath(id)}`, {
         onMessage: (rate) => setRates((known) => [...known, rate as TrafficRate].slice(-plottedValues)),
       }),
     [id],
   );
   return (
-    <div class="plots">
-      <Plot label="requests a second" values={rates.map(({ requests }) => requests)} />
-      <Plot label="errors a second" values={rates.map(({ errors }) => errors)} />
-      <Plot label="ms until the answer begins" values={rates.map(({ answerMs }) => answerMs)} />
+    <div class="tiles">
+      <Plot label="requests/s" values={rates.map(({ requests }) => requests)} />
+      <Plot label="errors/s" values={rates.map(({ errors }) => errors)} />
+      <Plot label="ms to first byte" values={rates.map(({ answerMs }) => answerMs)} />
     </div>
   );
 }

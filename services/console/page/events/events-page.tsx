@@ -1,67 +1,67 @@
 import { useEffect, useState } from "preact/hooks";
 import type { EventRow } from "../../live/rows";
-import { follow } from "../follow";
-import { useTable } from "../live";
-import { Ago } from "../parts/ago";
-import { CutList } from "../parts/cut-list";
+import { Ago } from "../components/ago";
+import { capitalize } from "../components/format";
+import { Empty, PageHeader } from "../components/page-parts";
+import { SearchableTable } from "../components/searchable-table";
+import { useSlaveName } from "../live";
 import { linkToApp } from "../route";
+import { subscribe } from "../subscribe";
 
-/** Older ones go. */
-const keptEvents = 1_000;
+const maxEvents = 1_000;
 
 interface NumberedEvent extends EventRow {
   number: number;
 }
 
-/** What happened, the newest first. */
+/** Follows the event log, newest first. */
 function useEvents(): readonly NumberedEvent[] | undefined {
   const [events, setEvents] = useState<readonly NumberedEvent[]>();
   useEffect(() => {
     let number = 0;
-    let isNew = true;
-    return follow("events", {
-      // All of them come again.
-      onBegin: () => {
-        isNew = true;
+    let isReconnect = true;
+    return subscribe("events", {
+      // The server sends all events again.
+      onOpen: () => {
+        isReconnect = true;
       },
       onMessage: (message) => {
         const added = (message as EventRow[]).map((event) => ({ ...event, number: number++ })).reverse();
-        const isWhole = isNew;
-        isNew = false;
-        setEvents((known = []) => [...added, ...(isWhole ? [] : known)].slice(0, keptEvents));
+        const replaces = isReconnect;
+        isReconnect = false;
+        setEvents((known = []) => [...added, ...(replaces ? [] : known)].slice(0, maxEvents));
       },
     });
   }, []);
   return events;
 }
 
-/** What happened to apps and their instances, as it happens. */
 export function EventsPage() {
   const events = useEvents();
-  const slaves = [...(useTable("slaves")?.values() ?? [])];
-  const nameOf = (host = "") => slaves.find(({ address }) => address === host)?.name ?? host;
+  const nameOf = useSlaveName();
   return (
     <>
-      <h1>Events</h1>
-      {events?.length === 0 && <p>Nothing has happened since the console was started.</p>}
-      {events && events.length > 0 && (
-        <CutList
+      <PageHeader title="Events" />
+      {events?.length ? (
+        <SearchableTable
           items="events"
           rows={events}
-          textOf={({ app = "", host, text }) => `${app} ${text} ${nameOf(host)}`}
-          headings={["When", "App", "What", "Machine"]}
+          textOf={({ app = "", host = "", text }) => `${app} ${text} ${nameOf(host)}`}
+          headings={["Time", "App", "Event", "Slave"]}
         >
-          {({ number, time, app, host, text, isBad }) => (
+          {({ number, time, app, host = "", text, isBad }) => (
             <tr key={number}>
               <td>
                 <Ago time={time} />
               </td>
               <th scope="row">{app ? <a href={linkToApp(app)}>{app.slice(1)}</a> : "–"}</th>
-              <td class={isBad ? "bad" : undefined}>{text}</td>
-              <td>{nameOf(host) || "–"}</td>
+              <td class={isBad ? "wrap bad" : "wrap"}>{capitalize(text)}</td>
+              <td class="nowrap">{nameOf(host) || "–"}</td>
             </tr>
           )}
-        </CutList>
+        </SearchableTable>
+      ) : (
+        <Empty>{events ? "No events since the console started." : "Loading…"}</Empty>
       )}
     </>
   );

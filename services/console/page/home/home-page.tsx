@@ -1,95 +1,125 @@
-import { useClusterName, useTable } from "../live";
+import type { ComponentChildren } from "preact";
+import type { ServiceRow } from "../../live/rows";
+import { Ago, Since } from "../components/ago";
+import { Badge } from "../components/badge";
+import { count } from "../components/format";
+import { Empty, PageHeader, Section } from "../components/page-parts";
+import { Table } from "../components/table";
+import { lastRun } from "../jobs/job-status";
+import { useCluster, useRows, useTable } from "../live";
+import { serviceName, serviceStatus } from "../machines/status";
 import { Zones } from "../machines/zones";
-import { Since } from "../parts/ago";
-import { IfMayChange } from "../parts/if-may-change";
-import { linkToApp } from "../route";
-import { type Finding, findings, serviceName } from "./findings";
+import { backupStatus } from "../volumes/backups";
+import { type ClusterState, findProblems, type Problem } from "./problems";
 
-/** More of them are only counted. */
-const shownFindings = 20;
+/** Further problems are only counted. */
+const maxProblems = 20;
 
-/** What to type for the same, and for what the console does not do. */
-function commandsFor(cluster: string): [command: string, what: string][] {
-  // What the commands take for granted.
-  const [named, on] = cluster === "local" ? ["", ""] : [` ${cluster}`, ` -e ${cluster}`];
-  return [
-    [`status${named}`, "the same, with certificate and shared volume"],
-    [`apps${on}`, "the apps"],
-    [`deploy app.json${on}`, "start or change one"],
-    [`logs <app> -f${on}`, "follow the log of one"],
-    [`exec <app>${on}`, "a shell in one"],
-  ];
-}
-
-/** Is all well, and if not, what isn't. */
+/** The cluster's health at a glance. */
 export function HomePage() {
-  const services = useTable("services");
   const slaves = useTable("slaves");
-  const lost = useTable("lostSlaves");
-  const apps = useTable("apps");
-  const cluster = useClusterName();
-  // Who has not answered yet may be on its way, or silent: the services' table tells.
-  if (!services) return <p>Asking the cluster …</p>;
-  const found = findings(services.values(), slaves?.values(), lost?.values() ?? [], apps?.values() ?? [], linkToApp);
+  const state: ClusterState = {
+    services: useRows("services"),
+    slaves: slaves && [...slaves.values()],
+    lostSlaves: useRows("lostSlaves"),
+    apps: useRows("apps"),
+    jobs: useRows("jobs"),
+    backups: useRows("backups")[0],
+  };
+  const hasApps = useTable("apps") !== undefined;
+  const problems = findProblems(state);
+  // Without problems, the cluster is called healthy only once its main services have responded.
+  const isKnown = state.services.length > 0 && (problems.length > 0 || (slaves && hasApps));
+  if (!isKnown) return <Empty>Waiting for the cluster…</Empty>;
   return (
     <>
-      <h1>
-        {found.length === 0
-          ? "All is well"
-          : `${found.length === 1 ? "One thing is" : `${found.length} things are`} not well`}
-      </h1>
-      {found.length === 0 ? (
-        <p>
-          {apps?.size ?? 0} apps on {slaves?.size ?? 0} slaves.{" "}
-          <IfMayChange>
-            <a href="#/new-app">Start another one</a>
-          </IfMayChange>
-        </p>
-      ) : (
-        <Findings found={found} />
-      )}
-      <h2>Machines</h2>
-      <Zones slaves={[...(slaves?.values() ?? [])]} />
-      <p>
-        <a href="#/machines">All machines</a>
-      </p>
-      <h2>Services</h2>
-      <ul class="services">
-        {[...services.values()].map(({ name, url, elects, members, leader }) => (
-          <li key={name}>
-            {url ? <a href={url}>{serviceName(name)}</a> : serviceName(name)}{" "}
-            {elects
-              ? `${leader ?? "nobody"} leads`
-              : `${members.filter(({ answers }) => answers).length} of ${members.length} answer`}
-          </li>
-        ))}
-      </ul>
-      <h2>The same by commands</h2>
-      <dl class="commands">
-        {commandsFor(cluster).map(([command, what]) => (
-          <div key={command}>
-            <dt>
-              <code>drover {command}</code>
-            </dt>
-            <dd>{what}</dd>
-          </div>
-        ))}
-      </dl>
+      <PageHeader title={problems.length === 0 ? "Cluster is healthy" : count(problems.length, "problem")} />
+      <Problems problems={problems} />
+      <Summary {...state} />
+      <div class="columns">
+        <Section title="Core services">
+          <Services services={state.services} />
+        </Section>
+        <Section title="Allocated resources">
+          <Zones slaves={state.slaves ?? []} />
+        </Section>
+      </div>
     </>
   );
 }
 
-function Findings({ found }: { found: readonly Finding[] }) {
+function Problems({ problems }: { problems: readonly Problem[] }) {
+  if (problems.length === 0) return null;
   return (
-    <>
-      <ul class="findings">
-        {found.slice(0, shownFindings).map(({ what, text, since, link }) => (
-          <li key={what + text + since}>
-            <a href={link}>{what}</a> {text} {since && <Since time={since} />}
-          </li>
-        ))}
-      </ul>
-      {found.length > shownFindings && <p>And {found.length - shownFindings} more.</p>}
-    </>
+    <ul class="plain" aria-label="Problems">
+      {problems.slice(0, maxProblems).map(({ subject, text, tone, since, link }) => (
+        <li key={subject + text + since} class={`notice tone-${tone}`}>
+          <a href={link}>{subject}</a> {text} {since && <Since time={since} />}
+        </li>
+      ))}
+      {problems.length > maxProblems && <li class="hint">and {problems.length - maxProblems} more</li>}
+    </ul>
+  );
+}
+
+function Tile({ label, value, children }: { label: string; value: ComponentChildren; children?: ComponentChildren }) {
+  return (
+    <div class="card tile">
+      <dt>{label}</dt>
+      <dd>
+        <b>{value}</b> {children}
+      </dd>
+    </div>
+  );
+}
+
+/** A red badge for a nonzero count, and otherwise a green one. */
+function Failures({ failed, label, otherwise }: { failed: number; label: string; otherwise: string }) {
+  return failed > 0 ? <Badge label={`${failed} ${label}`} tone="bad" /> : <Badge label={otherwise} tone="good" />;
+}
+
+function Summary({ apps, jobs, slaves = [], lostSlaves, services, backups }: ClusterState) {
+  const cluster = useCluster();
+  const inactive = slaves.filter(({ state }) => state !== "active").length + lostSlaves.length;
+  const failedJobs = jobs.filter((job) => !job.isDisabled && lastRun(job)?.hasFailed).length;
+  const last = backups?.status?.last;
+  return (
+    <dl class="tiles">
+      <Tile label="Apps" value={apps.length}>
+        {apps.length > 0 && (
+          <Failures failed={apps.filter(({ trouble }) => trouble).length} label="failing" otherwise="none failing" />
+        )}
+      </Tile>
+      {services.some(({ name }) => name === "chronos") && (
+        <Tile label="Jobs" value={jobs.length}>
+          {jobs.length > 0 && <Failures failed={failedJobs} label="failed" otherwise="none failed" />}
+        </Tile>
+      )}
+      <Tile label="Slaves" value={slaves.length + lostSlaves.length}>
+        {slaves.length + inactive > 0 && <Failures failed={inactive} label="unavailable" otherwise="all active" />}
+      </Tile>
+      <Tile label="Last good backup" value={last ? <Ago time={last.createdAt} /> : backups?.status ? "None" : "–"}>
+        {backups && <Badge {...backupStatus(backups)} />}
+        {cluster?.hasBackups === false && <Badge label="not scheduled" tone="neutral" />}
+      </Tile>
+    </dl>
+  );
+}
+
+function Services({ services }: { services: readonly ServiceRow[] }) {
+  return (
+    <Table label="core services" headings={["Service", "Status", "Leader"]}>
+      {services.map((service) => (
+        <tr key={service.name}>
+          <th scope="row">
+            {service.url ? <a href={service.url}>{serviceName(service.name)}</a> : serviceName(service.name)}
+          </th>
+          <td>
+            <Badge {...serviceStatus(service)} />
+          </td>
+          <td>{service.elects ? (service.leader ?? "none") : "–"}</td>
+        </tr>
+      ))}
+    </Table>
   );
 }

@@ -1,125 +1,110 @@
 import { useState } from "preact/hooks";
-import { definitionOf } from "../apps/definition";
-import { call } from "../call";
-import { useTable } from "../live";
-import { Outcome, useAction } from "../parts/action";
-import { CutList } from "../parts/cut-list";
-import { useFresh } from "../parts/fresh";
-import { IfMayChange } from "../parts/if-may-change";
-import { JsonEditor } from "../parts/json-editor";
-import { Question } from "../parts/question";
+import { definitionOf } from "../../definition";
+import type { JobRow } from "../../live/rows";
+import { call } from "../api";
+import { Outcome, useAction } from "../components/action";
+import { Badge } from "../components/badge";
+import { ConfirmButton } from "../components/confirm-button";
+import { DefinitionEditor } from "../components/definition-editor";
+import { DefinitionView } from "../components/definition-view";
+import { useFetch } from "../components/fetch";
+import { count, formatResources } from "../components/format";
+import { IfCanWrite } from "../components/if-can-write";
+import { Empty, Facts, Links, PageHeader, Section } from "../components/page-parts";
+import { useRows, useTable } from "../live";
 import { linkToJob } from "../route";
-import { LastRun, RunNow, When } from "./jobs-page";
+import { LastRun, RunNow, Trigger } from "./job-parts";
+import { jobStatus } from "./job-status";
+import { Runs } from "./runs";
 
-/** A run in Chronos' statistics; its times are in UTC, `12/31/24 23:59:59`. */
-interface Run {
-  taskId: string;
-  startTime: string;
-  duration?: string;
-  status: "Running" | "Success" | "Fail";
+/** The fields of a Chronos job that the page shows. */
+interface JobDefinition {
+  command: string;
+  cpus: number;
+  mem: number;
+  container?: { image?: string };
 }
 
-const results = { Running: "runs", Success: "succeeded", Fail: "failed" };
-
-/** A job with its last runs. */
 export function JobPage({ name }: { name: string }) {
   const jobs = useTable("jobs");
   const job = jobs?.get(name);
   const action = useAction();
   const path = `jobs/${encodeURIComponent(name)}`;
-  const { value: runs = [] } = useFresh<Run[]>(`${path}/runs`, job);
   return (
     <>
-      <h1>{name}</h1>
-      {jobs && !job && <p>There is no such job.</p>}
-      {job && (
-        <>
-          <p>
-            <When job={job} />
-          </p>
-          <p>
-            <LastRun job={job} />. {job.successes} successes, {job.failures} failures in all. Now: {job.state}.
-          </p>
-          <Followers of={name} />
-          <div class="actions">
+      <PageHeader title={name} status={job && <Badge {...jobStatus(job)} />}>
+        {job && (
+          <IfCanWrite>
             <RunNow name={name} action={action} />
-            <IfMayChange>
-              <Question
-                button="Remove"
-                question={`Remove ${name}?`}
-                yes="Remove it"
-                onYes={() => action.run(() => call("DELETE", path), "It is gone.")}
-              >
-                It runs no more, and its definition is gone.
-              </Question>
-            </IfMayChange>
-          </div>
-          <Outcome action={action} />
-          <h2>Last runs</h2>
-          {runs.length === 0 && <p>There was none yet.</p>}
-          {runs.length > 0 && (
-            <CutList
-              items="runs"
-              rows={runs}
-              textOf={({ startTime, status }) => `${startTime} ${results[status]}`}
-              headings={["Began (UTC)", "Took", "Result"]}
+            <ConfirmButton
+              label="Remove"
+              question={`Remove ${name}?`}
+              confirmLabel="Remove job"
+              onConfirm={() => action.run(() => call("DELETE", path), "Job removed.")}
             >
-              {({ taskId, startTime, duration, status }) => (
-                <tr key={taskId}>
-                  <th scope="row">{startTime}</th>
-                  <td>{duration ?? "–"}</td>
-                  <td class={status === "Fail" ? "bad" : undefined}>{results[status]}</td>
-                </tr>
-              )}
-            </CutList>
-          )}
-          <IfMayChange>
-            <Definition path={path} />
-          </IfMayChange>
-        </>
+              This deletes its definition and its history.
+            </ConfirmButton>
+          </IfCanWrite>
+        )}
+      </PageHeader>
+      <Outcome action={action} />
+      {job ? (
+        <JobDetails job={job} path={path} />
+      ) : (
+        <Empty>{jobs ? "This job does not exist." : "Waiting for Chronos…"}</Empty>
       )}
     </>
   );
 }
 
-/** The jobs that run after it. */
-function Followers({ of }: { of: string }) {
-  const followers = [...(useTable("jobs")?.values() ?? [])].filter(({ parents }) => parents.includes(of));
-  if (followers.length === 0) return null;
-  return (
-    <p>
-      After it run:{" "}
-      {followers.map(({ name }) => (
-        <span key={name}>
-          <a href={linkToJob(name)}>{name}</a>{" "}
-        </span>
-      ))}
-    </p>
-  );
-}
-
-/** The definition to change, as it is when one begins. */
-function Definition({ path }: { path: string }) {
-  const [initial, setInitial] = useState<string>();
+function JobDetails({ job, path }: { job: JobRow; path: string }) {
+  const [saves, setSaves] = useState(0);
+  const { value: definition } = useFetch<JobDefinition>(path, `${JSON.stringify(job)} ${saves}`);
+  const [edited, setEdited] = useState<string>();
   const opening = useAction();
-  const open = () => opening.run(async () => setInitial(definitionOf(await call<object>("GET", path))), "");
+  // The definition on screen may be stale, because most of its fields cause no live update.
+  const edit = () => opening.run(async () => setEdited(definitionOf("job", await call<object>("GET", path))), "");
+  const save = async (changed: object) => {
+    await call("POST", "jobs", changed);
+    setSaves((last) => last + 1);
+  };
+  const children = useRows("jobs").flatMap(({ name, parents }) => (parents.includes(job.name) ? name : []));
+  const image = definition?.container?.image;
   return (
-    <section aria-label="Definition">
-      <h2>Definition</h2>
-      {initial === undefined ? (
-        <button type="button" onClick={open}>
-          Edit
-        </button>
-      ) : (
-        <JsonEditor
-          initial={initial}
-          label="Definition"
-          button="Save"
-          submit={(definition) => call("POST", "jobs", definition)}
-          done="It is saved."
-        />
-      )}
-      <Outcome action={opening} />
-    </section>
+    <>
+      <Facts
+        facts={{
+          Schedule: <Trigger job={job} />,
+          "Last run": <LastRun job={job} />,
+          Totals: `${job.successes} succeeded, ${job.failures} failed`,
+          Resources: definition && formatResources(definition.cpus, definition.mem),
+          Image: image && <code>{image}</code>,
+          Command: definition?.command && (
+            <code class="clamp" title={definition.command}>
+              {definition.command}
+            </code>
+          ),
+          [`Triggers ${count(children.length, "job")}`]: children.length > 0 && (
+            <Links names={children} hrefOf={linkToJob} />
+          ),
+        }}
+      />
+      <Runs job={job} path={`${path}/runs`} />
+      <Section title="Definition">
+        {edited === undefined ? (
+          definition && <DefinitionView text={definitionOf("job", definition)} onEdit={edit} />
+        ) : (
+          <DefinitionEditor
+            kind="job"
+            initial={edited}
+            button="Save"
+            submit={save}
+            done="Job saved."
+            onClose={() => setEdited(undefined)}
+          />
+        )}
+        <Outcome action={opening} />
+      </Section>
+    </>
   );
 }

@@ -1,8 +1,9 @@
-import { call } from "../call";
-import { JsonEditor } from "../parts/json-editor";
+import { call } from "../api";
+import { DefinitionEditor } from "../components/definition-editor";
+import { PageHeader } from "../components/page-parts";
 import { linkToJob } from "../route";
 
-/** Runs every hour from now on. */
+/** Runs now, and then every hour. */
 const example = {
   name: "hello",
   command: "echo Hello",
@@ -11,7 +12,6 @@ const example = {
   mem: 32,
 };
 
-/** A job from a definition, as Chronos' API takes it. */
 export function NewJobPage() {
   const create = async (definition: object) => {
     await call("POST", "jobs", definition);
@@ -19,17 +19,17 @@ export function NewJobPage() {
   };
   return (
     <>
-      <h1>New job</h1>
-      <p>
-        Its definition, as Chronos takes it. With <code>"parents": ["…"]</code> in the place of a schedule it runs after
-        other jobs.
+      <PageHeader title="New job" />
+      <p class="hint">
+        Enter a Chronos job in JSON or YAML. The <code>schedule</code> is an ISO 8601 interval or a cron expression. To
+        run after other jobs, list them in <code>parents</code> instead.
       </p>
-      <JsonEditor
+      <DefinitionEditor
+        kind="job"
         initial={JSON.stringify(example, null, 2)}
-        label="Definition"
-        button="Create it"
+        button="Create job"
         submit={create}
-        done="It is there."
+        done="Job created."
       />
     </>
   );

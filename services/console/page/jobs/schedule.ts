@@ -3,15 +3,14 @@ const units = ["year", "month", "week", "day", "hour", "minute", "second"] as co
 const interval =
   /^R(\d*)\/([^/]*)\/P(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?)?$/;
 
-/** When a job runs. */
 export interface Schedule {
-  /** "every day", "every 2 hours, 3 more times" */
+  /** "every day", or "every 2 hours, 3 more times". */
   text: string;
-  /** ISO 8601; absent when it runs no more. */
+  /** ISO 8601; absent if no run is left. */
   next?: string;
 }
 
-/** A repeating interval of ISO 8601, `R/2030-01-01T03:00:00Z/P1D`, in words; the text itself where it is none. */
+/** Describes an ISO 8601 repeating interval. Any other text, such as a cron expression, is returned unchanged. */
 export function readSchedule(schedule: string): Schedule {
   const [, times = "", start = "", ...counts] = interval.exec(schedule) ?? [];
   const parts = units.flatMap((unit, index) => {
@@ -19,7 +18,7 @@ export function readSchedule(schedule: string): Schedule {
     return count === 0 ? [] : [{ count, unit }];
   });
   if (parts.length === 0) return { text: schedule };
-  if (times === "0") return { text: "never again" };
+  if (times === "0") return { text: "no runs left" };
   const next = start || undefined;
   if (times === "1") return { text: "once", next };
   const [first] = parts;

@@ -1,4 +1,4 @@
-/** The front door's own: what it answers is a session, or why there is none. */
+/** Served by the ingress proxy, which sets a session cookie or explains the rejection. */
 const sessionPath = "/_drover/session";
 
 const form = document.querySelector("form") as HTMLFormElement;
@@ -6,18 +6,18 @@ const error = document.querySelector("[role=alert]") as HTMLElement;
 
 const base64 = (text: string) => btoa(String.fromCharCode(...new TextEncoder().encode(text)));
 
-/** Gets a session for an Authorization header, and goes where one wanted to go. */
+/** Exchanges an Authorization header for a session, and continues to the requested page. */
 async function logIn(authorization: string): Promise<void> {
   error.textContent = "";
-  // Without user and password, which an address may carry and a request may not.
+  // The page's URL may contain credentials, which fetch rejects; the origin does not.
   const url = new URL(sessionPath, location.origin);
   const answer = await fetch(url, { method: "POST", headers: { Authorization: authorization } }).catch(() => undefined);
   if (!answer?.ok) {
-    error.textContent = answer ? await answer.text() : "The cluster cannot be reached: try again.";
+    error.textContent = answer ? await answer.text() : "The cluster is unreachable. Try again.";
   } else if (location.pathname === "/_drover/login") {
     location.replace(new URL("/", location.origin));
   } else {
-    // This page stands in the place of the one that was wanted.
+    // The proxy served this page at the URL that the user requested.
     location.reload();
   }
 }
@@ -28,7 +28,7 @@ form.addEventListener("submit", (event) => {
   void logIn(`Basic ${base64(`${username}:${password}`)}`);
 });
 
-/** Shows the way to the cluster's provider, where it has one. */
+/** Shows the single sign-on link if an OIDC provider is configured. */
 async function offerProvider(): Promise<void> {
   const answer = await fetch(new URL("/_drover/oidc", location.origin)).catch(() => undefined);
   if (answer?.status !== 204) return;
@@ -41,7 +41,7 @@ async function offerProvider(): Promise<void> {
 
 void offerProvider();
 
-/** `drover open` leads here with a ticket, which is good for a minute. */
+/** `drover open` passes a ticket that is valid for one minute. */
 const ticket = /^#(ticket:.+)$/.exec(location.hash)?.[1];
 if (ticket) {
   history.replaceState(null, "", location.pathname);

@@ -1,70 +1,76 @@
 import type { ServiceRow } from "../../live/rows";
-import { serviceName } from "../home/findings";
-import { useTable } from "../live";
-import { CutList } from "../parts/cut-list";
-import { inGb, LoadBar } from "../parts/load";
-import { Table } from "../parts/table";
+import type { Status } from "../../live/task-states";
+import { Badge } from "../components/badge";
+import { inGb, LoadBar } from "../components/load";
+import { PageHeader, Section } from "../components/page-parts";
+import { SearchableTable } from "../components/searchable-table";
+import { SlaveLink } from "../components/slave-link";
+import { Table } from "../components/table";
+import { useRows } from "../live";
+import { serviceName, slaveStatuses } from "./status";
 
-/** The core machines with their services, and the slaves with their load. */
+/** The core machines with their services, and the slaves with their allocations. */
 export function MachinesPage() {
-  const slaves = [...(useTable("slaves")?.values() ?? [])].sort((a, b) => a.name.localeCompare(b.name));
-  const lost = [...(useTable("lostSlaves")?.values() ?? [])].map(({ name = "one whose name is not known" }) => name);
-  const services = [...(useTable("services")?.values() ?? [])];
+  const slaves = useRows("slaves").sort((a, b) => a.name.localeCompare(b.name));
+  const lost = useRows("lostSlaves").map(({ name = "a slave with an unknown name" }) => name);
   return (
     <>
-      <h1>Machines</h1>
-      <h2>Core</h2>
-      <CoreMachines services={services} />
-      <h2>Slaves</h2>
-      {lost.length > 0 && <p class="trouble">Lost to Mesos: {lost.join(", ")}.</p>}
-      <p>CPUs, memory and disk are what tasks were promised, not what they use at this moment.</p>
-      <CutList
-        items="slaves"
-        rows={slaves}
-        textOf={({ name, address, zone }) => `${name} ${address} ${zone}`}
-        headings={["Name", "Zone", "Tasks", "CPUs", "Memory", "Disk"]}
-      >
-        {({ name, address, zone, state, tasks, cpus, memMb, diskMb }) => (
-          <tr key={address}>
-            <th scope="row">
-              {name} <small>{address}</small>
-              {state !== "active" && (
-                <strong class="bad"> {state === "drained" ? "drained" : "does not answer"}</strong>
-              )}
-            </th>
-            <td>{zone ?? "–"}</td>
-            <td>{tasks}</td>
-            <td>
-              <LoadBar load={cpus} unit="CPUs" what={`CPUs of ${name}`} />
-            </td>
-            <td>
-              <LoadBar load={inGb(memMb)} unit="GB" what={`Memory of ${name}`} />
-            </td>
-            <td>
-              <LoadBar load={inGb(diskMb)} unit="GB" what={`Disk of ${name}`} />
-            </td>
-          </tr>
-        )}
-      </CutList>
+      <PageHeader title="Machines" />
+      <Section title="Core">
+        <CoreMachines services={useRows("services")} />
+      </Section>
+      <Section title="Slaves">
+        {lost.length > 0 && <p class="notice tone-bad">Unreachable: {lost.join(", ")}.</p>}
+        <SearchableTable
+          items="slaves"
+          rows={slaves}
+          textOf={({ name, address, zone = "", state }) => `${name} ${address} ${zone} ${slaveStatuses[state].label}`}
+          headings={["Name", "Status", "Zone", "Tasks", "CPUs allocated", "Memory allocated", "Disk allocated"]}
+        >
+          {(slave) => (
+            <tr key={slave.address}>
+              <th scope="row" class="nowrap">
+                <SlaveLink slave={slave} /> <small>{slave.address}</small>
+              </th>
+              <td>
+                <Badge {...slaveStatuses[slave.state]} />
+              </td>
+              <td>{slave.zone ?? "–"}</td>
+              <td>{slave.tasks}</td>
+              <td>
+                <LoadBar load={slave.cpus} unit="CPUs" what={`CPUs of ${slave.name}`} />
+              </td>
+              <td>
+                <LoadBar load={inGb(slave.memMb)} unit="GB" what={`Memory of ${slave.name}`} />
+              </td>
+              <td>
+                <LoadBar load={inGb(slave.diskMb)} unit="GB" what={`Disk of ${slave.name}`} />
+              </td>
+            </tr>
+          )}
+        </SearchableTable>
+      </Section>
     </>
   );
 }
 
+function memberStatus({ elects, members, leader }: ServiceRow, name: string): Status {
+  if (!members.find(({ machine }) => machine === name)?.answers) return { label: "down", tone: "bad" };
+  if (!elects) return { label: "up", tone: "good" };
+  return leader === name ? { label: "leader", tone: "good" } : { label: "standby", tone: "neutral" };
+}
+
 function CoreMachines({ services }: { services: readonly ServiceRow[] }) {
   const machines = [...new Set(services.flatMap(({ members }) => members.map(({ machine }) => machine)))];
-  const state = ({ elects, members, leader }: ServiceRow, name: string) => {
-    const member = members.find(({ machine }) => machine === name);
-    if (!member?.answers) return <strong class="bad">does not answer</strong>;
-    if (!elects) return "answers";
-    return leader === name ? "leads" : "stands by";
-  };
   return (
     <Table label="core machines" headings={["Service", ...machines]}>
       {services.map((service) => (
         <tr key={service.name}>
           <th scope="row">{serviceName(service.name)}</th>
           {machines.map((machine) => (
-            <td key={machine}>{state(service, machine)}</td>
+            <td key={machine}>
+              <Badge {...memberStatus(service, machine)} />
+            </td>
           ))}
         </tr>
       ))}

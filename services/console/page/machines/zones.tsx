@@ -1,12 +1,12 @@
 import type { SlaveRow } from "../../live/rows";
-import { inGb, LoadBar, sum } from "../parts/load";
-import { Table } from "../parts/table";
+import { inGb, LoadBar, sum } from "../components/load";
+import { Table } from "../components/table";
 
-/** The slaves of each availability zone or rack together, with what their tasks are given of them. */
+/** The resources allocated in each availability zone or rack. */
 export function Zones({ slaves }: { slaves: readonly SlaveRow[] }) {
   const zones = [...new Set(slaves.map(({ zone = "" }) => zone))].sort();
   return (
-    <Table label="Load by zone" headings={["Zone", "Slaves", "Tasks", "CPUs", "Memory"]}>
+    <Table label="allocation by zone" headings={["Zone", "Slaves", "Tasks", "CPUs", "Memory"]}>
       {zones.map((zone) => (
         <Zone key={zone} name={zone || "–"} slaves={slaves.filter((slave) => (slave.zone ?? "") === zone)} />
       ))}

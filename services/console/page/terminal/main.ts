@@ -27,19 +27,19 @@ globalThis.openTerminal = ((element, address, { onOpen, onEnd, onLeave }) => {
     if (socket.readyState === WebSocket.OPEN) socket.send(data);
   };
   const sendSize = () => send(JSON.stringify({ columns: terminal.cols, rows: terminal.rows }));
-  let why = "The connection is lost: open it again.";
+  let reason = "Connection lost. Open the shell again.";
   socket.onopen = () => {
     sendSize();
     terminal.focus();
     onOpen();
   };
   socket.onmessage = ({ data }) => {
-    if (typeof data === "string") why = data;
+    if (typeof data === "string") reason = data;
     else terminal.write(new Uint8Array(data));
   };
   socket.onclose = () => {
     terminal.options.disableStdin = true;
-    onEnd(why);
+    onEnd(reason);
   };
   const encoder = new TextEncoder();
   terminal.onData((text) => send(encoder.encode(text)));

@@ -1,34 +1,32 @@
 export interface TerminalHandlers {
-  /** The shell is there. */
   onOpen(): void;
-  /** @param why in words */
-  onEnd(why: string): void;
-  /** Whoever has only a keyboard wants to go elsewhere: all other keys are the shell's. */
+  onEnd(reason: string): void;
+  /** The user pressed Shift+Escape to move the focus out. The shell receives all other keys. */
   onLeave(): void;
 }
 
-/** Fills an element with a terminal that is joined to a web socket. Returns what ends both. */
+/** Renders a terminal that is connected to a WebSocket. @returns a function that closes both */
 export type OpenTerminal = (element: HTMLElement, address: URL, handlers: TerminalHandlers) => () => void;
 
 declare global {
-  /** Given by the program `main.ts`. */
+  /** Set by `main.ts`. */
   var openTerminal: OpenTerminal | undefined;
 }
 
-/** A program of its own, four times the size of the page: it is loaded when the first shell is opened. */
+/** A separate script, because it is several times the size of the page. It is loaded with the first shell. */
 const program = "/_drover/terminal.js";
 
-/** @throws Error when the program cannot be loaded; it can be tried again, which an `import` that failed cannot */
+/** Uses a script element, because a failed dynamic `import` cannot be retried. @throws Error if loading fails */
 export async function loadTerminal(): Promise<OpenTerminal> {
   if (!globalThis.openTerminal) {
     await new Promise((resolve, reject) => {
       const script = document.createElement("script");
       script.src = program;
       script.onload = resolve;
-      script.onerror = () => reject(new Error("The terminal cannot be loaded: open it again."));
+      script.onerror = () => reject(new Error("Cannot load the terminal. Open the shell again."));
       document.head.append(script);
     });
   }
-  if (!globalThis.openTerminal) throw new Error(`${program} has no terminal`);
+  if (!globalThis.openTerminal) throw new Error(`${program} did not define openTerminal`);
   return globalThis.openTerminal;
 }

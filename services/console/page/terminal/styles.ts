@@ -1,16 +1,16 @@
 /**
- * The page's policy refuses styles that a script writes as text, into elements or attributes, and the terminal does both.
- * The same text is allowed by way of the document's own objects.
+ * The content security policy blocks style elements and style attributes, and xterm.js creates both.
+ * These helpers apply the same CSS through the CSSOM, which the policy allows.
  */
 
-/** A style sheet of the document that a script may fill. */
+/** Adds an empty constructed style sheet to the document. */
 export function addSheet(): CSSStyleSheet {
   const sheet = new CSSStyleSheet();
   document.adoptedStyleSheets.push(sheet);
   return sheet;
 }
 
-/** The characters' colours. */
+/** xterm.js colours characters with `style` attributes. */
 export function allowStyledSpans(): void {
   HTMLSpanElement.prototype.setAttribute = function (name, value) {
     if (name === "style") this.style.cssText = value;
@@ -19,8 +19,8 @@ export function allowStyledSpans(): void {
 }
 
 /**
- * Runs what makes style elements and goes on filling them: for each there is a sheet, and an element that is nothing.
- * Returns what removes the sheets.
+ * Runs `work`, and backs each style element that it creates with a constructed sheet.
+ * @returns a function that removes the sheets
  */
 export function withSheets(work: () => void): () => void {
   const sheets: CSSStyleSheet[] = [];
@@ -36,7 +36,7 @@ export function withSheets(work: () => void): () => void {
   try {
     work();
   } finally {
-    // The document's own one appears again.
+    // Restores the prototype's method.
     Reflect.deleteProperty(document, "createElement");
   }
   return () => {

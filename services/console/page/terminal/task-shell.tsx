@@ -1,12 +1,11 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { idPath } from "../call";
+import { apiUrl, idPath } from "../api";
 import { loadTerminal } from "./open-terminal";
 
 interface TaskShellProps {
-  /** Id of the app. */
   app: string;
   task: string;
-  /** The instance, in words. */
+  /** The instance's display name. */
   name: string;
   onClose: () => void;
 }
@@ -15,25 +14,24 @@ interface TaskShellProps {
 export function TaskShell({ app, task, name, onClose }: TaskShellProps) {
   const place = useRef<HTMLDivElement>(null);
   const close = useRef<HTMLButtonElement>(null);
-  const [state, setState] = useState("Opening it …");
+  const [state, setState] = useState("Connecting…");
   useEffect(() => {
-    // Without user and password, which an address may carry and a request may not.
-    const address = new URL(`/api/shell/${idPath(app)}?task=${encodeURIComponent(task)}`, location.origin);
+    const address = apiUrl(`shell/${idPath(app)}?task=${encodeURIComponent(task)}`);
     address.protocol = address.protocol.replace("http", "ws");
-    let isWanted = true;
+    let isMounted = true;
     let end = () => {};
-    const begin = async () => {
+    const connect = async () => {
       const openTerminal = await loadTerminal();
-      if (!isWanted || !place.current) return;
+      if (!isMounted || !place.current) return;
       end = openTerminal(place.current, address, {
-        onOpen: () => setState("Shift and Escape lead out of the terminal."),
+        onOpen: () => setState("Press Shift+Escape to leave the terminal."),
         onEnd: setState,
         onLeave: () => close.current?.focus(),
       });
     };
-    begin().catch((error: Error) => setState(error.message));
+    connect().catch((error: Error) => setState(error.message));
     return () => {
-      isWanted = false;
+      isMounted = false;
       end();
     };
   }, [app, task]);
@@ -43,7 +41,7 @@ export function TaskShell({ app, task, name, onClose }: TaskShellProps) {
       <div ref={place} class="shell" />
       <p class="actions">
         <button ref={close} type="button" onClick={onClose}>
-          Close the shell
+          Close shell
         </button>
         <span role="status">{state}</span>
       </p>

@@ -1,134 +1,112 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
 import type { ReportedSnapshot, ReportedVolume, SharedVolumeState, VolumeReport } from "@drover/lib/volume-report";
-import { useEffect, useState } from "preact/hooks";
-import { useTable } from "../live";
-import { Ago, Since } from "../parts/ago";
-import { CutList } from "../parts/cut-list";
-import { useFresh } from "../parts/fresh";
-import { LoadBar } from "../parts/load";
-import { linkToApp } from "../route";
+import { Ago, Since } from "../components/ago";
+import { Badge } from "../components/badge";
+import { useFetch, useTicks } from "../components/fetch";
+import { LoadBar } from "../components/load";
+import { Empty, Facts, Links, PageHeader, Section } from "../components/page-parts";
+import { SearchableTable } from "../components/searchable-table";
+import { useRows } from "../live";
+import { linkToApp, linkToSlave } from "../route";
+import { Backups } from "./backups";
+import { PersistentVolumes } from "./persistent-volumes";
 
-/** Volumes have no events, and clouds count their calls. */
+/** Volumes emit no events, and clouds limit the rate of API calls. */
 const everyMs = 5_000;
 
-/** What all slaves know of volumes, read again and again. */
-function useVolumes() {
-  const [round, setRound] = useState(0);
-  useEffect(() => {
-    const timer = setInterval(() => setRound((last) => last + 1), everyMs);
-    return () => clearInterval(timer);
-  }, []);
-  return useFresh<VolumeReport>("volumes", round);
-}
-
-/** Which volumes there are, who uses them, and where. */
+/** All kinds of storage, and their backups. */
 export function VolumesPage() {
-  const { value, error } = useVolumes();
+  const ticks = useTicks(everyMs);
+  const { value: report, error } = useFetch<VolumeReport>("volumes", ticks, everyMs / 2);
   return (
     <>
-      <h1>Volumes</h1>
-      {error && <p class="trouble">{error.message}</p>}
-      {!value && !error && <p>Asking the slaves …</p>}
-      {value && (
+      <PageHeader title="Volumes" />
+      {error && <p class="notice tone-bad">{error.message}</p>}
+      {!report && !error && <Empty>Waiting for a volume driver…</Empty>}
+      {report && (
         <>
-          <h2>Shared volume</h2>
-          <Shared state={value.shared} />
-          <h2>Block volumes</h2>
-          <BlockVolumes volumes={value.volumes} />
-          {value.snapshots.length > 0 && (
-            <>
-              <h2>Snapshots</h2>
-              <Snapshots snapshots={value.snapshots} />
-            </>
+          <Section title="Shared volume">
+            <Shared state={report.shared} />
+          </Section>
+          <Section title="Block volumes">
+            <BlockVolumes volumes={report.volumes} />
+          </Section>
+          {report.snapshots.length > 0 && (
+            <Section title="Snapshots">
+              <Snapshots snapshots={report.snapshots} />
+            </Section>
           )}
         </>
       )}
+      <PersistentVolumes version={ticks} />
+      <Backups />
     </>
   );
 }
 
-/** The apps whose definitions name a volume. */
+/** The apps whose definitions use a volume. */
 function Users({ volume }: { volume: string }) {
-  const apps = [...(useTable("apps")?.values() ?? [])].filter(({ volumes }) => volumes?.includes(volume));
-  if (apps.length === 0) return <>no app</>;
-  return apps.map(({ id }, index) => (
-    <span key={id}>
-      {index > 0 && ", "}
-      <a href={linkToApp(id)}>{id.slice(1)}</a>
-    </span>
-  ));
+  const names = useRows("apps").flatMap(({ id, volumes }) => (volumes?.includes(volume) ? id.slice(1) : []));
+  return names.length === 0 ? <span class="hint">no app</span> : <Links names={names} hrefOf={linkToApp} />;
 }
 
 function Shared({ state }: { state?: SharedVolumeState }) {
   const { name, mountPoint } = sharedVolume;
-  if (!state) return <p>The slave that was asked has none, or gets no answer from it.</p>;
+  // Drivers of earlier releases report null sizes.
+  if (!state?.sizeGb) return <Empty>The shared volume is disabled, or did not respond.</Empty>;
   const { sizeGb, usedGb, copies, reached } = state;
+  const degraded = reached > copies / 2 ? "warn" : "bad";
   return (
-    <dl class="ways">
-      <dt>Folder</dt>
-      <dd>
-        <code>{mountPoint}</code> of every slave
-      </dd>
-      <dt>In use</dt>
-      <dd>
-        <LoadBar load={{ used: usedGb, total: sizeGb }} unit="GB" what={`Space of ${name}`} />
-      </dd>
-      <dt>Copies</dt>
-      <dd class={reached < copies ? "bad" : undefined}>
-        {reached} of {copies} answer
-      </dd>
-      <dt>Used by</dt>
-      <dd>
-        <Users volume={name} />
-      </dd>
-    </dl>
+    <Facts
+      facts={{
+        "Mounted on every slave at": <code>{mountPoint}</code>,
+        Usage: <LoadBar load={{ used: usedGb, total: sizeGb }} unit="GB" what={`Usage of ${name}`} />,
+        Replicas: <Badge label={`${reached} of ${copies} connected`} tone={reached < copies ? degraded : "good"} />,
+        "Used by": <Users volume={name} />,
+      }}
+    />
   );
 }
 
 function BlockVolumes({ volumes }: { volumes: readonly ReportedVolume[] }) {
-  if (volumes.length === 0) return <p>There are none.</p>;
+  if (volumes.length === 0) return <Empty>No block volumes.</Empty>;
   return (
-    <CutList
+    <SearchableTable
       items="volumes"
       rows={volumes}
-      textOf={({ name, holder }) => `${name} ${holder?.slave}`}
-      headings={["Name", "Size", "App", "In use on"]}
+      textOf={({ name, holder }) => `${name} ${holder?.slave ?? ""}`}
+      headings={["Name", "Size", "File system", "Used by", "Attached to"]}
     >
       {({ name, sizeGb, fs, encrypted, holder }) => (
         <tr key={name}>
-          <th scope="row">
-            {name}
-            <small>
-              {fs}
-              {encrypted && ", encrypted"}
-            </small>
-          </th>
+          <th scope="row">{name}</th>
           <td>{sizeGb} GB</td>
+          <td>{encrypted ? `${fs}, encrypted` : fs}</td>
           <td>
             <Users volume={name} />
           </td>
           <td>
             {holder ? (
               <>
-                {holder.slave} <Since time={holder.since} />
+                <a href={linkToSlave(holder.slave)}>{holder.slave}</a> <Since time={holder.since} />
               </>
             ) : (
-              "no slave"
+              <span class="hint">not attached</span>
             )}
           </td>
         </tr>
       )}
-    </CutList>
+    </SearchableTable>
   );
 }
 
 function Snapshots({ snapshots }: { snapshots: readonly ReportedSnapshot[] }) {
   return (
-    <CutList
+    <SearchableTable
       items="snapshots"
       rows={snapshots}
-      textOf={({ name, volume }) => `${name} ${volume}`}
-      headings={["Name", "Of", "Size", "Taken"]}
+      textOf={({ name, volume = "" }) => `${name} ${volume}`}
+      headings={["Name", "Volume", "Size", "Created"]}
     >
       {({ name, volume, sizeGb, createdAt }) => (
         <tr key={name}>
@@ -138,6 +116,6 @@ function Snapshots({ snapshots }: { snapshots: readonly ReportedSnapshot[] }) {
           <td>{createdAt ? <Ago time={createdAt} /> : "–"}</td>
         </tr>
       )}
-    </CutList>
+    </SearchableTable>
   );
 }

@@ -1,0 +1,94 @@
+import { type HttpServer, listen } from "@drover/lib/http/server";
+import { createLogger } from "@drover/lib/log";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { Console } from "../console";
+import { readBackups } from "../live/backups-watch";
+import { readSettings } from "../settings";
+import type { JobRun, TaskRow } from "../tasks/task-row";
+import { startDemoCluster } from "../test/demo-cluster";
+import type { MockCluster } from "../test/mock-cluster";
+
+let cluster: MockCluster;
+let console: Console;
+let server: HttpServer;
+
+beforeAll(async () => {
+  cluster = await startDemoCluster();
+  const settings = readSettings({ CONSOLE_LISTEN: "127.0.0.1:8092", ...cluster.settings });
+  console = new Console(settings, {}, createLogger("console", "silent"));
+  server = await listen(console.handle, 0, "127.0.0.1");
+});
+
+afterAll(async () => {
+  console.end();
+  await server.close(0);
+  await cluster.stop();
+});
+
+const request = (path: string, method = "GET") => fetch(`http://127.0.0.1:${server.port}/api/${path}`, { method });
+const get = async <T>(path: string) => (await (await request(path)).json()) as T;
+
+it("lists an app's ended tasks without reasons while their slaves are unreachable", async () => {
+  const { agents } = cluster;
+  onTestFinished(() => {
+    cluster.agents = agents;
+  });
+  cluster.agents = agents.map((agent) => ({ ...agent, active: false }));
+  const tasks = await get<TaskRow[]>("ended-tasks/shop/api");
+  expect(tasks.map(({ state, reason }) => [state, reason])).toEqual(Array(3).fill(["TASK_FAILED", undefined]));
+  expect((await request("slaves/S1/tasks")).status).toBe(404);
+});
+
+it("names the memory limit of a killed task, and queries its agent only once", async () => {
+  const agentCalls = () => cluster.requests.filter((each) => each === "POST /api/v1").length;
+  const tasks = await get<TaskRow[]>("ended-tasks/shop/api");
+  expect(tasks.map(({ agentId }) => agentId)).toEqual(["S1", "S2", "S1"]);
+  expect(tasks[0]).toMatchObject({ app: "/shop/api", reason: "Out of memory (memory limit: 512 MB)" });
+  const before = agentCalls();
+  expect(await get("ended-tasks/shop/api")).toEqual(tasks);
+  expect(agentCalls()).toBe(before);
+  expect(await get("ended-tasks/shop")).toEqual([]);
+});
+
+it("lists a slave's tasks with their apps and jobs", async () => {
+  const owners = (await get<TaskRow[]>("slaves/S1/tasks")).map(({ app, job }) => app ?? job);
+  expect(new Set(owners)).toEqual(new Set(["/shop/api", "/shop/web", "/blog", "export-orders"]));
+});
+
+it("adds the exit status, the output and an ISO 8601 time to a job's runs", async () => {
+  const [run] = await get<JobRun[]>("jobs/export-orders/runs");
+  expect(run).toMatchObject({ status: "Fail", task: { reason: "Command exited with status 1" } });
+  expect(run?.startedAt?.slice(0, 19)).toBe(cluster.jobs[1]?.lastError?.slice(0, 19));
+  expect(await (await request(`${run?.task?.outputPath}/stderr`)).text()).toContain("disk is full");
+});
+
+it.each([
+  ["send-newsletter", "is disabled"],
+  ["reindex", "already running"],
+])("rejects a run of %s, which Chronos would drop", async (name, reason) => {
+  const response = await request(`jobs/${name}/run`, "POST");
+  expect([response.status, await response.json()]).toEqual([409, { message: expect.stringContaining(reason) }]);
+  expect(cluster.requests).not.toContain(`PUT /v1/scheduler/job/${name}`);
+});
+
+it("queues a run of an idle job", async () => {
+  expect((await request("jobs/dump-database/run", "POST")).status).toBe(200);
+  expect(cluster.requests).toContain("PUT /v1/scheduler/job/dump-database");
+});
+
+it("compares two versions of an app, and rejects an unknown one", async () => {
+  const [to = "", from = ""] = await get<string[]>("versions/shop/web");
+  expect(await get(`diff/shop/web?${new URLSearchParams({ from, to })}`)).toEqual([
+    { field: "env.CACHE_SECONDS", after: "300" },
+    { field: "mem", before: 128, after: 256 },
+    { field: "container.docker.image", before: "shop/web:2.4.0", after: "shop/web:2.4.1" },
+  ]);
+  expect((await request(`diff/shop/web?from=..&to=${to}`)).status).toBe(404);
+});
+
+it("warns when the backup service is unavailable", async () => {
+  const service = new URL(cluster.url);
+  expect(await readBackups(service)).toEqual({ status: cluster.backups, warnings: [] });
+  cluster.backups = undefined;
+  expect(await readBackups(service)).toEqual({ warnings: ["The backup service is unavailable: HTTP 503"] });
+});

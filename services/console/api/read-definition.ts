@@ -1,0 +1,42 @@
+import { DefinitionError, type Path } from "@drover/lib/definitions/problem";
+import { readDefinitions } from "@drover/lib/definitions/read";
+import type { EditorKind, ReadResult } from "../definition";
+import { checkApp } from "./app-check";
+
+/** Far below the reader's own limits. The console has a 32 MB heap, and YAML takes about 1 KB of it for each value. */
+const maxLength = 64 * 1024;
+const maxSeparators = 4_000;
+
+const isTooLarge = (text: string) => text.length > maxLength || text.split(/[\n,[\]{}]/).length > maxSeparators;
+
+const rejected = (message: string): ReadResult => ({ errors: [{ message }], warnings: [] });
+
+/** Parses a path in Marathon's errors, such as `/container/portMappings(0)/name`. */
+function parsePath(path: string): Path {
+  return path
+    .split(/[/()]/)
+    .filter(Boolean)
+    .map((part) => (/^\d+$/.test(part) ? Number(part) : part));
+}
+
+/** Reads one app or job from the editor's text, as `drover deploy` reads a file. */
+export function readDefinition(kind: EditorKind, text: string): ReadResult {
+  if (isTooLarge(text)) {
+    const limits = `${maxLength / 1024} KiB and ${maxSeparators} lines, commas and brackets`;
+    return rejected(`the editor is limited to ${limits}. Use drover deploy for larger definitions`);
+  }
+  try {
+    const { definitions, warnings } = readDefinitions("definition", text);
+    const [first] = definitions;
+    if (definitions.length > 1 || first?.kind !== kind) {
+      const found = definitions.length > 1 ? `${definitions.length} definitions` : `one ${first?.kind}`;
+      return rejected(`expected one ${kind}, but found ${found}. Use drover deploy instead`);
+    }
+    const details = kind === "app" ? checkApp(first.value) : [];
+    const errors = details.map(({ path, errors }) => first.problemAt(parsePath(path), errors.join(", ")));
+    return { ...(errors.length === 0 && { definition: first.value }), errors, warnings };
+  } catch (error) {
+    if (error instanceof DefinitionError) return { errors: error.problems, warnings: [] };
+    throw error;
+  }
+}

@@ -1,0 +1,114 @@
+import type { SlaveRow } from "../../live/rows";
+import { describeState, hasEnded } from "../../live/task-states";
+import type { TaskRow } from "../../tasks/task-row";
+import { Ago, Since } from "../components/ago";
+import { Badge } from "../components/badge";
+import { useFetch, useTicks } from "../components/fetch";
+import { formatResources } from "../components/format";
+import { inGb, LoadBar } from "../components/load";
+import { Empty, Facts, PageHeader, Section } from "../components/page-parts";
+import { SearchableTable } from "../components/searchable-table";
+import { slaveProblems } from "../home/problems";
+import { useTable } from "../live";
+import { OutputRow } from "../logs/output-row";
+import { linkToApp, linkToJob } from "../route";
+import { slaveStatuses } from "./status";
+
+const everyMs = 5_000;
+
+/** One slave: its allocations, attributes and tasks. */
+export function SlavePage({ name }: { name: string }) {
+  const slaves = useTable("slaves");
+  // Mesos lists a recreated machine's old agent for a while, too.
+  const agents = [...(slaves ?? [])].filter(([, slave]) => slave.name === name);
+  const [id, slave] = agents.find(([, { state }]) => state !== "silent") ?? agents[0] ?? [];
+  return (
+    <>
+      <PageHeader title={name} status={slave && <Badge {...slaveStatuses[slave.state]} />} />
+      {id && slave ? (
+        <SlaveDetails key={id} id={id} slave={slave} />
+      ) : (
+        <Empty>{slaves ? "No slave with this name is registered with Mesos." : "Waiting for Mesos…"}</Empty>
+      )}
+    </>
+  );
+}
+
+function SlaveDetails({ id, slave }: { id: string; slave: SlaveRow }) {
+  const { state, since, address, zone, mesosVersion, attributes, cpus, memMb, diskMb } = slave;
+  const version = `${slave.tasks} ${useTicks(everyMs)}`;
+  const { value: tasks, error } = useFetch<TaskRow[]>(`slaves/${encodeURIComponent(id)}/tasks`, version, 1_000);
+  return (
+    <>
+      {state !== "active" && (
+        <p class={`notice tone-${slaveStatuses[state].tone}`}>
+          {slaveProblems[state]} {since && <Since time={since} />}
+        </p>
+      )}
+      <Facts
+        facts={{
+          "CPUs allocated": <LoadBar load={cpus} unit="CPUs" what="CPUs" />,
+          "Memory allocated": <LoadBar load={inGb(memMb)} unit="GB" what="Memory" />,
+          "Disk allocated": <LoadBar load={inGb(diskMb)} unit="GB" what="Disk" />,
+          Address: address,
+          Zone: zone,
+          "Mesos version": mesosVersion,
+          "Agent id": <code>{id}</code>,
+          Attributes:
+            Object.keys(attributes).length > 0 &&
+            Object.entries(attributes).map(([key, value]) => (
+              <div key={key}>
+                <code>{`${key}:${value}`}</code>
+              </div>
+            )),
+        }}
+      />
+      {error && <p class="notice tone-bad">{error.message}</p>}
+      {tasks && (
+        <>
+          <Tasks title="Running tasks" time="Started" tasks={tasks.filter((task) => !hasEnded(task.state))} />
+          <Tasks title="Ended tasks" time="Ended" tasks={tasks.filter((task) => hasEnded(task.state))} />
+        </>
+      )}
+    </>
+  );
+}
+
+function Owner({ task: { app, job, name } }: { task: TaskRow }) {
+  if (app) return <a href={linkToApp(app)}>{app.slice(1)}</a>;
+  return job ? <a href={linkToJob(job)}>{job}</a> : name;
+}
+
+function Tasks({ title, time, tasks }: { title: string; time: string; tasks: readonly TaskRow[] }) {
+  return (
+    <Section title={title}>
+      {tasks.length === 0 ? (
+        <Empty>None.</Empty>
+      ) : (
+        <SearchableTable
+          items={title.toLowerCase()}
+          rows={tasks}
+          textOf={({ id, app = "", name, state, reason = "" }) => `${id} ${app} ${name} ${state} ${reason}`}
+          headings={["App or job", "Status", "Resources", time, "Output"]}
+        >
+          {(task) => {
+            const at = task.endedAt ?? task.startedAt;
+            return (
+              <OutputRow key={task.id} task={task}>
+                <th scope="row" title={task.id}>
+                  <Owner task={task} />
+                </th>
+                <td>
+                  <Badge {...describeState(task.state)} />
+                  {task.reason && <small class="reason">{task.reason}</small>}
+                </td>
+                <td>{formatResources(task.cpus, task.memMb)}</td>
+                <td>{at ? <Ago time={at} /> : "–"}</td>
+              </OutputRow>
+            );
+          }}
+        </SearchableTable>
+      )}
+    </Section>
+  );
+}
