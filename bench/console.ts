@@ -35,7 +35,7 @@ export async function consolePages(): Promise<number> {
     await page.getByRole("heading", { name: "Events" }).waitFor();
     const event = await median("an event on screen", 1_000, async (round) => {
       const started = performance.now();
-      cluster.tell("/shop/app-001", { taskStatus: "TASK_FAILED", message: `Exit code ${round}`, host: "10.0.0.20" });
+      cluster.emit("/shop/app-001", { taskStatus: "TASK_FAILED", message: `Exit code ${round}`, host: "10.0.0.20" });
       await page.getByRole("row", { name: `Exit code ${round}` }).waitFor();
       return performance.now() - started;
     });

@@ -1,3 +1,4 @@
+import { backupAddress } from "@drover/lib/backup/status";
 import { chronosPort, consolePort, edgePort, marathonPort, mesosMasterPort } from "@drover/lib/ports";
 import type { PlannedCore } from "../../stacks/environment";
 import { loadBalancerPolicy } from "../../templates/haproxy/settings";
@@ -7,7 +8,7 @@ import { publicUrl, zooKeeperServers } from "./ports";
 
 /** The web console, on each core machine. */
 export function console(machine: PlannedCore, { environment }: CoreContext): ServiceSpec {
-  const { core, chronos } = environment;
+  const { core, chronos, backup } = environment;
   const urls = (port: number) => core.map(({ address }) => `http://${address}:${port}`).join(",");
   return {
     name: "console",
@@ -22,6 +23,7 @@ export function console(machine: PlannedCore, { environment }: CoreContext): Ser
       CONSOLE_PROXY_URLS: urls(loadBalancerPolicy.ports.http),
       CONSOLE_ZOOKEEPER_SERVERS: zooKeeperServers(core),
       ...(chronos.placement === "core" && { CONSOLE_CHRONOS_URLS: urls(chronosPort) }),
+      ...(backup && { CONSOLE_BACKUP_URL: `http://${backupAddress.host}:${backupAddress.port}` }),
       CONSOLE_CLUSTER: environment.name,
       CONSOLE_FRONT_DOOR: publicUrl(environment),
       CONSOLE_MACHINES: core.map(({ hostname, address }) => `${hostname}=${address}`).join(","),

@@ -30,9 +30,9 @@ it("the console creates, scales, rolls back and removes an app", async () => {
   });
   const page = await newVisitor(browser, outputs.endpoints.frontDoor ?? "");
   await logIn(page, outputs.credentials);
-  await page.getByRole("heading", { name: "All is well" }).waitFor();
-  await page.getByText(/ZooKeeper ops\d+ leads/).waitFor();
-  await page.getByText("Front proxy 3 of 3 answer").waitFor();
+  await page.getByRole("heading", { name: "Cluster is healthy" }).waitFor();
+  await page.getByRole("row", { name: /^ZooKeeper 3 of 3 up ops\d+$/ }).waitFor();
+  await page.getByRole("row", { name: "Ingress proxy 3 of 3 up" }).waitFor();
 
   await createApp(page, {
     Name: name,
@@ -51,7 +51,7 @@ it("the console creates, scales, rolls back and removes an app", async () => {
   });
   await page.getByRole("log").getByText("GET /?for-the-log").first().waitFor();
 
-  await page.getByRole("button", { name: "Edit" }).click();
+  await page.getByRole("button", { name: "Edit", exact: true }).click();
   await breakApp(page);
   await rollBack(page);
   await settled(page, "2 of 2 healthy");
