@@ -95,13 +95,15 @@ function environmentName(name: string, given: string | undefined, others: readon
   return environment;
 }
 
-/** Gives a resource the name that it has in the default cluster as an alias. */
-function unprefixedAlias(prefix: string): pulumi.ResourceTransformation {
+/** Gives each resource its names under former prefixes as aliases. Pulumi derives them only for a component's direct children. */
+function formerNames([prefix = "", ...former]: readonly string[]): pulumi.ResourceTransformation {
   return ({ name, props, opts }) => {
-    if (!name.startsWith(prefix)) return undefined;
+    if (former.length === 0 || !name.startsWith(prefix)) return undefined;
     const { aliases = [] } = opts;
-    const former = [{}, ...aliases].map((alias) => ({ ...(alias as pulumi.Alias), name: name.slice(prefix.length) }));
-    return { props, opts: { ...opts, aliases: [...aliases, ...former] } };
+    const renamed = former.flatMap((old) =>
+      [{}, ...aliases].map((alias) => ({ ...(alias as pulumi.Alias), name: old + name.slice(prefix.length) })),
+    );
+    return { props, opts: { ...opts, aliases: [...aliases, ...renamed] } };
   };
 }
 
@@ -159,7 +161,7 @@ export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.Com
   const renamed = (opts.aliases ?? [])
     .map((alias) => Object(alias).name)
     .filter((former) => typeof former === "string");
-  const prefixes = [prefix, ...renamed.map((former) => `${former}/`), ...(adopts ? [""] : [])];
+  const prefixes = [prefix, ...(prefix ? renamed.map((former) => `${former}/`) : []), ...(adopts ? [""] : [])];
 
   const deleteData = permittedByStack(stack, pulumi.runtime.allConfig(), environmentId);
   const source = `the arguments of the cluster ${name}`;
@@ -181,16 +183,7 @@ export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.Com
   const recorded = new Settings(`${prefix}settings`, settings, { parent: opts.parent, dependsOn: pending.checked });
   // The policy pack needs the settings before it sees any other resource of the cluster.
   const dependsOn = pulumi.all([recorded.urn, opts.dependsOn ?? []]).apply(([, resources]) => [resources].flat());
-  const adoption = {
-    aliases: [{ name: defaultClusterName(stack), parent: pulumi.rootStackResource }],
-    transformations: [unprefixedAlias(prefix)],
-  };
-  return {
-    prefix,
-    environment,
-    ...inputs,
-    planned,
-    checked: pending.checked,
-    opts: { ...pulumi.mergeOptions(opts, adopts ? adoption : {}), dependsOn },
-  };
+  const aliases = adopts ? [{ name: defaultClusterName(stack), parent: pulumi.rootStackResource }] : [];
+  const own = pulumi.mergeOptions(opts, { aliases, transformations: [formerNames(prefixes)] });
+  return { prefix, environment, ...inputs, planned, checked: pending.checked, opts: { ...own, dependsOn } };
 }
