@@ -8,43 +8,46 @@ import type { PlannedVolume } from "./storage/declared-volumes";
 
 /** The slaves of all pools. */
 export interface Slaves {
-  /** Those that the cloud makes one by one; members of a scale set come and go without the program. */
+  /** The slaves that are resources of their own. Members of scale sets are not listed. */
   machines: readonly Machine[];
-  /** How many there are to be. */
+  /** The configured number. */
   number: number;
-  /** Changes when slaves were made again or there are more or fewer. */
+  /** Changes when slaves are added, removed or replaced. */
   instances: readonly pulumi.Output<string>[];
   /** Where the cloud upgrades slaves itself: the values of the `drover_revision` attribute that upgraded agents have. */
   revisions?: readonly pulumi.Output<string>[];
-  /** What the cloud adds to the secrets of `machines`. */
+  /** Secret files that the cloud adds to `machines`. */
   secrets?: readonly MachineSecret[];
 }
 
-/** The one place that users reach from outside. */
+/** The load balancer, which is the cluster's only public endpoint. */
 export interface FrontDoor {
-  /** Address that a user's machine connects to. */
+  /** The address that users connect to. */
   address: pulumi.Input<string>;
   httpPort: number;
   httpsPort: number;
-  /** Changes when the front door was made again. */
+  /** Changes when the load balancer is replaced. */
   instance: pulumi.Output<string>;
 }
 
-/** What every cloud can do. Order: images, core machines, the front door in front of them, block volumes, then slaves. */
+/**
+ * What every cloud provides. Call the methods in this order: `publish`, `coreMachines`, `frontDoor`, `blockVolume`,
+ * `slaves`.
+ */
 export interface Cloud extends pulumi.Resource {
-  /** Resolvers that machines of this cloud can ask for names outside the cluster. */
+  /** DNS resolvers for names outside the cluster. */
   readonly resolvers: readonly string[];
-  /** True when slave number n has the name and address that the environment plans, and so may be in DNS. */
+  /** Whether slaves get the names and addresses that the environment plans, so that DNS can list them in advance. */
   readonly plansSlaves: boolean;
-  /** Why a running cluster cannot get more core machines here, or fewer. Default: it can. */
+  /** Why the core of a running cluster cannot be resized on this cloud; undefined if it can. */
   readonly coreFixedBy?: string;
   /** What must exist before core machines pull the published images. Default: the images are copied over SSH. */
   readonly pullAfter?: readonly pulumi.Resource[];
-  /** Brings images that were built on this computer to where machines get them, and gives the references they have there. */
+  /** Makes locally built images available to machines, and returns their references there. */
   publish(local: LocalSetUp, images: readonly string[]): LocalSetUp;
   bastion(userData: UserData): Bastion | undefined;
   coreMachines(userData: UserData): CoreMachine[];
-  /** Makes a declared block volume so that the volume driver of the slaves finds it by its name. */
+  /** Creates a declared block volume, which the volume driver finds by name. */
   blockVolume(volume: PlannedVolume): void;
   frontDoor(core: readonly CoreMachine[]): FrontDoor;
   /** @param guards for pools whose slaves are not among `Slaves.machines` */

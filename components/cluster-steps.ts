@@ -8,7 +8,7 @@ import type { DeclaredApps } from "./apps/declared-apps";
 import { pushImages } from "./apps/push-images";
 import { Logins } from "./auth/logins";
 import { coreKeyring, slaveLogins } from "./auth/machines";
-import { closeZooKeeper } from "./auth/zookeeper-rights";
+import { setZooKeeperAcls } from "./auth/zookeeper";
 import type { Cloud, FrontDoor, Slaves } from "./cloud";
 import { runAppRegistry } from "./core/app-registry";
 import { runChronosOnMarathon } from "./core/chronos-app";
@@ -21,20 +21,20 @@ import { makeCoreServices } from "./core/services";
 import type { Declaration } from "./declaration";
 import { builtImages } from "./images";
 import type { LocalSetUp } from "./local-setup";
-import { type Access, type CoreHost, openCoreHost } from "./machines/core-host";
+import { type Access, type CoreHost, connectToCoreMachine } from "./machines/core-host";
 import type { CoreMachine } from "./machines/machine";
 import { PoolGuards } from "./machines/pool-guards";
 import { copySecrets } from "./machines/secrets";
 import { drainSlaves } from "./machines/slave-drain";
 import { UserData } from "./machines/user-data";
 import type { ClusterOutputs } from "./outputs";
+import { authApiParts } from "./proxy/auth-api";
 import type { CertificateFiles } from "./proxy/certificate-files";
-import { frontDoorCertificates } from "./proxy/certificates";
-import { doorParts } from "./proxy/door";
-import { frontProxyConfig } from "./proxy/haproxy";
-import { untilReady } from "./ready";
+import { ingressCertificates } from "./proxy/certificates";
+import { ingressProxyConfig } from "./proxy/haproxy";
+import { createReadinessCheck } from "./ready";
 import { plannedVolumes } from "./storage/declared-volumes";
-import { makeSharedVolume, storageSecrets } from "./storage/shared-volume";
+import { createSharedVolume, storageSecrets } from "./storage/shared-volume";
 
 // The steps of Cluster's constructor. Each takes the results of the steps that must precede it.
 
@@ -119,7 +119,7 @@ export function createCoreMachines({ environment, cloud, local, identity, userDa
   const machines = cloud.coreMachines(userData);
   const images = builtImages(environment, local);
   const hosts = machines.map((machine) =>
-    openCoreHost(machine, { ...access, images, pullAfter: cloud.pullAfter }, child),
+    connectToCoreMachine(machine, { ...access, images, pullAfter: cloud.pullAfter }, child),
   );
   return { ...access, machines, hosts, secretFiles: copySecrets(machines, userData.secrets.core, access, child) };
 }
@@ -135,16 +135,16 @@ export function startControlPlane(
     environment,
     forwarders: environment.dns.forwarders ?? cloud.resolvers,
     plansSlaves: cloud.plansSlaves,
-    proxyConfig: frontProxyConfig(environment, identity, logins),
-    certificates: frontDoorCertificates(environment, identity, certificateFiles, logins),
-    door: doorParts(environment, identity, certificateFiles),
+    proxyConfig: ingressProxyConfig(environment, identity, logins),
+    certificates: ingressCertificates(environment, identity, certificateFiles, logins),
+    door: authApiParts(environment, identity, certificateFiles),
     secretsKeys: keys,
     logins,
   };
   const resize = planResize(environment, foundation, hosts, child);
   const services = makeCoreServices(context, local, hosts, { resize, identity }, child);
   guardQuorum(environment, identity, hosts, services, child);
-  const shared = environment.sharedVolume.enabled ? [makeSharedVolume(environment, hosts, resize, child)] : [];
+  const shared = environment.sharedVolume.enabled ? [createSharedVolume(environment, hosts, resize, child)] : [];
   return { services, settled: resize.after("core", [...services, ...shared]) };
 }
 
@@ -170,8 +170,8 @@ export function waitUntilReady(
   door: FrontDoor,
 ): pulumi.Resource {
   const dependsOn = [...secretFiles, ...slaves.secretFiles];
-  const ready = untilReady({ environment, identity, hosts, services, door, slaves }, { ...child, dependsOn });
-  return logins ? closeZooKeeper(logins, hosts, { ...child, dependsOn: ready }) : ready;
+  const ready = createReadinessCheck({ environment, identity, hosts, services, door, slaves }, { ...child, dependsOn });
+  return logins ? setZooKeeperAcls(logins, hosts, { ...child, dependsOn: ready }) : ready;
 }
 
 /**

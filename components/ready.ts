@@ -14,15 +14,15 @@ export interface ReadyArgs {
   slaves: Slaves;
 }
 
-/** How a user's computer reaches the front door, and knows it. */
+/** The load balancer's address, and the CA that verifies it. */
 export function frontDoorOf({ domain }: Environment, { authorities }: Identity, { address, httpsPort }: FrontDoor) {
   return pulumi
     .all([authorities, address])
     .apply(([caCertificate, address]) => ({ address, httpsPort, domain, caCertificate }));
 }
 
-/** Waits until every part of the cluster answers, and again whenever one of them was made anew. */
-export function untilReady(args: ReadyArgs, opts: pulumi.CustomResourceOptions): ClusterReady {
+/** Waits until every part of the cluster responds, and again whenever a part is replaced. */
+export function createReadinessCheck(args: ReadyArgs, opts: pulumi.CustomResourceOptions): ClusterReady {
   const { environment, identity, hosts, services, door, slaves } = args;
   const instances = [...slaves.instances, ...services.flatMap((service) => service.instances)];
   return new ClusterReady(

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Environment } from "../stacks/environment";
 
-/** Pulumi refuses to delete what is kept, and leaves it when the stack goes. */
+/** Options with which Pulumi refuses to delete a resource, and leaves it in place when the stack is destroyed. */
 export interface Kept {
   protect?: boolean;
   retainOnDelete?: boolean;
@@ -11,13 +11,10 @@ export function keptIf(condition: boolean): Kept {
   return condition ? { protect: true, retainOnDelete: true } : {};
 }
 
-/** What production keeps data on. */
+/** Retains a data disk in production. */
 export function keepData({ purpose }: Environment): Kept {
   return keptIf(purpose === "production");
 }
 
-/**
- * For what outlives its stack: `pulumi import` puts it beside the new stack's components, and there the program
- * finds it as its own.
- */
+/** For retained resources. `pulumi import` places them at the top level, and this alias lets a new stack adopt them. */
 export const importable = { aliases: [{ parent: pulumi.rootStackResource }] };

@@ -1,10 +1,10 @@
 import { UnknownValueError } from "@pulumi/policy";
 import { parseUrn } from "../stacks/cluster-resources";
 
-/** Stands for a value that only the update will know. Rules leave it alone: they look again when it is known. */
+/** Stands for a value that is not known in a preview. Rules skip it, and check it during the update. */
 export const unknown = Symbol("unknown");
 
-/** A resource as the program asks for it, in plain values; secrets are unpacked. */
+/** A resource as the program declares it, with secrets unwrapped. */
 export interface Resource {
   type: string;
   /** Without its cluster's prefix. */
@@ -14,15 +14,15 @@ export interface Resource {
   protect: boolean;
 }
 
-/** What Pulumi hands to a policy. */
-interface Handed {
+/** A resource as Pulumi passes it to a policy. */
+interface PolicyResource {
   type: string;
   urn: string;
   props: Record<string, unknown>;
   opts: { protect: boolean };
 }
 
-/** Copies values that throw when something unknown is touched into values that hold {@link unknown} there. */
+/** Pulumi's proxies throw when an unknown value is read. The copy has {@link unknown} instead. */
 function plain(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   const entries = Object.keys(value).map((key): [string, unknown] => {
@@ -36,8 +36,7 @@ function plain(value: unknown): unknown {
   return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
 }
 
-/** A resource as Pulumi hands it over, as rules see it. */
-export function fromPulumi({ type, urn, props, opts }: Handed): Resource {
+export function fromPulumi({ type, urn, props, opts }: PolicyResource): Resource {
   return {
     type,
     name: parseUrn(urn).name,
@@ -57,22 +56,22 @@ export function fromState({ type, urn, inputs = {}, protect = false }: RecordedR
 /** Identifies a resource within its cluster. Its URN changes when the cluster is renamed with an alias. */
 export const keyOf = ({ type, name }: Resource): string => `${type}::${name}`;
 
-/** The record at a key, or an empty one. */
+/** The value if it is an object, otherwise an empty object. */
 export function record(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : {};
 }
 
-/** The records of a list, or none. */
+/** The objects of a list; empty for any other value. */
 export function records(value: unknown): Readonly<Record<string, unknown>>[] {
   return Array.isArray(value) ? value.map(record) : [];
 }
 
-/** The texts of a list, or none. */
+/** The strings of a list; empty for any other value. */
 export function texts(value: unknown): string[] {
   return Array.isArray(value) ? value.filter((item): item is string => typeof item === "string") : [];
 }
 
-/** A text, or undefined when it is something else or unknown. */
+/** The value if it is a known string. */
 export function text(value: unknown): string | undefined {
   return typeof value === "string" ? value : undefined;
 }

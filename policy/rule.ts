@@ -1,14 +1,14 @@
 import type { Environment } from "../stacks/environment";
 import type { Resource } from "./resource";
 
-/** What a rule holds a stack to, besides its resources. */
+/** What a rule knows about a cluster, in addition to its resources. */
 export interface Facts {
   environment: Environment;
-  /** What the state recorded at the last update holds; empty for a new stack. */
+  /** The cluster's resources before the update; empty for a new one. */
   recorded: readonly Resource[];
 }
 
-/** One broken rule: what is wrong, and what to do. */
+/** The message gives the problem and the fix. */
 export interface Violation {
   urn: string;
   message: string;
@@ -17,25 +17,25 @@ export interface Violation {
 interface Common {
   /** Its key in `drover:policy.levels`, for Drover's own rules. */
   name: string;
-  /** What is so in a stack that keeps the rule. */
+  /** The requirement, as a statement. */
   description: string;
-  /** The level unless the environment says another. */
+  /** The default level. */
   level: "advisory" | "mandatory";
 }
 
-/** A rule about one resource alone; it stops the update before that resource is touched. Gives what is wrong. */
+/** A rule about a single resource. A violation stops the update before that resource is changed. */
 export interface ResourceRule extends Common {
   resource(resource: Resource, facts: Facts): string[];
 }
 
-/** A rule about how resources go together. */
+/** A rule about a cluster as a whole. */
 export interface StackRule extends Common {
   stack(resources: readonly Resource[], facts: Facts): Violation[];
 }
 
 export type Rule = ResourceRule | StackRule;
 
-/** Everything that is wrong with a stack by some rules. */
+/** Applies rules to a cluster's resources. */
 export function violations(rules: readonly Rule[], resources: readonly Resource[], facts: Facts): Violation[] {
   return rules.flatMap((rule) =>
     "stack" in rule

@@ -1,4 +1,4 @@
-/** An IPv4 network in CIDR form, taken apart. */
+/** A parsed IPv4 network. */
 export interface Subnet {
   cidr: string;
   /** First address as an unsigned 32-bit number. */
@@ -6,7 +6,7 @@ export interface Subnet {
   prefix: number;
 }
 
-/** "10.0.0.1" as an unsigned number, or undefined when it is no IPv4 address. */
+/** Parses "10.0.0.1" into an unsigned number; undefined if it is invalid. */
 export function parseAddress(text: string): number | undefined {
   const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(text);
   if (!match) return undefined;
@@ -21,8 +21,8 @@ export function formatAddress(number: number): string {
 }
 
 /**
- * Takes "10.77.0.0/24" apart; undefined when it is malformed or its address has host bits set.
- * @param longest the longest prefix that is allowed; 30 leaves room for two machines
+ * Parses "10.77.0.0/24"; undefined if it is malformed or has host bits set.
+ * @param longest the longest allowed prefix; 30 leaves room for two machines
  */
 export function parseSubnet(cidr: string, longest = 30): Subnet | undefined {
   const [address = "", bits = "", ...rest] = cidr.split("/");
@@ -35,7 +35,7 @@ export function parseSubnet(cidr: string, longest = 30): Subnet | undefined {
 /** Offsets into the subnet. The first address is the gateway's; the last one is the broadcast address. */
 const frontDoorOffset = 2;
 const bastionOffset = 3;
-/** Between the bastion and the core machines: what a cloud takes for itself (DHCP, load balancers' own ports). */
+/** The range between the bastion and the core machines, which the cloud uses for DHCP and load balancers. */
 const serviceOffsets = [4, 9] as const;
 const coreOffset = 9;
 const slaveOffset = 20;
@@ -60,7 +60,7 @@ export function bastionAddress(subnet: Subnet): string {
   return formatAddress(subnet.base + bastionOffset);
 }
 
-/** First and last address that the cloud may give to things of its own. */
+/** The first and last address that the cloud may use for its own services. */
 export function serviceAddresses(subnet: Subnet): { start: string; end: string } {
   const [start, end] = serviceOffsets.map((offset) => formatAddress(subnet.base + offset)) as [string, string];
   return { start, end };
@@ -71,7 +71,7 @@ export function coreAddress(subnet: Subnet, id: number): string {
   return formatAddress(subnet.base + coreOffset + id);
 }
 
-/** "first-last" of all below the slaves': core machines, however many, and the ways in of who runs the cluster. */
+/** The range below the slaves', as "first-last": the bastion, the load balancer and all possible core machines. */
 export function coreRange(subnet: Subnet): string {
   return `${gatewayAddress(subnet)}-${coreAddress(subnet, maxCoreId)}`;
 }

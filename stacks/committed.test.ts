@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 
-it("no environment is committed with the salt of somebody's state, whose passphrase nobody else has", () => {
+it("no environment is committed with an encryption salt", () => {
   const { status, stdout, stderr } = spawnSync("git", ["grep", "-l", "^encryptionsalt:", "HEAD", "--", "stacks/"], {
     encoding: "utf8",
   });

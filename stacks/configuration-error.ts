@@ -20,7 +20,7 @@ export function located(message: string, source: Source | undefined): string {
   return line === undefined ? message : `line ${line}: ${message}`;
 }
 
-/** A configuration that cannot be used. Every problem is a line: key, value, what is allowed. */
+/** An invalid configuration. Each problem is one line with the key, the value, and what is allowed. */
 export class ConfigurationError extends Error {
   constructor(
     stack: string,

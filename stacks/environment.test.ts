@@ -22,20 +22,20 @@ const problem = (config: Record<string, string>) => {
   return "accepted";
 };
 
-describe("a configuration that cannot be used", () => {
+describe("an invalid configuration", () => {
   it.each([
     [
-      "DHCP that has no configuration",
+      "DHCP without a repository",
       { "drover:dhcp": "true" },
       "drover:dhcp: true is not allowed; its configuration comes from a repository: name one in configRepository.url",
     ],
     [
       "an unknown key",
       { "drover:slavs": "2" },
-      "drover:slavs: unknown key, did you mean slaves? Known here: cloud, slaves,",
+      "drover:slavs: unknown key, did you mean slaves? Valid keys: cloud, slaves,",
     ],
     [
-      "an unknown key inside",
+      "an unknown nested key",
       { "drover:frontDoor": '{"htpPort":1}' },
       "drover:frontDoor.htpPort: unknown key, did you mean httpPort?",
     ],
@@ -45,11 +45,15 @@ describe("a configuration that cannot be used", () => {
       "drover:limits.zokeeper: unknown key, did you mean zookeeper?",
     ],
     ["too few slaves", { "drover:slaves": "-1" }, "drover:slaves: -1 is not allowed; it must be: 0 or more"],
-    ["half a slave", { "drover:slaves": "1.5" }, "drover:slaves: 1.5 is not allowed; it must be: a whole number"],
+    [
+      "a fractional number of slaves",
+      { "drover:slaves": "1.5" },
+      "drover:slaves: 1.5 is not allowed; it must be: a whole number",
+    ],
     ["a word for a number", { "drover:slaves": "two" }, 'drover:slaves: "two" is not allowed; it must be: a number'],
     ["two core machines", { "drover:core": '{"a":{"id":1},"b":{"id":2}}' }, "it must be: 1, 3 or 5 machines"],
     [
-      "one id twice",
+      "a duplicate id",
       { "drover:core": '{"a":{"id":1},"b":{"id":1},"c":{"id":2}}' },
       "it must be: machines with different ids",
     ],
@@ -61,7 +65,7 @@ describe("a configuration that cannot be used", () => {
     [
       "a network too small",
       { "drover:network": '{"subnet":"10.1.0.0/27"}', "drover:slaves": "12" },
-      "10.1.0.0/27 is too small: it has addresses for 11 slaves beside the core machines, drover:slaves asks for 12",
+      "10.1.0.0/27 is too small: it has addresses for 11 slaves in addition to the core machines, but the environment needs 12",
     ],
     [
       "a network too small for the core",
@@ -74,26 +78,26 @@ describe("a configuration that cannot be used", () => {
       'drover:network.subnet: "10.1.0.1/24" is not allowed; it must be: an IPv4 network',
     ],
     [
-      "a blank in the domain",
+      "a space in the domain",
       { "drover:domain": "my cluster.test" },
       'drover:domain: "my cluster.test" is not allowed; it must be: a DNS domain',
     ],
-    [
-      "a cloud there is not",
-      { "drover:cloud": "mars" },
-      'drover:cloud: "mars" is not allowed; it must be: one of docker',
-    ],
+    ["an unknown cloud", { "drover:cloud": "mars" }, 'drover:cloud: "mars" is not allowed; it must be: one of docker'],
     [
       "a longer session than ZooKeeper grants",
       { "drover:volumes": '{"graceSeconds":41}' },
       "drover:volumes.graceSeconds: 41 is not allowed; it must be: at most 40, the longest session that ZooKeeper grants",
     ],
-    ["one port for two", { "drover:frontDoor": '{"httpPort":80,"httpsPort":80}' }, "it must be: two different ports"],
+    [
+      "the same port twice",
+      { "drover:frontDoor": '{"httpPort":80,"httpsPort":80}' },
+      "it must be: two different ports",
+    ],
   ])("%s", (_what, config, message) => {
     expect(problem(config)).toContain(message);
   });
 
-  it("is told all its problems at once", () => {
+  it("reports all problems at once", () => {
     const message = problem({ "drover:slaves": "-1", "drover:domain": "x" });
     expect(message).toContain("drover:slaves");
     expect(message).toContain("drover:domain");
@@ -132,7 +136,7 @@ describe("names and addresses", () => {
     );
   });
 
-  it("are all different and inside the network", () => {
+  it("are distinct and inside the subnet", () => {
     fc.assert(
       fc.property(subnets, (subnet) => {
         if (!subnet) throw new Error("the generator made no subnet");
@@ -148,11 +152,11 @@ describe("names and addresses", () => {
     );
   });
 
-  it("count slaves with three digits and more", () => {
+  it("number slaves with at least three digits", () => {
     expect([slaveName(0), slaveName(42), slaveName(1000)]).toEqual(["slave-000", "slave-042", "slave-1000"]);
   });
 
-  it("have a quorum that two halves cannot both be", () => {
+  it("have a quorum that excludes a split brain", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 99 }), (machines) => {
         expect(2 * quorum(machines)).toBeGreaterThan(machines);

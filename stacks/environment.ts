@@ -7,18 +7,18 @@ import { ConfigurationError, located, type Source, stackFile } from "./configura
 import { upgradeSettings } from "./deprecated";
 import { internalAuthProblems } from "./internal-auth";
 import {
+  capacityProblems,
   type PlannedMachine,
   type PlannedPool,
   type PlannedSlave,
   plannedPools,
   poolProblems,
-  roomProblems,
 } from "./pools";
 import { refused } from "./refused";
 import { type Configuration, configuration } from "./schema";
 import { backupProblems } from "./settings/backup";
 import { convertSpellings, valueAt } from "./spellings";
-import { crowdedZones, unknownZones, zoneByTurn } from "./zones";
+import { crowdedZones, roundRobinZone, unknownZones } from "./zones";
 
 export { ConfigurationError } from "./configuration-error";
 export type { PlannedMachine, PlannedPool, PlannedSlave } from "./pools";
@@ -29,9 +29,9 @@ export interface PlannedCore extends PlannedMachine {
   id: number;
 }
 
-/** Everything a user can say about one cluster, checked, with defaults, and never changed afterwards. */
+/** A cluster's validated settings, with defaults. */
 export interface Environment extends Readonly<Omit<Configuration, "core" | "slaves" | "pools" | "network">> {
-  /** Name of the environment: the stack. */
+  /** The name that machines and disks carry. For a stack's main cluster, it is the stack's name. */
   readonly name: string;
   readonly subnet: Subnet;
   readonly internalAuth: boolean;
@@ -45,8 +45,8 @@ export interface Environment extends Readonly<Omit<Configuration, "core" | "slav
 const prefix = "drover:";
 
 /**
- * Pulumi keeps every value as text, structured ones as JSON. Turns "3", "true", "{…}" back into values; other text
- * stays text, so that the schema can say what is wrong with it.
+ * Pulumi passes every value as a string, and structured ones as JSON. Anything that is not JSON stays a string, for the
+ * schema to judge.
  */
 export function decoded(text: string): unknown {
   try {
@@ -57,14 +57,14 @@ export function decoded(text: string): unknown {
   }
 }
 
-/** What a schema is made of, as far as an unknown key is explained by it. */
+/** The parts of a Zod schema that list the known keys. */
 interface Schema {
-  /** Of an object. */
+  /** Set for an object. */
   shape?: Record<string, Schema>;
   def?: {
-    /** Of a default or an optional. */
+    /** Set for a default or an optional. */
     innerType?: Schema;
-    /** Of a map: its names where they are fixed, and what it holds. */
+    /** Set for a map: its keys if they are fixed, and its values. */
     keyType?: { options?: readonly string[] };
     valueType?: Schema;
   };
@@ -75,7 +75,7 @@ function bare(schema: Schema | undefined): Schema | undefined {
   return schema?.def?.innerType ? bare(schema.def.innerType) : schema;
 }
 
-/** The keys that are allowed beside an unknown one: what the schema has at that path. */
+/** The keys that the schema allows at a path. */
 function knownKeys(path: readonly PropertyKey[]): string[] {
   const schema = path.reduce<Schema | undefined>(
     (holder, key) => {
@@ -88,7 +88,7 @@ function knownKeys(path: readonly PropertyKey[]): string[] {
   return [...(def?.keyType?.options ?? Object.keys(shape))];
 }
 
-/** What a user calls the types of the schema. */
+/** The schema's types as messages name them. */
 const typeNames: Record<string, string> = {
   int: "whole number",
   record: "map",
@@ -97,7 +97,7 @@ const typeNames: Record<string, string> = {
   string: "text",
 };
 
-/** One line for one issue: key, value, what is allowed. */
+/** Formats an issue as key, value, and what is allowed. */
 function explain(issue: z.core.$ZodIssue, raw: unknown): string[] {
   const key = `${prefix}${issue.path.join(".")}`;
   if (issue.code === "unrecognized_keys") {
@@ -105,7 +105,7 @@ function explain(issue: z.core.$ZodIssue, raw: unknown): string[] {
       const known = knownKeys(issue.path);
       const meant = nearest(unknown, known);
       const full = [...issue.path, unknown].join(".");
-      return `${prefix}${full}: unknown key${meant ? `, did you mean ${meant}?` : "."} Known here: ${known.join(", ")}`;
+      return `${prefix}${full}: unknown key${meant ? `, did you mean ${meant}?` : "."} Valid keys: ${known.join(", ")}`;
     });
   }
   if (issue.code === "invalid_key") {
@@ -144,9 +144,8 @@ export interface ReadOptions {
 }
 
 /**
- * Checks the configuration of a stack and gives the environment.
- * @param stack name of the stack
- * @param config all configuration of the stack as Pulumi gives it: `drover:slaves` -> "2"
+ * Validates a configuration.
+ * @param config as Pulumi passes it: `drover:slaves` -> "2"
  * @throws ConfigurationError with every problem found
  */
 export function environmentOf(
@@ -172,13 +171,13 @@ export function environmentOf(
   }
   const { core, slaves, pools: configured, network, ...rest } = parsed.data;
   const subnet = parseSubnet(network.subnet);
-  if (!subnet) throw rejected([`${prefix}network.subnet: ${network.subnet} is no network`]);
+  if (!subnet) throw rejected([`${prefix}network.subnet: ${network.subnet} is not a valid network`]);
   const cloud = cloudFacts(rest);
   const internalAuth = rest.internalAuth ?? !cloud.isOneComputer;
   const problems = [
     ...(internalAuth ? internalAuthProblems(rest) : []),
     ...poolProblems(slaves, configured),
-    ...(cloud.addresses ? [] : roomProblems(slaves, configured, subnet)),
+    ...(cloud.addresses ? [] : capacityProblems(slaves, configured, subnet)),
     ...purposeProblems(stack, rest.purpose),
     ...appRegistryProblems(rest),
     ...dhcpProblems(rest),
@@ -193,7 +192,7 @@ export function environmentOf(
       hostname,
       role: "core" as const,
       id,
-      zone: zone ?? zoneByTurn(zones, id - 1),
+      zone: zone ?? roundRobinZone(zones, id - 1),
       address: cloud.addresses?.[hostname] ?? coreAddress(subnet, id),
     }))
     .sort((a, b) => a.id - b.id);
@@ -224,7 +223,7 @@ export function environmentOf(
   });
 }
 
-/** A stack must not be called what its environment is not. */
+/** A stack whose name starts with "prod" must not be a test cluster. */
 function purposeProblems(stack: string, purpose: Configuration["purpose"]): string[] {
   return purpose === "test" && /^prod/.test(stack)
     ? [

@@ -34,7 +34,7 @@ export type RuleName = (typeof ruleNames)[number];
 
 const name = z.string().regex(/^[A-Za-z0-9._-]{1,64}$/, "letters, digits, dots, dashes and underscores");
 
-/** What the policy pack holds an environment to: levels of its rules, and their parameters. */
+/** The levels and parameters of the policy pack's rules. */
 export const policy = z
   .strictObject({
     /** Preview with the policy pack before `drover up` changes anything. Default: true except on Docker. */

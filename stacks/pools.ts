@@ -2,9 +2,9 @@ import { type Subnet, slaveAddress, slaveCapacity, slaveName } from "./addresses
 import type { CloudFacts } from "./clouds/cloud";
 import { refused } from "./refused";
 import type { Configuration } from "./schema";
-import { zoneByTurn } from "./zones";
+import { roundRobinZone } from "./zones";
 
-/** One machine as the environment asks for it; what it depends on is its name (and number), never its position. */
+/** A machine as the environment declares it. It depends on its name and number, never on its position in the file. */
 export interface PlannedMachine {
   hostname: string;
   role: "core" | "slave";
@@ -14,11 +14,11 @@ export interface PlannedMachine {
 
 export interface PlannedSlave extends PlannedMachine {
   role: "slave";
-  /** Mesos attributes beside the machine's name and zone. */
+  /** Mesos attributes in addition to `machine` and `zone`. */
   attributes: Readonly<Record<string, string>>;
 }
 
-/** Slaves that are alike. */
+/** A group of identical slaves. */
 export interface PlannedPool {
   name: string;
   /** The cloud's name of the machines' size; undefined for the cloud's default. */
@@ -27,7 +27,7 @@ export interface PlannedPool {
   zones: readonly string[];
   attributes: Readonly<Record<string, string>>;
   spot: boolean;
-  /** The pool's slaves by number; of clouds that name machines themselves only how many there are counts. */
+  /** The pool's slaves in order. Where the cloud names machines itself, only their count matters. */
   slaves: readonly PlannedSlave[];
 }
 
@@ -36,7 +36,7 @@ export const firstPool = "slave";
 
 type Pools = Configuration["pools"];
 
-/** The configured pools with the numbers they have; the pool `slave` is always there. */
+/** The configured pools with their sizes. The pool `slave` always exists. */
 function counted(slaves: number, pools: Pools): [string, Pools[string] & { number: number }][] {
   const first = pools[firstPool] ?? { first: 0, attributes: {}, spot: false };
   const others = Object.entries(pools).filter(([name]) => name !== firstPool);
@@ -49,12 +49,12 @@ function counted(slaves: number, pools: Pools): [string, Pools[string] & { numbe
   ];
 }
 
-/** What is wrong with the pools, a line each: numbers that are missing, or used twice. */
+/** Reports missing sizes and overlapping slave numbers. */
 export function poolProblems(slaves: number, pools: Pools): string[] {
   const problems: string[] = [];
   for (const [name, { number }] of Object.entries(pools)) {
     if (name === firstPool && number !== undefined) {
-      problems.push(refused(`pools.${name}.number`, number, "drover:slaves says how many there are"));
+      problems.push(refused(`pools.${name}.number`, number, "set the size of this pool with drover:slaves"));
     }
     if (name !== firstPool && number === undefined) {
       problems.push(refused(`pools.${name}.number`, undefined, "it must be: a number"));
@@ -78,20 +78,20 @@ export function poolProblems(slaves: number, pools: Pools): string[] {
   return problems;
 }
 
-/** Says so when the subnet has not an address for every slave. */
-export function roomProblems(slaves: number, pools: Pools, subnet: Subnet): string[] {
+/** Reports a subnet that is too small for all slaves. */
+export function capacityProblems(slaves: number, pools: Pools, subnet: Subnet): string[] {
   const capacity = slaveCapacity(subnet);
   const numbers = counted(slaves, pools).filter(([, { number }]) => number > 0);
   const wanted = Math.max(0, ...numbers.map(([, { first, number }]) => first + number));
   if (wanted <= capacity && capacity >= 0) return [];
   return [
-    `drover:network.subnet: ${subnet.cidr} is too small: it has addresses for ${Math.max(0, capacity)} slaves beside the core machines, drover:slaves asks for ${wanted}; choose a larger network`,
+    `drover:network.subnet: ${subnet.cidr} is too small: it has addresses for ${Math.max(0, capacity)} slaves in addition to the core machines, but the environment needs ${wanted}; choose a larger network`,
   ];
 }
 
 /**
- * The pools with all their slaves. A slave's name, address and zone depend on its number alone.
- * @param cloud its zones are those of pools that name none
+ * The pools with their slaves. A slave's name, address and zone depend only on its number.
+ * @param cloud provides the zones of pools that list none
  */
 export function plannedPools(
   { slaves, pools, slave }: Pick<Configuration, "slaves" | "pools" | "slave">,
@@ -113,7 +113,7 @@ export function plannedPools(
           hostname,
           role: "slave" as const,
           address: cloud.addresses?.[hostname] ?? slaveAddress(subnet, pool.first + i),
-          zone: zoneByTurn(zones, i),
+          zone: roundRobinZone(zones, i),
           attributes,
         };
       }),

@@ -1,8 +1,8 @@
 /**
- * A line about a value that an environment cannot have: what is wrong, and what to do.
+ * The message for an invalid or missing setting.
  * @param key without `drover:`
- * @param value undefined when a value is missing
- * @param advice ends the sentence: "it must be: a number"
+ * @param value undefined if it is missing
+ * @param advice ends the message, as in "it must be: a number"
  */
 export function refused(key: string, value: unknown, advice: string): string {
   const problem = value === undefined ? " is required" : `: ${JSON.stringify(value)} is not allowed`;

@@ -11,7 +11,7 @@ function withCore(letters: string) {
   });
 }
 
-it("machines that name no zone get one after the other", () => {
+it("machines without a zone are assigned round-robin", () => {
   const { core, slaves } = withCore("----c");
   expect([core, slaves].map((all) => all.map(({ zone }) => zone).join(""))).toEqual(["abcac", "abca"]);
 });
@@ -20,5 +20,5 @@ it.each([
   ["abd", 'drover:core.m3.zone: "d" is not allowed; it must be: one of a, b, c'],
   ["aab", "the machines are in 2 of 3 zones"],
   ["abcaa", "more than 2 machines are in the zone a"],
-  ["aabbc", "m1, m2, m3 have the lowest ids, and so the shared volume's copies"],
-])("a core in the zones %s is refused", (letters, message) => expect(() => withCore(letters)).toThrow(message));
+  ["aabbc", "m1, m2, m3 have the lowest ids, so they hold the shared volume's replicas"],
+])("a core in the zones %s is rejected", (letters, message) => expect(() => withCore(letters)).toThrow(message));

@@ -1,13 +1,13 @@
 import { refused } from "./refused";
 
-/** The zone of all machines where there are no zones. */
+/** The zone of all machines in an environment without zones. */
 const noZone = "local";
 
-/** So many core machines, those with the lowest ids, hold a copy of the shared volume: without one, a majority is left. */
-export const sharedCopies = 3;
+/** The shared volume's replicas, which are on the core machines with the lowest ids. Losing one leaves a majority. */
+export const sharedReplicas = 3;
 
-/** The zone of a machine that names none: one after the other, by its number from 0. */
-export function zoneByTurn(zones: readonly string[], number: number): string {
+/** Assigns zones round-robin, by a machine's number from 0. */
+export function roundRobinZone(zones: readonly string[], number: number): string {
   return zones[number % zones.length] ?? noZone;
 }
 
@@ -17,8 +17,8 @@ interface Placed {
 }
 
 /**
- * A line for each machine or pool in a zone that does not exist.
- * @param zones none: machines may name any
+ * Reports each machine or pool in an unknown zone.
+ * @param zones if empty, any zone is accepted
  */
 export function unknownZones(
   zones: readonly string[],
@@ -34,9 +34,9 @@ export function unknownZones(
 }
 
 /**
- * Reports core machines that are spread so unevenly that one lost zone takes more of them than it must.
- * @param declared none: the zones are those that the machines name
- * @param core in the order of their ids
+ * Reports core machines that are spread less evenly than the zones allow.
+ * @param declared if empty, the zones are those of the machines
+ * @param core sorted by id
  */
 export function crowdedZones(declared: readonly string[], core: readonly Placed[]): string[] {
   const zones = declared.length > 0 ? declared : [...new Set(core.map(({ zone }) => zone))];
@@ -44,15 +44,17 @@ export function crowdedZones(declared: readonly string[], core: readonly Placed[
   const share = (machines: readonly Placed[]) => used(machines) < Math.min(machines.length, zones.length);
   if (share(core)) {
     return [
-      `drover:core: the machines are in ${used(core)} of ${zones.length} zones; no two may share one as long as another is free`,
+      `drover:core: the machines are in ${used(core)} of ${zones.length} zones; no two may share a zone while another zone is unused`,
     ];
   }
   const most = Math.ceil(core.length / zones.length);
   const full = zones.find((name) => core.filter(({ zone }) => zone === name).length > most);
   if (full) return [`drover:core: more than ${most} machines are in the zone ${full}; spread them evenly`];
-  const holders = core.slice(0, sharedCopies);
+  const holders = core.slice(0, sharedReplicas);
   const names = holders.map(({ hostname }) => hostname).join(", ");
   return share(holders)
-    ? [`drover:core: ${names} have the lowest ids, and so the shared volume's copies; give them different zones`]
+    ? [
+        `drover:core: ${names} have the lowest ids, so they hold the shared volume's replicas; give them different zones`,
+      ]
     : [];
 }

@@ -7,11 +7,11 @@ const job = (name: string, ...parents: string[]) => ({
 });
 const namesOf = (levels: { name: string }[][]) => levels.map((level) => level.map(({ name }) => name));
 
-it("puts jobs after their parents, wherever these are listed", () => {
+it("orders jobs after their parents, wherever those are listed", () => {
   const jobs = [job("report", "load", "fetch"), job("load", "fetch"), job("fetch"), job("alone", "of-another-stack")];
   expect(namesOf(afterParents(jobs))).toEqual([["fetch", "alone"], ["load"], ["report"]]);
 });
 
-it("refuses jobs that wait for each other", () => {
+it("rejects a cycle of parents", () => {
   expect(() => afterParents([job("a", "b"), job("b", "a")])).toThrow("drover:apps");
 });

@@ -1,14 +1,14 @@
 import { refused } from "../../stacks/refused";
 
 interface Job {
-  /** In the environment. */
+  /** Its key in `drover:apps`. */
   name: string;
   definition: { readonly name: string; readonly parents?: unknown };
 }
 
 /**
- * Jobs in levels: each has its parents in the levels before, unless they are none of these.
- * @throws Error for jobs that wait for each other
+ * Groups jobs into levels, so that each job's declared parents are in earlier levels.
+ * @throws Error for a cycle
  */
 export function afterParents<T extends Job>(jobs: readonly T[]): T[][] {
   const levels: T[][] = [];
@@ -19,8 +19,8 @@ export function afterParents<T extends Job>(jobs: readonly T[]): T[][] {
       ![definition.parents ?? []].flat().some((parent) => names.has(String(parent)));
     const level = left.filter(isFree);
     if (level.length === 0) {
-      const circle = left.map(({ name }) => name);
-      throw new Error(refused("apps", circle.join(", "), "these jobs are each other's parents: one must come first"));
+      const cycle = left.map(({ name }) => name);
+      throw new Error(refused("apps", cycle.join(", "), "these jobs' parents form a cycle"));
     }
     levels.push(level);
     left = left.filter((job) => !level.includes(job));

@@ -2,15 +2,15 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Environment } from "../../stacks/environment";
 import type { ServiceName } from "../../stacks/settings/services";
 import type { ServiceSpec } from "../core/core-service";
-import { circleOf } from "./circle";
 import { type Logins, loginLines, loginSetting, loginsFolder, principalOf } from "./logins";
-import { masterAcls, masterAuthEnv, masterCredentials } from "./mesos-rights";
-import { zooKeeperUrls } from "./zookeeper-urls";
+import { masterAcls, masterAuthEnv, masterCredentials } from "./mesos-acls";
+import { deriveMutualTlsCredentials } from "./mutual-tls";
+import { zooKeeperUrls } from "./zookeeper";
 
-/** What a service is given more. Settings only name files, which alone hold secrets. */
+/** What authentication adds to a service. Secrets are only in files, which the variables refer to. */
 interface Addition {
   env: Record<string, string>;
-  /** By their names in {@link loginsFolder}. */
+  /** By file name in {@link loginsFolder}. */
   files: Record<string, (logins: Logins) => string | Promise<string>>;
 }
 
@@ -18,11 +18,11 @@ const memberTls = [
   "sslQuorum=true",
   `ssl.quorum.keyStore.location=${loginsFolder}/member.pem`,
   `ssl.quorum.trustStore.location=${loginsFolder}/authorities.pem`,
-  // All members have one certificate, and nobody else has it.
+  // All members share one certificate.
   "ssl.quorum.hostnameVerification=false",
 ];
 
-/** The master knows one of them, and the framework tries each. */
+/** The master knows only one of the secrets, so the framework tries each. */
 const frameworkSecrets = (name: string) => (logins: Logins) =>
   logins.acceptedSeeds.map((seed) => logins.framework(name, seed).secret).join("\n");
 
@@ -31,18 +31,20 @@ const configReader: Addition = {
   files: { netrc: (logins) => `default login ${logins.of("reader").user} password ${logins.of("reader").password}\n` },
 };
 
-/** haproxy and mesos-dns have theirs in their own configuration. */
+/** HAProxy and mesos-dns have their credentials in their own configuration files. */
 function additions({ env }: ServiceSpec, environment: Environment): Partial<Record<ServiceName, Addition>> {
   return {
     zookeeper: {
       env: {
         ZOO_CFG_EXTRA: [env.ZOO_CFG_EXTRA, ...memberTls].join(" "),
-        // Java asks DNS for the name of each peer in TLS, and waits longer for an answer than an election does.
+        // Java does a reverse DNS lookup for each TLS peer, and its timeout is longer than an election's.
         JVMFLAGS: `${env.JVMFLAGS} -Djdk.net.hosts.file=/etc/hosts`,
       },
       files: {
-        "member.pem": (logins) => circleOf(logins, "zookeeper").then(({ key, certificate }) => key + certificate),
-        "authorities.pem": (logins) => circleOf(logins, "zookeeper").then(({ authorities }) => authorities),
+        "member.pem": (logins) =>
+          deriveMutualTlsCredentials(logins, "zookeeper").then(({ key, certificate }) => key + certificate),
+        "authorities.pem": (logins) =>
+          deriveMutualTlsCredentials(logins, "zookeeper").then(({ authorities }) => authorities),
       },
     },
     "mesos-master": {
@@ -111,13 +113,13 @@ function additions({ env }: ServiceSpec, environment: Environment): Partial<Reco
   };
 }
 
-/** Of edges, wherever they run: they only read. */
+/** Read-only credentials for route controllers, on core machines and slaves. */
 export const edgeAuthEnv = {
   EDGE_MARATHON_CREDENTIALS: loginSetting("slave"),
   EDGE_HTTP_CREDENTIALS: loginSetting("visitor"),
 };
 
-/** A core service that asks for passwords, and has its own. @param logins undefined: it stays as it is */
+/** Adds authentication to a core service. Without `logins`, the service is unchanged. */
 export function withLogins(
   spec: ServiceSpec,
   environment: Environment,

@@ -3,13 +3,13 @@ import { type Keyring, keyringFile } from "../../operations/ready/keyring";
 import type { Environment } from "../../stacks/environment";
 import { appRegistryFolder } from "../../templates/cloud-init/app-registry";
 import type { MachineSecret } from "../machines/secrets";
-import { circleOf } from "./circle";
 import { edgeAuthEnv } from "./core-services";
 import { type Logins, loginLines, loginSetting, loginsFolder } from "./logins";
-import { agentAcls, mesosAuthEnv, mesosCredential } from "./mesos-rights";
-import { zooKeeperUrls } from "./zookeeper-urls";
+import { agentAcls, mesosAuthEnv, mesosCredential } from "./mesos-acls";
+import { deriveMutualTlsCredentials } from "./mutual-tls";
+import { zooKeeperUrls } from "./zookeeper";
 
-/** What the services of a slave are told more: variables, and options of `docker run`. No secret is among it. */
+/** The variables and `docker run` options that authentication adds to a slave's services. They hold no secrets. */
 export const slaveAuth = {
   agent: {
     ...mesosAuthEnv,
@@ -22,9 +22,9 @@ export const slaveAuth = {
   options: [`--volume=${loginsFolder}:${loginsFolder}:ro`],
 };
 
-/** All that a slave holds, by path. */
+/** A slave's secret files, by path. */
 export async function slaveFiles(environment: Environment, logins: Logins): Promise<Record<string, string>> {
-  const reader = environment.appRegistry && (await circleOf(logins, "registry"));
+  const reader = environment.appRegistry && (await deriveMutualTlsCredentials(logins, "registry"));
   return {
     [`${loginsFolder}/credential`]: JSON.stringify(mesosCredential(logins.of("slave"))),
     [`${loginsFolder}/credentials`]: JSON.stringify({ credentials: logins.all("visitor").map(mesosCredential) }),
@@ -32,7 +32,7 @@ export async function slaveFiles(environment: Environment, logins: Logins): Prom
     [`${loginsFolder}/slave`]: loginLines([logins.of("slave")]),
     [`${loginsFolder}/visitor`]: loginLines(logins.accepted("visitor")),
     [`${loginsFolder}/zk`]: zooKeeperUrls(environment, "drover/volumes", logins.accepted("slave")),
-    // Docker shows it at each pull, whatever logins a cloud or a task has for other registries.
+    // Docker sends the client certificate at each pull, independently of logins to other registries.
     ...(reader && {
       [`${appRegistryFolder}/client.cert`]: reader.certificate,
       [`${appRegistryFolder}/client.key`]: reader.key,
@@ -40,13 +40,13 @@ export async function slaveFiles(environment: Environment, logins: Logins): Prom
   };
 }
 
-/** Those files, with the units that read them. */
+/** A slave's secret files, with the units that read them. */
 export function slaveLogins(environment: Environment, logins: pulumi.Output<Logins>): MachineSecret {
   const files = logins.apply((known) => slaveFiles(environment, known));
   return { name: "logins", files, units: ["volumes.service", "mesos-agent.service", "edge.service"] };
 }
 
-/** What commands and the plugin find on a core machine. */
+/** The credentials that the command and the provider read on a core machine. */
 export function coreKeyring(logins: pulumi.Output<Logins>): MachineSecret {
   const files = logins.apply((known) => {
     const keyring: Keyring = { core: known.all("core"), visitor: known.of("visitor") };

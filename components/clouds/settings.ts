@@ -3,13 +3,13 @@ import { ConfigurationError, type Environment } from "../../stacks/environment";
 import { refused } from "../../stacks/refused";
 import { loadBalancerPolicy } from "../../templates/haproxy/settings";
 
-/** Everything about an environment that a cloud cannot work with: a line each, collected and thrown at once. */
+/** Collects the settings that a cloud cannot work with, to report them all at once. */
 export class Problems {
   private readonly lines: string[] = [];
 
   constructor(private readonly environment: Environment) {}
 
-  /** Notes a problem unless the condition holds. */
+  /** Records a problem unless the condition holds. */
   unless(condition: boolean, line: string): void {
     if (!condition) this.lines.push(line);
   }
@@ -21,18 +21,20 @@ export class Problems {
 }
 
 /**
- * The section of the environment that a cloud needs.
+ * A cloud's section of the environment.
  * @throws ConfigurationError when it is missing
  */
 export function sectionOf<Key extends SectionName>(environment: Environment, key: Key): NonNullable<Environment[Key]> {
   const section = environment[key];
   if (!section) {
-    throw new ConfigurationError(environment.name, [refused(key, undefined, "it says where the machines are to be")]);
+    throw new ConfigurationError(environment.name, [
+      refused(key, undefined, "this cloud needs its section of settings"),
+    ]);
   }
   return section as NonNullable<Environment[Key]>;
 }
 
-/** What every cloud with virtual machines asks of an environment. */
+/** The checks that all clouds with virtual machines share. */
 export function commonProblems(environment: Environment): Problems {
   const problems = new Problems(environment);
   const { access } = environment;
@@ -51,12 +53,12 @@ export function commonProblems(environment: Environment): Problems {
   return problems;
 }
 
-/** Names of everything of a stack begin alike. */
+/** The name of a resource in the cloud. */
 export function resourceName(environment: Environment, part: string): string {
   return `drover-${environment.name}-${part}`;
 }
 
-/** Tags of everything of a stack. */
+/** The tags of a resource in the cloud. */
 export function tagsOf(environment: Environment, part: string): Record<string, string> {
   return {
     ...environment.tags,
@@ -66,7 +68,7 @@ export function tagsOf(environment: Environment, part: string): Record<string, s
   };
 }
 
-/** Ports that a front door passes to the front proxies, by the names of what is made for them. */
+/** The ports that the load balancer forwards to the ingress proxies, by the name of their rule. */
 export function doorPorts({ frontDoor }: Environment): Readonly<Record<string, number>> {
   return { ...loadBalancerPolicy.ports, ...Object.fromEntries(frontDoor.ports.map((port) => [`port-${port}`, port])) };
 }

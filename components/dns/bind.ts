@@ -3,7 +3,7 @@ import type { Environment, PlannedCore } from "../../stacks/environment";
 import type { CoreContext, ServiceSpec } from "../core/core-service";
 import { dataFolder } from "../core/ports";
 
-/** The configuration servers, a machine's own first. */
+/** The configuration servers, starting with the local one. */
 export function configSources(machine: PlannedCore, { core }: Environment): Record<string, string> {
   const others = core.filter(({ address }) => address !== machine.address);
   return {
@@ -12,7 +12,7 @@ export function configSources(machine: PlannedCore, { core }: Environment): Reco
   };
 }
 
-/** BIND, alike on every core machine: none is another's master, each pulls its configuration, from its own machine first. */
+/** BIND. All instances are equal, and each fetches its configuration from a configuration server. */
 export function bind(machine: PlannedCore, { environment }: CoreContext): ServiceSpec {
   return {
     name: "bind",
@@ -20,11 +20,11 @@ export function bind(machine: PlannedCore, { environment }: CoreContext): Servic
     memoryMb: 256,
     cpus: 1,
     env: configSources(machine, environment),
-    // To take port 53; named then becomes bind.
+    // To bind port 53 and then switch to the user `bind`.
     user: "root",
     writable: ["/etc/bind", "/var/cache/bind"],
     capabilities: ["CHOWN", "KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"],
-    // The last good configuration outlives the container and all configuration servers.
+    // The last valid configuration survives a restart without any configuration server.
     folders: { [`${dataFolder}/bind`]: "/var/lib/bind" },
     health: ["rndc", "status"],
   };

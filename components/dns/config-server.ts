@@ -10,12 +10,12 @@ import { httpHealth } from "../core/health";
 import { mirrorsOf } from "../mirrors";
 import { aliases } from "../proxy/aliases";
 
-/** The most slaves that have a name in the zone from the start. */
+/** How many slaves the zone lists in advance, at most. */
 const mostNamed = 999;
 
 const dnsPort = 53;
 
-/** Slaves that there may be, whether they are there or not, so that adding one changes no core machine. */
+/** All slaves that could exist. Listing them in advance means that adding one changes no core machine. */
 function possibleSlaves(environment: Environment): { name: string; address: string }[] {
   const { subnet, core } = environment;
   const { addresses } = cloudFacts(environment);
@@ -30,7 +30,7 @@ function possibleSlaves(environment: Environment): { name: string; address: stri
   }));
 }
 
-/** What BIND reads: the same on every core machine. */
+/** BIND's configuration, which is the same on every core machine. */
 function namedFiles({ environment, forwarders, plansSlaves }: CoreContext): ServiceFile[] {
   const { domain, subnet, core } = environment;
   const slaves = plansSlaves ? possibleSlaves(environment) : [];
@@ -39,7 +39,7 @@ function namedFiles({ environment, forwarders, plansSlaves }: CoreContext): Serv
     networks: [subnet.cidr],
     forwarders: forwarders.map((address) => ({ address, port: dnsPort })),
     mesosDns: core.map(({ address }) => ({ address, port: mesosDnsPort })),
-    // A cloud's own resolver usually strips signatures; it is inside the same trust as the machines.
+    // Cloud resolvers usually strip DNSSEC signatures, and are trusted as much as the machines.
     dnssecValidation: false,
     cacheMb: 32,
   });
@@ -56,7 +56,7 @@ function namedFiles({ environment, forwarders, plansSlaves }: CoreContext): Serv
   ];
 }
 
-/** nginx that serves the configuration of the core's own services, from here and from a git repository. */
+/** nginx, which serves the core services' configuration: generated files, and those of a git repository. */
 export function configServer(machine: PlannedCore, context: CoreContext): ServiceSpec {
   const { environment } = context;
   const repository = environment.configRepository;

@@ -3,7 +3,7 @@ import type { CoreContext, ServiceSpec } from "../core/core-service";
 import { dataFolder } from "../core/ports";
 import { configSources } from "./bind";
 
-/** DHCP for machines that somebody racks, by BIND's image and with a configuration from the same servers. */
+/** The DHCP server for physical machines. It uses BIND's image and the same configuration servers. */
 export function kea(machine: PlannedCore, { environment }: CoreContext): ServiceSpec {
   return {
     name: "kea",
@@ -14,9 +14,9 @@ export function kea(machine: PlannedCore, { environment }: CoreContext): Service
     command: ["kea"],
     user: "root",
     writable: ["/run/kea"],
-    // Machines that have no address yet are heard on a raw socket.
+    // Clients without an address need a raw socket.
     capabilities: ["NET_BIND_SERVICE", "NET_RAW"],
-    // The last good configuration, and who has which address.
+    // The last valid configuration, and the leases.
     folders: { [`${dataFolder}/kea`]: "/var/lib/kea" },
     health: ["bash", "-c", "kill -0 $(cat /run/kea/*.pid)"],
   };

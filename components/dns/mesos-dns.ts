@@ -1,17 +1,17 @@
 import { mesosDnsPort, mesosMasterPort } from "@drover/lib/ports";
 import type { PlannedCore } from "../../stacks/environment";
-import { mesosCredential } from "../auth/mesos-rights";
+import { mesosCredential } from "../auth/mesos-acls";
 import type { CoreContext, ServiceSpec } from "../core/core-service";
 import { tcpHealth } from "../core/health";
 import { zooKeeperUrl } from "../core/ports";
 
-/** mesos-dns beside BIND, which forwards `mesos.` to it. */
+/** mesos-dns, to which BIND forwards the zone `mesos.`. */
 export function mesosDns(machine: PlannedCore, { environment, forwarders, logins }: CoreContext): ServiceSpec {
   const { core } = environment;
   const config = {
     zk: zooKeeperUrl(core, "mesos"),
     masters: core.map(({ address }) => `${address}:${mesosMasterPort}`),
-    // The master tells of changes; this is for those that get lost.
+    // The master streams changes; polling catches missed events.
     refreshSeconds: 5,
     ttl: 1,
     domain: "mesos",

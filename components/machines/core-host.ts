@@ -9,17 +9,17 @@ import { adminUser } from "../../templates/cloud-init/user-data";
 import type { Bastion, CoreMachine } from "./machine";
 import { sshOptions, sshTarget } from "./ssh-target";
 
-/** A core machine with the ways into it. */
+/** A core machine, with its SSH and Docker connections. */
 export interface CoreHost {
   machine: CoreMachine;
-  /** Docker engine of the machine. */
+  /** The machine's Docker engine. */
   docker: docker.Provider;
   ssh: pulumi.Output<SshTarget>;
-  /** There when the machine can be worked with. */
+  /** Exists once SSH and Docker respond. */
   ready: MachineReady;
 }
 
-/** What every way into a machine needs. */
+/** What is needed to connect to any machine. */
 export interface Access {
   environment: Environment;
   identity: Identity;
@@ -27,14 +27,14 @@ export interface Access {
 }
 
 export interface CoreHostArgs extends Access {
-  /** Images that the machine must have before anything is started on it. */
+  /** Images that must be on the machine before any service starts. */
   images: string[];
   /** If set, the machine pulls the images from their registry once these resources exist. */
   pullAfter?: readonly pulumi.Resource[];
 }
 
-/** Opens the ways into a core machine, once it can be worked with. */
-export function openCoreHost(
+/** Connects to a core machine once it is ready. */
+export function connectToCoreMachine(
   machine: CoreMachine,
   { environment, identity, bastion, images, pullAfter }: CoreHostArgs,
   opts: pulumi.CustomResourceOptions,

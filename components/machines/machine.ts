@@ -1,19 +1,19 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { PlannedCore, PlannedMachine } from "../../stacks/environment";
 
-/** A machine that a cloud has made or is making. */
+/** A machine that a cloud creates. */
 export interface Machine extends PlannedMachine {
-  /** The cloud's id of this very instance: another one when the machine is made again. */
+  /** The cloud's instance id, which changes when the machine is replaced. */
   instance: pulumi.Output<string>;
 }
 
 export interface CoreMachine extends Machine, PlannedCore {
   role: "core";
-  /** What goes with it need not be removed one by one. */
+  /** For `deletedWith`: whatever is on the machine is deleted with it. */
   resource: pulumi.Resource;
 }
 
-/** The machine that SSH jumps through, where machines have no address outside. */
+/** The SSH jump host, on clouds where machines have no public address. */
 export interface Bastion {
   hostname: string;
   address: pulumi.Output<string>;

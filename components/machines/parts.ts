@@ -2,13 +2,13 @@ import type { MachineFile } from "../../templates/cloud-init/user-data";
 
 /** What a cloud or a service adds to a machine's user data. */
 export interface MachineParts {
-  /** A resolver outside the cluster, asked when those inside do not answer yet. Default: none. */
+  /** An external DNS resolver, used until the cluster's own respond. Default: none. */
   fallbackResolver?: string;
-  /** Where the data disk may appear, by a name that does not depend on the order of disks. Default: no disk. */
+  /** Possible paths of the data disk, which do not depend on the order of disks. Default: no disk. */
   dataDisk?: readonly string[];
-  /** What the volume driver of a slave must know of the cloud. */
+  /** Cloud-specific variables for a slave's volume driver. */
   volumesEnv?: Readonly<Record<string, string>>;
-  /** Further settings of the Docker engine. */
+  /** More settings for the Docker daemon. */
   daemon?: object;
   /** Debian packages. */
   packages?: readonly string[];
@@ -19,7 +19,7 @@ export interface MachineParts {
   units?: Readonly<Record<string, string>>;
 }
 
-/** All of them together; of what only one may say, the last one's word counts. */
+/** Merges parts. For single values, the last part wins. */
 export function joinParts(...all: readonly (MachineParts | undefined)[]): MachineParts {
   const given = all.filter((parts) => parts !== undefined);
   return {

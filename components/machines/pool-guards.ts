@@ -37,7 +37,7 @@ export class PoolGuards {
     });
   }
 
-  /** Has the volumes checked before the scale set is deleted or replaced, unless the whole cluster is deleted. */
+  /** Checks the volumes before the scale set is deleted or replaced, unless the whole cluster is deleted. */
   guardDeletion(pool: string, scaleSet: pulumi.CustomResource): void {
     const inputs = { ...this.cluster(), pool, scaleSetId: scaleSet.id };
     new PoolGuard(`pool-${pool}-guard`, inputs, { ...this.opts, deletedWith: this.access.identity });

@@ -6,20 +6,23 @@ import type { Access } from "./core-host";
 import type { Machine } from "./machine";
 import { sshTarget } from "./ssh-target";
 
-/** Secret files of every machine of a role. Other contents change no user data; another name or other units do. */
+/**
+ * Secret files for every machine of a role. Changing their content leaves user data unchanged; changing names or units
+ * does not.
+ */
 export interface MachineSecret extends Omit<SecretFiles, "files"> {
   files: pulumi.Input<SecretFiles["files"]>;
 }
 
-/** All that the machines of a cluster are given, by role. */
+/** All secret files, by role. */
 export type MachineSecrets = Readonly<Record<Machine["role"], readonly MachineSecret[]>>;
 
-/** The script that puts them in place, for a cloud that has a way of its own to machines that come by themselves. */
+/** A script that installs the files, for machines that the cloud creates by itself. */
 export function deliveryScript(secrets: readonly MachineSecret[]): pulumi.Output<string> {
   return pulumi.secret([...secrets]).apply(renderDelivery);
 }
 
-/** Copies secrets to machines over SSH. They go with their machine, so that nothing has to be removed. */
+/** Copies secret files to machines over SSH. They are deleted with their machine. */
 export function copySecrets(
   machines: readonly Machine[],
   secrets: readonly MachineSecret[],

@@ -12,8 +12,8 @@ export function rollingUpdate(environment: Environment, opts: pulumi.CustomResou
 }
 
 /**
- * Has each slave that goes emptied first: Pulumi removes what depends on a machine before the machine. When the identity
- * goes, all of the cluster does, and there is nowhere to move anything. Members of a scale set go without the program.
+ * Drains each slave before it is deleted: Pulumi deletes a machine's dependents first. Nothing is drained when the
+ * whole cluster is deleted. Members of scale sets drain themselves.
  */
 export function drainSlaves(
   { machines }: Slaves,

@@ -21,36 +21,36 @@ import {
   proxyConfigFile,
   proxyFolders,
   proxyPaths,
-  routesAreThere,
+  waitForRoutes,
 } from "../proxy/edge";
-import { driverAnswers, prepareMountFolder, volumesEnv, volumesOptions } from "../storage/volume-driver";
+import { prepareMountFolder, volumesEnv, volumesOptions, waitForDriver } from "../storage/volume-driver";
+import { firewallParts } from "./firewall";
 import { joinParts, type MachineParts } from "./parts";
-import { wallsOf } from "./walls";
 
-/** What a slave is made from besides its environment. */
+/** The inputs of a slave's user data. */
 export interface SlaveArgs {
   environment: Environment;
   sshPublicKey: string;
   imageOf: (name: ImageName) => string;
-  /** PEM of the cluster's authority, which the registry on Marathon is known by. */
+  /** The cluster's CA certificate in PEM, for verifying the registry. */
   authority: string;
   /** What the cloud adds. */
   parts?: MachineParts;
 }
 
-/** Apps on a slave reach each other by host name at this port of their own machine. */
+/** The port at which apps reach each other by host name, on their own slave. */
 export const slaveProxyPort = 80;
 
 const proxyConfig = "/etc/drover/haproxy.cfg";
 
-/** "cpus:4;mem:2048;…": what the slave offers. The agent detects what is not given. */
+/** The agent's `--resources`, such as "cpus:4;mem:2048". It detects those that are not given. */
 export function mesosResources({ cpus, memoryMb, diskMb, ports }: Environment["slave"]): string {
   const given = Object.entries({ cpus, mem: memoryMb, disk: diskMb }).filter(([, value]) => value !== undefined);
   const ranges = [...ports.map((port) => `${port}-${port}`), "31000-32000"];
   return [...given.map(([name, value]) => `${name}:${value}`), `ports:[${ranges.join(",")}]`].join(";");
 }
 
-/** "rack:r1;zone:a": what constraints can ask for. The machine's own name and zone are always there. */
+/** The agent's `--attributes`, such as "rack:r1;zone:a". They always include `machine` and `zone`. */
 export function mesosAttributes(slave: PlannedSlave): string {
   const all = { machine: slave.hostname, zone: slave.zone, ...slave.attributes };
   return Object.entries(all)
@@ -70,7 +70,7 @@ function agentEnv(slave: PlannedSlave, environment: Environment): Record<string,
     MESOS_CONTAINERIZERS: "docker,mesos",
     // Time to pull a large image.
     MESOS_EXECUTOR_REGISTRATION_TIMEOUT: "5mins",
-    // An engine that starts waits 15 s for the volume driver for each ended container of the same volume.
+    // At start, Docker waits 15 s for the volume driver for each exited container with a volume.
     MESOS_DOCKER_REMOVE_DELAY: "1mins",
     MESOS_RESOURCES: mesosResources(environment.slave),
     MESOS_ATTRIBUTES: mesosAttributes(slave),
@@ -80,7 +80,7 @@ function agentEnv(slave: PlannedSlave, environment: Environment): Record<string,
     MESOS_LAUNCHER_DIR: `${mesosPrograms}/libexec`,
     MESOS_ZK_SESSION_TIMEOUT: mesosSession,
     MESOS_REGISTRATION_BACKOFF_FACTOR: "250ms",
-    // For the fetcher, which gets what tasks name.
+    // For the fetcher, which downloads tasks' URIs.
     ...proxyVariables(mirrorsOf(environment)),
   };
 }
@@ -89,8 +89,8 @@ function folderOptions(folders: Readonly<Record<string, string>>): string[] {
   return Object.entries(folders).map(([host, container]) => `--volume=${host}:${container}`);
 }
 
-/** What the user data of all machines of an environment has. */
-export function common(environment: Environment, sshPublicKey: string) {
+/** The user data that all machines of an environment share. */
+export function commonUserData(environment: Environment, sshPublicKey: string) {
   return {
     domain: environment.domain,
     resolvers: environment.core.map(({ address }) => address),
@@ -99,14 +99,14 @@ export function common(environment: Environment, sshPublicKey: string) {
   };
 }
 
-/** Everything a slave is, as cloud-init user data: it joins by ZooKeeper, and nobody ever logs in to set it up. */
+/** A slave's complete cloud-init user data. The slave finds the masters through ZooKeeper, and needs no other set-up. */
 export function slaveUserData(slave: PlannedSlave, args: SlaveArgs): string {
   const { environment, sshPublicKey, imageOf } = args;
   const servers = environment.core.map(({ address }) => address);
   const volume = environment.sharedVolume.enabled
     ? sharedVolumeClient(servers, environment.sharedVolume.tls)
     : undefined;
-  const parts = joinParts(wallsOf("slave", environment), args.parts, volume);
+  const parts = joinParts(firewallParts("slave", environment), args.parts, volume);
   const limits = (service: ServiceName, memoryMb: number, cpus: number) => ({
     memoryMb: environment.limits[service]?.memoryMb ?? memoryMb,
     cpus: environment.limits[service]?.cpus ?? cpus,
@@ -117,7 +117,7 @@ export function slaveUserData(slave: PlannedSlave, args: SlaveArgs): string {
   const auth = environment.internalAuth ? slaveAuth : undefined;
   const configMount = `--volume=${proxyConfig}:${proxyConfigFile}:ro`;
   return renderUserData({
-    ...common(environment, sshPublicKey),
+    ...commonUserData(environment, sshPublicKey),
     ...parts,
     hostname: slave.hostname,
     files: [
@@ -150,7 +150,7 @@ export function slaveUserData(slave: PlannedSlave, args: SlaveArgs): string {
         image: imageOf("volumes"),
         options: [...volumesOptions(environment), ...(auth?.options ?? [])],
         prepare: [prepareMountFolder],
-        ready: driverAnswers,
+        ready: waitForDriver,
         ...limits("volumes", 256, 0.5),
         after: ["drover-resolver.service"],
       }),
@@ -182,7 +182,7 @@ export function slaveUserData(slave: PlannedSlave, args: SlaveArgs): string {
           ...folderOptions(proxyFolders),
         ],
         command: proxyCommand,
-        prepare: [routesAreThere],
+        prepare: [waitForRoutes],
         ...proxyLimits,
         after: ["edge.service"],
       }),

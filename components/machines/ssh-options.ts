@@ -3,10 +3,10 @@ import { hostKeyAlias } from "../../operations/ssh/known-hosts";
 import { adminUser } from "../../templates/cloud-init/user-data";
 import { stateFolder } from "../local-setup";
 
-/** Where SSH's files of all stacks lie, relative to the project so that no path of this computer gets into the state. */
+/** The SSH files of all stacks. The path is relative, so that no host-specific path gets into the state. */
 export const sshFolder = join(stateFolder, "ssh");
 
-/** The private key of a stack as a file, which OpenSSH insists on. */
+/** A stack's private key. OpenSSH reads keys only from files. */
 export function keyFile(stack: string): string {
   return join(sshFolder, stack);
 }
@@ -18,20 +18,20 @@ export function knownHosts(stack: string): string {
 
 export { hostKeyAlias };
 
-/** What `ssh` needs to know of a machine. */
+/** What `ssh` needs to reach a machine. */
 export interface SshLogin {
   /** Path of the private key. */
   key: string;
   stack: string;
   hostname: string;
   instance: string;
-  /** Where the connection jumps through. */
+  /** The jump host. */
   jump?: { hostname: string; address: string; instance: string };
-  /** Folder that relative paths are below. Default: the working directory. */
+  /** The base of relative paths. Default: the working directory. */
   root?: string;
 }
 
-/** Options of `ssh` for a machine. A jump is a command of its own: options do not reach the one that ProxyJump runs. */
+/** The `ssh` options for a machine. A jump uses ProxyCommand, because ProxyJump does not pass options on. */
 export function sshArgs(login: SshLogin): string[] {
   const { key, stack, root = "", jump } = login;
   const options = {
@@ -59,7 +59,7 @@ export function sshArgs(login: SshLogin): string[] {
   return [...args, "-o", `ProxyCommand=${command.map(quoted).join(" ")}`];
 }
 
-/** A word of a ProxyCommand, which a shell takes apart. */
+/** Quotes a word of a ProxyCommand, which runs in a shell. */
 function quoted(word: string): string {
   return /^[A-Za-z0-9_@%:=,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

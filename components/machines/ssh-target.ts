@@ -6,10 +6,7 @@ import { adminUser } from "../../templates/cloud-init/user-data";
 import type { Bastion, Machine } from "./machine";
 import { hostKeyAlias, keyFile, knownHosts, sshArgs, sshFolder } from "./ssh-options";
 
-/**
- * The private key as a file, which OpenSSH insists on: written whenever the program runs and the file is not right, so
- * that a fresh clone on a remote backend works too.
- */
+/** Writes the private key for OpenSSH on every run, so that a new checkout with a remote backend works. */
 function writeKey(stack: string, key: string): string {
   const file = keyFile(stack);
   if (!existsSync(file) || readFileSync(file, "utf8") !== key) {
@@ -20,7 +17,7 @@ function writeKey(stack: string, key: string): string {
   return file;
 }
 
-/** How the provider `drover` reaches a machine. */
+/** How the drover provider reaches a machine. */
 export function sshTarget(
   stack: string,
   machine: Machine | Bastion,
@@ -45,7 +42,7 @@ export function sshTarget(
     });
 }
 
-/** Options of the system's `ssh` for the docker provider of a machine. */
+/** The `ssh` options for a machine's Docker provider. */
 export function sshOptions(
   stack: string,
   machine: Machine,
@@ -55,7 +52,7 @@ export function sshOptions(
   return pulumi
     .all([machine.instance, identity.sshPrivateKey, bastion?.address, bastion?.instance])
     .apply(([instance, privateKey, jumpAddress, jumpInstance]) => {
-      // The list names the key's file and never holds the key, so it need not be secret.
+      // The options have only the key's path, not the key.
       const key = writeKey(stack, privateKey);
       const jump =
         bastion && jumpAddress && jumpInstance

@@ -1,15 +1,15 @@
-/** What Nova takes (base64), and Azure as custom data. */
+/** The limit of OpenStack's user data and Azure's custom data, in base64. */
 const limitBytes = 65_535;
 
 /**
- * User data in base64, as virtual machines are given it.
- * @throws Error when it is larger than clouds take
+ * Encodes user data in base64 for a virtual machine.
+ * @throws Error when it exceeds the clouds' limit
  */
 export function encodedUserData(text: string): string {
   const encoded = Buffer.from(text).toString("base64");
   if (encoded.length > limitBytes) {
     throw new Error(
-      `the user data of a machine has ${encoded.length} bytes in base64 and clouds take ${limitBytes}; leave out files of its role`,
+      `a machine's user data is ${encoded.length} bytes in base64, but clouds accept only ${limitBytes}; remove files from it`,
     );
   }
   return encoded;

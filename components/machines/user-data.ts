@@ -7,24 +7,24 @@ import { renderUserData } from "../../templates/cloud-init/user-data";
 import { glusterServer } from "../../templates/storage/glusterd";
 import { imageOf } from "../images";
 import type { LocalSetUp } from "../local-setup";
+import { firewallParts } from "./firewall";
 import { joinParts, type MachineParts } from "./parts";
 import type { MachineSecrets } from "./secrets";
-import { common, slaveUserData } from "./slave";
-import { wallsOf } from "./walls";
+import { commonUserData, slaveUserData } from "./slave";
 
-const nothing: pulumi.Output<MachineParts> = pulumi.output({});
+const noParts: pulumi.Output<MachineParts> = pulumi.output({});
 
-/** Whom a machine trusts. */
+/** The SSH keys and CA certificates that a machine trusts. */
 type Trust = Pick<Identity, "authorizedKeys" | "authorities">;
 
-const nobody: Trust = { authorizedKeys: pulumi.output(""), authorities: pulumi.output("") };
+const noTrust: Trust = { authorizedKeys: pulumi.output(""), authorities: pulumi.output("") };
 
-/** Makes what the machines of an environment are started with. Clouds add their own parts. */
+/** Renders the user data of an environment's machines. Clouds add their own parts. */
 export class UserData {
-  /** Public half of the cluster's newest SSH key, in authorized_keys form. */
+  /** The cluster's newest public SSH key, as a line of authorized_keys. */
   readonly sshPublicKey: pulumi.Output<string>;
 
-  /** @param local has the images' references as machines get them */
+  /** @param local has the image references that machines use */
   constructor(
     private readonly environment: Environment,
     private readonly local: LocalSetUp,
@@ -36,31 +36,31 @@ export class UserData {
   }
 
   /**
-   * A digest of all in a machine's user data that it has to be made again for. Whom it trusts is left out: a running machine
-   * is told that (`components/rotation.ts`).
+   * The user-data hash, whose change replaces the machine. It omits trusted keys and CAs, which components/rotation.ts
+   * updates in place.
    */
-  recipe(planned: PlannedCore | PlannedSlave, added = nothing): pulumi.Output<string> {
-    const text = planned.role === "core" ? this.core(planned, added, nobody) : this.slave(planned, added, nobody);
+  recipe(planned: PlannedCore | PlannedSlave, added = noParts): pulumi.Output<string> {
+    const text = planned.role === "core" ? this.core(planned, added, noTrust) : this.slave(planned, added, noTrust);
     return text.apply((all) => createHash("sha256").update(all).digest("hex").slice(0, 12));
   }
 
-  /** The machine that SSH jumps through runs no containers. */
+  /** The bastion runs no containers. */
   bastion(hostname: string, parts?: MachineParts): pulumi.Output<string> {
     const { environment } = this;
     return this.trust.authorizedKeys.apply((key) =>
-      renderUserData({ ...common(environment, key), ...parts, hostname, engine: false }),
+      renderUserData({ ...commonUserData(environment, key), ...parts, hostname, engine: false }),
     );
   }
 
-  core({ hostname, id }: PlannedCore, added = nothing, trust = this.trust): pulumi.Output<string> {
-    // It names none of the machines after it, which come and go while this one runs.
+  core({ hostname, id }: PlannedCore, added = noParts, trust = this.trust): pulumi.Output<string> {
+    // Omit core machines with higher ids, so that resizing the core does not replace this one.
     const environment = { ...this.environment, core: this.environment.core.filter((other) => other.id <= id) };
     return pulumi.all([trust.authorizedKeys, added]).apply(([key, parts]) => {
       const storage = environment.sharedVolume.enabled ? glusterServer(environment.sharedVolume.tls) : undefined;
       return renderUserData({
-        ...common(environment, key),
+        ...commonUserData(environment, key),
         hostname,
-        ...joinParts(wallsOf("core", environment), parts, storage, { files: awaitSecrets(this.secrets.core) }),
+        ...joinParts(firewallParts("core", environment), parts, storage, { files: awaitSecrets(this.secrets.core) }),
       });
     });
   }
@@ -71,7 +71,7 @@ export class UserData {
     return new UserData(this.environment, this.local, this.secrets, this.trust, urn);
   }
 
-  slave(slave: PlannedSlave, added = nothing, trust = this.trust): pulumi.Output<string> {
+  slave(slave: PlannedSlave, added = noParts, trust = this.trust): pulumi.Output<string> {
     const { environment, local } = this;
     return pulumi
       .all([trust.authorizedKeys, trust.authorities, added, this.beforeSlaves])

@@ -1,18 +1,14 @@
 import { createHash, createHmac } from "node:crypto";
-import { derivedKey } from "../auth/derived-key";
+import { derivedKey } from "../auth/logins";
 
-/** An account's key, and the thumbprint of it by which an authority's questions are answered (RFC 7638). */
+/** An ACME account key, and the thumbprint that answers challenges (RFC 7638). */
 export interface AcmeIdentity {
   /** PEM. */
   key: string;
   thumbprint: string;
 }
 
-/**
- * The account of a cluster with whatever authority issues its certificates. It hangs on the cluster's own authority, and
- * changes with it, so that there is nothing more to keep.
- * @param caKey any text that nobody can guess
- */
+/** Derives the cluster's ACME account from its CA key, so that nothing more is stored and both rotate together. */
 export function acmeIdentity(caKey: string): AcmeIdentity {
   const secret = createHmac("sha256", caKey).update("ACME account").digest();
   const key = derivedKey(secret);

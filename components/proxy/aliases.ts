@@ -2,7 +2,7 @@ import { chronosPort, consolePort, marathonPort, mesosMasterPort } from "@drover
 import type { Environment } from "../../stacks/environment";
 import { type Alias, ELECTED_MASTER, HEALTH, PING } from "../../templates/haproxy/alias";
 
-/** Services that have a host name of their own below the domain, behind the password. */
+/** The services that have a password-protected host name under the domain. */
 export function aliases({ core, chronos }: Environment): Alias[] {
   const servers = (port: number) => core.map(({ hostname, address }) => ({ name: hostname, address, port }));
   return [

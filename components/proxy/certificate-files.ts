@@ -3,21 +3,21 @@ import { readFileSync } from "node:fs";
 import type { Environment } from "../../stacks/environment";
 import { refused } from "../../stacks/refused";
 
-/** What an environment's settings on certificates name, in PEM. */
+/** The content of the files that the certificate settings refer to, in PEM. */
 export interface CertificateFiles {
   /** A certificate, its chain and its key. */
   given?: string;
-  /** Who has signed the certificate of the authority that others are ordered from. */
+  /** The CA of the ACME server. */
   ca?: string;
-  /** Who has signed that of the provider at which users log in. */
+  /** The CA of the OpenID Connect provider. */
   providerCa?: string;
 }
 
-/** @throws Error that names the setting, when HAProxy or an edge could not use what it names; never with a key in it */
+/** @throws Error that names the setting whose file or key is invalid; it never contains a key */
 export function readCertificateFiles({ certificate: { file, key, acme }, oidc }: Environment): CertificateFiles {
   const ca = acme?.caFile === undefined ? undefined : readCertificate("certificate.acme.caFile", acme.caFile);
   if (file === undefined && key !== undefined) {
-    throw new Error(refused("certificate.file", undefined, "it is what the key belongs to"));
+    throw new Error(refused("certificate.file", undefined, "certificate.key needs its certificate"));
   }
   return {
     ...(ca && { ca }),
@@ -27,8 +27,8 @@ export function readCertificateFiles({ certificate: { file, key, acme }, oidc }:
 }
 
 function readCertificate(setting: string, file: string): string {
-  const text = attempt(setting, file, "a file of this computer", () => readFileSync(file, "utf8"));
-  attempt(setting, file, "a certificate in PEM, its chain behind it", () => new X509Certificate(text));
+  const text = attempt(setting, file, "a readable file on this host", () => readFileSync(file, "utf8"));
+  attempt(setting, file, "a certificate in PEM, followed by its chain", () => new X509Certificate(text));
   return text;
 }
 

@@ -4,21 +4,21 @@ import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import { aliasHosts } from "../../templates/haproxy/alias";
 import type { Logins } from "../auth/logins";
-import { zooKeeperUrls } from "../auth/zookeeper-urls";
+import { zooKeeperUrls } from "../auth/zookeeper";
 import type { ServiceFile } from "../core/core-service";
 import { zooKeeperUrl } from "../core/ports";
 import { acmeIdentity } from "./acme-account";
 import { aliases } from "./aliases";
 import type { CertificateFiles } from "./certificate-files";
 
-/** In the container of an edge. */
+/** The path in the route controller's container. */
 export const certificatesFile = "/certificates.json";
 
 /**
- * What the edges of the front proxies are told about certificates. They alone have them from here, so that HAProxy goes on
- * when one is renewed.
+ * The route controllers' certificate settings. HAProxy gets certificates only from them, so a renewal does not restart
+ * it.
  */
-export function frontDoorCertificates(
+export function ingressCertificates(
   environment: Environment,
   identity: Identity,
   { given, ca }: CertificateFiles,

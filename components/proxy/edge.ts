@@ -5,19 +5,19 @@ import type { CoreContext, ServiceFile, ServiceSpec } from "../core/core-service
 import { httpHealth } from "../core/health";
 import { dataFolder } from "../core/ports";
 
-/** Where HAProxy and the edge meet, in both containers. */
+/** The paths that HAProxy and the route controller share, the same in both containers. */
 export const proxyPaths = { socketDir: "/run/haproxy", routesDir: "/var/lib/drover/routes" };
 
-/** HAProxy's own configuration, in both containers. */
+/** HAProxy's static configuration, in both containers. */
 export const proxyConfigFile = "/usr/local/etc/haproxy/haproxy.cfg";
 
-/** What a front proxy writes the audit log with, in both containers. */
+/** The script with which the ingress proxy writes the audit log, in both containers. */
 export const auditScriptFile: ServiceFile = {
   path: "/usr/local/etc/haproxy/audit.lua",
   content: auditScript(proxyPaths),
 };
 
-/** HAProxy beside an edge: its configuration, then the routes; reloaded through the master socket. */
+/** Starts HAProxy with its configuration and the routes. It is reloaded through the master socket. */
 export const proxyCommand = [
   "haproxy",
   "-W",
@@ -30,21 +30,21 @@ export const proxyCommand = [
   `${proxyPaths.routesDir}/current/routes.cfg`,
 ];
 
-/** KILL: the master process, root, ends old workers, which run as haproxy. */
+/** The master process runs as root, and needs KILL to stop old workers, which run as `haproxy`. */
 export const proxyCapabilities = ["KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"];
 
 const routesFolder = `${dataFolder}/edge`;
 
-/** A command for the machine's shell that ends when the edge has written what HAProxy needs to start. */
-export const routesAreThere = `timeout 120 sh -c "until [ -e ${routesFolder}/current ]; do sleep 0.2; done"`;
+/** A shell command that waits until the route controller has written the files that HAProxy needs. */
+export const waitForRoutes = `timeout 120 sh -c "until [ -e ${routesFolder}/current ]; do sleep 0.2; done"`;
 
-/** The same places on the machine. Routes survive a reboot, so that apps are served before Marathon answers. */
+/** The shared folders on the machine. Routes survive a reboot, so apps are served before Marathon responds. */
 export const proxyFolders = {
   "/run/drover-haproxy": proxyPaths.socketDir,
   [routesFolder]: proxyPaths.routesDir,
 };
 
-/** What the edge is told, wherever it runs. */
+/** The route controller's variables, on core machines and slaves. */
 export function edgeEnv(address: string, role: "front" | "slave", environment: Environment): Record<string, string> {
   return {
     EDGE_MARATHON_URLS: environment.core.map((core) => `http://${core.address}:${marathonPort}`).join(","),
@@ -57,7 +57,7 @@ export function edgeEnv(address: string, role: "front" | "slave", environment: E
   };
 }
 
-/** Gives the front proxy the routes of Marathon's healthy tasks, which it checks together with the proxy's own files. */
+/** The route controller. It writes routes to healthy tasks, and validates them together with HAProxy's configuration. */
 export function edge(machine: PlannedCore, { environment, proxyConfig, certificates, door }: CoreContext): ServiceSpec {
   const { env, files } = door(machine);
   return {
@@ -71,7 +71,7 @@ export function edge(machine: PlannedCore, { environment, proxyConfig, certifica
       ...env,
     },
     user: "root",
-    // To give the audit log and its socket to the group of HAProxy's workers.
+    // To assign the audit log and its socket to the group of HAProxy's workers.
     capabilities: ["CHOWN"],
     files: [proxyConfig, certificates, auditScriptFile, ...files],
     folders: proxyFolders,

@@ -19,8 +19,8 @@ import { acmeIdentity } from "./acme-account";
 import { aliases } from "./aliases";
 import { auditScriptFile, proxyCapabilities, proxyCommand, proxyConfigFile, proxyFolders, proxyPaths } from "./edge";
 
-/** haproxy.cfg, for HAProxy and for the edge beside it, which checks what it adds to it. */
-export function frontProxyConfig(
+/** haproxy.cfg. The route controller gets it too, to validate its routes against it. */
+export function ingressProxyConfig(
   environment: Environment,
   identity: Identity,
   logins?: pulumi.Output<Logins>,
@@ -42,7 +42,7 @@ export function frontProxyConfig(
         access: accessSecrets({ username: user, password: present }, former),
         auditScriptFile: auditScriptFile.path,
         aliases: aliases(environment).map((alias) => ({ ...alias, credentials })),
-        // On Marathon, Chronos is an app whose name is reserved for the cluster's users.
+        // On Marathon, Chronos is an app whose host name needs the cluster's password.
         protectedApps: environment.chronos.placement === "marathon" ? ["chronos"] : [],
         requiredAliases: ["mesos", "marathon"],
       }),
@@ -50,7 +50,7 @@ export function frontProxyConfig(
   return { path: proxyConfigFile, content: config, permissions: "0600" };
 }
 
-/** Until the front door has noticed that a proxy leaves. The only one would just be away for longer. */
+/** The time that the load balancer needs to notice that a proxy is draining. A single proxy stops at once. */
 function noticeSeconds(environment: Environment): number {
   const { probeSeconds, failures } = loadBalancerPolicy;
   return environment.core.length === 1
@@ -58,7 +58,7 @@ function noticeSeconds(environment: Environment): number {
     : probeSeconds[cloudFacts(environment).isOneComputer ? "local" : "cloud"] * failures + 1;
 }
 
-/** The front proxy on each core machine: aliases and apps by host name, at ports 80 and 443. */
+/** The ingress proxy on each core machine. It routes ports 80 and 443 by host name. */
 export function haproxy(machine: PlannedCore, { environment, proxyConfig }: CoreContext): ServiceSpec {
   return {
     name: "haproxy",

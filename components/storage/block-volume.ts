@@ -5,9 +5,8 @@ import { keptIf } from "../retention";
 import type { PlannedVolume } from "./declared-volumes";
 
 /**
- * The declaration of a block volume, which holds to what cannot be changed later. On cloud `docker` it is also the
- * volume itself.
- * @param store cloud `docker`: where the volume is kept; other clouds have resources of their own that depend on it
+ * Declares a block volume, and rejects changes that would lose its data. On Docker this resource is also the volume.
+ * @param store on Docker, where the volume is kept; other clouds create a disk that depends on the declaration
  */
 export function declaredVolume(
   volume: PlannedVolume,

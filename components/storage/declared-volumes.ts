@@ -8,15 +8,15 @@ export interface PlannedVolume {
   name: string;
   sizeGb: number;
   fs: FileSystem;
-  /** The cloud's volume type; undefined where the cloud chooses. */
+  /** The cloud's volume type; undefined for the cloud's default. */
   type?: string;
-  /** Undefined where it can be attached in any zone, or the cloud chooses. */
+  /** Undefined if any zone can attach it, or if the cloud chooses. */
   zone?: string;
-  /** Not to be removed: neither from the declaration nor with the stack. */
+  /** Keep it when it is no longer declared, and when the stack is destroyed. */
   protect: boolean;
 }
 
-/** The declared volumes with their defaults, in the order of their names. */
+/** The declared volumes with their defaults, sorted by name. */
 export function plannedVolumes(environment: Environment): PlannedVolume[] {
   const { defaultType } = cloudFacts(environment).volumes;
   return Object.entries(environment.blockVolumes)
@@ -29,7 +29,7 @@ export function plannedVolumes(environment: Environment): PlannedVolume[] {
     .sort((a, b) => a.name.localeCompare(b.name));
 }
 
-/** @throws ConfigurationError that names every declared volume which the cloud cannot make */
+/** @throws ConfigurationError that lists the declared volumes which the cloud cannot create */
 export function checkBlockVolumes(environment: Environment): void {
   const { problem } = cloudFacts(environment).volumes;
   const problems = plannedVolumes(environment).flatMap((volume) => {
@@ -41,7 +41,7 @@ export function checkBlockVolumes(environment: Environment): void {
   if (problems.length > 0) throw new ConfigurationError(environment.name, problems);
 }
 
-/** Whether what block volumes are in must outlive the stack: those that tasks make in production are data, too. */
+/** Whether the store of block volumes must outlive the stack. In production it must, because tasks create volumes too. */
 export function keepsBlockVolumes(environment: Environment): boolean {
   return environment.purpose === "production" || plannedVolumes(environment).some(({ protect }) => protect);
 }

@@ -16,10 +16,10 @@ import {
   volumeOptions,
 } from "./gluster-options";
 
-/** Limit of a change of the volume, healing after the loss of a disk included. */
+/** The timeout of a change, including healing after a disk was lost. */
 const timeoutSeconds = 1800;
 
-/** The certificate of one side of the shared volume's connections, when the environment asks for TLS. */
+/** The TLS files of the shared volume's servers or clients; none without TLS. */
 export function storageSecrets(
   side: keyof typeof storageNames,
   environment: Environment,
@@ -35,8 +35,8 @@ export function storageSecrets(
   return [{ ...tlsReaders[side], files }];
 }
 
-/** The shared volume of an environment on its core machines. */
-export function makeSharedVolume(
+/** Creates the shared volume on the core machines. */
+export function createSharedVolume(
   environment: Environment,
   hosts: readonly CoreHost[],
   { resizes, handOver }: Resize,

@@ -5,7 +5,7 @@ import { ofTheMachine } from "../../templates/firewall/task-walls";
 import { confinedOptions } from "../confinement";
 import { zooKeeperUrl } from "../core/ports";
 
-/** Where each volume is mounted, at a folder of its name. */
+/** Each volume is mounted in a folder of its name under this one. */
 export const mountFolder = "/var/lib/drover/volumes";
 
 const pluginFolder = "/run/docker/plugins";
@@ -13,10 +13,10 @@ const pluginFolder = "/run/docker/plugins";
 /** The driver asks Docker which containers use a volume. */
 const dockerSocket = "/run/docker.sock";
 
-/** To mount, to make devices, to find and end who uses a volume, and to work in file systems that are a task's. */
+/** To mount, create device nodes, find and kill a volume's users, and access files that tasks own. */
 const capabilities = ["SYS_ADMIN", "MKNOD", "SYS_PTRACE", "KILL", "DAC_OVERRIDE", "FOWNER"];
 
-/** The environment of services/volumes on a slave. */
+/** The variables of services/volumes on a slave. */
 export function volumesEnv(slave: PlannedSlave, environment: Environment): Record<string, string> {
   return {
     VOLUMES_BACKEND: cloudFacts(environment).volumes.backend,
@@ -30,7 +30,7 @@ export function volumesEnv(slave: PlannedSlave, environment: Environment): Recor
   };
 }
 
-/** Options of `docker run`: its mounts appear on the machine, and it sees the processes that use them. */
+/** The driver's `docker run` options. Its mounts propagate to the machine, and it sees the machine's processes. */
 export function volumesOptions(environment: Environment): string[] {
   return [
     "--network=host",
@@ -48,8 +48,8 @@ export function volumesOptions(environment: Environment): string[] {
   ];
 }
 
-/** A folder from which mounts spread: into the driver's container and back out of it. */
+/** Makes the mount folder a shared mount, so that mounts propagate into and out of the driver's container. */
 export const prepareMountFolder = `mkdir -p ${mountFolder} ${pluginFolder}; mountpoint -q ${mountFolder} || mount --bind ${mountFolder} ${mountFolder}; mount --make-rshared ${mountFolder}; rm -f ${pluginFolder}/drover.sock ${pluginFolder}/rexray.sock`;
 
-/** The driver takes calls. A driver that cannot start must not keep the agent from starting for ever. */
-export const driverAnswers = `timeout 120 sh -c "until [ -S ${pluginFolder}/rexray.sock ]; do sleep 0.2; done"`;
+/** Waits for the driver's socket. The timeout keeps a broken driver from blocking the agent. */
+export const waitForDriver = `timeout 120 sh -c "until [ -S ${pluginFolder}/rexray.sock ]; do sleep 0.2; done"`;

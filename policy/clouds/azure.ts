@@ -12,21 +12,21 @@ const name = (key: string, longest: number): NameLimit => ({
   allowed: `letters, digits, dots, dashes and underscores, at most ${longest}`,
 });
 
-/** What a virtual machine and a scale set's profile of its members have in common. */
+/** Reads the profile that virtual machines and scale sets share. */
 function profiled(profile: Readonly<Record<string, unknown>>) {
   const os = record(profile.osProfile);
   const keysOnly = record(os.linuxConfiguration).disablePasswordAuthentication === true;
   return {
     imageVersion: text(record(record(profile.storageProfile).imageReference).version),
     userData: parseUserData(text(os.customData) ?? text(profile.userData)),
-    clearScripts: records(record(profile.extensionProfile).extensions)
+    plaintextScripts: records(record(profile.extensionProfile).extensions)
       .filter(({ settings }) => ["script", "commandToExecute"].some((key) => key in record(settings)))
       .map(({ name }) => text(name) ?? ""),
     cloudLogin: { password: !keysOnly || os.adminPassword !== undefined },
   };
 }
 
-/** Azure writes one of something in one key and several in another. */
+/** Azure has one key for a single value, and another for a list. */
 function either(one: unknown, several: unknown): string[] {
   return [...texts([one]), ...texts(several)];
 }
@@ -54,7 +54,7 @@ function ownDisks(profile: unknown, count: number): Billed[] {
   );
 }
 
-/** What is on the bill once, by kind. */
+/** The kinds that are billed per resource. */
 const fees: Readonly<Record<string, string>> = {
   PublicIPAddress: "public address",
   NatGateway: "NAT gateway",
@@ -62,7 +62,7 @@ const fees: Readonly<Record<string, string>> = {
   PrivateZone: "private DNS zone",
 };
 
-/** Azure: it encrypts disks itself, but caches and temporary disks only at the host. */
+/** Azure always encrypts managed disks. Caches and temporary disks need encryption at the host. */
 export const azureModel: CloudModel = {
   kinds: {
     ResourceGroup: {
@@ -128,17 +128,17 @@ export const azureModel: CloudModel = {
     const count = azureModel.machine(resource)?.count ?? 0;
     return count > 0 ? [...ownDisks(inputs, count), ...ownDisks(inputs.virtualMachineProfile, count)] : [];
   },
-  clearDisks(resource) {
+  unencryptedDisks(resource) {
     const { inputs, name } = resource;
     const kind = kindOf(resource);
     if (kind !== "VirtualMachine" && kind !== "VirtualMachineScaleSet") return [];
     const profile = kind === "VirtualMachine" ? inputs : record(inputs.virtualMachineProfile);
     return record(profile.securityProfile).encryptionAtHost === true
       ? []
-      : [`${name} keeps temporary disks and caches in clear: set securityProfile.encryptionAtHost`];
+      : [`${name} does not encrypt temporary disks and caches: set securityProfile.encryptionAtHost`];
   },
   wideRights,
-  disksThatGo: ({ inputs }) =>
+  disksDeletedWithMachine: ({ inputs }) =>
     records(record(inputs.storageProfile).dataDisks).filter(
       ({ createOption, deleteOption }) => createOption !== "Attach" || deleteOption === "Delete",
     ).length,

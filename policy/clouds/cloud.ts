@@ -3,74 +3,74 @@ import type { Billed } from "../cost/estimate";
 import type { UserData } from "../model/user-data";
 import type { Resource } from "../resource";
 
-/** What a cloud allows of a name. */
+/** A cloud's rule for a name. */
 export interface NameLimit {
-  /** The input that it is in. */
+  /** The input that holds the name. */
   key: string;
   pattern: RegExp;
-  /** For people. */
+  /** The rule in words, for messages. */
   allowed: string;
 }
 
-/** What rules know of all resources of one kind. */
+/** What rules know about a kind of resource. */
 export interface Kind {
-  /** The input that holds what can be searched for. */
+  /** The input that holds its tags. */
   tags?: "tags" | "metadata" | "labels";
   name?: NameLimit;
-  /** Of a disk that may hold data. */
+  /** Set for disks that may hold data. */
   volume?: {
-    /** Inputs that it keeps as long as it lives; another value makes another volume. */
+    /** Inputs whose change replaces the volume. */
     fixed: readonly string[];
-    /** The input with its size, which grows in its place and never shrinks. */
+    /** The input with its size. Growing happens in place; shrinking replaces the volume. */
     size?: string;
   };
 }
 
-/** A machine, or a scale set of machines that are alike, as its cloud is asked for it. */
+/** A machine or a scale set, as its inputs describe it. */
 export interface CloudMachine {
-  /** How many machines this is. */
+  /** The number of machines. */
   count: number;
   zones: readonly string[];
   /** The cloud's name of its size. */
   size?: string;
-  /** The version of the image that it starts from, where images have versions. */
+  /** The version of its boot image, on clouds where images have versions. */
   imageVersion?: string;
   /** Undefined while it is unknown, or when there is none. */
   userData?: UserData;
-  /** Names of scripts beside the user data that the cloud runs there, and keeps in the clear. */
-  clearScripts?: readonly string[];
-  /** What the cloud is told about logging in, beside the user data. */
+  /** The names of other scripts that the cloud runs on it and stores unencrypted. */
+  plaintextScripts?: readonly string[];
+  /** The login settings outside user data. */
   cloudLogin: { password: boolean };
 }
 
-/** Ports that one firewall rule, or one published port, lets somebody reach. */
+/** The ports that a firewall rule or a published port exposes. */
 export interface Opening {
-  /** What a user calls the rule. */
+  /** The rule's name, for messages. */
   name: string;
   from: number;
   to: number;
-  /** Networks in CIDR form, or the cloud's word for every address. */
+  /** Networks in CIDR notation, or the cloud's keyword for any address. */
   sources: readonly string[];
 }
 
-/** How the rules of the pack read the resources of one cloud's SDK. */
+/** How rules read the resources of one cloud's SDK. */
 export interface CloudModel {
   /** By the last part of the type: "VirtualMachine". */
   kinds: Readonly<Record<string, Kind>>;
-  /** Undefined for what is no machine. */
+  /** Undefined if the resource is not a machine. */
   machine(resource: Resource): CloudMachine | undefined;
   openings(resource: Resource): Opening[];
-  /** What is on the bill, machines' sizes aside. */
+  /** The billed items, except machine sizes. */
   billed(resource: Resource): Billed[];
-  /** What is wrong with a resource that keeps data in clear. */
-  clearDisks(resource: Resource, environment: Environment): string[];
-  /** What is too much in a role or a credential, where a cloud has those. @param core the core machines */
+  /** Reports unencrypted disks. */
+  unencryptedDisks(resource: Resource, environment: Environment): string[];
+  /** Reports a role or a credential that allows too much. `core` lists the core machines. */
   wideRights?(resource: Resource, core: readonly Resource[], environment: Environment): string[];
-  /** How many of a machine's disks, its root aside, are deleted together with it. */
-  disksThatGo(resource: Resource): number;
-  /** Whether a resource is a public address, or gives one to what is no machine. */
+  /** The number of data disks that are deleted with a machine. */
+  disksDeletedWithMachine(resource: Resource): number;
+  /** Whether a resource is a public address, or assigns one to something other than a machine. */
   isPublicAddress(resource: Resource): boolean;
-  /** What is wrong with a slave that can be reached from outside. */
+  /** Reports a slave that is reachable from the internet. */
   publicSlave(resource: Resource, environment: Environment): string[];
 }
 

@@ -8,14 +8,14 @@ const name: NameLimit = {
   allowed: "letters, digits, dots, dashes and underscores",
 };
 
-/** A container's published port is open to whoever reaches the address it is bound to. */
+/** A published port is open to everyone unless it is bound to loopback. */
 function publishedPort(port: Readonly<Record<string, unknown>>, container: string): Opening[] {
   const ip = text(port.ip) ?? "0.0.0.0";
   if (ip.startsWith("127.") || ip === "::1" || typeof port.external !== "number") return [];
   return [{ name: container, from: port.external, to: port.external, sources: ["0.0.0.0/0"] }];
 }
 
-/** Containers, some of which are machines that boot from a seed of user data. */
+/** Docker. A container with a cloud-init seed is a machine. */
 export const dockerModel: CloudModel = {
   kinds: {
     Container: { tags: "labels", name },
@@ -31,8 +31,8 @@ export const dockerModel: CloudModel = {
   },
   openings: ({ inputs, name: container }) => records(inputs.ports).flatMap((port) => publishedPort(port, container)),
   billed: () => [],
-  clearDisks: () => [],
-  disksThatGo: () => 0,
+  unencryptedDisks: () => [],
+  disksDeletedWithMachine: () => 0,
   isPublicAddress: () => false,
   publicSlave: () => [],
 };

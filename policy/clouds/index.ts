@@ -13,12 +13,12 @@ const models: Readonly<Record<string, CloudModel>> = {
   openstack: openStackModel,
 };
 
-/** How to read a resource; undefined for one that is no cloud's. */
+/** Undefined for a resource that belongs to no cloud. */
 export function modelOf({ type }: Resource): CloudModel | undefined {
   return models[type.split(":")[0] ?? ""];
 }
 
-/** What is known of all resources of its kind. */
+/** What is known about the resource's kind. */
 export function kindFacts(resource: Resource): Kind | undefined {
   return modelOf(resource)?.kinds[kindOf(resource)];
 }

@@ -2,7 +2,7 @@ import { parseUserData } from "../model/user-data";
 import { text } from "../resource";
 import { type CloudModel, kindOf } from "./cloud";
 
-/** Machines that were there before: of all resources of the provider `drover`, the ones that a cloud would make. */
+/** Existing servers, which are resources of the drover provider. */
 export const ownMachinesModel: CloudModel = {
   kinds: {},
   machine(resource) {
@@ -12,8 +12,8 @@ export const ownMachinesModel: CloudModel = {
   },
   openings: () => [],
   billed: () => [],
-  clearDisks: () => [],
-  disksThatGo: () => 0,
+  unencryptedDisks: () => [],
+  disksDeletedWithMachine: () => 0,
   isPublicAddress: () => false,
   publicSlave: () => [],
 };

@@ -5,7 +5,7 @@ import { allPorts, type CloudModel, kindOf, type NameLimit, type Opening } from 
 /** From Cinder's and Neutron's API reference. */
 const name: NameLimit = { key: "name", pattern: /^.{1,255}$/, allowed: "1 to 255 characters" };
 
-/** Nova makes the machine's host name of it. */
+/** Nova derives the host name from it. */
 const hostName: NameLimit = {
   key: "name",
   pattern: /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/i,
@@ -23,7 +23,7 @@ function groupRule({ name, inputs }: Resource): Opening[] {
   return [{ name, ...ports, sources: texts([source]) }];
 }
 
-/** OpenStack: its volumes encrypt when their type does. */
+/** OpenStack. A volume's type decides whether it is encrypted. */
 export const openStackModel: CloudModel = {
   kinds: {
     Network: { tags: "tags", name },
@@ -70,7 +70,7 @@ export const openStackModel: CloudModel = {
     if (kindOf(resource) === "FloatingIp") return [{ what: "floating address", count: 1 }];
     return kindOf(resource) === "Volume" && typeof size === "number" ? [{ what: "volume GB", count: size }] : [];
   },
-  clearDisks(resource, { policy }) {
+  unencryptedDisks(resource, { policy }) {
     const { encryptedVolumeTypes: types } = policy;
     const ofType = (type: unknown) =>
       type === unknown || types.includes(text(type) ?? "")
@@ -89,15 +89,15 @@ export const openStackModel: CloudModel = {
     const { unrestricted, accessRules } = resource.inputs;
     const lacksRules = !policy.credentialWithoutRules && accessRules !== unknown && records(accessRules).length === 0;
     return [
-      ...(unrestricted === true ? ["may make further ones: remove unrestricted"] : []),
+      ...(unrestricted === true ? ["can create more credentials: remove unrestricted"] : []),
       ...(lacksRules
         ? [
-            "may do all that its maker may: give it accessRules, or set drover:policy.credentialWithoutRules to true if the cloud refuses those",
+            "has all of its creator's rights: give it accessRules, or set drover:policy.credentialWithoutRules to true if the cloud rejects them",
           ]
         : []),
     ].map((what) => `the credential ${resource.name} ${what}`);
   },
-  disksThatGo: ({ inputs }) =>
+  disksDeletedWithMachine: ({ inputs }) =>
     records(inputs.blockDevices).filter(
       ({ bootIndex, deleteOnTermination }) => (bootIndex ?? 0) !== 0 && deleteOnTermination === true,
     ).length,

@@ -4,7 +4,7 @@ import { machineOf } from "../model/machine";
 import type { Resource } from "../resource";
 import type { Billed } from "./estimate";
 
-/** What of a stack is on the bill. Spot machines count in full: their price is known only by the hour. */
+/** A cluster's billed items. Spot machines count at the regular price, because theirs varies. */
 export function billed(resources: readonly Resource[], environment: Environment): Billed[] {
   return resources.flatMap((resource) => {
     const { size, count = 0 } = machineOf(resource, environment) ?? {};

@@ -1,6 +1,6 @@
 import { prices } from "./prices";
 
-/** Something that is on the bill. */
+/** A billed item. */
 export interface Billed {
   /** Its name in the price table: a machine's size, "public address", … */
   what: string;
@@ -8,16 +8,16 @@ export interface Billed {
 }
 
 export interface Estimate {
-  /** US dollars a month, of everything that has a price. */
+  /** US dollars a month, for the items that have a price. */
   total: number;
   lines: readonly { what: string; count: number; monthly: number }[];
-  /** What has no price in the table and none in the overrides. */
+  /** The items without a price. */
   unpriced: readonly string[];
 }
 
 /**
- * The monthly cost of what is billed.
- * @param overrides prices in US dollars a month that win over the table
+ * Estimates the monthly cost.
+ * @param overrides prices in US dollars a month that replace the table's
  */
 export function costOf(billed: readonly Billed[], overrides: Readonly<Record<string, number>> = {}): Estimate {
   const counts = new Map<string, number>();

@@ -1,4 +1,4 @@
-/** What the table below is and since when, in the words that users read. */
+/** The source of the table, for messages. */
 export const priceBasis = "rough figures of 2026-11, not looked up in a price list";
 
 const hoursPerMonth = 730;
@@ -6,9 +6,9 @@ const hoursPerMonth = 730;
 const hourly = (usd: number) => usd * hoursPerMonth;
 
 /**
- * US dollars a month by what is billed on Azure, written down from general knowledge in November 2026, without looking
- * up a price list: good for the order of magnitude and for finding a digit too many, and for nothing else. Linux, pay as
- * you go, without discounts and traffic. OpenStack clouds have no common prices. drover:policy.prices overrides all.
+ * Azure prices in US dollars a month, for Linux, pay as you go, without discounts and traffic. They are estimates of
+ * November 2026, not taken from a price list, and only serve to catch a wrong order of magnitude. OpenStack has no
+ * common prices. drover:policy.prices overrides them.
  */
 export const prices: Readonly<Record<string, number>> = {
   Standard_B2ts_v2: hourly(0.0104),
@@ -47,10 +47,10 @@ export const prices: Readonly<Record<string, number>> = {
   "private DNS zone": 0.5,
 };
 
-/** Sizes in which Azure bills premium disks: the next larger one counts. */
+/** Azure bills a premium disk at the next larger of these sizes. */
 const diskSizesGb = [32, 64, 128, 256, 512, 1024];
 
-/** What a premium disk is called in the table. */
+/** A premium disk's key in the table. */
 export function diskPriceName(sizeGb: number): string {
   return `premium disk ${diskSizesGb.find((size) => size >= sizeGb) ?? sizeGb} GB`;
 }

@@ -3,29 +3,29 @@ import { type Resource, record, records, text, texts, unknown } from "../resourc
 import { machineOf, partOf } from "./machine";
 import { daemonConfig, unitContainers } from "./user-data";
 
-/** A container, whoever starts it: Pulumi on a core machine, or systemd on a slave. */
+/** A container that Pulumi starts on a core machine, or systemd on a slave. */
 export interface Container {
   name: string;
   /** Undefined while it is unknown. */
   image?: string;
   memoryMb: number;
   cpus: number;
-  /** True when it comes back after the machine has started again. */
+  /** Whether it restarts after a reboot. */
   survivesReboot: boolean;
-  /** True for one that does its work once. */
+  /** Whether it runs once and exits. */
   once: boolean;
   boundedLogs: boolean;
   privileged: boolean;
   capabilities: readonly string[];
-  /** Capabilities that are taken from it. */
+  /** The dropped capabilities. */
   dropped: readonly string[];
   securityOptions: readonly string[];
   readOnly: boolean;
-  /** Empty for the image's own, which may be root. */
+  /** Empty for the image's default user, which may be root. */
   user: string;
-  /** True for one that does on this computer what a cloud would: be the front door, fill a machine's disk. */
-  standsForCloud: boolean;
-  /** Paths of the machine that it sees. */
+  /** Whether it emulates a cloud service on Docker: the load balancer, or filling a machine's disk. */
+  emulatesCloud: boolean;
+  /** The host paths that it mounts. */
   hostPaths: readonly string[];
   /** NAME=value */
   variables: readonly string[];
@@ -43,7 +43,7 @@ function isBounded(driver: unknown, options: unknown): boolean {
   return ["json-file", "local"].includes(text(driver) ?? "") && size !== undefined && size !== "-1";
 }
 
-/** A container that Pulumi makes. */
+/** A container that Pulumi creates. */
 function declared(resource: Resource): Container {
   const { inputs } = resource;
   const capabilities = record(inputs.capabilities);
@@ -61,7 +61,7 @@ function declared(resource: Resource): Container {
     securityOptions: texts(inputs.securityOpts),
     readOnly: inputs.readOnly === true,
     user: text(inputs.user) ?? "",
-    standsForCloud: partOf(resource) === "front-door" || (inputs.mustRun === false && inputs.networkMode === "none"),
+    emulatesCloud: partOf(resource) === "front-door" || (inputs.mustRun === false && inputs.networkMode === "none"),
     hostPaths: [
       ...records(inputs.volumes).flatMap(({ hostPath }) => text(hostPath) ?? []),
       ...records(inputs.mounts).flatMap(({ type, source }) => (type === "bind" ? (text(source) ?? []) : [])),
@@ -71,7 +71,7 @@ function declared(resource: Resource): Container {
   };
 }
 
-/** The containers of a resource: itself, or those that its user data starts. A local machine is a machine, not one. */
+/** The resource itself if it is a container, or those that a machine's user data starts. */
 export function containersOf(resource: Resource, environment: Environment): Container[] {
   const machine = machineOf(resource, environment);
   if (!machine) return resource.type === "docker:index/container:Container" ? [declared(resource)] : [];
@@ -96,7 +96,7 @@ export function containersOf(resource: Resource, environment: Environment): Cont
       securityOptions: values("--security-opt"),
       readOnly: ["", "true"].includes(values("--read-only").at(-1) ?? "false"),
       user: values("--user", "-u").at(-1) ?? "",
-      standsForCloud: false,
+      emulatesCloud: false,
       hostPaths: values("--volume", "-v").flatMap((volume) => volume.split(":")[0] ?? []),
       variables: values("--env", "-e"),
       command: [],

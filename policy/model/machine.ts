@@ -3,7 +3,7 @@ import { modelOf } from "../clouds";
 import type { CloudMachine } from "../clouds/cloud";
 import { type Resource, record, records, text, texts } from "../resource";
 
-/** A machine with its part in the cluster. */
+/** A machine with its role in the cluster. */
 export interface Machine extends CloudMachine {
   resource: Resource;
   role: "core" | "slave" | "bastion" | "other";
@@ -22,7 +22,7 @@ export function partOf({ inputs }: Resource): string | undefined {
   );
 }
 
-/** A part is a host name, or what the machines of a role share: "core", "pool-slave". */
+/** A part is either a host name, or a name that a role shares, such as "core" or "pool-slave". */
 function roleOf(resource: Resource, { core, slaves }: Environment): Machine["role"] {
   const names = [partOf(resource) ?? "", resource.name];
   const is = (all: readonly { hostname: string }[]) => all.some(({ hostname }) => names.includes(hostname));
@@ -31,13 +31,13 @@ function roleOf(resource: Resource, { core, slaves }: Environment): Machine["rol
   return is(slaves) || names.some((name) => /^(pool|slave)-/.test(name)) ? "slave" : "other";
 }
 
-/** The machine that a resource is, if it is one. */
+/** Undefined if the resource is not a machine. */
 export function machineOf(resource: Resource, environment: Environment): Machine | undefined {
   const machine = modelOf(resource)?.machine(resource);
   return machine && { ...machine, resource, role: roleOf(resource, environment) };
 }
 
-/** All machines of a stack. */
+/** The machines among the resources. */
 export function machines(resources: readonly Resource[], environment: Environment): Machine[] {
   return resources.flatMap((resource) => machineOf(resource, environment) ?? []);
 }

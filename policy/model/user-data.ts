@@ -1,34 +1,34 @@
 import { parse } from "yaml";
 import { record, records, text } from "../resource";
 
-/** A machine's cloud-init user data, taken apart. */
+/** A machine's parsed cloud-init user data. */
 export interface UserData {
   text: string;
   config: Readonly<Record<string, unknown>>;
   files: readonly { path: string; content: string }[];
 }
 
-/** Clouds want user data in base64; what decodes to cloud-config was encoded. */
+/** Decodes user data if it is cloud-config in base64. */
 function decoded(given: string): string {
   if (given.startsWith("#")) return given;
   const bytes = Buffer.from(given, "base64").toString("utf8");
   return bytes.startsWith("#") ? bytes : given;
 }
 
-/** What was taken apart before: every rule about a resource asks again. */
+/** A cache, because every rule parses the same user data. */
 const known = new Map<string, UserData>();
 
-/** Takes user data apart; what is no cloud-config is text alone. Undefined for what is unknown, or not there. */
+/** Parses user data. Anything but cloud-config has only `text`. Undefined if it is unknown or absent. */
 export function parseUserData(given: string | undefined): UserData | undefined {
   if (given === undefined) return undefined;
   const before = known.get(given);
   if (before) return before;
-  const parsed = takenApart(given);
+  const parsed = parseText(given);
   known.set(given, parsed);
   return parsed;
 }
 
-function takenApart(given: string): UserData {
+function parseText(given: string): UserData {
   const all = decoded(given);
   let config: Readonly<Record<string, unknown>> = {};
   if (all.startsWith("#cloud-config")) {
@@ -45,12 +45,12 @@ function takenApart(given: string): UserData {
   return { text: all, config, files };
 }
 
-/** Every account that cloud-init is to make. */
+/** The accounts that cloud-init creates. */
 export function accounts({ config }: UserData): Readonly<Record<string, unknown>>[] {
   return [record(config.user), ...records(config.users)];
 }
 
-/** The words of one line of a unit file: quotes as systemd has them. */
+/** Splits a line of a unit file into words, with systemd's quoting. */
 function words(line: string): string[] {
   return (line.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? []).map((word) =>
     word.startsWith('"') ? word.slice(1, -1).replace(/\\(.)/g, "$1") : word,
@@ -90,7 +90,7 @@ export function unitContainers(userData: UserData): UnitContainer[] {
     .flatMap((line) => unitContainer(line) ?? []);
 }
 
-/** What the Docker engine of the machine is told, when the user data has it. */
+/** The Docker daemon's configuration, if the user data has one. */
 export function daemonConfig({ files }: UserData): Readonly<Record<string, unknown>> | undefined {
   const file = files.find(({ path }) => path === "/etc/docker/daemon.json");
   if (!file) return undefined;

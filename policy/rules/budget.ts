@@ -3,7 +3,6 @@ import { costOf } from "../cost/estimate";
 import { priceBasis } from "../cost/prices";
 import type { StackRule } from "../rule";
 
-/** The bill is known before anything is made. */
 export const budget: StackRule = {
   name: "budget",
   description: "The estimated cost of everything is within the environment's budget.",

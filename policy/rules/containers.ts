@@ -1,7 +1,7 @@
 import { type Container, containersOf } from "../model/container";
 import type { Facts, ResourceRule } from "../rule";
 
-/** A rule that looks at every container alone, whoever starts it. */
+/** A rule that checks each container. */
 function containerRule(
   rule: Pick<ResourceRule, "name" | "description" | "level">,
   wrong: (container: Container, facts: Facts) => string | undefined,
@@ -22,16 +22,16 @@ export const containerLimits = containerRule(
   },
 );
 
-/** Docker does not start an on-failure container again after the machine has. */
+/** Docker does not restart an `on-failure` container after a reboot. */
 export const containerRestart = containerRule(
   { name: "container-restart", description: "Every container restarts after a reboot.", level: "mandatory" },
   ({ name, once, survivesReboot }) =>
     once || survivesReboot
       ? undefined
-      : `container ${name} does not come back after a reboot: its restart policy must be always or unless-stopped`,
+      : `container ${name} does not restart after a reboot: its restart policy must be always or unless-stopped`,
 );
 
-/** Logs without bounds fill the disk that everything else needs. */
+/** Unbounded logs fill the disk. */
 export const containerLogs = containerRule(
   { name: "container-logs", description: "Every container's logs are bounded.", level: "mandatory" },
   ({ name, boundedLogs }) =>
@@ -41,7 +41,7 @@ export const containerLogs = containerRule(
 /** The volume driver asks Docker which containers use a volume. It is root on its slave with or without the socket. */
 const volumeDriver = "volumes";
 
-/** Whoever reaches the Docker engine is root on the machine. */
+/** Access to the Docker socket is root access to the machine. */
 export const dockerSocket = containerRule(
   {
     name: "docker-socket",
@@ -56,7 +56,6 @@ export const dockerSocket = containerRule(
   },
 );
 
-/** A privileged container is not contained. */
 export const privileged = containerRule(
   { name: "privileged", description: "Only listed containers are privileged.", level: "mandatory" },
   ({ name, privileged: everything, capabilities }, { environment }) => {
@@ -67,19 +66,19 @@ export const privileged = containerRule(
   },
 );
 
-/** Who breaks into a service shall find little to go on with. */
+/** Limits what an attacker can do after compromising a service. */
 export const confined = containerRule(
   {
     name: "confined",
     description: "Services have a read-only root and listed capabilities. Only listed services run as root.",
     level: "mandatory",
   },
-  ({ name, standsForCloud, user, readOnly, dropped, securityOptions }, { environment }) => {
-    if (standsForCloud) return undefined;
+  ({ name, emulatesCloud, user, readOnly, dropped, securityOptions }, { environment }) => {
+    if (emulatesCloud) return undefined;
     const isRoot = /^(root|0*)(:|$)/.test(user);
     const needs = Object.entries({
       "a read-only root": readOnly,
-      "all capabilities dropped but those it names": dropped.includes("ALL"),
+      "all capabilities dropped except the listed ones": dropped.includes("ALL"),
       "no-new-privileges": securityOptions.some((option) => /^no-new-privileges([:=]true)?$/.test(option)),
       "a user other than root, or its name in drover:policy.root": !isRoot || environment.policy.root.includes(name),
     }).flatMap(([what, has]) => (has ? [] : what));

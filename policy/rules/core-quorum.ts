@@ -6,7 +6,10 @@ function variable(variables: readonly string[], name: string): string | undefine
   return variables.find((line) => line.startsWith(`${name}=`))?.slice(name.length + 1);
 }
 
-/** An even ensemble survives no more failures than the odd one below it; less than a majority lets two leaders be. */
+/**
+ * An even ensemble tolerates no more failures than the next smaller odd one. A quorum below the majority allows two
+ * leaders.
+ */
 export const coreQuorum: StackRule = {
   name: "core-quorum",
   description: "ZooKeeper and the masters have an odd number of members and a majority quorum.",

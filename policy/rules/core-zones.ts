@@ -2,10 +2,10 @@ import { cloudFacts } from "../../stacks/clouds";
 import { machines } from "../model/machine";
 import type { StackRule } from "../rule";
 
-/** From this many zones on, each core machine of three has one of its own. */
+/** With this many zones, each of three core machines can have its own. */
 const enoughZones = 3;
 
-/** A zone that fails must not take the majority along. */
+/** The quorum must survive the loss of a zone. */
 export const coreZones: StackRule = {
   name: "core-zones",
   description: "No two core machines are in the same zone where three zones exist.",
@@ -23,7 +23,7 @@ export const coreZones: StackRule = {
         ];
       }
       const other = core.slice(0, i).find((machine) => machine.zones[0] === zone);
-      // Five machines cannot have a zone each where there are three.
+      // Five machines in three zones have to share.
       const crowded =
         core.length > known.size &&
         core.filter((machine) => machine.zones[0] === zone).length <= Math.ceil(core.length / known.size);

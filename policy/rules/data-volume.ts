@@ -4,7 +4,7 @@ import { kindFacts } from "../clouds";
 import { partOf } from "../model/machine";
 import type { Resource } from "../resource";
 
-/** True for a disk that outlives its machine and holds data: a core machine's, or a declared block volume. */
+/** Whether a resource is a core machine's data disk or a declared block volume. */
 export function isDataVolume(resource: Resource, environment: Environment): boolean {
   if (!kindFacts(resource)?.volume) return false;
   const part = partOf(resource) ?? resource.name;

@@ -4,7 +4,7 @@ import type { ResourceRule } from "../rule";
 
 const hostName = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
-/** A name that a cloud refuses stops an update half-way. */
+/** A name that the cloud rejects would stop an update halfway. */
 export const names: ResourceRule = {
   name: "names",
   description: "Every name is one that its cloud accepts.",

@@ -2,7 +2,6 @@ import { machineOf } from "../model/machine";
 import { accounts } from "../model/user-data";
 import type { ResourceRule } from "../rule";
 
-/** Passwords can be guessed, and who may log in is decided by keys. */
 export const passwordLogin: ResourceRule = {
   name: "password-login",
   description: "SSH password login is disabled.",
@@ -12,8 +11,8 @@ export const passwordLogin: ResourceRule = {
     if (!machine) return [];
     const found: string[] = [];
     const wrong = (what: string) =>
-      found.push(`${resource.name} allows login by password (${what}): only keys may open a machine`);
-    if (machine.cloudLogin.password) wrong("its cloud is told to");
+      found.push(`${resource.name} allows login by password (${what}): allow only SSH keys`);
+    if (machine.cloudLogin.password) wrong("enabled in its cloud settings");
     if (machine.userData) {
       const { config, files } = machine.userData;
       if (config.ssh_pwauth === true) wrong("ssh_pwauth");

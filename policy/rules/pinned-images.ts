@@ -4,21 +4,21 @@ import { machineOf } from "../model/machine";
 import { text } from "../resource";
 import type { ResourceRule } from "../rule";
 
-/** name@sha256:… is one image for ever; a build of this repository is tagged with the digest of its sources. */
+/** A digest is immutable. Drover's own images are tagged with a digest of their sources. */
 const byDigest = /@sha256:[0-9a-f]{64}$/;
 const builtHere = /(^|\/)drover(-[a-z0-9-]+)?\/[a-z0-9-]+:[0-9a-f]{12}$/;
 /** An exact tag begins with a version of at least two numbers. */
 const byVersion = /:v?\d+\.\d+[A-Za-z0-9._-]*$/;
 
-/** Why the reference may name another image tomorrow, and what to do; undefined when it is pinned well enough. */
-function looseness(image: string, { purpose, policy }: Environment): string | undefined {
+/** Why the reference may point to another image later, and the fix; undefined if it is pinned. */
+function pinningProblem(image: string, { purpose, policy }: Environment): string | undefined {
   if (byDigest.test(image) || builtHere.test(image)) return undefined;
   if (!byVersion.test(image)) return "is not pinned: name a digest or an exact version";
   if (purpose !== "production" || policy.imagesByTag.includes(image)) return undefined;
   return "has only a tag, which can be moved: in production add its digest (@sha256:…), or list it in drover:policy.imagesByTag";
 }
 
-/** A machine that is made again must be the same machine. */
+/** A recreated machine must run the same software. */
 export const pinnedImages: ResourceRule = {
   name: "pinned-images",
   description:
@@ -32,7 +32,7 @@ export const pinnedImages: ResourceRule = {
     return [
       ...(floating ? [`${name} starts from the latest machine image: name its exact version`] : []),
       ...images.flatMap((image) => {
-        const problem = image === undefined ? undefined : looseness(image, environment);
+        const problem = image === undefined ? undefined : pinningProblem(image, environment);
         return problem ? [`image ${image} of ${name} ${problem}`] : [];
       }),
     ];

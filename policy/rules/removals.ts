@@ -4,7 +4,7 @@ import { keyOf, type Resource } from "../resource";
 import type { Facts, StackRule, Violation } from "../rule";
 import { dataNameOf, isDataVolume } from "./data-volume";
 
-/** Slaves that the recorded state has and the plan has not: by name, and in scale sets by number. */
+/** Counts the slaves that the update removes, including members of scale sets. */
 function removedSlaves(before: readonly Resource[], after: readonly Resource[], { environment }: Facts) {
   const count = (resources: readonly Resource[]) =>
     new Map(
@@ -18,7 +18,7 @@ function removedSlaves(before: readonly Resource[], after: readonly Resource[], 
   return { removed, all: [...old.values()].reduce((sum, number) => sum + number, 0) };
 }
 
-/** What an update takes away is gone: a number that lost a digit must not empty a cluster. */
+/** A mistyped number must not empty a cluster. */
 export const removals: StackRule = {
   name: "removals",
   description: "Removing many slaves at once, or any data volume, needs confirmation.",
@@ -34,7 +34,7 @@ export const removals: StackRule = {
       .map(
         (resource): Violation => ({
           urn: resource.urn,
-          message: `the data volume ${resource.name} would be removed with all that is on it; if that is meant, run drover up with --delete-data ${dataNameOf(resource)}`,
+          message: `the data volume ${resource.name} would be deleted with its data; if that is intended, run drover up with --delete-data ${dataNameOf(resource)}`,
         }),
       );
     const { removed, all } = removedSlaves(recorded, resources, facts);
@@ -44,7 +44,7 @@ export const removals: StackRule = {
       ...volumes,
       {
         urn: "",
-        message: `${removed} of ${all} slaves would be removed, more than ${percent} % (drover:policy.maximumRemovedShare); if that is meant, raise that setting for this update`,
+        message: `${removed} of ${all} slaves would be removed, more than ${percent} % (drover:policy.maximumRemovedShare); if that is intended, raise that setting for this update`,
       },
     ];
   },

@@ -5,7 +5,7 @@ import { keyOf, type Resource, unknown } from "../resource";
 import type { ResourceRule } from "../rule";
 import { dataNameOf, isDataVolume } from "./data-volume";
 
-/** Inputs for whose sake the recorded volume would give way to another one. */
+/** The inputs whose change replaces the recorded volume. */
 function replacing(before: Resource, after: Resource): string[] {
   const { fixed = [], size = "" } = kindFacts(after)?.volume ?? {};
   const values = (key: string) => [before.inputs[key], after.inputs[key]];
@@ -17,7 +17,7 @@ function replacing(before: Resource, after: Resource): string[] {
   return typeof old === "number" && typeof planned === "number" && planned < old ? [...changed, size] : changed;
 }
 
-/** A volume under the same name may be another one. */
+/** A replacement keeps the name, so the rule `removals` does not see it. */
 export const replacedData: ResourceRule = {
   name: "replaced-data",
   description: "Replacing a data volume with an empty one needs confirmation.",
@@ -28,7 +28,7 @@ export const replacedData: ResourceRule = {
     const changed = before ? replacing(before, resource) : [];
     if (changed.length === 0) return [];
     return [
-      `the data volume ${resource.name} would be replaced with an empty one, because of another ${changed.join(", ")}; if that is meant, run drover up with --delete-data ${dataNameOf(resource)}`,
+      `the data volume ${resource.name} would be replaced with an empty one, because of a change to ${changed.join(", ")}; if that is intended, run drover up with --delete-data ${dataNameOf(resource)}`,
     ];
   },
 };

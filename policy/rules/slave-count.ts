@@ -1,7 +1,7 @@
 import { machines } from "../model/machine";
 import type { StackRule } from "../rule";
 
-/** A slip of a finger in one number should cost a message, not a month's budget. */
+/** A mistyped number should cost an error message, not a month's budget. */
 export const slaveCount: StackRule = {
   name: "slave-count",
   description: "There are between one slave and the environment's maximum.",

@@ -4,7 +4,7 @@ import type { ResourceRule } from "../rule";
 
 const key = "drover.stack";
 
-/** What a sweep finds, a bill names, and an operator can tell apart. */
+/** Tags attribute resources to a stack in bills and clean-ups. */
 export const tags: ResourceRule = {
   name: "tags",
   description: "Every taggable resource is tagged with its stack.",
@@ -18,6 +18,6 @@ export const tags: ResourceRule = {
       record(given)[key] === environment.name ||
       records(given).some(({ label, value }) => label === key && value === environment.name) ||
       texts(given).includes(`${key}=${environment.name}`);
-    return found ? [] : [`${name} does not say whose it is: it needs ${key} = ${environment.name} in its ${where}`];
+    return found ? [] : [`${name} is not tagged with its stack: it needs ${key} = ${environment.name} in its ${where}`];
   },
 };

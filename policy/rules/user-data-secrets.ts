@@ -2,12 +2,12 @@ import { machineOf } from "../model/machine";
 import { type Resource, record, records, text } from "../resource";
 import type { StackRule } from "../rule";
 
-/** Outputs of the cluster's identity, and inputs of credentials, that no machine's metadata may tell. */
+/** The properties of the cluster's identity and of cloud credentials that are secret. */
 const secretProperties = ["caKey", "serverKey", "sshPrivateKey", "password", "secret", "adminPass"];
 
 const privateKey = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
 
-/** Shorter texts are in any user data by chance. */
+/** Shorter strings could occur in user data by chance. */
 const shortestSecret = 12;
 
 function secretsOf({ type, inputs }: Resource): [string, string][] {
@@ -16,12 +16,12 @@ function secretsOf({ type, inputs }: Resource): [string, string][] {
   const all = [...secretProperties.map((key) => [key, inputs[key]] as const), ...files];
   return all.flatMap(([key, given]): [string, string][] => {
     const value = text(given)?.trim() ?? "";
-    // Certificates come with their keys, and are no secret.
+    // Certificates are delivered with their keys, but are public.
     return value.length >= shortestSecret && !value.includes("BEGIN CERTIFICATE") ? [[key, value]] : [];
   });
 }
 
-/** Every process of a machine can ask the cloud for the machine's user data. */
+/** Every process on a machine can read its user data from the metadata service. */
 export const userDataSecrets: StackRule = {
   name: "user-data-secrets",
   description: "No secret is in user data, which every process of the machine can read.",
@@ -31,7 +31,7 @@ export const userDataSecrets: StackRule = {
       secretsOf(resource).map(([key, value]) => ({ resource, key, value })),
     );
     return resources.flatMap((resource) => {
-      const { userData, clearScripts = [] } = machineOf(resource, environment) ?? {};
+      const { userData, plaintextScripts = [] } = machineOf(resource, environment) ?? {};
       if (!userData) return [];
       const wrong = (what: string) => ({
         urn: resource.urn,
@@ -39,9 +39,9 @@ export const userDataSecrets: StackRule = {
       });
       return [
         ...(privateKey.test(userData.text) ? [wrong("a private key")] : []),
-        ...clearScripts.map((script) => ({
+        ...plaintextScripts.map((script) => ({
           urn: resource.urn,
-          message: `the cloud shows the script ${script} of ${resource.name} to all who may look: put it in protected settings`,
+          message: `the cloud shows the script ${script} of ${resource.name} to anyone with read access: put it in protected settings`,
         })),
         ...secrets
           .filter(({ value }) => userData.text.includes(value))

@@ -5,14 +5,14 @@ export interface Offered {
   diskMb?: number;
 }
 
-/** What an environment declares of a block volume that a cloud may refuse. */
+/** The settings of a declared block volume that a cloud may reject. */
 export interface WantedVolume {
   sizeGb: number;
   type?: string;
   zone?: string;
 }
 
-/** Why a cloud cannot make a declared block volume. */
+/** Why a cloud cannot create a declared block volume. */
 export interface VolumeProblem {
   key: keyof WantedVolume;
   /** What is allowed instead. */
@@ -23,44 +23,44 @@ export interface VolumeProblem {
 export interface VolumeFacts {
   /** The driver's backend. */
   backend: string;
-  /** What the driver's container sees of disks: options of `docker run`. */
+  /** The `docker run` options that give the driver access to disks. */
   options: readonly string[];
   /** The type of a volume that is declared without one; undefined where the cloud chooses. */
   defaultType(zone: string | undefined): string | undefined;
-  /** Undefined when the cloud can make the volume. */
+  /** Undefined if the cloud can create the volume. */
   problem(volume: WantedVolume): VolumeProblem | undefined;
 }
 
-/** What is known of a cloud without asking it, given its section of the environment. */
+/** What is known about a cloud without querying it. */
 export interface CloudFacts {
-  /** Pulumi's plugin beside docker's, which core machines of every cloud need. */
+  /** Its Pulumi plugin. Every cloud also needs Docker's, for the core services. */
   plugin?: { name: string; version: string };
-  /** Whether `npm run up` previews before it changes anything, unless the environment says so. */
+  /** The default of `drover:policy.previewFirst`. */
   previewsFirst: boolean;
-  /** All machines are on the user's own computer: services ask each other for no password unless the environment says so. */
+  /** All machines run on the host, so internal authentication is off by default. */
   isOneComputer?: true;
-  /** It takes slaves away without the program, so that they have to tell Mesos themselves. */
+  /** The cloud deletes slaves by itself, so they must drain themselves. */
   slavesDrainThemselves?: true;
   /** The Pulumi type of a machine. */
   machineType: string;
   /** The space that the shared volume leaves free on a data disk, unless the environment sets it. Default: a share of the disk. */
   diskReserveGb?: number;
-  /** What a slave offers unless the environment says so. */
+  /** The default resources of a slave. */
   slaveOffers: Offered;
   /** Zones that machines are spread over; none where the cloud's scheduler chooses. Default: `drover:zones`. */
   zones?: readonly string[];
-  /** Where machines are that were there before, by name. Default: the environment's subnet gives each its address. */
+  /** The addresses of existing servers, by name. Default: addresses are assigned from the subnet. */
   addresses?: Readonly<Record<string, string>>;
-  /** The command that shows how a machine boots, to whom it does not let in yet. */
+  /** The command that shows a machine's boot log before SSH works. */
   bootLog(stack: string, hostname: string): string;
   volumes: VolumeFacts;
 }
 
-/** Disks of a cloud appear and go while the volume driver's container runs. */
+/** Disks are attached and detached while the volume driver's container runs. */
 export const comingDisks = ["--volume=/dev:/dev", "--device-cgroup-rule=b *:* rwm", "--cap-add=SYS_RESOURCE"];
 
 /** Why a volume cannot be in the zone that it names. */
 export function zoneProblem({ zone }: WantedVolume, zones: readonly string[]): VolumeProblem | undefined {
   if (zone === undefined || zones.includes(zone)) return undefined;
-  return { key: "zone", allowed: zones.length > 0 ? `one of ${zones.join(", ")}` : "left out; there are no zones" };
+  return { key: "zone", allowed: zones.length > 0 ? `one of ${zones.join(", ")}` : "omitted; there are no zones" };
 }

@@ -4,7 +4,7 @@ import { dockerFacts } from "./docker";
 import { type OwnMachinesSettings, ownMachines, ownMachinesFacts } from "./machines";
 import { type OpenStackSettings, openStackFacts, openstack } from "./openstack";
 
-/** Where machines can come from. */
+/** The values of `drover:cloud`. */
 export const cloudNames = ["docker", "machines", "azure", "openstack"] as const;
 
 /** The sections of an environment that only one cloud reads. */
@@ -19,7 +19,7 @@ export const sections = {
 
 export type SectionName = keyof typeof sections;
 
-/** What of an environment says which cloud it is on. */
+/** The settings that select and configure a cloud. */
 interface Chosen {
   cloud: (typeof cloudNames)[number];
   ownMachines?: OwnMachinesSettings | undefined;

@@ -4,19 +4,21 @@ import { label, plainWord } from "../patterns";
 import { refused } from "../refused";
 import type { CloudFacts } from "./cloud";
 
-/** What machines that are there already are reached by. */
+/** How existing servers are reached. */
 export const ownMachines = z.strictObject({
   /** IPv4 address of each machine, by name: the keys of `core`, and `slave-000` onwards. */
   addresses: z.record(label, z.ipv4("an IPv4 address")),
   /** Account for set-up: root, or a user with passwordless sudo. */
-  user: plainWord.refine((name) => name !== "drover", "another one: that account is made by set-up").default("root"),
+  user: plainWord
+    .refine((name) => name !== "drover", "another account, because set-up creates that one")
+    .default("root"),
   /** File with that user's private key, without a passphrase. */
   key: z.string().min(1, "a file's path").default("~/.ssh/id_ed25519"),
 });
 
 export type OwnMachinesSettings = z.infer<typeof ownMachines>;
 
-/** Machines that somebody has made before: of metal, or anybody's virtual ones. */
+/** Existing servers, physical or virtual. */
 export function ownMachinesFacts(settings?: OwnMachinesSettings): CloudFacts {
   return {
     previewsFirst: true,
@@ -29,12 +31,15 @@ export function ownMachinesFacts(settings?: OwnMachinesSettings): CloudFacts {
       backend: "none",
       options: [],
       defaultType: () => undefined,
-      problem: () => ({ key: "sizeGb", allowed: "left out with the whole volume; own machines have no block storage" }),
+      problem: () => ({
+        key: "sizeGb",
+        allowed: "removed together with the volume; existing servers have no block storage",
+      }),
     },
   };
 }
 
-/** What is wrong with where machines are: a line for each that has no address, a strange one, or another's. */
+/** Reports each machine whose address is missing, outside the subnet, or already used. */
 export function addressProblems(
   addresses: Readonly<Record<string, string>>,
   hostnames: readonly string[],
@@ -56,6 +61,6 @@ export function addressProblems(
     }
     const other = seen.get(address);
     seen.set(address, hostname);
-    return other === undefined ? [] : wrong(`it must be: another one; ${other} has it`);
+    return other === undefined ? [] : wrong(`it must be unique, but ${other} has it too`);
   });
 }

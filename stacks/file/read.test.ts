@@ -105,7 +105,7 @@ describe("a damaged file is rejected with its name, the line and the fix", () =>
   });
 });
 
-describe("an ordinary file means the same", () => {
+describe("a valid file is read the same", () => {
   it.each([
     ["with a byte order mark and CRLF", `\uFEFF${sound.replaceAll("\n", "\r\n")}`],
     ["between document markers", `---\n${sound}...\n`],
@@ -125,7 +125,7 @@ describe("an ordinary file means the same", () => {
   ])("%s", (_what, text) => expect(read(text)).toEqual(read(sound)));
 });
 
-it("takes numbers and booleans for text, and yes or no for booleans", () => {
+it("accepts numbers and booleans as strings, and yes or no as booleans", () => {
   const environment = read(
     `${withApp("{ PORT: 8080, DEBUG: true, RATE: 0.5, ANSWER: no }")}  drover:zones: [1, 2, 3]
   drover:frontDoor: { httpPort: "8280", ports: ["10001"] }

@@ -5,13 +5,13 @@ import { testProject } from "./support/test-project";
 
 const scaleSet = "azure-native:compute:VirtualMachineScaleSet";
 
-describe("azure, by the real CLI and the pack", async () => {
+describe("Azure, with the real CLI and the policy pack", async () => {
   const config = shipped("azure-test");
   const project = await testProject("azure-test", config);
-  /** What `npm run up` runs. */
+  /** The command that `drover up` runs. */
   const up = updateArgs(environmentFrom("azure-test", config));
 
-  it("comes up after a failure in the middle, and the pack has nothing to say", async () => {
+  it("completes after a failed update, with no policy violation", async () => {
     project.store.setFaults({ "pool-slave": { operation: "create", fail: "SkuNotAvailable" } });
     const failed = await project.run("up", "--yes", "--skip-preview");
     expect(failed.output).toContain("SkuNotAvailable");
@@ -20,10 +20,10 @@ describe("azure, by the real CLI and the pack", async () => {
     expect(second.output).toContain(" drover@v");
     expect(second.output).not.toMatch(/\[(advisory|mandatory)\](?! +backups )/);
     expect(second.ok).toBe(true);
-    expect(project.made(scaleSet)).toEqual(["pool-slave"]);
+    expect(project.resourceNames(scaleSet)).toEqual(["pool-slave"]);
   });
 
-  it("slaves are given their role once core machines are there: Azure takes minutes to know a new role", async () => {
+  it("assigns the slaves' role as soon as the core machines exist, because Azure takes minutes to propagate it", async () => {
     const { output } = await project.run("stack", "export");
     const { deployment } = JSON.parse(output) as {
       deployment: { resources: { urn: string; dependencies?: string[] }[] };
@@ -32,7 +32,7 @@ describe("azure, by the real CLI and the pack", async () => {
     expect(grant?.dependencies).toContainEqual(expect.stringMatching(/VirtualMachine::ops100$/));
   });
 
-  it("`npm run up` does not make a data disk again by a slip", async () => {
+  it("`drover up` does not replace a data disk by mistake", async () => {
     const before = project.store.all();
     project.configure({ ...config, "drover:core": { ops100: { id: 1, zone: "2" } } });
     const refused = await project.run(...up);
@@ -51,15 +51,15 @@ describe("azure, by the real CLI and the pack", async () => {
     for (const [id, kept] of before) expect(all.get(id)).toEqual(kept);
   });
 
-  it("a scale set that was lost comes back by a refresh", async () => {
+  it("recreates a deleted scale set after a refresh", async () => {
     const [lost = ""] = [...project.store.all()].find(([, { type }]) => type === scaleSet) ?? [];
     project.store.remove(lost);
     expect((await project.run(...up, "--refresh")).ok).toBe(true);
-    expect(project.made(scaleSet)).toEqual(["pool-slave"]);
+    expect(project.resourceNames(scaleSet)).toEqual(["pool-slave"]);
     expect(project.store.read(lost)).toBeUndefined();
   });
 
-  it("goes with one command, since it is for tests, also after a failure", async () => {
+  it("destroys a test cluster with one command, also after a failure", async () => {
     project.store.setFaults({ "pool-slave": { operation: "delete", fail: "OperationNotAllowed" } });
     const stuck = await project.run("destroy", "--yes", "--skip-preview");
     expect(stuck.ok).toBe(false);
@@ -67,7 +67,7 @@ describe("azure, by the real CLI and the pack", async () => {
     project.store.setFaults({});
     const gone = await project.run("destroy", "--yes", "--skip-preview");
     expect(gone.ok).toBe(true);
-    // What is inside a machine goes with it.
-    expect(project.made("azure-native:")).toEqual([]);
+    // Resources inside a machine are deleted with it.
+    expect(project.resourceNames("azure-native:")).toEqual([]);
   });
 });

@@ -28,6 +28,6 @@ describe("plain pulumi on a test cluster in a cloud", async () => {
   it("deletes the volume once it is named", async () => {
     project.configure(withPolicy(without, { deleteData: ["volume:pgdata"] }));
     expect(await up()).toMatchObject({ ok: true });
-    expect(project.made("volume:Volume")).toEqual(["ops100-data"]);
+    expect(project.resourceNames("volume:Volume")).toEqual(["ops100-data"]);
   });
 });

@@ -47,7 +47,7 @@ describe("machines in Docker", async () => {
   const down = environment.core.slice(2).map(({ address }) => address);
   const [slave, zooKeeper] = ["**:Container::slave-000", "**:Container::zookeeper-ops100"];
   const volumeRefusal = /"data" of app \/db.*--delete-data slave:slave-000/;
-  const quorumRefusal = /ops100 was left as it is.*ZooKeeper on ops120/;
+  const quorumRefusal = /ops100 without losing quorum.*ZooKeeper on ops120/;
 
   it("creates the cluster", () => expectSuccess(up(project)));
 

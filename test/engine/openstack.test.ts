@@ -6,24 +6,24 @@ import { testProject } from "./support/test-project";
 
 const instance = "openstack:compute/instance:Instance";
 const core = ["bastion", "ops100", "ops110", "ops120"];
-/** What production keeps; a declared block volume is two resources. */
+/** The resources that production retains. A declared block volume is two resources. */
 const data = ["ops100-data", "ops110-data", "ops120-data", "pgdata", "volume-pgdata"];
 
-/** The life of one cluster on OpenStack, each step on what the one before has left. */
-describe("openstack, by the real CLI and the pack", async () => {
+/** The life cycle of a cluster on OpenStack. Each test builds on the previous one. */
+describe("OpenStack, with the real CLI and the policy pack", async () => {
   const volumes = { pgdata: { sizeGb: 20 }, scratch: { sizeGb: 5, protect: false } };
   const config = { ...shipped("openstack"), "drover:blockVolumes": volumes };
   const project = await testProject("openstack", config);
   const withSlaves = (slaves: number) => ({ ...config, "drover:slaves": slaves });
-  /** What `npm run up` runs. */
+  /** The command that `drover up` runs. */
   const up = updateArgs(environmentFrom("openstack", config));
 
-  it("a failure in the middle stops the update, and the next one goes on from there", async () => {
+  it("a failure stops the update, and the next update resumes", async () => {
     project.store.setFaults({ "slave-001": { operation: "create", fail: "No valid host was found", delayMs: 100 } });
     const failed = await project.run("up", "--yes", "--skip-preview");
     expect(failed.ok).toBe(false);
     expect(failed.output).toContain("No valid host was found");
-    expect(project.made(instance)).not.toContain("slave-001");
+    expect(project.resourceNames(instance)).not.toContain("slave-001");
     const before = [...project.store.all()].filter(([, { type, name }]) => type === instance && name.startsWith("ops"));
 
     project.store.setFaults({});
@@ -31,12 +31,12 @@ describe("openstack, by the real CLI and the pack", async () => {
     expect(second.output).toContain(" drover@v");
     expect(second.output).not.toMatch(/\[(advisory|mandatory)\](?! +backups )/);
     expect(second.ok).toBe(true);
-    expect(project.made(instance)).toEqual([...core, "slave-000", "slave-001", "slave-002"]);
-    // What was made before the failure is not made again.
+    expect(project.resourceNames(instance)).toEqual([...core, "slave-000", "slave-001", "slave-002"]);
+    // Resources from before the failure are not recreated.
     for (const [id] of before) expect(project.store.read(id)).toBeDefined();
   });
 
-  it("a core machine is renewed with all that runs on it, in the size that is wanted by then, and nothing else is", async () => {
+  it("replaces a core machine with its services, in the current size, and nothing else", async () => {
     const before = project.store.all();
     const machines = shipped("openstack")["drover:machines"] as Record<string, object>;
     project.configure({ ...config, "drover:machines": { ...machines, core: { ...machines.core, size: "larger" } } });
@@ -51,7 +51,7 @@ describe("openstack, by the real CLI and the pack", async () => {
     expect(larger.map(({ name }) => name)).toEqual(["ops110"]);
   });
 
-  it("one slave more is one instance more, the secrets it is given and its drain", async () => {
+  it("adding a slave creates one instance, its secret files and its drain", async () => {
     project.configure(withSlaves(4));
     const { output } = await project.run("preview");
     const steps = output.match(/^ [+~-]+ .*$/gm)?.filter((line) => !line.includes("pulumi:pulumi:Stack")) ?? [];
@@ -66,7 +66,7 @@ describe("openstack, by the real CLI and the pack", async () => {
     ]);
   });
 
-  it("`npm run up` does not remove most slaves by a slip", async () => {
+  it("`drover up` does not remove most slaves by mistake", async () => {
     const before = project.store.all();
     project.configure(withSlaves(1));
     const refused = await project.run(...up);
@@ -75,7 +75,7 @@ describe("openstack, by the real CLI and the pack", async () => {
     expect(project.store.all()).toEqual(before);
   });
 
-  it("a changed user data makes slaves again, each after its drain; who cannot be drained stays as it is", async () => {
+  it("changed user data replaces each slave after its drain, and keeps one that cannot be drained", async () => {
     const ids = () =>
       new Map([...project.store.all()].flatMap(([id, { type, name }]) => (type === instance ? [[name, id]] : [])));
     const before = ids();
@@ -98,26 +98,26 @@ describe("openstack, by the real CLI and the pack", async () => {
     expect((await project.run("up", "--yes", "--skip-preview")).ok).toBe(true);
   });
 
-  it("a slave that cannot be drained stays", async () => {
+  it("keeps a slave that cannot be drained", async () => {
     project.store.setFaults({ "slave-002-drain": { operation: "delete", fail: "no Mesos master leads" } });
     project.configure(withSlaves(2));
     const failed = await project.run("up", "--yes", "--skip-preview");
     expect(failed.output).toContain("no Mesos master leads");
-    expect(project.made(instance)).toContain("slave-002");
+    expect(project.resourceNames(instance)).toContain("slave-002");
     project.store.setFaults({});
   });
 
-  it("confirmed, they go; and a slave that was lost comes back", async () => {
+  it("removes slaves once confirmed, and recreates a lost one", async () => {
     const [lost = ""] =
       [...project.store.all()].find(([, { name, type }]) => type === instance && name === "slave-000") ?? [];
     project.store.remove(lost);
     project.configure(withPolicy(withSlaves(1), { confirmRemoval: true }));
     expect((await project.run(...up, "--refresh")).ok).toBe(true);
-    expect(project.made(instance)).toEqual([...core, "slave-000"]);
+    expect(project.resourceNames(instance)).toEqual([...core, "slave-000"]);
     expect(project.store.read(lost)).toBeUndefined();
   });
 
-  it("destroy stops at production's data, and unprotected goes on after a failure and leaves the data", async () => {
+  it("destroy stops at production data; once unprotected, it resumes after a failure and retains the data", async () => {
     const before = project.store.all();
     const refused = await project.run("destroy", "--yes");
     expect(refused.ok).toBe(false);
@@ -133,12 +133,12 @@ describe("openstack, by the real CLI and the pack", async () => {
     expect(stuck.ok).toBe(false);
     expect(stuck.output).toContain("network is in use");
 
-    // Nothing is left that tasks could move to.
+    // No slave is left for tasks to move to.
     project.store.setFaults({ "slave-000-drain": { operation: "delete", fail: "drained in vain" } });
     const gone = await project.run("destroy", "--yes", "--skip-preview");
     expect(gone.output).not.toContain("error:");
     expect(gone.ok).toBe(true);
-    // What is inside a machine goes with it; the declaration is in no cloud.
-    expect(project.made("openstack:")).toEqual(data.filter((name) => name !== "pgdata"));
+    // Resources inside a machine are deleted with it, and the declaration exists only in the state.
+    expect(project.resourceNames("openstack:")).toEqual(data.filter((name) => name !== "pgdata"));
   });
 });

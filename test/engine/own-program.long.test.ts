@@ -62,7 +62,7 @@ it("keeps two clusters apart, and refuses edits that would replace or drop one",
     expect(project.store.all()).toEqual(before);
   };
   expect(await up(shop, blog, app())).toMatchObject({ ok: true });
-  expect(project.made("Network")).toEqual(["blog/network", "shop/network"]);
+  expect(project.resourceNames("Network")).toEqual(["blog/network", "shop/network"]);
 
   const exported = await project.run("stack", "export", "--show-secrets", "--stack", "ci");
   const settings = mainSettings(JSON.parse(exported.output).deployment.resources);
@@ -86,5 +86,5 @@ it("keeps two clusters apart, and refuses edits that would replace or drop one",
   const removal = await project.run("destroy", "--yes", "--target", "**::blog/**", "--target-dependents");
   expect(removal.ok, removal.output).toBe(true);
   expect(await up(shop, app())).toMatchObject({ ok: true });
-  expect(project.made("Network")).toEqual(["shop/network"]);
+  expect(project.resourceNames("Network")).toEqual(["shop/network"]);
 }, 900_000);

@@ -9,7 +9,7 @@ describe.each(["azure-test", "openstack"])("a rotation on %s", async (stack) => 
   const machines = () => [...project.store.all()].filter(([, { type }]) => /:(Instance|VirtualMachine)$/.test(type));
   const progress = async () => rotationIn(JSON.parse((await project.run("stack", "export")).output));
 
-  it("makes no machine again, is not done while one is left out, and gives a new machine the new key", async () => {
+  it("replaces no machine, is incomplete while one is skipped, and gives a new machine the new key", async () => {
     expect(await up()).toMatchObject({ ok: true });
     const before = new Set(machines().map(([id]) => id));
     project.configure({ ...shipped(stack), "drover:rotation": 1 });

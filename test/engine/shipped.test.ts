@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { shipped } from "./support/environment";
 import { testProject } from "./support/test-project";
 
-// openstack and azure-test are looked at by the tests of their lives.
-it.each(["local", "ci", "azure"])("the pack has nothing to say about the shipped environment %s", async (stack) => {
+// The life cycle tests cover openstack and azure-test.
+it.each(["local", "ci", "azure"])("the shipped environment %s violates no policy", async (stack) => {
   const project = await testProject(stack, shipped(stack));
   const { ok, output } = await project.run("preview", "--policy-pack", "policy");
   expect(output).toContain(" drover@v");

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 
 type Properties = Readonly<Record<string, unknown>>;
 
-/** What a resource's provider adds to its inputs. */
+/** The outputs that a provider adds to a resource's inputs. */
 type Computed = (inputs: Properties, name: string) => Record<string, unknown>;
 
 /** An address that depends on the name alone. */
@@ -11,7 +11,7 @@ function addressOf(name: string): string {
   return `198.51.${first % 100}.${second}`;
 }
 
-/** A plugin's outputs beside the inputs, by the type's last two parts; the rest have none that the program reads. */
+/** Computed outputs by type. The program reads none of other types. */
 const computed: Readonly<Record<string, Computed>> = {
   "drover:index:Identity": ({ rotation }) => ({
     caCertificate: "CA certificate",
@@ -19,7 +19,7 @@ const computed: Readonly<Record<string, Computed>> = {
     serverCertificate: "server certificate",
     serverKey: "double-server-key-0123456789",
     serverNotAfter: "2099-01-01T00:00:00Z",
-    // Well-formed, since a real Nova takes its fingerprint.
+    // Well-formed, because a real Nova computes its fingerprint.
     authorizedKeys: `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${"A".repeat(43)} step-${rotation}`,
     authorities: `-----BEGIN CERTIFICATE----- CA certificate of step ${rotation}`,
     generations: [{ caKey: "double-ca-key-0123456789" }],
@@ -50,7 +50,7 @@ const computed: Readonly<Record<string, Computed>> = {
   }),
 };
 
-/** Inputs whose change makes a resource anew, where the program depends on it. */
+/** The inputs whose change replaces a resource, where the program relies on that. */
 const replacing: Readonly<Record<string, readonly string[]>> = {
   "openstack:compute/instance:Instance": ["userData", "imageId", "availabilityZone", "name", "keyPair", "blockDevices"],
   "openstack:compute/keypair:Keypair": ["publicKey"],
@@ -62,7 +62,7 @@ const replacing: Readonly<Record<string, readonly string[]>> = {
   "docker:index/container:Container": ["image", "envs", "command", "uploads", "name", "labels"],
 };
 
-/** What functions of the SDKs answer. */
+/** The results of the SDKs' functions. */
 const functions: Readonly<Record<string, (args: Properties) => Record<string, unknown>>> = {
   "drover:index:checkData": () => ({ refusal: "" }),
   "drover:index:checkPools": () => ({ refusal: "" }),
@@ -90,7 +90,7 @@ const functions: Readonly<Record<string, (args: Properties) => Record<string, un
 
 const subscription = "/subscriptions/00000000-0000-0000-0000-000000000000";
 
-/** An id as the resource's cloud makes them: programs take Azure's apart. */
+/** An id in the cloud's format, because the program parses Azure's. */
 export function idOf(type: string, name: string, suffix: string): string {
   const [sdk = "", module = "", kind = ""] = type.split(":");
   if (sdk !== "azure-native") return `${name}-${suffix}`;
@@ -108,9 +108,9 @@ export function replacedBy(type: string, changes: readonly string[]): string[] {
   return changes.filter((key) => replacing[type]?.includes(key));
 }
 
-/** @throws Error for a function that the program did not call when this was written */
+/** @throws Error for a function without a mock */
 export function answerOf(token: string, args: Properties): Record<string, unknown> {
   const answer = functions[token];
-  if (!answer) throw new Error(`the double has no answer for ${token}: give it one in test/mocks/cloud.ts`);
+  if (!answer) throw new Error(`there is no mock for ${token}: add one to test/mocks/cloud.ts`);
   return answer(args);
 }

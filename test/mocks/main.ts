@@ -8,10 +8,10 @@ import { answerOf, computedOutputs, idOf, replacedBy } from "./cloud";
 import { type Fault, Store } from "./store";
 import { changed, withSecretsOnly } from "./values";
 
-/** The package that this process stands in for, and the folder of its resources: given by the launcher. */
-const { DOUBLE_PACKAGE = "", DOUBLE_FOLDER = "" } = process.env;
+/** The launcher sets the package to mock, and the folder of its resources. */
+const { MOCK_PACKAGE = "", MOCK_FOLDER = "" } = process.env;
 const version = "99.0.0";
-const store = new Store(DOUBLE_FOLDER);
+const store = new Store(MOCK_FOLDER);
 
 /** urn:pulumi:stack::project::parentType$type::name */
 function subject(urn: string): { type: string; name: string } {
@@ -19,7 +19,7 @@ function subject(urn: string): { type: string; name: string } {
   return { type: types.split("$").pop() ?? "", name };
 }
 
-/** Does what a test has asked to happen at a resource. */
+/** Applies the fault that a test has injected for a resource. */
 async function meet(name: string, operation: Fault["operation"]): Promise<void> {
   const fault = store.fault(name, operation);
   if (fault?.delayMs) await delay(fault.delayMs);
@@ -36,10 +36,10 @@ function keep(id: string, urn: string, given: unknown) {
 
 const provider: Provider = {
   version,
-  schema: JSON.stringify({ name: DOUBLE_PACKAGE, version }),
+  schema: JSON.stringify({ name: MOCK_PACKAGE, version }),
   async diff(id, urn, _olds, news) {
     const changes = changed(store.read(id)?.inputs ?? {}, news);
-    // Real plugins tell which entry differs. This SDK cannot; told nothing, the engine finds it out.
+    // Real providers report which entry differs. This SDK cannot, and without an answer the engine computes it.
     if (changes.join() === "metadata") return {};
     return { changes: changes.length > 0, replaces: replacedBy(subject(urn).type, changes) };
   },

@@ -1,17 +1,17 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** What a double keeps of one resource. */
-export interface Kept {
+/** A resource of the mock cloud. */
+export interface StoredResource {
   type: string;
   name: string;
   /** Inputs in plain values, as the program gave them. */
   inputs: Record<string, unknown>;
-  /** All properties, wrappers of secrets included. */
+  /** All properties, with secrets wrapped. */
   properties: Record<string, unknown>;
 }
 
-/** What a test does to the operations on a resource, by its name. */
+/** A fault to inject into an operation on a resource. */
 export interface Fault {
   operation: "create" | "update" | "delete";
   /** Makes the operation fail with this message. */
@@ -20,7 +20,7 @@ export interface Fault {
   delayMs?: number;
 }
 
-/** A cloud in a folder: a file a resource, so that each run of the CLI finds what the one before has made. */
+/** A mock cloud with one file for each resource, so that it persists between CLI runs. */
 export class Store {
   private readonly resources: string;
   private readonly faultsFile: string;
@@ -31,14 +31,14 @@ export class Store {
     mkdirSync(this.resources, { recursive: true });
   }
 
-  /** Gives undefined when the resource is not there. */
-  read(id: string): Kept | undefined {
+  /** Undefined if the resource does not exist. */
+  read(id: string): StoredResource | undefined {
     const file = this.file(id);
-    return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Kept) : undefined;
+    return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as StoredResource) : undefined;
   }
 
-  /** Written beside and renamed: a double may be killed at any time. */
-  write(id: string, kept: Kept): void {
+  /** Atomic, because a mock provider may be killed at any time. */
+  write(id: string, kept: StoredResource): void {
     writeFileSync(`${this.file(id)}.new`, JSON.stringify(kept));
     renameSync(`${this.file(id)}.new`, this.file(id));
   }
@@ -47,8 +47,8 @@ export class Store {
     rmSync(this.file(id), { force: true });
   }
 
-  /** Everything that is there, by id. */
-  all(): Map<string, Kept> {
+  /** All resources, by id. */
+  all(): Map<string, StoredResource> {
     const ids = readdirSync(this.resources)
       .flatMap((file) => /^(.*)\.json$/.exec(file)?.[1] ?? [])
       .map(decodeURIComponent);

@@ -6,7 +6,7 @@ const signature = "4dabf18193072939515e22adb298388d";
 const output = "d0e6a833031e9bbcd3f4e8bde6ca49a4";
 const secret = "1b47061264138c4ac30d75fd1eb44270";
 
-/** Takes the wrappers of outputs off and leaves those of secrets on, as a provider's answers have them. */
+/** Unwraps outputs but not secrets, as in a provider's response. */
 export function withSecretsOnly(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withSecretsOnly);
   if (typeof value !== "object" || value === null) return value;

@@ -9,7 +9,7 @@ import { brokenRights } from "./broken-stacks/rights";
 import { brokenWholes } from "./broken-stacks/whole";
 import { azure, openStack, resource, type TestStack } from "./stacks";
 
-/** Every message that the pack has for a stack, with the rule's name before it. */
+/** The pack's messages for a stack, each after its rule's name. */
 function found({ resources, environment, recorded }: TestStack): string[] {
   const told = (rule: Rule) => violations([rule], resources, { environment, recorded });
   return rules.flatMap((rule) => told(rule).map(({ message }) => `${rule.name}: ${message}`));
@@ -21,22 +21,22 @@ describe("a broken stack", () => {
     expect(found(stack)).toEqual(messages);
   });
 
-  it("is there for every rule", () => {
+  it("exists for every rule", () => {
     const heard = new Set(broken.flatMap(([, , messages]) => messages.map((message) => message.split(":")[0])));
     expect([...heard].sort()).toEqual([...ruleNames].sort());
     expect(rules.map(({ name }) => name)).toEqual(ruleNames);
   });
 });
 
-describe("a stack that keeps the rules", () => {
+describe("a compliant stack", () => {
   it.each([
     ["OpenStack", openStack()],
     ["Azure", azure()],
-  ])("on %s has nothing to be told", (_cloud, stack) => {
+  ])("on %s has no violations", (_cloud, stack) => {
     expect(found(stack)).toEqual([]);
   });
 
-  it("may have a tag, or a credential without rules, where its environment says so", () => {
+  it("may use an image tag or an unrestricted credential that its environment permits", () => {
     const { policy } = openStack().environment;
     const credential = resource("openstack:identity/applicationCredential:ApplicationCredential", "volumes", {});
     const allowing = openStack({
@@ -60,7 +60,7 @@ describe("a stack that keeps the rules", () => {
     expect(rulesBroken("disk:ops120")).toEqual(["replaced-data"]);
   });
 
-  it("may do what its environment lists, and what it confirms", () => {
+  it("may do what its environment permits", () => {
     const policy = {
       openPorts: [22],
       dockerSocket: ["zookeeper"],

@@ -1,7 +1,7 @@
 import type { Resource } from "../../policy/resource";
 import { type Environment, environmentOf } from "../../stacks/environment";
 
-/** Resources and an environment that keep every rule: what tests break one thing of. */
+/** A compliant stack, which each test breaks in one way. */
 export interface TestStack {
   environment: Environment;
   resources: Resource[];
@@ -18,7 +18,7 @@ const tags = (part: string) => ({ "drover.stack": "prod", "drover.part": part, "
 const words = (part: string) => Object.entries(tags(part)).map(([key, value]) => `${key}=${value}`);
 const labels = (part: string) => Object.entries(tags(part)).map(([label, value]) => ({ label, value }));
 
-/** Options of `docker run` that keep the rule of this name. */
+/** The `docker run` options that satisfy the rule `confined`. */
 export const confined = "--read-only --cap-drop=ALL --security-opt=no-new-privileges --user=7";
 
 const digest = `@sha256:${"0".repeat(64)}`;
@@ -30,7 +30,7 @@ ExecStart=/usr/bin/docker run --rm --name mesos-agent --memory 256m --cpus 1 ${c
 
 const daemon = JSON.stringify({ "log-driver": "json-file", "log-opts": { "max-size": "10m", "max-file": "3" } });
 
-/** User data as JSON, which is YAML too, so that a test can put one more key into it. */
+/** User data as JSON, which is valid YAML and easy for a test to extend. */
 export function userData(more: Inputs = {}, unit = agentUnit, daemonJson = daemon): string {
   const config = {
     ssh_pwauth: false,

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { environmentOf } from "../../stacks/environment";
 import { build, containers, identity, memberKey, ofType, secrets, shipped } from "./program";
 
-/** What `local` with other settings asks for: the registry's app, and the user data of a slave. */
+/** The registry's app and a slave's user data, for `local` with other settings. */
 async function registryOf(more: Record<string, unknown> = {}) {
   const built = await build("local", { ...shipped("local"), ...more });
   const app = ofType(built, "drover:index:MarathonApp").get("app-registry");
@@ -14,10 +14,10 @@ async function registryOf(more: Record<string, unknown> = {}) {
   return { app, userData };
 }
 
-describe("the registry for images of apps", async () => {
+describe("the app registry", async () => {
   const { app, userData } = await registryOf({ "drover:limits": { registry: { memoryMb: 300 } } });
 
-  it("is the app `docker`, with its images on the shared volume, and opens to the cluster's password", () => {
+  it("is the app `docker`, stores images on the shared volume, and accepts the cluster's password", () => {
     expect(app?.inputs.definition).toMatchObject({
       id: "/docker",
       mem: 300,
@@ -37,7 +37,7 @@ describe("the registry for images of apps", async () => {
     ).toBe(true);
   });
 
-  it("is trusted by every slave, which has its image and no login", () => {
+  it("is trusted by every slave, which has its image but no password", () => {
     const { write_files } = parse(userData) as { write_files: { path: string; content: string }[] };
     const content = (path: string) => write_files.find((file) => file.path === path)?.content;
     expect(content("/etc/docker/certs.d/docker.marathon.mesos:5000/ca.crt")).toBe(identity.caCertificate);
@@ -47,13 +47,13 @@ describe("the registry for images of apps", async () => {
   it.each([
     ["there is no slave yet", { "drover:slaves": 0 }],
     ["there is no shared volume", { "drover:sharedVolume": { enabled: false } }],
-  ])("is not there when %s", async (_, settings) => {
+  ])("is absent when %s", async (_, settings) => {
     const without = await registryOf(settings);
     expect(without.app).toBeUndefined();
     expect(without.userData).not.toContain("docker.marathon.mesos");
   });
 
-  it("is refused without a shared volume, and says why", () => {
+  it("is rejected without a shared volume", () => {
     const settings = { "drover:appRegistry": "true", "drover:sharedVolume": '{"enabled":false}' };
     expect(() => environmentOf("test", settings)).toThrow(
       "drover:appRegistry: true is not allowed; it keeps its images on the shared volume, which sharedVolume.enabled turns off",

@@ -3,7 +3,7 @@ import { build, type ContainerInputs, containers, ofType, shipped } from "./prog
 
 const withApps = (apps: object) => build("local", { ...shipped("local"), "drover:apps": apps });
 
-it("the apps of an environment are resources; their variables are open, their secrets are not", async () => {
+it("declared apps are resources with plain variables and encrypted secrets", async () => {
   const web = { definition: "apps/demo-nginx/app.json", variables: { COLOUR: "blue" }, secrets: { TOKEN: "hidden" } };
   const app = ofType(await withApps({ web }), "drover:index:MarathonApp").get("web");
   expect(app?.inputs).toMatchObject({
@@ -13,7 +13,7 @@ it("the apps of an environment are resources; their variables are open, their se
   expect([...(app?.secret ?? [])].sort()).toEqual(["core", "secrets", "secretsKey"]);
 });
 
-it("services have the key that secrets are sealed with; published images, which know of none, do not", async () => {
+it("Drover's services get the key for app secrets, and upstream's images do not", async () => {
   const keyed = async (images: object) => {
     const built = containers(await build("local", { ...shipped("local"), "drover:images": images }));
     return ["marathon", "chronos"].filter((name) => {
@@ -27,7 +27,7 @@ it("services have the key that secrets are sealed with; published images, which 
   expect(await keyed({ marathon: "mesosphere/marathon:v1.11.24" })).toEqual(["chronos"]);
 });
 
-it("an image of apps/ is brought to the cluster's registry before what runs it, under the name of its content", async () => {
+it("an image from apps/ is pushed under its digest tag before the app that runs it", async () => {
   const kafka = { definition: "apps/kafka/group.json" };
   const built = await withApps({ kafka });
   const image = ofType(built, "drover:index:AppImage").get("image-kafka");
@@ -43,7 +43,7 @@ it("an image of apps/ is brought to the cluster's registry before what runs it, 
   await expect(build("local", { ...without, "drover:apps": { kafka } })).rejects.toThrow("the cluster's registry");
 });
 
-it("a definition that cannot be read is refused with the key and the file", async () => {
+it("an unreadable definition is rejected with its key and file", async () => {
   await expect(withApps({ web: { definition: "apps/none/app.json" } })).rejects.toThrow(
     'drover:apps.web.definition: "apps/none/app.json" is not allowed; there is no such file',
   );

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { imageNames } from "../../stacks/settings/services";
 import { type Built, build, secrets, shipped } from "./program";
 
-/** The inputs of one resource, as loosely as JSON is. */
+/** A resource's inputs, untyped. */
 // biome-ignore lint/suspicious/noExplicitAny: the inputs of forty resource types are read here and there
 type Inputs = any;
 
@@ -20,7 +20,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
   const built = await build(stack);
   const cores = Object.entries(config["drover:core"]) as [string, { zone: string }][];
 
-  it("has a machine in each zone that is asked for, with its data disk in the same zone", () => {
+  it("has a machine in each zone, with its data disk in the same zone", () => {
     for (const [hostname, { zone }] of cores) {
       const machine = one(built, "compute:VirtualMachine", hostname);
       expect(machine.zones).toEqual([zone]);
@@ -40,7 +40,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     expect(new Set(cores.map(([, { zone }]) => zone)).size).toBe(Math.min(3, cores.length));
   });
 
-  it("has no password login, encrypts on the host, keeps the console, and boots an exact image", () => {
+  it("disables password login, encrypts at the host, keeps boot diagnostics, and pins the image", () => {
     const machines = [
       ...all(built, "compute:VirtualMachine"),
       ...all(built, "compute:VirtualMachineScaleSet").map(({ virtualMachineProfile }) => virtualMachineProfile),
@@ -58,7 +58,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     }
   });
 
-  it("opens the front door to its users, SSH to listed networks, and nothing else", () => {
+  it("opens the load balancer to users, SSH to listed networks, and nothing else", () => {
     const rules = all(built, "network:NetworkSecurityGroup").flatMap(({ securityRules }) => securityRules);
     expect(rules.map((rule) => [rule.name, rule.destinationPortRanges]).sort()).toEqual([
       ["front-door", ["80", "443"]],
@@ -83,7 +83,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     expect(opened.find(({ name }) => name === "front-door").destinationPortRanges).toEqual(["80", "443", "10001"]);
   });
 
-  it("gives public addresses to the NAT gateway, the front door and the bastion only", () => {
+  it("gives public addresses only to the NAT gateway, the load balancer and the bastion", () => {
     expect(
       all(built, "network:PublicIPAddress")
         .map(({ publicIpAddressName }) => publicIpAddressName)
@@ -93,7 +93,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     expect(nics.map(({ networkInterfaceName }) => networkInterfaceName)).toEqual([`drover-${stack}-bastion`]);
   });
 
-  it("asks the front proxies for their health before it sends anyone there", () => {
+  it("probes the ingress proxies' health", () => {
     const balancer = one(built, "network:LoadBalancer", "front-door");
     expect(balancer.probes).toEqual([
       expect.objectContaining({ protocol: "Http", port: 80, requestPath: "/_drover/serving" }),
@@ -111,7 +111,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     }
   });
 
-  it("has slaves as a scale set of that many, repaired by a probe, told before they go, without a disk of their own", () => {
+  it("runs slaves in a scale set with automatic repair, termination notices and no data disk", () => {
     const set = one(built, "compute:VirtualMachineScaleSet", "pool-slave");
     expect(set.sku.capacity).toBe(Number(config["drover:slaves"]));
     expect(set.zones).toEqual(["1", "2", "3"]);
@@ -123,7 +123,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     });
     const { networkProfile, scheduledEventsProfile, storageProfile, priority } = set.virtualMachineProfile;
     expect(networkProfile.healthProbe.id).toBe("slaves-id/probes/health");
-    // Azure refuses to give spot machines a longer notice than their own.
+    // Azure allows no longer termination notice for spot machines.
     const notice = scheduledEventsProfile?.terminateNotificationProfile.enable;
     expect(notice).toBe(stack === "azure-test" ? undefined : true);
     expect(storageProfile.osDisk.diffDiskSettings).toEqual({ option: "Local", placement: "ResourceDisk" });
@@ -131,7 +131,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     expect(priority).toBe(stack === "azure-test" ? "Spot" : undefined);
   });
 
-  it("lets a slave find out at boot what it is called, where it is, and its address", () => {
+  it("lets a slave discover its name, zone and address at boot", () => {
     const set = one(built, "compute:VirtualMachineScaleSet", "pool-slave");
     const text = userData(set.virtualMachineProfile.osProfile.customData);
     expect(text).toContain("MESOS_IP=@ADDRESS@");
@@ -160,7 +160,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     expect(JSON.stringify(role.permissions)).not.toContain("*");
   });
 
-  it("has nothing of the core in the resource group that slaves may touch", () => {
+  it("keeps the core out of the resource group that slaves can change", () => {
     const there = [...built.resources.values()].filter(
       ({ inputs }) => inputs.resourceGroupName === `drover-${stack}-slaves`,
     );
@@ -208,7 +208,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     }
   });
 
-  it("reaches core machines through the bastion, and says where it is", () => {
+  it("reaches core machines through the bastion, and outputs its address", () => {
     expect(built.outputs.frontDoorAddress).toBe("198.51.100.2");
     expect(built.outputs.bastion).toEqual({ hostname: "bastion", address: "198.51.100.1", instance: "bastion-id" });
     const ready = built.resources.get("drover:index:MachineReady::ready-ops100")?.inputs.machine as Inputs;
@@ -218,7 +218,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
   });
 });
 
-describe("an environment that Azure cannot make", () => {
+describe("an environment that is invalid on Azure", () => {
   const azure = shipped("azure") as Record<string, Inputs>;
   it.each<[string, Record<string, unknown>, string]>([
     ["no section", { "drover:azure": undefined }, "drover:azure is required"],
@@ -236,7 +236,7 @@ describe("an environment that Azure cannot make", () => {
     [
       "two core machines in one zone",
       { "drover:core": { a: { id: 1, zone: "1" }, b: { id: 2, zone: "1" }, c: { id: 3, zone: "2" } } },
-      "drover:core: the machines are in 2 of 3 zones; no two may share one",
+      "drover:core: the machines are in 2 of 3 zones; no two may share a zone",
     ],
     [
       "more slaves than half the network",

@@ -14,7 +14,7 @@ describe("declared block volumes", async () => {
   ]);
   if (!local || !openstack || !azure) throw new Error("the program did not run");
 
-  it("are files in the local cloud's store, made by the driver's image", () => {
+  it("are files in the local block store, created with the driver's image", () => {
     const store = { volume: "drover-local-block-store", image: "drover/volumes:0123456789ab" };
     expect(ofType(local, "drover:index:BlockVolume").get("pgdata")?.inputs).toEqual({
       name: "pgdata",
@@ -24,7 +24,7 @@ describe("declared block volumes", async () => {
     });
   });
 
-  it("are Cinder volumes and Azure disks that the driver finds: its name, its marks", () => {
+  it("are Cinder volumes and Azure disks with the names and tags that the driver expects", () => {
     const volume = ofType(openstack, "openstack:blockstorage/volume:Volume").get("volume-pgdata");
     expect(volume?.inputs).toMatchObject({
       name: "pgdata",
@@ -44,7 +44,7 @@ describe("declared block volumes", async () => {
   });
 
   it.each([
-    ["local", { pgdata: { sizeGb: 1, zone: "a" } }, 'pgdata.zone: "a" is not allowed; it must be: left out'],
+    ["local", { pgdata: { sizeGb: 1, zone: "a" } }, 'pgdata.zone: "a" is not allowed; it must be: omitted'],
     [
       "local",
       { pgdata: { sizeGb: 1, type: "ssd" } },
@@ -67,7 +67,7 @@ describe("declared block volumes", async () => {
     ["local", { pgdata: { sizeGb: 1e9 } }, "pgdata.sizeGb: 1000000000 is not allowed; it must be: at most 65536 GB"],
     ["local", { pgdata: {} }, "pgdata.sizeGb is required; it must be: a"],
     ["local", { pgdata: { sizeGb: 1, colour: "red" } }, "drover:blockVolumes.pgdata.colour: unknown key"],
-  ])("in %s, %j is refused, and named", async (stack, volumes, message) => {
+  ])("in %s, %j is rejected by name", async (stack, volumes, message) => {
     await expect(withVolumes(stack, volumes)).rejects.toThrow(message);
   });
 });

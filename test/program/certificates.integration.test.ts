@@ -21,7 +21,7 @@ async function given(name: string): Promise<{ file: string; key: string }> {
   return { file, key: pem.slice(0, start) };
 }
 
-it("edges have a given certificate with its key, and the account that others are ordered by", async () => {
+it("route controllers get the given certificate, its key, and the ACME account", async () => {
   const { file, key } = await given("shop");
   const all = containers(await withCertificate({ file, key, acme: { email: "ops@shop.example", caFile: file } }));
   const contentOf = (service: string, name: string) =>
@@ -37,10 +37,13 @@ it("edges have a given certificate with its key, and the account that others are
   expect(contentOf("haproxy", "/usr/local/etc/haproxy/haproxy.cfg")).toContain("acme-challenge");
 }, 120_000);
 
-it("a certificate that HAProxy could not use is refused, and its key never shown", async () => {
+it("an unusable certificate is rejected without printing its key", async () => {
   const [one, other] = [await given("one"), await given("other")];
   const wrong: [object, RegExp][] = [
-    [{ file: join(dir, "none.pem"), key: one.key }, /certificate\.file: ".*" is not allowed; it must be: a file/],
+    [
+      { file: join(dir, "none.pem"), key: one.key },
+      /certificate\.file: ".*" is not allowed; it must be: a readable file/,
+    ],
     [{ key: one.key }, /certificate\.file is required/],
     [{ file: one.file }, /certificate\.key is required; it must be: a key in PEM/],
     [{ file: one.file, key: other.key }, /^[^-]*certificate\.key: "…" is not allowed; it must be: the key of/],

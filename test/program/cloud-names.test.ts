@@ -1,14 +1,18 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import ts from "typescript";
 import { expect, it } from "vitest";
 
-/** Folders whose files must not know which clouds there are. (The volume driver in services/ has clouds as its backends.) */
+/** The volume driver in services/ is exempt, because clouds are its backends. */
 const folders = ["components", "stacks", "templates", "plugins", "operations", "offline", "lib", "policy", "cli"];
 
-const cloudName = /azure|openstack|cinder/i;
+/** Names that can only mean a cloud. */
+const vendorName = /azure|openstack|cinder/i;
 
-/** Where the clouds are listed, one line each. */
+/** "docker" and "machines" are also ordinary words, so they count only as a value that code branches on. */
+const otherClouds = ["docker", "machines"];
+
+/** The files that list the clouds. */
 const lists = [
   "stacks/clouds/index.ts",
   "components/clouds/index.ts",
@@ -18,26 +22,57 @@ const lists = [
   "operations/data/clouds/index.ts",
 ];
 
-/** Names and texts of a file's code that speak of a cloud: imports, variables, keys, strings, but no comments. */
-function namesOfClouds(file: string): string[] {
-  const text = readFileSync(file, "utf8");
-  if (!cloudName.test(text)) return [];
-  const found: string[] = [];
-  const visit = (node: ts.Node): void => {
-    const word = ts.isIdentifier(node) || ts.isLiteralExpression(node) || ts.isTemplateMiddleOrTemplateTail(node);
-    if ((word || ts.isTemplateHead(node)) && cloudName.test(node.text)) found.push(node.text);
-    ts.forEachChild(node, visit);
-  };
-  visit(ts.createSourceFile(file, text, ts.ScriptTarget.ES2022));
-  return found;
+/** These name Azure Blob Storage as a place for backups or state, which any cluster can use. */
+const blobStorage = /backup|^cli\/teams\//;
+
+const parse = (text: string) => ts.createSourceFile("file.ts", text, ts.ScriptTarget.ES2022, true);
+
+function nodesOf(node: ts.Node): ts.Node[] {
+  const children: ts.Node[] = [];
+  node.forEachChild((child) => void children.push(child));
+  return [node, ...children.flatMap(nodesOf)];
 }
 
-it("a cloud's name is nowhere but in its own files and where the clouds are listed", () => {
-  const files = folders
-    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)))
-    .filter((file) => file.endsWith(".ts") && !/node_modules|\.test\.ts$/.test(file));
-  expect(files).toEqual(expect.arrayContaining(lists));
-  const others = files.filter((file) => !cloudName.test(file) && !lists.includes(file));
-  const found = others.flatMap((file) => namesOfClouds(file).map((name) => `${file}: ${name}`));
-  expect(found).toEqual([]);
+/** Identifiers and strings, but not comments, that name a vendor. */
+function vendorNames(text: string): string[] {
+  if (!vendorName.test(text)) return [];
+  return nodesOf(parse(text))
+    .filter((node) => ts.isIdentifier(node) || ts.isLiteralExpression(node) || ts.isTemplateLiteralToken(node))
+    .map((node) => node.text)
+    .filter((word) => vendorName.test(word));
+}
+
+/** Comparisons and `case` clauses that test whether something named "cloud" is Docker or existing servers. */
+function cloudBranches(text: string): string[] {
+  if (!otherClouds.some((cloud) => text.includes(`"${cloud}"`))) return [];
+  return nodesOf(parse(text))
+    .filter((node) => ts.isStringLiteral(node) && otherClouds.includes(node.text))
+    .flatMap(({ parent }) => {
+      if (ts.isCaseClause(parent)) return parent.parent.parent.expression.getText();
+      return ts.isBinaryExpression(parent) && /^[!=]==?$/.test(parent.operatorToken.getText()) ? parent.getText() : [];
+    })
+    .filter((code) => /cloud/i.test(code));
+}
+
+const sources = execFileSync("git", ["ls-files", "--", ...folders], { encoding: "utf8" })
+  .split("\n")
+  .filter((file) => /(?<!\.test)\.ts$/.test(file) && existsSync(file));
+
+function violations(find: (text: string) => string[], ownFiles: RegExp): string[] {
+  expect(sources).toEqual(expect.arrayContaining(lists));
+  return sources
+    .filter((file) => !ownFiles.test(file) && !lists.includes(file))
+    .flatMap((file) => find(readFileSync(file, "utf8")).map((code) => `${file}: ${code}`));
+}
+
+it("only a vendor's own files and the lists of clouds name it", () => {
+  expect(violations(vendorNames, vendorName).filter((found) => !blobStorage.test(found.split(":")[0] ?? ""))).toEqual(
+    [],
+  );
+});
+
+it("only their own files and the lists of clouds branch on docker or machines", () => {
+  const example = 'if (cloud !== "docker") run("docker"); switch (it.cloud) { case "machines": }';
+  expect(cloudBranches(example)).toEqual(['cloud !== "docker"', "it.cloud"]);
+  expect(violations(cloudBranches, /\/(clouds|init)\/(docker|machines)\b/)).toEqual([]);
 });

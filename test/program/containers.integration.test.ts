@@ -19,12 +19,12 @@ describe.each<[string, Record<string, unknown>]>([
   const all = containers(built);
   const services = [...all.values()].filter(({ networkMode }) => networkMode === "host");
 
-  it("has a name that says whose it is, and the stack's label", () => {
+  it("has the stack's name in its name and labels", () => {
     for (const type of ["container:Container", "network:Network", "volume:Volume"]) {
       const found = ofType(built, `docker:index/${type}`);
       expect(found.size).toBeGreaterThan(0);
       for (const [resource, { inputs, provider }] of found) {
-        // What runs inside a machine is named after its service, since it is alone there.
+        // A container inside a machine is named after its service only.
         const name = provider === "" ? `drover-${stack}-${resource}` : resource.slice(0, -provider.length - 1);
         expect(inputs.name).toBe(name);
         expect(inputs.labels).toContainEqual({ label: "drover.stack", value: stack });
@@ -36,7 +36,7 @@ describe.each<[string, Record<string, unknown>]>([
     }
   });
 
-  it("has limits of memory and CPU, except machines, which are as large as what runs on them", () => {
+  it("has memory and CPU limits, unless it is a machine", () => {
     for (const [name, container] of all) {
       if (isMachine(container)) continue;
       expect(container.memory, name).toBeGreaterThanOrEqual(32);
@@ -44,7 +44,7 @@ describe.each<[string, Record<string, unknown>]>([
     }
   });
 
-  it("keeps its logs small", () => {
+  it("has bounded logs", () => {
     for (const [name, { logDriver, logOpts }] of all) {
       expect({ logDriver, ...logOpts }, name).toEqual({
         logDriver: "json-file",
@@ -54,14 +54,14 @@ describe.each<[string, Record<string, unknown>]>([
     }
   });
 
-  it("runs again after a reboot", () => {
+  it("restarts after a reboot", () => {
     for (const [name, container] of all) {
       if (isSeed(container)) expect(container.restart ?? "no", name).toBe("no");
       else expect(["always", "unless-stopped"], name).toContain(container.restart);
     }
   });
 
-  it("publishes no port but the front door's two, on 127.0.0.1", () => {
+  it("publishes only the load balancer's two ports, on 127.0.0.1", () => {
     const { httpPort, httpsPort } = config["drover:frontDoor"] as { httpPort: number; httpsPort: number };
     const published = [...all].filter(([, { ports }]) => ports !== undefined);
     expect(published.map(([name]) => name)).toEqual(["front-door"]);
@@ -71,7 +71,7 @@ describe.each<[string, Record<string, unknown>]>([
     ]);
   });
 
-  it("is not privileged, and no core service can reach a Docker engine or all of a machine", () => {
+  it("is not privileged, and no core service mounts the Docker socket or the machine's root", () => {
     for (const [name, container] of all) {
       expect(container.privileged ?? false, name).toBe(false);
       expect(container.mounts, name).toBeUndefined();

@@ -11,7 +11,7 @@ function variables({ envs = [] }: ContainerInputs): Record<string, string> {
 describe.each([
   [1, { ops100: { id: 1 } }],
   [3, { ops100: { id: 1 }, ops110: { id: 2 }, ops120: { id: 3 } }],
-  // With gaps, and yet spread over the three zones.
+  // The ids have gaps, but still cover the three zones.
   [5, { a: { id: 2 }, b: { id: 4 }, c: { id: 6 }, d: { id: 8 }, e: { id: 9 } }],
 ])("on %i core machines", async (count, core) => {
   const built = await build("local", { ...shipped("local"), "drover:core": core });
@@ -61,7 +61,7 @@ describe.each([
     }
   });
 
-  it("every service but those of slaves, and Kea, which is off, runs on every core machine, with a gate behind it", () => {
+  it("every enabled core service runs on every core machine, with a health gate", () => {
     const gates = ofType(built, "drover:index:Gate");
     for (const service of serviceNames.filter((name) => !["volumes", "registry", "kea", "backup"].includes(name))) {
       for (const { hostname } of members) {
@@ -82,7 +82,7 @@ describe.each([
   });
 });
 
-it("an environment's own limits and images win", async () => {
+it("an environment overrides limits and images", async () => {
   const config = {
     ...shipped("local"),
     "drover:limits": { marathon: { memoryMb: 600, cpus: 0.25 } },
@@ -97,13 +97,13 @@ it("an environment's own limits and images win", async () => {
   });
 });
 
-it("a wrong configuration stops the program before it registers anything", async () => {
+it("an invalid configuration stops the program before it registers anything", async () => {
   await expect(build("local", { ...shipped("local"), "drover:slaves": -1 })).rejects.toThrow(
     "drover:slaves: -1 is not allowed; it must be: 0 or more",
   );
 });
 
-it("DHCP is a service of every core machine when it is switched on", async () => {
+it("DHCP runs on every core machine when it is enabled", async () => {
   const config = {
     ...shipped("local"),
     "drover:dhcp": true,

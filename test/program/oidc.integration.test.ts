@@ -3,7 +3,7 @@ import { build, shipped } from "./program";
 
 const oidc = { issuer: "https://login.example", clientId: "drover", clientSecret: "of-the-client" };
 
-it("the client's secret goes to the edges of the core alone, as a secret", async () => {
+it("the client secret reaches only the core's route controllers, encrypted", async () => {
   const { resources } = await build("ci", { ...shipped("ci"), "drover:oidc": { ...oidc, admins: ["operations"] } });
   const places = [...resources.values()].flatMap(({ name, inputs, secret }) =>
     Object.keys(inputs)
@@ -13,7 +13,7 @@ it("the client's secret goes to the edges of the core alone, as a secret", async
   expect(places).toEqual([{ name: "edge-ops100", isSecret: true }]);
 });
 
-it("a provider whose users have no role is refused, without its secret in the message", async () => {
+it("a provider without roles is rejected, without its secret in the message", async () => {
   const message = await build("ci", { ...shipped("ci"), "drover:oidc": oidc }).catch(String);
   expect(message).toContain("drover:oidc.admins");
   expect(message).not.toContain(oidc.clientSecret);

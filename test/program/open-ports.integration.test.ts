@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { openPorts, rowOf } from "../../templates/firewall/open-ports";
 import { build, containers, shipped } from "./program";
 
-it("the table of open ports has each service at the port where its health is asked for", async () => {
+it("the table of open ports lists each service at its health check's port", async () => {
   const services = [...containers(await build("local", shipped("local"))).values()].flatMap(({ name, healthcheck }) => {
     const port = /\/dev\/tcp\/[\d.]+\/(\d+)/.exec(healthcheck?.tests.join(" ") ?? "")?.[1];
     return port ? [["core", name, port] as const] : [];
@@ -20,7 +20,7 @@ it("the table of open ports has each service at the port where its health is ask
   }
 });
 
-it("docs/security.md has the table that the firewall is made from", () => {
+it("docs/security.md has the table that the firewall is generated from", () => {
   const rows = readFileSync("docs/security.md", "utf8")
     .split("\n")
     .map((line) => line.split("|").map((cell) => cell.trim()))

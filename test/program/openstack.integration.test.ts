@@ -2,13 +2,13 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { type Built, build, secrets, shipped } from "./program";
 
-/** The inputs of one resource, as loosely as JSON is. */
+/** A resource's inputs, untyped. */
 // biome-ignore lint/suspicious/noExplicitAny: the inputs of twenty resource types are read here and there
 type Inputs = any;
 
 const config = shipped("openstack") as Record<string, Inputs>;
 const built = await build("openstack");
-/** Another cloud: Cinder has a zone of its own and knows no access rules, machines boot from the image. */
+/** A second cloud: Cinder has its own zone and no access rules, and machines boot from the image. */
 const { bootVolumeGb: _, ...settings } = config["drover:openstack"];
 const other = await build("openstack", {
   ...config,
@@ -53,7 +53,7 @@ describe("openstack", () => {
     expect(text).not.toMatch(/\/dev\/vd|\/dev\/sd/);
   });
 
-  it("makes a slave of one resource, the secrets it is given and its drain, with its planned address, spread over the zones", () => {
+  it("creates an instance, secret files and a drain for each slave, with its planned address and zone", () => {
     const slaves = [...instances(built)].filter(([name]) => name.startsWith("slave-"));
     expect(slaves.map(([name, { networks, availabilityZone }]) => [name, networks, availabilityZone])).toEqual(
       [0, 1, 2].map((i) => [`slave-00${i}`, [{ uuid: "network-id", fixedIpV4: `10.77.0.${20 + i}` }], `az${i + 1}`]),
@@ -62,12 +62,12 @@ describe("openstack", () => {
     expect(all.map(({ name }) => name).sort()).toEqual(["slave-000", "slave-000-drain", "slave-000-secrets"]);
   });
 
-  it("boots from the image itself where no size of a boot volume is given", () => {
+  it("boots from the image when no boot volume size is set", () => {
     expect(instances(other).size).toBe(16);
     for (const { imageId } of instances(other).values()) expect(imageId).toBe("debian-image");
   });
 
-  it("has volumes in the zones that Cinder has, whatever zones machines have", () => {
+  it("places volumes in Cinder's zones, whatever the machines' zones are", () => {
     const volumes = of(other, "blockstorage/volume:Volume");
     const zones = cores.map((hostname) => volumes.get(`${hostname}-data`).availabilityZone);
     expect(zones).toEqual([undefined, "az2", undefined]);
@@ -80,7 +80,7 @@ describe("openstack", () => {
     expect(groups).toEqual([...Array(10).fill("pool-slave-id"), "pool-slave-2-id", "pool-slave-2-id"]);
   });
 
-  it("limits what slaves may do with their credential to volumes, below whatever path the APIs are", () => {
+  it("limits the slaves' credential to volumes, under any API path", () => {
     const rules = (stack: Built) =>
       of(stack, "identity/applicationCredential:ApplicationCredential").get("volumes").accessRules;
     expect(rules(built)).toContainEqual({ service: "volumev3", method: "POST", path: "/**/volumes" });
@@ -88,7 +88,7 @@ describe("openstack", () => {
     expect(rules(other)).toBeUndefined();
   });
 
-  it("opens the front door, SSH from listed networks to the bastion, and nothing else to the world", () => {
+  it("opens the load balancer, SSH from listed networks to the bastion, and nothing else", () => {
     const rules = [...of(built, "networking/secGroupRule:SecGroupRule").values()];
     const world = rules.filter(({ remoteIpPrefix }) => remoteIpPrefix && remoteIpPrefix !== "10.77.0.0/20");
     expect(world.map((rule) => `${rule.securityGroupId} ${rule.remoteIpPrefix} ${rule.portRangeMin}`).sort()).toEqual([
@@ -100,7 +100,7 @@ describe("openstack", () => {
     expect(instances(built).get("slave-000").securityGroups).toEqual(["drover-openstack-cluster"]);
   });
 
-  it("asks the front proxies for their health before it sends anyone there", () => {
+  it("probes the ingress proxies' health", () => {
     for (const name of ["front-door-http", "front-door-https"]) {
       expect(of(built, "loadbalancer/monitor:Monitor").get(name)).toMatchObject({
         type: "HTTP",
@@ -154,7 +154,7 @@ describe("openstack", () => {
     expect(JSON.stringify(given)).toContain(`credential-id":"${inUse}-id"`);
   });
 
-  it("brings the volume driver's login to the slaves over SSH, since user data can be read by anybody there", () => {
+  it("copies the volume driver's credential to slaves over SSH, because any process can read user data", () => {
     const { inputs } = built.resources.get("drover:index:MachineFiles::slave-000-secrets") ?? {};
     expect(inputs).toMatchObject({
       machine: { hostname: "slave-000", bastion: { hostname: "bastion" } },
@@ -175,14 +175,14 @@ describe("openstack", () => {
     expect(text).not.toContain(secrets.volumeSecret);
   });
 
-  describe("with an authority of the cloud's own", () => {
+  describe("with a private CA", () => {
     const caFile = join(__dirname, "authority.pem");
     const own = (file: string) => {
       const settings = { ...config["drover:openstack"], caFile: file, region: "RegionOne" };
       return build("openstack", { ...config, "drover:openstack": settings });
     };
 
-    it("says who it is to Keystone, here and on the slaves, with the authority's certificate", async () => {
+    it("authenticates to Keystone with the CA certificate, on the host and on slaves", async () => {
       const there = await own(caFile);
       expect(there.resources.get("pulumi:providers:openstack::openstack")?.inputs).toMatchObject({
         cloud: "openstack",
@@ -196,7 +196,7 @@ describe("openstack", () => {
       expect(text).toContain("the cloud's authority");
     });
 
-    it("a file that is not there is refused before anything is made", async () => {
+    it("rejects a missing file before anything is created", async () => {
       await expect(own("/no/such.pem")).rejects.toThrow(
         'drover:openstack.caFile: "/no/such.pem" is not allowed; it must be: a file on the host',
       );
@@ -204,11 +204,11 @@ describe("openstack", () => {
   });
 });
 
-describe("where a cloud has no Octavia", async () => {
+describe("without Octavia", async () => {
   const settings = { ...config["drover:openstack"], loadBalancer: "keepalived" };
   const own = await build("openstack", { ...config, "drover:openstack": settings });
 
-  it("the core machines hold the address of the front door in turn", () => {
+  it("the core machines share the public address with keepalived", () => {
     expect([...own.resources.keys()].filter((key) => key.startsWith("openstack:loadbalancer"))).toEqual([]);
     const ports = of(own, "networking/port:Port");
     expect(ports.get("front-door").fixedIps).toEqual([{ subnetId: "subnet-id", ipAddress: "10.77.0.2" }]);
@@ -225,7 +225,7 @@ describe("where a cloud has no Octavia", async () => {
   });
 });
 
-describe("an environment that OpenStack cannot make", () => {
+describe("an environment that is invalid on OpenStack", () => {
   it.each<[string, Record<string, unknown>, string]>([
     ["no flavours", { "drover:machines": {} }, "drover:machines.core.size is required"],
     ["no resolvers", { "drover:dns": {} }, "drover:dns.forwarders is required"],

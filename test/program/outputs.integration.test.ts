@@ -29,13 +29,13 @@ describe.each([
     }
   });
 
-  it("count the slaves, and know of no bastion where machines are reached directly", () => {
+  it("count the slaves, and have no bastion when machines are reached directly", () => {
     expect(outputs.slaves).toBe(slaves.length);
     expect(outputs.bastion).toBeNull();
     expect(outputs.frontDoorAddress).toBe("127.0.0.1");
   });
 
-  it("give ZooKeeper's and the DNS servers' addresses: the core machines'", () => {
+  it("give the core machines' addresses for ZooKeeper and DNS", () => {
     const addresses = (outputs.machines as { role: string; address: string }[])
       .filter(({ role }) => role === "core")
       .map(({ address }) => address);
@@ -43,7 +43,7 @@ describe.each([
     expect(outputs.dnsServers).toEqual(addresses);
   });
 
-  it("give the way in", () => {
+  it("give the credentials", () => {
     const owner = { username: identity.username, password: secrets.password };
     expect(outputs.credentials).toEqual({ ...owner, viewer: viewerLogin(owner) });
     expect(outputs.caCertificate).toBe(identity.caCertificate);

@@ -15,7 +15,7 @@ const withKey = { ...config, "drover:ownMachines": { ...settings, key } };
 
 const built = await build("machines", withKey);
 
-it("machines get the user data of a cloud's and the images it names, by their owner's login", () => {
+it("existing servers get user data and its images through the owner's login", () => {
   const machines = ofType(built, "drover:index:OwnMachine");
   expect([...machines.keys()].sort()).toEqual(["ops100", "ops110", "ops120", "slave-000", "slave-001"]);
   const { inputs = {}, secret } = machines.get("slave-000") ?? {};
@@ -30,13 +30,13 @@ it("machines get the user data of a cloud's and the images it names, by their ow
   expect(built.outputs.frontDoorAddress).toBe("192.0.2.10");
 });
 
-it("a machine without an address, a strange one and a shared one are refused by name", async () => {
+it("a missing, out-of-subnet or duplicate address is rejected by name", async () => {
   const { "slave-001": _, ...addresses } = settings.addresses;
   const wrong = { ...addresses, ops110: "198.51.100.1", ops120: "192.0.2.10" };
   await expect(build("machines", { ...withKey, "drover:ownMachines": { key, addresses: wrong } })).rejects.toThrow(
     `stacks/Pulumi.machines.yaml cannot be used:
   - drover:ownMachines.addresses.ops110: "198.51.100.1" is not allowed; it must be: in drover:network.subnet, 192.0.2.0/24, which ends at 192.0.2.255
-  - drover:ownMachines.addresses.ops120: "192.0.2.10" is not allowed; it must be: another one; ops100 has it
+  - drover:ownMachines.addresses.ops120: "192.0.2.10" is not allowed; it must be unique, but ops100 has it too
   - drover:ownMachines.addresses.slave-001 is required; it must be: the address at which the other machines reach it`,
   );
 });

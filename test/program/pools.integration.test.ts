@@ -2,13 +2,13 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Built, build, shipped } from "./program";
 
-/** What goes by the list of all slaves: the wait for the cluster, and the order in which they are made again. */
+/** The resources that list all slaves: the readiness check and the rolling update plan. */
 const ofAll = ["drover:index:ClusterReady::ready", "drover:index:RollingUpdate::slaves"];
 
 /** What belongs to a pool: its slaves, its server group, its scale set. */
 const ofPool = (key: string) => /::(slave-\d+|pool-[a-z]+)(-|$)/.test(key);
 
-/** Any few pools: numbers from 0 on for the pool `slave`, further pools from 100, 200, … on. */
+/** Arbitrary pools. `slave` is numbered from 0, and the others from 100, 200 and so on. */
 const pools = fc.record({
   slaves: fc.integer({ min: 0, max: 6 }),
   further: fc.uniqueArray(fc.constantFrom("big", "gpu", "edge"), { maxLength: 3 }),
@@ -54,7 +54,7 @@ describe.each(["openstack", "azure"])("on %s", async (stack) => {
   }, 120_000);
 });
 
-it("a further pool has its own size, numbers, zones and attributes", async () => {
+it("an additional pool has its own size, numbers, zones and attributes", async () => {
   const { resources } = await build("openstack", {
     ...shipped("openstack"),
     "drover:pools": { gpu: { number: 2, first: 100, size: "g1.large", zones: ["az2"], attributes: { gpu: "yes" } } },
@@ -65,12 +65,12 @@ it("a further pool has its own size, numbers, zones and attributes", async () =>
   expect(userData).toContain("MESOS_ATTRIBUTES=machine:slave-101;zone:az2;gpu:yes");
 });
 
-describe("pools that cannot be", () => {
+describe("invalid pools", () => {
   it.each<[string, Record<string, unknown>, string]>([
     [
       "a number for the pool slave",
       { slave: { number: 2 } },
-      "drover:pools.slave.number: 2 is not allowed; drover:slaves says how many there are",
+      "drover:pools.slave.number: 2 is not allowed; set the size of this pool with drover:slaves",
     ],
     ["a pool without a number", { big: {} }, "drover:pools.big.number is required"],
     [

@@ -11,11 +11,11 @@ import { parse } from "yaml";
 import type { LocalSetUp } from "../../components/local-setup";
 import { imageNames } from "../../stacks/settings/services";
 
-/** What the program asked Pulumi to make. */
+/** A resource that the program registered. */
 export interface Registered {
   type: string;
   name: string;
-  /** Inputs with the wrappers of secrets taken off. */
+  /** Inputs with secrets unwrapped. */
   inputs: Record<string, unknown>;
   /** Names of the inputs that are secret, or hold a secret. */
   secret: ReadonlySet<string>;
@@ -32,7 +32,7 @@ export interface Built {
   secretOutputs: ReadonlySet<string>;
 }
 
-/** What stands in for the secrets: texts that can be searched for. */
+/** Placeholder secrets that tests can search for. */
 export const secrets = {
   caKey: "-----SECRET-CA-KEY-----",
   serverKey: "-----SECRET-SERVER-KEY-----",
@@ -43,14 +43,14 @@ export const secrets = {
   volumeSecret: "secret-of-the-volume-driver",
 };
 
-/** What stands in for the key of a member's certificate. */
+/** A placeholder for the key of an internal certificate. */
 export const memberKey = "-----SECRET-MEMBER-KEY-----";
 
 /** State folder of the runs: the program writes the SSH key there. */
 const state = mkdtempSync(join(tmpdir(), "drover-program-"));
 afterAll(() => rmSync(state, { recursive: true }));
 
-/** What functions of the clouds answer. */
+/** The results of the providers' functions. */
 const answers: Record<string, object> = {
   "openstack:networking/getNetwork:getNetwork": { id: "external-network" },
   "openstack:images/getImage:getImage": { id: "debian-image" },
@@ -82,7 +82,7 @@ export const identity = {
 
 disableTraces();
 
-/** Images as set-up would have left them; `digest` stands for their content. */
+/** The result of set-up. `digest` is the images' tag. */
 function setUp(digest: string): LocalSetUp {
   const images = Object.fromEntries([...imageNames, "backup"].map((name) => [name, `drover/${name}:${digest}`]));
   const machine = "drover/machine:0123456789ab";
@@ -100,12 +100,12 @@ export function shipped(stack: string): Record<string, unknown> {
   return (parse(readFileSync(`stacks/Pulumi.${stack}.yaml`, "utf8")) as { config: Record<string, unknown> }).config;
 }
 
-/** Takes the wrapper off a property's value when it is a secret. */
+/** Unwraps a secret. */
 function unwrapped(value: unknown): unknown {
   return pulumi.runtime.isRpcSecret(value) ? pulumi.runtime.unwrapRpcSecret(value) : value;
 }
 
-/** What a provider would answer with, besides the inputs. */
+/** The outputs that a provider adds to the inputs. */
 function computed({ type, name, inputs }: pulumi.runtime.MockResourceArgs): Record<string, unknown> {
   switch (type) {
     case "drover:index:Identity":
@@ -144,9 +144,9 @@ function computed({ type, name, inputs }: pulumi.runtime.MockResourceArgs): Reco
 }
 
 /**
- * Runs the whole program, index.ts, for a stack against mocks.
+ * Runs a program, by default index.ts, against Pulumi's mocks.
  * @param config the stack's configuration; the shipped one by default
- * @param digest content of the images built here, machines' excepted
+ * @param digest the tag of all images except the machine image
  */
 export async function build(
   stack: string,
@@ -218,7 +218,7 @@ export function ofType({ resources }: Built, type: string): Map<string, Register
   return new Map([...resources.values()].filter((found) => found.type === type).map((found) => [found.name, found]));
 }
 
-/** All containers, as the docker provider is asked for them; a core service with the files that it mounts as its uploads. */
+/** All containers' inputs. A core service's mounted files are listed as its uploads. */
 export function containers(built: Built): Map<string, ContainerInputs> {
   const found = ofType(built, "docker:index/container:Container");
   const files = ofType(built, "drover:index:ServiceFiles");
@@ -230,7 +230,7 @@ export function containers(built: Built): Map<string, ContainerInputs> {
   );
 }
 
-/** Those inputs of a container that the tests look at. */
+/** The container inputs that tests check. */
 export interface ContainerInputs {
   name: string;
   image: string;
@@ -253,7 +253,7 @@ export interface ContainerInputs {
   healthcheck?: { tests: string[] };
 }
 
-/** The container that a machine is: the one that boots from the machine image and stays. */
+/** Whether a container is a machine. */
 export function isMachine({ image, mustRun }: ContainerInputs): boolean {
   return image.startsWith("drover/machine:") && mustRun !== false;
 }

@@ -4,13 +4,13 @@ import { type Built, build, shipped } from "./program";
 const local = shipped("local");
 const withSlaves = (slaves: number) => build("local", { ...local, "drover:slaves": slaves });
 
-/** The wait for the whole cluster: the one resource that something is done for with every machine. */
+/** The readiness check, which is updated whenever a machine is added. */
 const wait = "drover:index:ClusterReady::ready";
 
-/** It is told of every slave, and nothing is ever done to it. */
+/** The rolling update plan lists every slave, but is never updated. */
 const order = "drover:index:RollingUpdate::slaves";
 
-/** The registry runs on slaves: it comes with the first one. */
+/** The registry is created with the first slave. */
 const withFirstSlave = /::app-registry$/;
 
 const machine = ({ resources }: Built, hostname: string) =>
@@ -39,13 +39,13 @@ it("the order in which core machines are written does not matter", async () => {
   expect(written.resources).toEqual((await build("local")).resources);
 });
 
-it("core machines that stay are not made again when others come", async () => {
+it("growing the core does not replace its existing machines", async () => {
   const one = await build("local", { ...local, "drover:core": { ops100: { id: 1 } } });
   expect(machine(one, "ops100")).toBeDefined();
   expect(machine(await build("local"), "ops100")).toEqual(machine(one, "ops100"));
 });
 
-it("new images make slaves anew, and reach core machines while they run", async () => {
+it("new images replace slaves, and are copied to running core machines", async () => {
   const before = await build("local");
   const after = await build("local", local, "ffffffffffff");
   for (const hostname of ["ops100", "ops110", "ops120"]) {

@@ -62,7 +62,7 @@ function undeclared(value: unknown, members: Members, sdk: string, path: string)
   });
 }
 
-/** What the program gives a resource, against what its SDK declares. */
+/** Compares a resource's inputs with its SDK's declarations. */
 function problems(type: string, name: string, inputs: Record<string, unknown>): string[] {
   const declared = declarationOf(type);
   if (!existsSync(declared.file)) return [`${type} is not in ${dirname(declared.file)}`];
@@ -81,7 +81,7 @@ describe.each(["local", "openstack", "azure", "azure-test"])("the SDKs of %s", a
   });
 });
 
-it("an input or a type that an SDK does not have is found", () => {
+it("detects an input or a type that the SDK lacks", () => {
   const type = "azure-native:compute:VirtualMachine";
   expect(
     problems(type, "m", { vmName: "m", sise: 1, securityProfile: { encryptionAtHost: true, encryptAll: true } }),

@@ -14,7 +14,7 @@ const documented = new Set(
     .map(([, service, setting]) => `${service} ${setting}`),
 );
 
-/** Files that a service is given and other parts of docs/ describe: secrets, and what BIND pulls. */
+/** Files that other pages describe: secrets, and BIND's configuration. */
 const elsewhere = /^(\/config\/named\/|.*\.pem$)/;
 
 /** Variables of one env file of a slave's user data. */
@@ -27,7 +27,7 @@ function envFile(userData: string, path: string): string[] {
     .map((line) => line.slice(0, line.indexOf("=")));
 }
 
-describe("what services are given", async () => {
+describe("the services' settings", async () => {
   const all = containers(await build("local", shipped("local")));
   const given = new Set<string>();
   for (const container of all.values()) {
@@ -44,16 +44,16 @@ describe("what services are given", async () => {
     }
   }
 
-  it("is in docs/services.md, each with its reason", () => {
+  it("are in docs/services.md, each with its reason", () => {
     expect([...given].filter((row) => !documented.has(row))).toEqual([]);
   });
 
-  it("is all that docs/services.md names", () => {
+  it("are all that docs/services.md lists", () => {
     expect([...documented].filter((row) => !given.has(row))).toEqual([]);
   });
 });
 
-describe("settings that published images need", async () => {
+describe("settings that upstream's images need", async () => {
   const all = containers(await build("local", shipped("local")));
   it.each([
     ["zookeeper-ops100", "ZOO_AUTOPURGE_PURGEINTERVAL=1"],

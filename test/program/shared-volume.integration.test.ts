@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { build, ofType, shipped } from "./program";
 
-/** The shared volume that the program asks for, in `local` with other settings. */
+/** The shared volume's inputs, for `local` with other settings. */
 async function volumeOf(more: Record<string, unknown>) {
   const built = await build("local", { ...shipped("local"), ...more });
   return { built, volume: ofType(built, "drover:index:GlusterVolume").get("gv0")?.inputs };
@@ -15,7 +15,7 @@ describe("the shared volume", () => {
     [1, 1],
     [3, 3],
     [5, 3],
-  ])("of %i core machines has %i copies, and every machine is in the pool", async (count, replicas) => {
+  ])("on %i core machines has %i replicas, and every machine is in the pool", async (count, replicas) => {
     const { volume } = await volumeOf({ "drover:core": cores(count) });
     expect(volume).toMatchObject({ replicas, retain: false, quotasGb: {} });
     expect(volume?.servers).toHaveLength(count);
@@ -24,16 +24,16 @@ describe("the shared volume", () => {
     expect(options["auth.allow"]).toBe("10.77.0.0/24");
   });
 
-  it("holds what its environment says, as a whole and in single folders", async () => {
+  it("has the configured quotas", async () => {
     const { volume } = await volumeOf({ "drover:sharedVolume": { sizeGb: 20, quotasGb: { "/apache2/srv": 0.5 } } });
     expect(volume?.quotasGb).toEqual({ "/": 20, "/apache2/srv": 0.5 });
   });
 
-  it("outlives the stack where it is production's", async () => {
+  it("outlives the stack in production", async () => {
     expect((await volumeOf({ "drover:purpose": "production" })).volume).toMatchObject({ retain: true });
   });
 
-  it("is not there when it is not wanted, and no slave waits for it", async () => {
+  it("is absent when disabled, and no slave waits for it", async () => {
     const { built, volume } = await volumeOf({ "drover:sharedVolume": { enabled: false } });
     expect(volume).toBeUndefined();
     const slave = ofType(built, "docker:index/container:Container").get("slave-000")?.inputs;
@@ -44,7 +44,7 @@ describe("the shared volume", () => {
     [{ sizeGb: 0 }, "drover:sharedVolume.sizeGb: 0 is not allowed; it must be: at least 0.01 GB"],
     [{ quotasGb: { "../etc": 1 } }, "drover:sharedVolume.quotasGb.../etc: this name is not allowed"],
     [{ quotasGb: { "/a b": 1 } }, "drover:sharedVolume.quotasGb./a b: this name is not allowed"],
-  ])("%j is refused, and named", async (sharedVolume, message) => {
+  ])("%j is rejected by name", async (sharedVolume, message) => {
     await expect(volumeOf({ "drover:sharedVolume": sharedVolume })).rejects.toThrow(message);
   });
 });

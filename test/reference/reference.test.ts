@@ -1,4 +1,5 @@
 // Generates the reference pages. After a change, run `npx vitest run --project unit test/reference -u`.
+
 import { readFileSync } from "node:fs";
 import Ajv from "ajv";
 import ts from "typescript";
@@ -7,6 +8,7 @@ import { parse } from "yaml";
 import { environments } from "../../cli/environments";
 import { configFile } from "../../cli/pulumi/stack";
 import { rules } from "../../policy/rules";
+import { settingsRule } from "../../policy/stack-review";
 import { describedSettings, fileSchema, flatten, type Schema } from "./settings";
 
 const settings = describedSettings();
@@ -80,8 +82,8 @@ it("has a JSON Schema that accepts the shipped files and rejects slips", () => {
 
 it("keeps docs/policies.md current", async () => {
   const introduction =
-    "The rules of the [policy pack](concepts.md#policies). `drover:policy.levels` overrides a rule's level.";
-  const rows = rules.map(({ name, level, description }) => [code(name), level, description]);
+    "The rules of the [policy pack](concepts.md#policies). `drover:policy.levels` overrides a rule's level, except for `settings`.";
+  const rows = [settingsRule, ...rules].map(({ name, level, description }) => [code(name), level, description]);
   await expect(page("Policies", introduction, ["Rule", "Level", "Requirement"], rows)).toMatchFileSnapshot(
     "../../docs/policies.md",
   );

@@ -11,7 +11,7 @@ import { repositoryFolder } from "../../../stacks/settings/backup";
 import { renderMetaData } from "../../../templates/cloud-init/user-data";
 import { renderLoadBalancer } from "../../../templates/haproxy/load-balancer";
 import type { Cloud, FrontDoor, Slaves } from "../../cloud";
-import { engineLimits } from "../../engine-limits";
+import { engineLimits } from "../../confinement";
 import { imageOf } from "../../images";
 import type { LocalSetUp } from "../../local-setup";
 import type { CoreMachine } from "../../machines/machine";
@@ -28,18 +28,18 @@ export interface DockerCloudArgs {
   local: LocalSetUp;
 }
 
-/** What systemd, Docker and FUSE need inside a container; --privileged would ask for more than every host has. */
+/** What systemd, Docker and FUSE need inside a container. Not every host can grant --privileged. */
 const machineCapabilities = ["CAP_SYS_ADMIN", "CAP_NET_ADMIN", "CAP_SYS_PTRACE"];
 
-/** Docker's embedded resolver, which every container on a network of its own has. */
+/** Docker's embedded DNS server, which every container on a user-defined network has. */
 const embeddedResolver = "127.0.0.11";
 
 const frontDoorMemoryMb = 64;
 
-/** Other labels would mean new machines and empty disks, for no more than a clone that was moved. */
-const labelsStay = ["labels"];
+/** Moving a checkout changes the labels, which must not replace machines and disks. */
+const ignoreLabels = ["labels"];
 
-/** A container is as large as its host, and nobody takes it away. */
+/** Containers have neither a machine size nor spot pricing. */
 function check({ name, pools }: Environment): void {
   const problems = pools.flatMap((pool) => [
     ...(pool.size ? [refused(`pools.${pool.name}.size`, pool.size, "machines in Docker have no size")] : []),
@@ -55,7 +55,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   readonly plansSlaves = true;
 
   private readonly network: docker.Network;
-  /** The block storage that slaves share: the local cloud's volumes are files in it. */
+  /** The block volumes, whose files slaves use, and the rolling update plan. */
   private readonly blockStore: docker.Volume;
   /** The block volumes that slaves use, and their order. */
   private readonly beforeSlaves: pulumi.Resource[] = [];
@@ -74,16 +74,16 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         ipamConfigs: [{ subnet: subnet.cidr, gateway: gatewayAddress(subnet) }],
         labels: this.labels("network"),
       },
-      { parent: this, ignoreChanges: labelsStay },
+      { parent: this, ignoreChanges: ignoreLabels },
     );
     this.blockStore = new docker.Volume(
       childName({ parent: this }, "block-store"),
       { name: blockStore(args.environment.name), labels: this.labels("block-store") },
-      { parent: this, ignoreChanges: labelsStay, ...keptIf(keepsBlockVolumes(args.environment)) },
+      { parent: this, ignoreChanges: ignoreLabels, ...keptIf(keepsBlockVolumes(args.environment)) },
     );
   }
 
-  /** Machines start with the images in their store. */
+  /** Nothing to push: machines start with the images in their store. */
   publish(local: LocalSetUp): LocalSetUp {
     return local;
   }
@@ -102,7 +102,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
 
   slaves(userData: UserData): Slaves {
     this.beforeSlaves.push(rollingUpdate(this.environment, { parent: this }));
-    // A slave's image store belongs to one state of the images: with another, the slave is made anew.
+    // A slave's image disk is named after the set of images, so new images replace the slave.
     const store = this.local.store.split("-").pop() ?? "";
     const machines = this.environment.slaves.map((planned) => ({
       ...planned,
@@ -142,9 +142,9 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       },
       {
         parent: this,
-        // Or it would go before a change of the core has been refused.
+        // Otherwise it would be deleted before an unsafe change of the core is rejected.
         dependsOn: core.map(({ resource }) => resource),
-        ignoreChanges: labelsStay,
+        ignoreChanges: ignoreLabels,
         deleteBeforeReplace: true,
       },
     );
@@ -157,7 +157,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
     this.beforeSlaves.push(declaredVolume(volume, { parent: this }, store));
   }
 
-  /** Makes one machine: two disks, the first images, the container that boots. */
+  /** Creates a machine: an image disk, a data disk, and the container that boots from them. */
   private machine(
     planned: PlannedMachine,
     imageDisk: string,
@@ -183,7 +183,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
           { volumeName: data.name, containerPath: "/disk/ssd" },
           ...(planned.role === "slave" ? [{ volumeName: this.blockStore.name, containerPath: blockStoreFolder }] : []),
           ...(backups ? [{ hostPath: backups, containerPath: hostRepositoryMount }] : []),
-          // Version 2 delegates a tree of its own to the container; version 1 has none to delegate.
+          // cgroup v2 delegates a subtree to the container; v1 needs the host's hierarchy.
           ...(this.local.cgroupVersion === 1 ? [{ hostPath: "/sys/fs/cgroup", containerPath: "/sys/fs/cgroup" }] : []),
         ],
         tmpfs: { "/run": "exec", "/run/lock": "" },
@@ -196,7 +196,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         networksAdvanced: [{ name: this.network.name, ipv4Address: planned.address }],
         restart: "always",
         stopSignal: "SIGRTMIN+3",
-        // Nothing reads it: it makes the machine anew, in the place of its uploads.
+        // Nothing reads this variable. It triggers the replacement, because changes to `uploads` are ignored.
         envs: [pulumi.interpolate`DROVER_RECIPE=${recipe}`],
         uploads: [
           { file: "/var/lib/cloud/seed/nocloud/user-data", content: userData, permissions: "0600" },
@@ -207,9 +207,9 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       },
       {
         parent: this,
-        // Slaves go before the volumes that they use.
+        // Slaves must be deleted before the volumes that they use.
         dependsOn: planned.role === "slave" ? [seed, ...this.beforeSlaves] : seed,
-        ignoreChanges: [...labelsStay, "uploads"],
+        ignoreChanges: [...ignoreLabels, "uploads"],
         deleteBeforeReplace: true,
       },
     );
@@ -222,11 +222,11 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         name: purpose === "data" ? dataDisk(this.environment.name, hostname) : this.nameOf(`${hostname}-${purpose}`),
         labels: this.labels(hostname),
       },
-      { ...opts, parent: this, ignoreChanges: labelsStay },
+      { ...opts, parent: this, ignoreChanges: ignoreLabels },
     );
   }
 
-  /** Runs once for every new image disk, and not again when the images have changed since. */
+  /** Fills a new image disk, once. */
   private seed(hostname: string, diskName: string, disk: docker.Volume): docker.Container {
     const volumes = disk.mountpoint.apply((mountpoint) => dirname(dirname(mountpoint)));
     return new docker.Container(
@@ -243,13 +243,13 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         labels: this.labels(hostname),
         ...boundedLogs,
       },
-      { parent: this, deleteBeforeReplace: true, ignoreChanges: [...labelsStay, "image", "command"] },
+      { parent: this, deleteBeforeReplace: true, ignoreChanges: [...ignoreLabels, "image", "command"] },
     );
   }
 
   private machineImage(): string {
     const image = this.local.images.machine;
-    if (!image) throw new Error("there is no machine image; run `npm run setup`");
+    if (!image) throw new Error("the machine image is missing; run `drover setup`");
     return image;
   }
 
@@ -257,7 +257,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
     return `drover-${this.environment.name}-${part}`;
   }
 
-  /** Labels by which everything of a stack, and of a machine, can be found, and who made it. */
+  /** Labels that identify an object's stack, checkout and machine. */
   private labels(part: string): { label: string; value: string }[] {
     return [
       { label: "drover.stack", value: this.environment.name },
@@ -267,5 +267,5 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   }
 }
 
-/** Docker's own log of a container, kept small. */
+/** Limits the size of Docker's log of a container. */
 const boundedLogs = { logDriver: "json-file", logOpts: { "max-size": "10m", "max-file": "3" } };

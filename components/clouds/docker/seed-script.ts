@@ -1,6 +1,6 @@
 /**
- * Fills a machine's image store with hard links into the prepared one; layers are never written in place. Its arguments
- * are the two volumes, which lie in /volumes.
+ * Fills a machine's image store with hard links into the prepared store, which is safe because layers are immutable.
+ * The arguments are the names of both volumes under /volumes.
  */
 export const seedScript = `set -eu
 from=/volumes/$1/_data to=/volumes/$2/_data

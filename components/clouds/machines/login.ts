@@ -7,7 +7,7 @@ import { knownHosts } from "../../machines/ssh-options";
 import { sectionOf } from "../settings";
 
 /**
- * How the owner of a machine logs in to it.
+ * The owner's SSH login to an existing server.
  * @throws ConfigurationError when the key cannot be read
  */
 export function ownLogin(environment: Environment, { hostname, address }: PlannedMachine): SshTarget {
@@ -20,7 +20,7 @@ export function ownLogin(environment: Environment, { hostname, address }: Planne
     const advice = `it must be: a file with a private key; ${(error as Error).message}`;
     throw new ConfigurationError(name, [refused("ownMachines.key", key, advice)]);
   }
-  // Which set-up of the machine this is, is only known once somebody has logged in.
+  // The machine's instance id is known only after the first login, so the alias has its address.
   const hostKeyAlias = `${hostname}.${address}`;
   return { hostname, stack: name, address, user, privateKey, hostKeyAlias, knownHostsFile: knownHosts(name) };
 }

@@ -22,13 +22,13 @@ export interface MachinesCloudArgs {
 
 const { ports } = loadBalancerPolicy;
 
-/** Machines that somebody has made before: they are set up, and left as they were when the cluster goes. */
+/** Existing servers. They are set up over SSH, and restored when the cluster is deleted. */
 export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
   static readonly check = check;
   readonly resolvers: readonly string[];
   readonly plansSlaves = true;
   readonly coreFixedBy =
-    "the firewalls of own slaves let only the present core machines reach their agents. Put drover:core back; for another core, make a new environment, and move there by `drover backup` and `drover restore`";
+    "the slaves' firewalls admit only the current core machines. Restore drover:core. To resize the core, create a new environment and move there with `drover backup` and `drover restore`";
 
   private readonly environment: Environment;
   private readonly local: LocalSetUp;
@@ -40,7 +40,7 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
     this.resolvers = environment.dns.forwarders ?? [];
   }
 
-  /** There need not be a registry: images are copied over SSH. */
+  /** Nothing to push: images are copied over SSH. */
   publish(local: LocalSetUp): LocalSetUp {
     return local;
   }
@@ -54,7 +54,7 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
     const [fallbackResolver = ""] = this.resolvers;
     const parts = pulumi.output({ ...this.parts([ports.http, ports.https]), fallbackResolver });
     return this.environment.core.map((planned) => {
-      // It holds data, and is set up anew only when that is asked for: `pulumi up --target-replace`.
+      // A core machine holds data, so it is set up again only on request, with `pulumi up --target-replace`.
       const resource = this.machine(planned, userData.core(planned, parts), {
         protect: this.environment.purpose === "production",
       });
@@ -62,14 +62,14 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
     });
   }
 
-  /** No machine stands before the core machines: names lead to all of them, or to one. */
+  /** There is no load balancer. DNS points at the core machines directly. */
   frontDoor([first]: readonly CoreMachine[]): FrontDoor {
     if (!first) throw new Error("there is no core machine");
     return { address: first.address, httpPort: ports.http, httpsPort: ports.https, instance: first.instance };
   }
 
   blockVolume(): void {
-    throw new Error("own machines have no block storage");
+    throw new Error("existing servers have no block storage");
   }
 
   slaves(userData: UserData): Slaves {
@@ -110,20 +110,20 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
     );
   }
 
-  /** What a cloud has around its machines. @param open ports for the networks of the users */
+  /** A host firewall, instead of a cloud's security groups. `open` lists the ports for the users' networks. */
   private parts(open: readonly number[]): MachineParts {
     const { subnet, access } = this.environment;
     return firewall({ inside: subnet.cidr, open, from: access.webFrom });
   }
 }
 
-/** What own machines ask of an environment, all at once. */
+/** Reports all settings that existing servers cannot work with. */
 function check(environment: Environment): void {
   const { pools, dns, registry, frontDoor, aptMirror } = environment;
   const problems = new Problems(environment);
   problems.unless(
     (dns.forwarders?.length ?? 0) > 0,
-    refused("dns.forwarders", undefined, "it must name resolvers that the machines can ask"),
+    refused("dns.forwarders", undefined, "list DNS resolvers that the machines can reach"),
   );
   problems.unless(
     frontDoor.httpPort === ports.http && frontDoor.httpsPort === ports.https,
@@ -131,16 +131,16 @@ function check(environment: Environment): void {
   );
   problems.unless(
     registry === undefined,
-    refused("registry", registry?.server, "leave it out: images are copied to own machines over SSH"),
+    refused("registry", registry?.server, "remove it: images are copied to existing servers over SSH"),
   );
   problems.unless(
     aptMirror === undefined,
-    refused("aptMirror", aptMirror, "leave it out: own machines get packages where their owner has said"),
+    refused("aptMirror", aptMirror, "remove it: existing servers keep their own package sources"),
   );
   for (const { name, size, spot } of pools) {
     problems.unless(
       size === undefined && !spot,
-      `drover:pools.${name}: own machines have no size, and are no spot ones`,
+      `drover:pools.${name}: existing servers support neither size nor spot`,
     );
   }
   problems.throw();

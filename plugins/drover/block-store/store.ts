@@ -4,7 +4,7 @@ import { blockStoreFolder, loopControl, loopDeviceRule } from "@drover/lib/block
 
 const run = promisify(execFile);
 
-/** Where the local cloud keeps volumes, and what can make them there. */
+/** The block store of a cluster on Docker. */
 export interface LoopStore {
   /** Docker volume with the image files, which all slaves share. */
   volume: string;
@@ -15,7 +15,7 @@ export interface LoopStore {
 /** A thick volume is written out in full. */
 const limitMs = 300_000;
 
-/** A volume as the driver's own code describes it. */
+/** A volume as the driver reports it. */
 export interface Found {
   sizeGb: number;
   /** The slave that has it attached, if any. */
@@ -23,10 +23,9 @@ export interface Found {
 }
 
 /**
- * Does something to a volume of the local cloud, by the driver's own code in a container of its image: the folder is
- * root's, and who runs Pulumi may only speak to Docker.
- * @returns the volume afterwards; undefined when there is none
- * @throws Error with the driver's words
+ * Runs the driver's command for a volume in a container of its image, because only root can access the store.
+ * @returns the volume afterwards; undefined if it does not exist
+ * @throws Error with the driver's message
  */
 export async function inBlockStore(
   { volume, image }: LoopStore,
@@ -36,7 +35,7 @@ export async function inBlockStore(
   const options = [
     ...["--rm", "--pull=never", "--network=none", "--memory=256m", "--cpus=1"],
     `--volume=${volume}:${blockStoreFolder}`,
-    // The device of a volume that grows in use is told.
+    // To refresh the loop device of a volume that grows while in use.
     "--cap-add=SYS_ADMIN",
     `--device=${loopControl}`,
     `--device-cgroup-rule=${loopDeviceRule}`,

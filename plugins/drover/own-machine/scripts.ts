@@ -6,10 +6,7 @@ import { removeSecrets } from "../../../templates/cloud-init/secret-files";
 import { sshdConfigFile, sshdLimits } from "../../../templates/cloud-init/user-data";
 import { removeInodeGuard } from "../../../templates/storage/inode-guard";
 
-/**
- * What of a machine's user data is done to one that somebody has set up before. Its name and where it gets packages stay
- * as they are.
- */
+/** The parts of user data that are applied to an existing server. Its host name and package sources stay unchanged. */
 const recipe = z.object({
   groups: z.array(z.string()),
   users: z.tuple([
@@ -25,35 +22,35 @@ const recipe = z.object({
   runcmd: z.array(z.array(z.string())),
 });
 
-/** Where a machine keeps what it was before, and whose it is. */
+/** Where a server records its original state and its cluster. */
 const stateFolder = "/var/lib/drover";
 
-/** Says which set-up of the machine this is: another one after it has left and come back. */
+/** Holds the instance id, which changes each time the server joins a cluster. */
 export const instanceFile = `${stateFolder}/instance`;
 
-/** Takes the cluster off the machine; its owner may run it, too. */
+/** Removes the cluster from the server. Its owner may run it too. */
 export const leaveScript = "/usr/local/sbin/drover-leave";
 
 const unitFolder = "/etc/systemd/system/";
 
 const words = (list: readonly string[]) => [...new Set(list)].map(shellWord).join(" ");
 
-/** All folders that a path is in, the outermost first. */
+/** A path's ancestors, the outermost first. */
 function foldersOf(path: string): string[] {
   const folder = dirname(path);
   return folder === "/" ? [] : [...foldersOf(folder), folder];
 }
 
 /**
- * The script, for root, that makes a machine one of the cluster from the user data that a cloud's machine would get. It
- * can be run again at any time. Its last line of output is the content of {@link instanceFile}.
+ * An idempotent root script that applies a machine's user data to an existing server. Its last line of output is the
+ * content of {@link instanceFile}.
  */
 export function setUpScript(userData: string): string {
   const { groups, users, write_files, runcmd } = recipe.parse(parse(userData));
   const [user] = users;
   const [key] = user.ssh_authorized_keys;
   const sudoers = { path: `/etc/sudoers.d/${user.name}`, content: `${user.name} ${user.sudo}\n`, permissions: "0440" };
-  // Who else may log in is its owner's to say.
+  // Other users' logins are left to the server's owner.
   const given = write_files.map((file) => (file.path === sshdConfigFile ? { ...file, content: sshdLimits } : file));
   const paths = [...given.map(({ path }) => path), sudoers.path, leaveScript];
   const leave = { path: leaveScript, content: renderLeaveScript(user.name, paths), permissions: "0755" };
@@ -99,9 +96,9 @@ ${runcmd.map((command) => `${shellCommand(command)} >&2\n`).join("")}cat ${insta
 }
 
 /**
- * What undoes {@link setUpScript}, with whatever has come to the machine by the cluster. It goes on past what fails,
- * since parts may be missing. Debian's packages stay.
- * @param paths files that set-up has written
+ * Undoes {@link setUpScript}, and deletes what the cluster stored. It continues after errors, because parts may be
+ * missing. Debian packages stay installed.
+ * @param paths the files that set-up wrote
  */
 function renderLeaveScript(user: string, paths: readonly string[]): string {
   const units = paths

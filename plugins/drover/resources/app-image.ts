@@ -1,14 +1,14 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { registryPushLogin } from "@drover/lib/access";
 import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { exchange } from "@drover/lib/marathon/connection";
+import { poll } from "@drover/lib/poll";
 import type { Progress } from "../../../operations/progress";
 import type { FrontDoor } from "../../../operations/ready/checks";
 import { openRegistryProxy } from "../../../operations/registry/local-proxy";
 import type { ResourceHandler } from "../server/resource";
 
 export interface AppImageInputs {
-  /** On this computer, with its content's digest as its tag; it has the same name in the registry. */
+  /** A local image, tagged with its content's digest. It keeps its name in the registry. */
   image: string;
   frontDoor: FrontDoor;
   username: string;
@@ -16,37 +16,38 @@ export interface AppImageInputs {
   password: string;
 }
 
-/** How long the front door may take to know a registry that has just come up, in milliseconds. */
-const doorLimitMs = 30_000;
+/** How long the ingress proxy may take to route to a registry that has just started. */
+const routeTimeoutMs = 30_000;
 const pollMs = 500;
 
-/** Waits until the registry answers at the front door; it asks for a password. */
-async function registryAnswers(url: URL, { address, caCertificate }: FrontDoor): Promise<void> {
+/** Waits until the registry asks for a password through the load balancer. */
+async function waitForRegistry(url: URL, { address, caCertificate }: FrontDoor): Promise<void> {
   const connection = { urls: [], ca: caCertificate, lookup: fixedLookup(address) };
-  const until = Date.now() + doorLimitMs;
-  for (;;) {
-    const { status } = await exchange(url, connection, { method: "GET", timeoutMs: doorLimitMs });
-    if (status === 401) return;
-    if (Date.now() > until) throw new Error(`the registry does not answer at ${url.host}: status ${status}`);
-    await delay(pollMs);
+  let status: number | undefined;
+  const asksForPassword = async () => {
+    ({ status } = await exchange(url, connection, { method: "GET", timeoutMs: routeTimeoutMs }));
+    return status === 401;
+  };
+  if (!(await poll(asksForPassword, { timeoutMs: routeTimeoutMs, intervalMs: pollMs }))) {
+    throw new Error(`the registry is not responding at ${url.host}: status ${status}`);
   }
 }
 
 async function push({ image, frontDoor, username, password }: AppImageInputs, progress: Progress): Promise<object> {
   const url = `https://docker.${frontDoor.domain}:${frontDoor.httpsPort}`;
-  // Docker's client is loaded for a push only: every update starts this provider.
+  // Loaded on use, because every update starts this provider.
   const { pushImage } = await import("../../../operations/registry/push-image");
-  await registryAnswers(new URL("/v2/", url), frontDoor);
-  const door = await openRegistryProxy(url, frontDoor);
+  await waitForRegistry(new URL("/v2/", url), frontDoor);
+  const proxy = await openRegistryProxy(url, frontDoor);
   try {
-    await pushImage(image, { registry: door.address, ...registryPushLogin({ username, password }) }, progress);
+    await pushImage(image, { registry: proxy.address, ...registryPushLogin({ username, password }) }, progress);
   } finally {
-    door.close();
+    proxy.close();
   }
   return {};
 }
 
-/** An image of this computer in the cluster's registry. It stays there when nothing runs it any more. */
+/** Pushes a local image to the cluster's registry. Deleting the resource leaves the image there. */
 export const appImage: ResourceHandler<AppImageInputs, object> = {
   changed: (olds, news) => olds.image !== news.image,
   create: push,

@@ -9,7 +9,7 @@ let all: VolumeSlaves;
 let slave: TestSlave;
 
 beforeAll(async () => {
-  // Its image is the driver's with a Docker engine beside it.
+  // The driver's image, with a Docker engine added.
   all = await VolumeSlaves.start(["slave-000"], 4);
   slave = all.first;
 }, 240_000);
@@ -24,9 +24,9 @@ const declared = (more: Partial<BlockVolumeInputs> = {}): BlockVolumeInputs => (
 });
 const sizeMb = "/bin/busybox df -m /data | /bin/busybox awk 'END { print $2, $1 }'";
 
-it("makes a volume that the driver mounts, makes it larger in use, and finds it again", async () => {
+it("creates a volume that the driver mounts, grows it while in use, and adopts it again", async () => {
   await blockVolume.create(declared(), silent);
-  // Cut off before its state was written: the next update makes it again.
+  // After an interruption before the state was written, the next update creates it again.
   await blockVolume.create(declared(), silent);
   expect(await slave.call("VolumeDriver.Get", { Name: "pgdata" })).toMatchObject({
     Volume: { Status: { sizeGb: 1, fs: "xfs", attachedTo: [] } },
@@ -44,7 +44,7 @@ it("makes a volume that the driver mounts, makes it larger in use, and finds it 
   expect(await slave.run("pgdata", "cat /data/file", "--rm")).toBe("kept");
 }, 90_000);
 
-it("refuses what would lose data, and goes away when it is asked to", async () => {
+it("rejects changes that would lose data, and deletes the volume on request", async () => {
   await expect(blockVolume.create(declared(), silent)).rejects.toThrow(
     "volume pgdata has 2 GB: it can only grow, not become 1 GB",
   );
@@ -70,7 +70,7 @@ it("warns that an ext4 volume in use grows at the next start, and it does", asyn
   await slave.sh("docker rm -f user");
 });
 
-it("says in a preview already what cannot change", () => {
+it("rejects immutable changes in a preview", () => {
   const check = (news: Partial<BlockVolumeInputs>, olds: Partial<BlockVolumeInputs> = declared({ sizeGb: 4 })) =>
     blockVolume.check?.(olds, declared(news));
   expect(check({ sizeGb: 1 }, {})).toEqual([]);

@@ -9,14 +9,14 @@ export interface BlockVolumeInputs {
   fs: FileSystem;
   type?: string;
   zone?: string;
-  /** Undefined where the volume is a resource of its cloud, which depends on this declaration. */
+  /** Undefined on clouds, where the disk is a separate resource that depends on this one. */
   store?: LoopStore;
 }
 
-/** What cannot change while a volume keeps its data. */
+/** The properties that cannot change without losing the data. */
 const fixed = ["fs", "type", "zone"] as const;
 
-/** What is wrong with a change of a declared volume: it can grow, and nothing else. */
+/** Rejects every change except growth. */
 function failures(olds: Partial<BlockVolumeInputs>, news: BlockVolumeInputs): Failure[] {
   const { name, sizeGb: before = 0 } = olds;
   if (name === undefined) return [];
@@ -27,7 +27,7 @@ function failures(olds: Partial<BlockVolumeInputs>, news: BlockVolumeInputs): Fa
       .filter((property) => olds[property] !== news[property])
       .map((property) => ({
         property,
-        reason: `block volume ${name} has the ${property} ${olds[property] ?? "of the cloud's choice"}: it stays what it was made as; declare another volume and move the data`,
+        reason: `block volume ${name} has the ${property} ${olds[property] ?? "of the cloud's choice"}: that cannot be changed; declare another volume and move the data`,
       })),
   ];
 }
@@ -42,7 +42,7 @@ export const blockVolume: ResourceHandler<BlockVolumeInputs, object> = {
   changed: (olds, news) =>
     olds.sizeGb !== news.sizeGb ||
     olds.store?.volume !== news.store?.volume ||
-    // The state names the image that a removal is done with.
+    // A delete uses the image in the state, so it is kept current.
     olds.store?.image !== news.store?.image,
   async create(news) {
     await converge(news);

@@ -3,10 +3,10 @@ import { isDue } from "../../../operations/pki/renewal";
 import type { ResourceHandler } from "../server/resource";
 
 export interface CertificateInputs {
-  /** The authority that signs: the cluster's own. */
+  /** The signing CA, which is the cluster's. */
   caCertificate: string;
   caKey: string;
-  /** What the holder is known by: a host name for a server that is reached by one. */
+  /** The subject; a host name for a server. */
   commonName: string;
 }
 
@@ -22,7 +22,7 @@ async function issue({ caCertificate, caKey, commonName }: CertificateInputs): P
   return { certificate, key };
 }
 
-/** A certificate by which members of the cluster know each other; its age, another authority or name give another one. */
+/** A certificate for internal TLS. It is reissued when it is due, or when the CA or the name changes. */
 export const certificate: ResourceHandler<CertificateInputs, CertificateOutputs> = {
   changed: (olds, news) =>
     olds.caCertificate !== news.caCertificate ||

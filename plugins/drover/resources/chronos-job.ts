@@ -15,24 +15,27 @@ export interface ChronosJobInputs {
   core: SshTarget[];
   placement: ChronosPlacement;
   definition: JobDefinition;
-  /** Further variables for its environment; secret. */
+  /** Secret environment variables. */
   secrets: Record<string, string>;
-  /** What they are sealed with; secret. Without it, for a published Chronos, they stand in the job as they are. */
+  /** The key that encrypts them. Without one, as for upstream's Chronos image, they are sent unencrypted. */
   secretsKey?: string;
 }
 
 const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
 
-/** What Chronos counts up or moves on by itself. */
-const itsOwn = ["successCount", "errorCount", "lastSuccess", "lastError", "errorsSinceLastSuccess", "schedule"];
+/** The fields that Chronos updates itself. */
+const runtimeFields = ["successCount", "errorCount", "lastSuccess", "lastError", "errorsSinceLastSuccess", "schedule"];
 
 const isDependent = ({ parents }: JobDefinition) => parents !== undefined;
 
-/** As Chronos gets it. */
-const whole = ({ definition, secrets, secretsKey }: ChronosJobInputs) =>
+/** The job as it is sent to Chronos. */
+const withSecrets = ({ definition, secrets, secretsKey }: ChronosJobInputs) =>
   withJobVariables(definition, sealed(secrets, secretsKey));
 
-/** The job as Chronos keeps it, by its own rules. @throws HttpError 400 that says what is wrong */
+/**
+ * The job with Chronos's defaults.
+ * @throws HttpError 400 when Chronos would reject it
+ */
 function complete(definition: JobDefinition): Record<string, unknown> {
   const read = isDependent(definition) ? readDependentJob : readScheduledJob;
   return { ...read(Buffer.from(JSON.stringify(definition)), defaults) };
@@ -57,11 +60,11 @@ function comparable(job: JobDefinition): Record<string, unknown> {
   return { ...complete({ ...job, scheduleTimeZone: "" }), scheduleTimeZone };
 }
 
-/** The fields in which a job of the cluster is not what its definition makes of it. */
+/** The fields in which the cluster's job differs from its definition. */
 function drifted(definition: JobDefinition, found: JobDefinition): string[] {
   const [wanted, current] = [comparable(definition), comparable(found)];
   const fields = Object.keys({ ...wanted, ...current }).filter(
-    (key) => !itsOwn.includes(key) && !isDeepStrictEqual(wanted[key], current[key]),
+    (key) => !runtimeFields.includes(key) && !isDeepStrictEqual(wanted[key], current[key]),
   );
   return interval(wanted.schedule) === interval(current.schedule) ? fields : [...fields, "schedule"];
 }
@@ -73,7 +76,7 @@ const isMissing = (status: number, body: string) => status === 404 || (status >=
 async function remove(askChronos: AskChronos, { name }: JobDefinition, operation?: Operation): Promise<void> {
   if (declaredIn(operation).jobs.has(name)) return;
   const { status, body } = await askChronos("DELETE", `/v1/scheduler/job/${name}`);
-  if (status >= 400 && !isMissing(status, body)) throw new Error(`Chronos keeps the job ${name}: ${body}`);
+  if (status >= 400 && !isMissing(status, body)) throw new Error(`Chronos did not delete the job ${name}: ${body}`);
 }
 
 async function post(
@@ -81,11 +84,11 @@ async function post(
   before?: JobDefinition,
   operation?: Operation,
 ): Promise<object> {
-  const definition = whole({ core, placement, ...inputs });
+  const definition = withSecrets({ core, placement, ...inputs });
   await withChronos(core, placement, async (askChronos) => {
     const path = `/v1/scheduler/${isDependent(definition) ? "dependency" : "iso8601"}`;
     const { status, body } = await askChronos("POST", path, definition);
-    if (status >= 400) throw new Error(`Chronos refuses the job ${definition.name}: ${body}`);
+    if (status >= 400) throw new Error(`Chronos rejected the job ${definition.name}: ${body}`);
     if (before && before.name !== definition.name) await remove(askChronos, before, operation);
   });
   return {};
@@ -96,12 +99,12 @@ export const chronosJob: ResourceHandler<ChronosJobInputs, object> = {
   check: (_olds, news) => (isUnknown(news.definition) ? [] : failures(news)),
   changed: (olds, news) =>
     isUnknown(news.definition) ||
-    !isDeepStrictEqual(whole(olds), whole(news)) ||
+    !isDeepStrictEqual(withSecrets(olds), withSecrets(news)) ||
     olds.placement !== news.placement ||
     areAllReplaced(olds.core, news.core),
   create: (news) => post(news),
   update: async (olds, news, _progress, operation) =>
-    isDeepStrictEqual(whole(olds), whole(news)) ? {} : post(news, olds.definition, operation),
+    isDeepStrictEqual(withSecrets(olds), withSecrets(news)) ? {} : post(news, olds.definition, operation),
   remove: ({ core, placement, definition }, _progress, operation) =>
     withChronos(core, placement, (askChronos) => remove(askChronos, definition, operation)).catch(
       notRemoved(definition.name),
@@ -110,14 +113,14 @@ export const chronosJob: ResourceHandler<ChronosJobInputs, object> = {
     withChronos(olds.core, olds.placement, async (askChronos) => {
       const { status, body } = await askChronos("GET", `/v1/scheduler/job/${olds.definition.name}`);
       if (isMissing(status, body)) return undefined;
-      if (status >= 400) throw new Error(`Chronos does not tell the job ${olds.definition.name}: ${body}`);
+      if (status >= 400) throw new Error(`Chronos did not return the job ${olds.definition.name}: ${body}`);
       const found = JSON.parse(body) as JobDefinition & { environmentVariables: Variable[] };
-      const fields = drifted(whole(olds), found);
+      const fields = drifted(withSecrets(olds), found);
       if (fields.length === 0) return olds;
       const open = found.environmentVariables.filter(({ name }) => !(name in olds.secrets));
       const current: Record<string, unknown> = { ...found, environmentVariables: open };
       const definition = { ...olds.definition, ...Object.fromEntries(fields.map((key) => [key, current[key]])) };
-      // Without the secrets the next update posts all of it, whichever field it was.
+      // Clearing the secrets forces the next update to post the job, whichever field drifted.
       return { ...olds, definition, secrets: {} };
     }),
 };

@@ -1,4 +1,4 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { retry } from "@drover/lib/poll";
 import type { Progress } from "../../../operations/progress";
 import { quorumProblems } from "../../../operations/quorum/health";
 import { waitUntilStable } from "../../../operations/quorum/stability";
@@ -25,31 +25,30 @@ export interface ClusterReadyInputs {
   core: SshTarget[];
   /** `core`: Chronos is a service of the core machines. */
   chronos: "core" | "marathon";
-  /** Wanted slaves that have a name. */
+  /** The expected slaves whose names are known. */
   slaves: Member[];
-  /** How many slaves there are to be, with those that nobody named. */
+  /** The expected number of slaves, including members of scale sets. */
   slaveCount: number;
   /** Where the cloud upgrades slaves itself: the `drover_revision` attributes of upgraded agents. */
   revisions?: string[];
   frontDoor: FrontDoor;
-  /** Of the core machines. */
+  /** The core machines' instance ids. */
   machineIds: string[];
-  /** Anything else whose change means that the cluster has to be looked at again: ids of slaves and containers. */
+  /** The ids of slaves and containers. Any change repeats the check. */
   triggers: string[];
   timeoutSeconds: number;
 }
 
 export interface ClusterReadyOutputs {
-  /** How long it took, in seconds. */
   waitedSeconds: number;
 }
 
-/** Time between two looks, and between two lines that say what is waited for. */
+/** The intervals between checks, and between progress messages. */
 const pollMs = 500;
-const sayEveryMs = 4_000;
+const progressIntervalMs = 4_000;
 
-/** One look at everything, in the order in which things come up. Throws {@link NotReadyError} at the first that is missing. */
-async function look(inputs: ClusterReadyInputs, link: ClusterLink): Promise<void> {
+/** Checks everything once, in start order. Throws {@link NotReadyError} for the first part that is missing. */
+async function checkCluster(inputs: ClusterReadyInputs, link: ClusterLink): Promise<void> {
   const core: Member[] = inputs.core;
   await zooKeeperQuorum(link.dial, core);
   const leader = await electedMaster(link.dial, core);
@@ -61,7 +60,7 @@ async function look(inputs: ClusterReadyInputs, link: ClusterLink): Promise<void
   await checkLoadBalancer(inputs.frontDoor);
 }
 
-/** The command that shows the log of what a check is about. */
+/** The command that shows the log of the part that a check failed on. */
 function logCommand({ hostname, container }: NotReadyError, { core, slaves }: ClusterReadyInputs): string {
   const [first] = core;
   const target = { stack: first?.stack ?? "", hostname: hostname ?? first?.hostname ?? "" };
@@ -72,49 +71,49 @@ function logCommand({ hostname, container }: NotReadyError, { core, slaves }: Cl
 async function waitReady(inputs: ClusterReadyInputs, progress: Progress): Promise<ClusterReadyOutputs> {
   const started = Date.now();
   const link = new ClusterLink(inputs.core);
-  let said = 0;
-  let waitsFor = { text: "", sinceMs: started };
-  try {
-    for (;;) {
-      try {
-        await look(inputs, link);
-        return { waitedSeconds: Math.round((Date.now() - started) / 1000) };
-      } catch (problem) {
-        const error = problem as Error;
-        const waited = (Date.now() - started) / 1000;
-        if (error.message !== waitsFor.text) waitsFor = { text: error.message, sinceMs: Date.now() };
-        const log = error instanceof NotReadyError ? `. Its log: ${logCommand(error, inputs)}` : "";
-        if (waited > inputs.timeoutSeconds) {
-          throw new Error(`the cluster is not ready after ${inputs.timeoutSeconds} s: ${error.message}${log}`);
-        }
-        if (Date.now() - said > sayEveryMs) {
-          said = Date.now();
-          const isLong = Date.now() - waitsFor.sinceMs > logHintAfterMs;
-          const more = isLong ? log : "";
-          progress(`${Math.round(waited)} s of ${inputs.timeoutSeconds} s, waiting: ${error.message}${more}`);
-        }
-        await delay(pollMs);
-      }
+  const elapsedSeconds = () => Math.round((Date.now() - started) / 1000);
+  const logHint = (error: unknown) => (error instanceof NotReadyError ? `. Its log: ${logCommand(error, inputs)}` : "");
+  let reportedMs = 0;
+  let pending = { message: "", sinceMs: started };
+  const retryIf = (error: Error) => {
+    if (error.message !== pending.message) pending = { message: error.message, sinceMs: Date.now() };
+    if (Date.now() - reportedMs > progressIntervalMs) {
+      reportedMs = Date.now();
+      const hint = Date.now() - pending.sinceMs > logHintAfterMs ? logHint(error) : "";
+      progress(`${elapsedSeconds()} s of ${inputs.timeoutSeconds} s, waiting: ${error.message}${hint}`);
     }
+    return true;
+  };
+  try {
+    await retry(() => checkCluster(inputs, link), {
+      timeoutMs: inputs.timeoutSeconds * 1000,
+      intervalMs: pollMs,
+      retryIf,
+    });
+    return { waitedSeconds: elapsedSeconds() };
+  } catch (error) {
+    throw new Error(
+      `the cluster is not ready after ${inputs.timeoutSeconds} s: ${(error as Error).message}${logHint(error)}`,
+    );
   } finally {
     link.close();
   }
 }
 
-/** One look says that the cluster works, not that a core machine which was made again has its votes back. */
-async function waitInStep({ core, timeoutSeconds }: ClusterReadyInputs, progress: Progress): Promise<void> {
+/** A working cluster does not prove that a recreated core machine has rejoined the quorum. */
+async function waitUntilInSync({ core, timeoutSeconds }: ClusterReadyInputs, progress: Progress): Promise<void> {
   await waitUntilStable(
     () => quorumProblems({ core }),
     timeoutSeconds * 1000,
-    (wrong) => progress(`waiting for the core to be in step: ${wrong}`),
+    (wrong) => progress(`waiting for the core to be in sync: ${wrong}`),
   ).catch((error: Error) => {
     throw new Error(
-      `the core is not in step after ${timeoutSeconds} s: ${error.message}. \`drover status\` tells more`,
+      `the core is not in sync after ${timeoutSeconds} s: ${error.message}. For details, run: drover status`,
     );
   });
 }
 
-/** Is made, or updated, when the whole cluster answers: what depends on it finds a cluster that works. */
+/** Completes when the whole cluster responds, so that its dependents find a working cluster. */
 export const clusterReady: ResourceHandler<ClusterReadyInputs, ClusterReadyOutputs> = {
   changed: (olds, news) =>
     JSON.stringify([olds.machineIds, olds.triggers, olds.slaves, olds.slaveCount, olds.chronos, olds.revisions]) !==
@@ -122,7 +121,7 @@ export const clusterReady: ResourceHandler<ClusterReadyInputs, ClusterReadyOutpu
   create: waitReady,
   async update(olds, news, progress) {
     const ready = await waitReady(news, progress);
-    if (String(olds.machineIds) !== String(news.machineIds)) await waitInStep(news, progress);
+    if (String(olds.machineIds) !== String(news.machineIds)) await waitUntilInSync(news, progress);
     return ready;
   },
 };

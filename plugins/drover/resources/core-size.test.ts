@@ -6,7 +6,7 @@ const core = (ids: number[], name = "ops") => ({
 });
 const refusal = (reason: string) => [{ property: "members", reason: expect.stringContaining(reason) }];
 
-it("machines come and go at the end, unless the cloud says why not", () => {
+it("allows adding and removing the machines with the highest ids, unless the cloud forbids it", () => {
   const [one, three] = [core([1]), core([1, 2, 3])];
   expect(coreSize.check?.(one, three)).toEqual([]);
   expect(coreSize.check?.(three, one)).toEqual([]);
@@ -15,10 +15,10 @@ it("machines come and go at the end, unless the cloud says why not", () => {
 });
 
 it.each([
-  ["the first one goes", core([2]), "ops1"],
+  ["the first one is removed", core([2]), "ops1"],
   ["one is swapped", core([1, 2, 5]), "ops4"],
-  ["one comes in between", core([1, 2, 3, 4, 5]), "ops4"],
-  ["all get other names, and so empty disks", core([1, 2, 4], "core"), "ops1"],
+  ["one is inserted", core([1, 2, 3, 4, 5]), "ops4"],
+  ["all are renamed, which gives them empty disks", core([1, 2, 4], "core"), "ops1"],
 ])("refused: %s", (_, after, lost) => {
   expect(coreSize.check?.(core([1, 2, 4]), after)).toEqual(refusal(`would replace ${lost}`));
 });

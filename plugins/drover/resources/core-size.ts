@@ -6,16 +6,16 @@ import type { ResourceHandler } from "../server/resource";
 
 export interface CoreSizeInputs {
   members: CoreMember[];
-  /** Why there cannot be more or fewer on this cloud. */
+  /** Why this cloud cannot resize the core. */
   fixedBy?: string;
 }
 
 export interface CoreSizeOutputs {
-  /** How often another size was asked for. A change that is taken back counts twice, and so is cleared up after. */
+  /** The number of size changes. A reverted change counts twice, which triggers its clean-up. */
   resizes: number;
 }
 
-/** Which core machines there are to be. Every machine waits for it, so a change that is refused here touches none. */
+/** The wanted core machines. Every machine depends on it, so a change that it rejects touches none. */
 export const coreSize: ResourceHandler<CoreSizeInputs, CoreSizeOutputs> = {
   check({ members: former }, { members, fixedBy }) {
     if (!former) return [];
@@ -27,16 +27,21 @@ export const coreSize: ResourceHandler<CoreSizeInputs, CoreSizeOutputs> = {
   update: async ({ resizes }) => ({ resizes: resizes + 1 }),
 };
 
-/** Stands before ZooKeeper and the masters. Its state says which machines have the cluster's data. */
+/**
+ * Resizes the quorums before ZooKeeper and the masters change. Its state records which machines have the cluster's
+ * data.
+ */
 export const coreHandOver: ResourceHandler<Ensemble, object> = {
-  // Machines that go are known from the state alone.
+  // Only the state knows the machines that are being removed.
   changed: (olds, news) => !isDeepStrictEqual(olds.core, news.core),
-  // A cluster may be older than this resource.
+  // The cluster may be older than this resource.
   async create({ core }) {
     const sizes = await Promise.all(core.flatMap((machine) => stores.map((store) => configuredSize(machine, store))));
     const other = sizes.find((size) => size !== undefined && size !== core.length);
     if (other === undefined) return {};
-    throw new Error(`the core is one of ${other}, which the state does not say yet: run the update with those first`);
+    throw new Error(
+      `the running core has ${other} machines, which the state does not record yet; run the update with that drover:core first`,
+    );
   },
   async update(olds, news, progress) {
     if (olds.core.length !== news.core.length) {
@@ -48,13 +53,15 @@ export const coreHandOver: ResourceHandler<Ensemble, object> = {
 
 export type CoreSettledInputs = Ensemble & CoreSizeOutputs;
 
-/** Holds back what comes after a hand-over until ZooKeeper and the masters are healthy. */
+/** Waits until ZooKeeper and the masters are healthy after a resize. */
 export const coreSettled: ResourceHandler<CoreSettledInputs, object> = {
   changed: (olds, news) => olds.resizes !== news.resizes,
   create: async () => ({}),
   async update(_olds, news, progress) {
     await startEnsemble(news, progress).catch((error: Error) => {
-      throw new Error(`the core of ${news.core.length} is not in step: ${error.message}. Run the update again`);
+      throw new Error(
+        `the core of ${news.core.length} machines is not in sync: ${error.message}. Run the update again`,
+      );
     });
     return {};
   },

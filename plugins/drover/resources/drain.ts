@@ -18,13 +18,13 @@ import { unknown } from "../server/values";
 export interface DrainInputs {
   core: SshTarget[];
   slave: SshTarget;
-  /** Changes when the machine was made again. */
+  /** Changes when the machine is replaced. */
   machineId: string;
-  /** How long tasks may take to be healthy elsewhere, or to end by themselves. */
+  /** How long tasks may take to become healthy elsewhere, or to exit. */
   timeoutSeconds: number;
 }
 
-function looksAt(dial: Dial, mesos: MesosOperator): SlaveProbes {
+function slaveProbes(dial: Dial, mesos: MesosOperator): SlaveProbes {
   return {
     agents: () => mesos.activeAgents(),
     serves: (slave) =>
@@ -35,8 +35,8 @@ function looksAt(dial: Dial, mesos: MesosOperator): SlaveProbes {
   };
 }
 
-/** Empties a slave, and has Mesos forget it. */
-async function takeOut(args: DrainArgs & { slave: SshTarget }, mesos: MesosOperator, progress: Progress) {
+/** Drains a slave, and marks its agent as gone. */
+async function decommission(args: DrainArgs & { slave: SshTarget }, mesos: MesosOperator, progress: Progress) {
   const { cluster, slave } = args;
   const drained = await drain(args, progress);
   if (!drained) return markUnreachableAgentsGone(cluster.marathon, mesos, slave);
@@ -46,8 +46,8 @@ async function takeOut(args: DrainArgs & { slave: SshTarget }, mesos: MesosOpera
 }
 
 /**
- * Does nothing until it is deleted, which happens before its slave is: then it empties the slave, and Mesos forgets it. A
- * slave that is recreated waits its turn. A slave with persistent volumes stays, unless the update names it.
+ * Drains its slave when it is deleted, which happens before the slave is. Slaves that are replaced take turns. A slave
+ * with persistent volumes is kept, unless the update names it.
  */
 export function drainBeforeRemoval(routes: CoreRoutes): ResourceHandler<DrainInputs, object> {
   const volumeGuard = new SlaveVolumeGuard();
@@ -60,7 +60,7 @@ export function drainBeforeRemoval(routes: CoreRoutes): ResourceHandler<DrainInp
         [core, slave, machineId, timeoutSeconds],
         [news.core, news.slave, news.machineId, news.timeoutSeconds],
       ),
-    // Called while the machine still exists. Once there is a new one, it is too late.
+    // Replace it while the old machine still exists; once the new id is known, it is too late to drain.
     replacedBy: ({ machineId }) => (machineId === unknown ? ["machineId"] : []),
     create: async () => ({}),
     update: async () => ({}),
@@ -75,13 +75,13 @@ export function drainBeforeRemoval(routes: CoreRoutes): ResourceHandler<DrainInp
         try {
           let lost = await volumeGuard.check(sources, slave, operation);
           if (isUpgrade) {
-            await update?.waitForTurn(slave, looksAt(dial, mesos), progress);
+            await update?.waitForTurn(slave, slaveProbes(dial, mesos), progress);
             // The slave took tasks while it waited.
             lost = await volumeGuard.check(sources, slave, operation);
           }
           const staying = update?.plan.slaves.filter((other) => !update?.hasHadTurn(other)) ?? [];
           await assertNotLastActiveSlave(mesos, slave, staying);
-          await takeOut({ cluster, core, slave, timeoutSeconds, isUpgrade }, mesos, progress);
+          await decommission({ cluster, core, slave, timeoutSeconds, isUpgrade }, mesos, progress);
           await markAllGone(
             mesos,
             lost.flatMap(({ agentId }) => agentId ?? []),

@@ -15,14 +15,14 @@ const [ops1, ops2, ops3] = members.map(({ address }) => address) as [string, str
 const gate = createGate(new CoreRoutes());
 const quiet = () => {};
 
-/** Addresses where services answer and are not in sync. */
+/** Addresses whose services respond but are out of sync. */
 let behind: string[];
-/** Addresses where they know no leader. */
+/** Addresses whose services have no leader. */
 let leaderless: string[];
-/** Addresses where they refuse connections. */
+/** Addresses that refuse connections. */
 let stopped: string[];
 
-/** What a core machine says to a question, whichever service is asked. */
+/** A core machine's response, for any of its services. */
 function answer(question: string, address: string): string {
   const isBehind = behind.includes(address);
   const http = (status: number, body = {}) => `HTTP/1.0 ${status} x\r\n\r\n${JSON.stringify(body)}`;
@@ -41,7 +41,7 @@ afterAll(() => {
   for (const server of servers) server.close();
 });
 
-/** Every health command succeeds over it. */
+/** A connection on which every health command succeeds. */
 const connection = {
   exec: async () => JSON.stringify({ core: [{ user: "core", password: "secret" }] }),
   async dial(address: string) {
@@ -64,7 +64,7 @@ function first(container: string, voters?: number) {
   return { ...inputs, ...(voters && { members }) } as Parameters<typeof gate.update>[0];
 }
 
-it("a voter's gate goes before its container, but not before its machine, which has a guard", () => {
+it("a quorum member's gate is replaced with its container, but not with its machine, which has a guard", () => {
   const replaced = (olds: ReturnType<typeof first>, more = {}) =>
     gate.replacedBy?.({ ...olds, containerId: unknown, ...more }, olds);
   expect(replaced(first("zookeeper", 3))).toEqual(["containerId"]);
@@ -72,22 +72,24 @@ it("a voter's gate goes before its container, but not before its machine, which 
   expect(replaced(first("marathon"))).toEqual([]);
 });
 
-it.each(["zookeeper", "mesos-master"])("%s stays while another member is out", async (service) => {
+it.each(["zookeeper", "mesos-master"])("keeps %s while another member is down", async (service) => {
   behind = [ops3];
-  await expect(gate.remove?.(first(service, 3), quiet)).rejects.toThrow(/on ops1 was left as it is.* on ops3/);
+  await expect(gate.remove?.(first(service, 3), quiet)).rejects.toThrow(/on ops1 without losing quorum.* on ops3/);
 });
 
-it("a master stays while another one has its log and no leader, as after a change that has broken it", async () => {
+it("keeps a master while another has recovered its log but has no leader", async () => {
   leaderless = [ops2];
-  await expect(gate.remove?.(first("mesos-master", 3), quiet)).rejects.toThrow(/was left as it is.*ops2 has no leader/);
+  await expect(gate.remove?.(first("mesos-master", 3), quiet)).rejects.toThrow(
+    /without losing quorum.*ops2 has no leader/,
+  );
 });
 
-it("a member does not count as out because nobody can be asked", async () => {
+it("does not treat a member as down when no machine can be queried", async () => {
   vi.spyOn(SshConnection, "connect").mockRejectedValue(new Error("no route"));
   await expect(gate.remove?.(first("zookeeper", 3), quiet)).rejects.toThrow("no route");
 });
 
-it("a member that is out goes whatever the others do, and its successor is waited for", async () => {
+it("replaces an unhealthy member regardless of the others, and waits for its successor", async () => {
   behind = [ops1, ops3];
   await gate.remove?.(first("mesos-master", 3), quiet);
   await expect(gate.create(first("mesos-master", 3), quiet)).rejects.toThrow("has not recovered its replicated log");
@@ -109,7 +111,9 @@ it.each([
   ["a targeted destroy", { kind: "destroy" } as const],
 ])("keeps a member in %s while another is stopped", async (_, operation) => {
   stopped = [ops3];
-  await expect(gate.remove?.(first("zookeeper", 3), quiet, operation)).rejects.toThrow(/on ops1 was left.* on ops3/);
+  await expect(gate.remove?.(first("zookeeper", 3), quiet, operation)).rejects.toThrow(
+    /on ops1 without losing quorum.* on ops3/,
+  );
 });
 
 it.each([1, 5])("changes a member for a core of %i only after the resize has stopped it", async (size) => {
@@ -123,15 +127,15 @@ it("takes the members of a gate in older state from the run's configuration", as
   const olds = { ...first("zookeeper", 3), members: undefined } as Parameters<typeof gate.update>[0];
   await gate.remove?.(olds, quiet, update);
   stopped = [ops3];
-  await expect(gate.remove?.(olds, quiet, update)).rejects.toThrow(/on ops1 was left.* on ops3/);
+  await expect(gate.remove?.(olds, quiet, update)).rejects.toThrow(/on ops1 without losing quorum.* on ops3/);
   await expect(gate.remove?.(olds, quiet, updateOf(1))).rejects.toThrow("Resize the core without --target");
   await expect(gate.remove?.(olds, quiet)).rejects.toThrow("quorum members are unknown");
   await gate.remove?.(olds, quiet, { kind: "destroy" });
 });
 
-it.each(["mesos-master", "marathon", "chronos"])("%s that answers passes only with a leader", async (service) => {
+it.each(["mesos-master", "marathon", "chronos"])("%s passes only when it has a leader", async (service) => {
   const changed = () => gate.update(first(service), { ...first(service), containerId: "b" }, quiet);
   await changed();
   leaderless = [ops1];
-  await expect(changed()).rejects.toThrow(/on ops1 has no leader.*To go back/);
+  await expect(changed()).rejects.toThrow(/on ops1 has no leader.*To roll back/);
 });

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import { retry } from "@drover/lib/poll";
 import type { Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
 import type { CoreRoutes } from "../../../operations/quorum/core-routes";
@@ -18,11 +18,11 @@ export interface GateInputs {
   machine: SshTarget;
   /** Name of the container. */
   container: string;
-  /** Command inside the container that succeeds when the member is healthy: its own health check. */
+  /** The container's health check command. */
   health: string[];
-  /** Changes when the container was replaced; that is what the gate waits after. */
+  /** Changes when the container is replaced, which makes the gate wait again. */
   containerId: string;
-  /** How many members vote, where they do. With another number all have been stopped, and none is healthy alone. */
+  /** The quorum's size, for a quorum member. After a resize all members are stopped, and none is healthy alone. */
   voters?: number;
   /** The quorum members that the container is configured for. Absent in state written before 0.2.0. */
   members?: Member[];
@@ -33,64 +33,58 @@ const pollMs = 500;
 const checkLimitMs = 15_000;
 
 /**
- * Runs the health check at once: waiting for the Docker engine to do it would take up to its interval, which is long
- * because an idle cluster should be idle. A connection that is lost meanwhile says nothing about the service: the next
- * look has a new one.
+ * Runs the health check directly, because Docker's own interval is long. A lost connection says nothing about the
+ * service, so the next attempt reconnects.
  */
 async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void> {
   const { machine, container } = inputs;
   const check = shellCommand(["docker", "exec", container, ...inputs.health]);
-  const until = Date.now() + inputs.timeoutSeconds * 1000;
   const link = new ClusterLink([machine]);
   let connection: SshConnection | undefined;
+  const probe = async () => {
+    if (connection === undefined || connection.isClosed) connection = await SshConnection.connect(machine);
+    await connection.exec(check, checkLimitMs);
+    await inSync[container]?.(link.dial, machine);
+  };
+  const retryIf = ({ message }: Error) => {
+    progress(`waiting for ${container} on ${machine.hostname}: not healthy (${message})`);
+    return true;
+  };
   try {
-    for (;;) {
-      let problem: string;
-      try {
-        if (connection === undefined || connection.isClosed) connection = await SshConnection.connect(machine);
-        await connection.exec(check, checkLimitMs);
-        await inSync[container]?.(link.dial, machine);
-        return;
-      } catch (error) {
-        problem = (error as Error).message;
-      }
-      if (Date.now() > until) {
-        throw new Error(
-          `${container} on ${machine.hostname} is not healthy (${problem}) ${inputs.timeoutSeconds} s after its change, so on the other machines it was left as it is. To go back, restore the former value and run \`npm run up -- ${machine.stack}\`. Its log: ${coreLogCommand(machine, container)}`,
-        );
-      }
-      progress(`waiting for ${container} on ${machine.hostname}: not healthy (${problem})`);
-      await delay(pollMs);
-    }
+    await retry(probe, { timeoutMs: inputs.timeoutSeconds * 1000, intervalMs: pollMs, retryIf });
+  } catch (error) {
+    throw new Error(
+      `${container} on ${machine.hostname} is not healthy (${(error as Error).message}) ${inputs.timeoutSeconds} s after its change, so it was not changed on the other machines. To roll back, restore the previous value and run \`drover up ${machine.stack}\`. Its log: ${coreLogCommand(machine, container)}`,
+    );
   } finally {
     connection?.close();
     link.close();
   }
 }
 
-/** @throws Error when the other members of a voter's service do not become healthy without it */
+/** @throws Error when the other quorum members do not become healthy without this one */
 async function waitForOthers(
   inputs: GateInputs,
   members: readonly Member[],
-  ways: readonly SshTarget[],
+  routes: readonly SshTarget[],
   progress: Progress,
 ): Promise<void> {
   const { machine, container, timeoutSeconds } = inputs;
   const { hostname, stack } = machine;
   await waitUntilStable(
-    () => peerProblems({ container, hostname }, members, ways),
+    () => peerProblems({ container, hostname }, members, routes),
     timeoutSeconds * 1000,
-    (wrong) => progress(`${container} on ${hostname} stays until the others do without it: ${wrong}`),
+    (wrong) => progress(`waiting until the quorum is healthy without ${container} on ${hostname}: ${wrong}`),
   ).catch((error: Error) => {
     const out = members.find(
       (member) => member.hostname !== hostname && error.message.includes(`on ${member.hostname} `),
     );
-    // An update goes in the order of the machines, so it would never get to a later one that a change has broken.
+    // An update follows the order of the machines, so it would never reach a later member that is broken.
     const alone = out
-      ? `. If this change is what mends it, give it to that member first: \`pulumi up -s ${stack} --target '**::${container}-${out.hostname}'\``
+      ? `\nIf this change repairs that member, apply it there first: \`pulumi up -s ${stack} --target '**::${container}-${out.hostname}'\``
       : "";
     throw new Error(
-      `${container} on ${hostname} was left as it is, since after ${timeoutSeconds} s the others cannot do without it: ${error.message}. Mend that first: start what is stopped, or take the change back and run \`npm run up -- ${stack}\`, which makes again what is gone. Then make the change${alone}`,
+      `cannot update ${container} on ${hostname} without losing quorum: ${error.message} (after ${timeoutSeconds} s). ${hostname} was not changed.\nStart the stopped members, or revert your change and run \`drover up ${stack}\` to recreate missing ones. Then apply the change again.${alone}`,
     );
   });
 }

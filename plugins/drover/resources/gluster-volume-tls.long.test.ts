@@ -28,7 +28,7 @@ let other: Authority;
 
 const sideOf = (number: number) => (number === server ? "server" : "client");
 
-/** Gives a machine a certificate of an authority, and has it trust that one alone. */
+/** Issues a certificate to a machine, which then trusts only that CA. */
 async function certify(number: number, by: Authority) {
   const side = sideOf(number);
   const files = tlsFiles({ ...(await issueMemberCertificate(by, storageNames[side])), authority: by.caCertificate });
@@ -56,7 +56,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 }, 60_000);
 
-it("with TLS a client with a certificate of the cluster's authority has the volume, and no other", async () => {
+it("with TLS, only a client with a certificate of the cluster's CA can mount the volume", async () => {
   const environment = environmentOf("test", {
     "drover:network": JSON.stringify({ subnet: machines.subnet }),
     "drover:core": JSON.stringify({ m1: { id: 1 } }),
@@ -83,15 +83,15 @@ it("with TLS a client with a certificate of the cluster's authority has the volu
   await expect(machines.run(stranger, "cat /mnt/gv0/file")).rejects.toThrow();
   const plain = `openssl s_client -brief -connect ${machines.address(server)}:24007 </dev/null 2>&1`;
   expect(await machines.run(client, `${plain} || true`)).toMatch(/TLSv1\.[23]/);
-  expect(glusterVolume.check?.(inputs, { ...inputs, options: {} })[0]?.reason).toContain("was made with TLS");
+  expect(glusterVolume.check?.(inputs, { ...inputs, options: {} })[0]?.reason).toContain("was created with TLS");
 });
 
-it("its files are saved over SSH and put back", async () => {
+it("its files can be saved and restored over SSH", async () => {
   await machines.run(client, "mkdir /mnt/gv0/a && seq 100000 > /mnt/gv0/a/numbers && chown 33:44 /mnt/gv0/a/numbers");
   const archive = await buffer(await readSharedVolume([machines.target(server)]));
   await machines.run(client, "rm -r /mnt/gv0/a && echo changed > /mnt/gv0/file");
   await restoreChangedFiles([machines.target(server)], () => Readable.from([archive]));
-  // For a second the client's kernel goes on with the file that was there before.
+  // The client's kernel caches the old file for a second.
   await until("the client to see what was put back", 10, async () => {
     const show = "cat /mnt/gv0/file; wc -l < /mnt/gv0/a/numbers; stat -c %u:%g /mnt/gv0/a/numbers";
     const seen = await machines.run(client, show);
@@ -100,12 +100,12 @@ it("its files are saved over SSH and put back", async () => {
   });
 });
 
-it("another authority counts from the next connection on, with no server and no client started again", async () => {
+it("a new CA applies from the next connection, without restarting servers or clients", async () => {
   const mount = () => machines.run(client, "systemctl show --property=MainPID drover-shared-volume");
   const before = await mount();
   await Promise.all([certify(server, other), certify(client, other)]);
   await until("the new authority's client to get in", 60, () => machines.run(stranger, "cat /mnt/gv0/file"));
-  // So that the client has to connect again.
+  // Forces the client to reconnect.
   await machines.run(server, "gluster --mode=script volume stop gv0 && gluster volume start gv0");
   await until("the old client to write", 60, () => machines.run(client, "echo again | tee /mnt/gv0/later"));
   expect(await mount()).toBe(before);

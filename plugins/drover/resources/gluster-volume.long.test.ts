@@ -25,16 +25,16 @@ const mounted = () => onClient("grep -q ' /mnt/gv0 fuse.glusterfs ' /proc/mounts
 const brick = (number: number) =>
   machines.run(number, `cd ${brickFolder} && find . -path ./.glusterfs -prune -o -type f -exec md5sum {} + | sort`);
 
-it("nobody can write into the bare folder while the volume is missing, and its user waits", async () => {
+it("the mount point is read-only while the volume is missing, and its user waits", async () => {
   await until("the guard below the mount", 90, () => onClient("grep ' /mnt/gv0 tmpfs ro' /proc/mounts"));
   for (const write of ["touch /mnt/gv0/lost", "mkdir /mnt/gv0/lost"]) {
-    // The second is what a client says between its start and its end.
+    // The second message comes from a client that is still starting.
     await expect(onClient(write)).rejects.toThrow(/Read-only file system|Transport endpoint is not connected/);
   }
   await expect(onClient("timeout 2 drover-shared-volume wait")).rejects.toThrow();
 });
 
-it("a first attempt that was cut off is no hindrance; the volume is made, and the client has it by itself", async () => {
+it("creates the volume after an interrupted attempt, and the client mounts it by itself", async () => {
   await machines.run(1, `gluster --mode=script peer probe ${machines.address(2)}`);
   await machines.run(1, `mkdir -p ${brickFolder} && setfattr -n trusted.glusterfs.volume-id -v 0x1234 ${brickFolder}`);
   await glusterVolume.create(inputs, progress);
@@ -52,7 +52,7 @@ it("a first attempt that was cut off is no hindrance; the volume is made, and th
   await expect(onClient("ls /mnt/gv0/lost")).rejects.toThrow("No such file");
 });
 
-it("doing it again changes nothing, and a refresh tells what was changed by hand", async () => {
+it("is idempotent, and a refresh reports manual changes", async () => {
   const before = await machines.run(1, "cat /var/lib/glusterd/vols/gv0/info");
   await glusterVolume.update(inputs as never, inputs, progress);
   expect(await machines.run(1, "cat /var/lib/glusterd/vols/gv0/info")).toBe(before);
@@ -65,13 +65,13 @@ it("doing it again changes nothing, and a refresh tells what was changed by hand
   expect(glusterVolume.changed((await glusterVolume.read?.(inputs as never)) as never, inputs)).toBe(false);
 });
 
-it("a client that crashed mounts again by itself", async () => {
+it("a crashed client remounts by itself", async () => {
   await onClient("pkill -9 glusterfs");
   await until("the client's mount", 20, mounted);
   expect(await onClient("wc -l < /mnt/gv0/a/numbers")).toBe("1000");
 });
 
-it("a brick that runs, and whose second start has failed, is found again", async () => {
+it("finds a running brick whose second start failed", async () => {
   const failedStart = `p=$(ls /run/gluster/vols/gv0/*.pid); mv $p $p.first; mkdir $p
 gluster --mode=script volume start gv0 force; rmdir $p; mv $p.first $p`;
   await machines.run(2, failedStart);
@@ -81,7 +81,7 @@ gluster --mode=script volume start gv0 force; rmdir $p; mv $p.first $p`;
   expect(await copies()).not.toContain("not connected");
 });
 
-it("one server gone: writes go on after the ping time-out; back on its disk it is healed when the update ends", async () => {
+it("writes continue after the ping timeout when a server is lost, and the update heals it when it returns", async () => {
   await machines.lose(2, false);
   await onClient(
     "for i in $(seq 50); do dd if=/dev/zero of=/mnt/gv0/a/f$i bs=64k count=1 conv=fsync status=none; done",
@@ -96,7 +96,7 @@ it("one server gone: writes go on after the ping time-out; back on its disk it i
   expect(await brick(2)).toBe(await brick(1));
 });
 
-it("a server that comes back without its disk gets its place and all files again", async () => {
+it("heals a server that returns with an empty disk", async () => {
   await machines.lose(3, true);
   await onClient("echo written meanwhile > /mnt/gv0/a/new");
   await machines.boot(3, glusterServer(false));
@@ -113,7 +113,7 @@ it("a server that comes back without its disk gets its place and all files again
   );
 });
 
-it("limits what a folder and the whole volume hold", async () => {
+it("enforces quotas on folders and on the whole volume", async () => {
   inputs = { ...inputs, quotasGb: { "/": 1, "/small": 0.01 } };
   await glusterVolume.update(inputs as never, inputs, progress);
   await until("the volume's size to be its limit", 20, async () => {
@@ -134,7 +134,7 @@ it("limits what a folder and the whole volume hold", async () => {
   await onClient("echo still > /mnt/gv0/a/writable");
 });
 
-it("two servers gone: writes are refused with an error, and what was written stays as it was", async () => {
+it("rejects writes when two servers are lost, and keeps the existing files", async () => {
   for (const number of [2, 3]) await machines.run(number, "pkill -9 glusterfsd; systemctl stop glusterd");
   await until("writes to be refused", 40, async () => {
     const wrote = await onClient("timeout 20 dd if=/dev/zero of=/mnt/gv0/a/refused bs=1k count=1 conv=fsync").then(
@@ -149,7 +149,7 @@ it("two servers gone: writes are refused with an error, and what was written sta
   expect(await onClient("wc -l < /mnt/gv0/a/numbers")).toBe("1000");
 });
 
-it("is removed with its files, unless they are to be kept", async () => {
+it("is deleted with its files, unless it is retained", async () => {
   await glusterVolume.remove?.({ ...inputs, retain: true } as never, progress);
   expect(await glusterVolume.read?.(inputs as never)).toBeDefined();
   await glusterVolume.remove?.(inputs as never, progress);

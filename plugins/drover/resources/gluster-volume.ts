@@ -18,21 +18,21 @@ import { removeInodeGuard } from "../../../templates/storage/inode-guard";
 import type { Failure, ResourceHandler } from "../server/resource";
 
 export interface GlusterVolumeInputs extends WantedVolume {
-  /** All servers of the pool. Their address is their name in it. */
+  /** All servers of the pool, which knows them by address. */
   servers: SshTarget[];
-  /** How many of them, the first ones, hold a brick: a full copy. */
+  /** How many of the first servers hold a brick, which is a full replica. */
   replicas: number;
-  /** Changes when a server was made again: its brick is looked at, and healed. */
+  /** Changes when a server is replaced, so that its brick is checked and healed. */
   machineIds: string[];
-  /** Changes with the number of servers, also when that is taken back half-way. Default 0. */
+  /** Changes with the number of servers, even when a resize is reverted halfway. Default: 0. */
   resizes?: number;
   /** Options of the whole pool. */
   poolOptions: Record<string, string>;
   /** Space that stays free on the bricks' disks. Default: GlusterFS's own 1%. */
   reserve?: Reserve;
-  /** What a removal does: true leaves volume and files as they are. */
+  /** Keep the volume and its files when the resource is deleted. */
   retain: boolean;
-  /** Limit of everything, healing included. */
+  /** The timeout of the whole change, including healing. */
   timeoutSeconds: number;
 }
 
@@ -51,7 +51,7 @@ async function withServers<T>(inputs: GlusterVolumeInputs, work: (servers: Glust
   }
 }
 
-/** Brings pool and volume to what is wanted, from whatever is there: safe to repeat after it was cut off anywhere. */
+/** Brings the pool and the volume to the wanted state. It is safe to repeat after any interruption. */
 function converge(inputs: GlusterVolumeInputs, before: Partial<GlusterVolumeInputs>, progress: Progress) {
   const { name, brickFolder, timeoutSeconds, poolOptions, reserve } = inputs;
   const until = Date.now() + timeoutSeconds * 1000;
@@ -75,8 +75,8 @@ function converge(inputs: GlusterVolumeInputs, before: Partial<GlusterVolumeInpu
   });
 }
 
-/** The volume as any server that can be reached knows it. `sure` when all were asked. */
-async function look(inputs: GlusterVolumeInputs) {
+/** The volume as a reachable server reports it. `sure` is set when all servers were queried. */
+async function readVolume(inputs: GlusterVolumeInputs) {
   const asked = await Promise.allSettled(
     inputs.servers.map(async (target) => {
       const server = await GlusterServer.connect(target);
@@ -104,28 +104,28 @@ async function removeVolume(inputs: GlusterVolumeInputs, progress: Progress): Pr
       await Promise.all(servers.map((server) => server.root(`rm -rf ${brickFolder}`)));
     });
   } catch (error) {
-    // Machines that are gone or cut off must not keep a cluster from being removed; their disks go with them.
-    progress(`${name} was not removed by itself: ${(error as Error).message}`);
+    // Unreachable machines must not block deleting the cluster. Their disks are deleted with them.
+    progress(`${name} could not be deleted, and is removed with its machines: ${(error as Error).message}`);
   }
 }
 
-/** Servers with TLS and servers without do not speak to each other, and clouds' core machines keep their user data. */
+/** Servers with and without TLS cannot communicate, and core machines on clouds keep their user data. */
 function changedTls(olds: Partial<GlusterVolumeInputs>, news: GlusterVolumeInputs): Failure[] {
   const [had, has] = [olds, news].map(({ options }) => options?.["server.ssl"] === "on");
   if (olds.options === undefined || had === has) return [];
-  const reason = `${news.name} was made ${had ? "with" : "without"} TLS and stays so: set drover:sharedVolume.tls to ${had}, or restore a backup into a new cluster`;
+  const reason = `${news.name} was created ${had ? "with" : "without"} TLS, which cannot be changed: set drover:sharedVolume.tls to ${had}, or restore a backup into a new cluster`;
   return [{ property: "options", reason }];
 }
 
-/** A GlusterFS volume on the core machines: trusted pool, bricks, options, quotas, and its healing as part of a change. */
+/** A GlusterFS volume on the core machines: trusted pool, bricks, options and quotas. A change includes healing. */
 export const glusterVolume: ResourceHandler<GlusterVolumeInputs, Record<string, never>> = {
   check: changedTls,
-  // A refresh and a removal log in with the key that the state has.
+  // Refresh and delete log in with the key in the state, so it is kept current.
   changed: (olds, news) => wanted(olds) !== wanted(news) || olds.servers[0]?.privateKey !== news.servers[0]?.privateKey,
   create: (news, progress) => converge(news, {}, progress),
   update: (olds, news, progress) => converge(news, olds, progress),
   async read(olds) {
-    const { info, sure } = await look(olds);
+    const { info, sure } = await readVolume(olds);
     if (!info) return sure ? undefined : olds;
     const options = Object.keys(olds.options).map((option) => [option, info.options[option] ?? ""]);
     return { ...olds, options: Object.fromEntries(options) } as Known;
@@ -144,7 +144,7 @@ export const glusterVolume: ResourceHandler<GlusterVolumeInputs, Record<string, 
   },
 };
 
-/** Those inputs whose change asks for work; how servers are reached does not. */
+/** The inputs whose change needs work on the servers. Connection details do not. */
 function wanted({
   name,
   brickFolder,

@@ -19,7 +19,7 @@ async function updated(olds: Known, step: number): Promise<Known> {
 
 afterEach(() => void vi.useRealTimers());
 
-it("what one step uses, the steps before and after it accept; after three nothing old is left", async () => {
+it("each rotation step's secrets are accepted by its neighbours, and none of the old ones is left after three", async () => {
   const accepts = (one: Known, other: Known) => {
     expect(one.authorities).toContain(other.caCertificate);
     expect(one.authorizedKeys).toContain(other.sshPublicKey);
@@ -42,12 +42,12 @@ it("what one step uses, the steps before and after it accept; after three nothin
   }
 });
 
-it.each([0, 1, 2, 3])("a state without generations goes on with its keys at step %i", async (step) => {
+it.each([0, 1, 2, 3])("a state without generations keeps its keys at step %i", async (step) => {
   const { generations: _, seeds: __, ...old } = await made();
   expect(await updated(old as Known, step)).toMatchObject(keysOf(old));
 });
 
-it("certificates are renewed at half of their life, but not again and again when the authority ends", async () => {
+it("renews certificates at half of their lifetime, but not repeatedly when the CA is about to expire", async () => {
   const known = await made();
   const wanted = { ...keysOf(known), commonName: "member" };
   const issue = async () => ({ ...wanted, ...(await certificate.create(wanted, tell)) });
@@ -64,7 +64,7 @@ it("certificates are renewed at half of their life, but not again and again when
   expect(dueOn(3600, await issue())).toEqual([true, false]);
 });
 
-it("no step is left out, since old secrets would end with no warning", () => {
+it("rejects skipping a rotation step", () => {
   expect(identity.check?.(at(0), at(2))).toEqual([
     { property: "rotation", reason: expect.stringContaining("can become 1, not 2") },
   ]);

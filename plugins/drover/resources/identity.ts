@@ -14,43 +14,43 @@ import type { ResourceHandler } from "../server/resource";
 export interface IdentityInputs {
   /** Name of the cluster, for the certificates' subjects. */
   cluster: string;
-  /** The front door's certificate is for this domain and every name directly below it. */
+  /** The load balancer's certificate covers this domain and its direct subdomains. */
   domain: string;
-  /** Counts the steps in which the secrets have changed: see {@link generationsAt}. */
+  /** The rotation step: see {@link generationsAt}. */
   rotation: number;
-  /** Whether services ask each other for passwords. Default: they do not. */
+  /** Whether internal authentication is on. Default: false. */
   internalAuth?: boolean;
 }
 
-/** What passwords inside the cluster are derived from. */
+/** The secret that internal passwords are derived from. */
 export interface Seed {
-  /** Tells it from the seeds before it. No secret. */
+  /** Distinguishes it from earlier seeds. Not secret. */
   generation: number;
   secret: string;
 }
 
-/** Its keys are those in use. */
+/** The inherited keys are the current ones. */
 export interface IdentityOutputs extends Keys, ServerCertificate {
   username: string;
-  /** Works, too. During a rotation it is another one: first the next, then the former. */
+  /** Also accepted. During a rotation it is first the next password, then the previous one. */
   formerPassword: string;
   /** The first is in use, all are accepted. A rotation goes [old], [old, new], [new, old], [new]. */
   seeds: Seed[];
   /** In the order of the seeds. */
   generations: Generation[];
-  /** PEM of all authorities that are trusted, the newest first. */
+  /** All trusted CA certificates in PEM, the newest first. */
   authorities: string;
-  /** All SSH keys that may log in, one a line, the newest first. */
+  /** All authorized SSH keys, one per line, the newest first. */
   authorizedKeys: string;
 }
 
-/** What a state has. One from before there were generations has one set of keys, which stays in use. */
+/** The recorded generations. An older state has a single set of keys, which stays in use. */
 function generationsIn(olds: IdentityOutputs, rotation: number): Generation[] {
   const [generation] = generationsAt(rotation);
   return olds.generations ?? [{ ...keysOf(olds), generation, seed: olds.seeds?.[0]?.secret ?? generateSeed() }];
 }
 
-/** The secrets after a step: what is known and still wanted stays, what is missing is made. */
+/** The secrets of a rotation step. Existing ones are kept, and missing ones are generated. */
 async function secretsAt({ cluster, rotation }: IdentityInputs, known: readonly Generation[]) {
   const take = (wanted: number) =>
     known.find(({ generation }) => generation === wanted) ?? createGeneration(cluster, wanted);
@@ -70,8 +70,8 @@ async function secretsAt({ cluster, rotation }: IdentityInputs, known: readonly 
 }
 
 /**
- * All that a cluster's secrets hang on: certificate authority, the front door's certificate, SSH key, password, seeds. They
- * are kept in the state and change in steps; a changed domain or a certificate that is due gives a new certificate.
+ * The root of a cluster's secrets: CA, server certificate, SSH key, password and seeds. They are stored in the state,
+ * and rotate in steps. The certificate is reissued when it is due or the domain changes.
  */
 export const identity: ResourceHandler<IdentityInputs, IdentityOutputs> = {
   check({ rotation: before = 0, domain, internalAuth: had = false }, { rotation, internalAuth = false }) {

@@ -13,7 +13,7 @@ let machines: Machines;
 
 const reader = { name: "reader", units: ["reader.service"] };
 
-/** Reads its secret when it starts, as services do, and is not tried again. */
+/** Reads its secret once at start, as services do, and is never restarted on failure. */
 const unit = `[Service]
 Type=oneshot
 RemainAfterExit=yes
@@ -26,7 +26,7 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => machines?.remove());
 
-it("has a unit wait for its secret, which is root's alone, and start again when that has changed, and only then", async () => {
+it("a unit waits for its root-only secret, and restarts only when the secret changes", async () => {
   const inputs = (content: string, other: string): MachineFilesInputs => ({
     machine: machines.target(number),
     machineId: "m0",
@@ -49,7 +49,7 @@ it("has a unit wait for its secret, which is root's alone, and start again when 
   expect(seen).toBe("it's $one, two, b 600 root");
 }, 180_000);
 
-it("a running machine is told whom to trust: both keys, then only the new one", async () => {
+it("a running machine trusts both keys, and then only the new one", async () => {
   const old = machines.target(number);
   const key = generateKeyPair();
   const fresh = { ...old, privateKey: key.private };

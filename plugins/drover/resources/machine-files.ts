@@ -8,12 +8,12 @@ import type { ResourceHandler } from "../server/resource";
 
 export interface MachineFilesInputs {
   machine: SshTarget;
-  /** Changes when the machine was made again. */
+  /** Changes when the machine is replaced. */
   machineId: string;
   secrets: SecretFiles[];
-  /** The command that shows how the machine boots. */
+  /** The command that shows the machine's boot log. */
   bootLog: string;
-  /** How long to wait for the machine, and for its units to start again. */
+  /** How long to wait for the machine, and for its units to restart. */
   timeoutSeconds: number;
 }
 
@@ -30,7 +30,7 @@ async function copyFiles(inputs: MachineFilesInputs, progress: Progress): Promis
   return {};
 }
 
-/** Secrets on a machine. They go with it: to remove them alone leaves them there, unused. */
+/** Secret files on a machine. Deleting the resource leaves them there. */
 export const machineFiles: ResourceHandler<MachineFilesInputs, object> = {
   changed: (olds, news) => olds.machineId !== news.machineId || !isDeepStrictEqual(olds.secrets, news.secrets),
   create: copyFiles,

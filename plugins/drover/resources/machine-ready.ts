@@ -7,20 +7,20 @@ import type { ResourceHandler } from "../server/resource";
 
 export interface MachineReadyInputs {
   machine: SshTarget;
-  /** Changes when the machine was made again. */
+  /** Changes when the machine is replaced. */
   machineId: string;
-  /** References built on this computer that must be in the machine's image store. */
+  /** Locally built images that must be in the machine's image store. */
   images: string[];
   /** True when the images are in a registry. Default: they are copied from the host. */
   pull?: boolean;
-  /** The command that shows how the machine boots. */
+  /** The command that shows the machine's boot log. */
   bootLog: string;
   timeoutSeconds: number;
 }
 
 const engine = { command: "docker version -f '{{.Server.Version}}'", label: "Docker" };
 
-async function makeReady(inputs: MachineReadyInputs, progress: Progress): Promise<Record<string, never>> {
+async function prepareMachine(inputs: MachineReadyInputs, progress: Progress): Promise<Record<string, never>> {
   const connection = await waitForSsh(inputs.machine, engine, inputs.bootLog, inputs.timeoutSeconds, progress);
   try {
     if (inputs.pull) await pullImages(connection, inputs.images, progress, inputs.timeoutSeconds * 1000);
@@ -32,12 +32,12 @@ async function makeReady(inputs: MachineReadyInputs, progress: Progress): Promis
 }
 
 /**
- * There when a machine can be worked with: SSH and Docker answer, and the images that were built on this computer are
- * in its store. A new machine was seeded with them; one that has been running gets what was built since.
+ * Completes when SSH and Docker respond and the machine has the images. A new machine is seeded with them; a running
+ * one receives those built since.
  */
 export const machineReady: ResourceHandler<MachineReadyInputs, Record<string, never>> = {
   changed: (olds, news) =>
     olds.machineId !== news.machineId || JSON.stringify(olds.images) !== JSON.stringify(news.images),
-  create: makeReady,
-  update: (_olds, news, progress) => makeReady(news, progress),
+  create: prepareMachine,
+  update: (_olds, news, progress) => prepareMachine(news, progress),
 };

@@ -8,11 +8,11 @@ import type { ResourceHandler } from "../server/resource";
 
 export interface MachineTrustInputs {
   machine: SshTarget;
-  /** All keys that may log in to the cluster's account, one a line. */
+  /** All authorized SSH keys, one per line. */
   authorizedKeys: string;
-  /** PEM of all authorities that the cluster's registry may be known by. */
+  /** All CA certificates that verify the cluster's registry, in PEM. */
   authorities: string;
-  /** The command that shows how the machine boots. */
+  /** The command that shows the machine's boot log. */
   bootLog: string;
   /** How long to wait for the machine. */
   timeoutSeconds: number;
@@ -20,7 +20,7 @@ export interface MachineTrustInputs {
 
 const commandLimitMs = 60_000;
 
-/** Written beside, synced and renamed: half a file of keys would let nobody in to mend it. */
+/** Replaces the files atomically, because a truncated authorized_keys would lock everyone out. */
 const script = ({ machine: { user }, authorizedKeys, authorities }: MachineTrustInputs) => `set -eu
 put() {
   cp -p "$1" "$1.new"
@@ -33,7 +33,7 @@ put ~${user}/.ssh/authorized_keys ${shellWord(authorizedKeys)}
 [ ! -e ${registryAuthorityFile} ] || put ${registryAuthorityFile} ${shellWord(authorities)}
 `;
 
-async function tell(inputs: MachineTrustInputs, progress: Progress): Promise<object> {
+async function installTrust(inputs: MachineTrustInputs, progress: Progress): Promise<object> {
   const { machine, bootLog, timeoutSeconds } = inputs;
   const probe = { command: "sudo -n true", label: "sudo" };
   const connection = await waitForSsh(machine, probe, bootLog, timeoutSeconds, progress);
@@ -45,9 +45,9 @@ async function tell(inputs: MachineTrustInputs, progress: Progress): Promise<obj
   return {};
 }
 
-/** Whom a running machine trusts. sshd and Docker read it for each connection; a new machine has it in its user data. */
+/** The SSH keys and CAs that a running machine trusts. sshd and Docker read them at each connection. */
 export const machineTrust: ResourceHandler<MachineTrustInputs, object> = {
   changed: (olds, news) => olds.authorizedKeys !== news.authorizedKeys || olds.authorities !== news.authorities,
-  create: tell,
-  update: (_olds, news, progress) => tell(news, progress),
+  create: installTrust,
+  update: (_olds, news, progress) => installTrust(news, progress),
 };

@@ -27,35 +27,35 @@ import { isUnknown } from "../server/values";
 
 export interface MarathonWorkloadInputs {
   core: SshTarget[];
-  /** The app or group as Marathon takes it. */
+  /** The app's or group's JSON. */
   definition: Definition;
-  /** Further variables for the environment of every app in it; secret. */
+  /** Secret environment variables for each of its apps. */
   secrets: Record<string, string>;
-  /** What they are sealed with; secret. Without it, for a published Marathon, they stand in the definition as they are. */
+  /** The key that encrypts them. Without one, as for upstream's Marathon image, they are sent unencrypted. */
   secretsKey?: string;
   timeoutSeconds: number;
-  /** Whether a change that is not up in time is taken back. */
+  /** Whether to undo a change that is not healthy in time. */
   rollBack: boolean;
 }
 
 type Handler = ResourceHandler<MarathonWorkloadInputs, object>;
 
-/** What apps and groups differ in. */
+/** How apps and groups differ. */
 interface Kind {
-  /** Of the API's path. */
+  /** The segment of the API's path. */
   collection: "apps" | "groups";
   put: Put;
-  /** The definition in an answer of the API. */
+  /** Extracts the definition from a response. */
   read(answer: Record<string, unknown>): Definition;
 }
 
-/** As Marathon gets it. */
-const whole = ({ definition, secrets, secretsKey }: MarathonWorkloadInputs) =>
+/** The definition as it is sent to Marathon. */
+const withSecrets = ({ definition, secrets, secretsKey }: MarathonWorkloadInputs) =>
   withVariables(definition, sealed(secrets, secretsKey));
 
 const pathOf = ({ collection }: Kind, { id }: Definition) => `/v2/${collection}/${id.replace(/^\/+/, "")}`;
 
-/** The fields that Marathon would refuse, by its own rules and in its own words. */
+/** The fields that Marathon would reject, with its own messages. */
 function failures({ put }: Kind, news: MarathonWorkloadInputs): Failure[] {
   const noPod = ({ id }: { id: string }) => {
     return {
@@ -65,7 +65,7 @@ function failures({ put }: Kind, news: MarathonWorkloadInputs): Failure[] {
   };
   if (news.definition.containers) return [noPod(news.definition)];
   try {
-    return [...put(empty, whole(news)).specs.values()].filter(isPod).map(noPod);
+    return [...put(empty, withSecrets(news)).specs.values()].filter(isPod).map(noPod);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     const { details, message } = error.body;
@@ -83,8 +83,8 @@ async function find(marathon: MarathonClient, kind: Kind, definition: Definition
   }
 }
 
-/** Puts what there was before in the place of a change that doesn't work, which may have ended its deployment. */
-async function takeBack(marathon: MarathonClient, path: string, former: Definition | undefined): Promise<void> {
+/** Restores the previous version after a failed change, whose deployment may already have ended. */
+async function restorePrevious(marathon: MarathonClient, path: string, former: Definition | undefined): Promise<void> {
   const query = { force: "true" };
   if (former) await marathon.call("PUT", path, { query, body: { version: former.version } });
   else await marathon.call("DELETE", path, { query });
@@ -106,7 +106,7 @@ async function removeFormer(
   else for (const id of ids) await marathon.deleteApp(id);
 }
 
-/** The fields of an app that are not as wanted; of a group, all that it has. */
+/** The fields of an app that have drifted; for a group, all its fields. */
 function drifted(declared: Definition, found: Definition, before: Root, after: Root): string[] {
   const [current, wanted] = [before, after].map(({ specs }) => Object(specs.get(absoluteId(declared.id))));
   const fields = Object.keys({ ...current, ...wanted }).filter((key) => !isDeepStrictEqual(current[key], wanted[key]));
@@ -115,7 +115,7 @@ function drifted(declared: Definition, found: Definition, before: Root, after: R
   );
 }
 
-/** An app or group on the cluster's own Marathon: there when all its instances are healthy. */
+/** An app or a group on the cluster's Marathon. It completes when all instances are healthy. */
 function workload(kind: Kind): Handler {
   const deploy: Handler["create"] = async (news, progress, operation) => {
     const { definition, core, timeoutSeconds, rollBack } = news;
@@ -134,31 +134,31 @@ function workload(kind: Kind): Handler {
       assertMayDelete(lost, operation);
       // Marathon would keep the volumes of an app that a group merely omits.
       for (const { id } of lost) if (!ids.includes(id)) await marathon.deleteApp(id);
-      const { group: body, apps } = groupRequests(whole(news), declared);
+      const { group: body, apps } = groupRequests(withSecrets(news), declared);
       const query = { force: "true", partialUpdate: "false" };
       await marathon.call("PUT", path, { query, body });
       if (apps.length > 0) await marathon.call("PUT", "/v2/apps", { query, body: apps });
       const up = ids.map((id, index) => awaitApp(cluster, id, { before: before[index], timeoutSeconds }, progress));
       await Promise.all(up).catch(async (error: Error) => {
-        if (!rollBack) throw new Error(`${error.message}\nMarathon goes on trying.`);
-        await takeBack(marathon, path, former);
-        throw new Error(`${error.message}\nIt is taken back to what there was.`);
+        if (!rollBack) throw new Error(`${error.message}\nMarathon keeps retrying the deployment.`);
+        await restorePrevious(marathon, path, former);
+        throw new Error(`${error.message}\nThe change was rolled back.`);
       });
       await releaseVolumes(marathon, lost);
     });
     return {};
   };
-  /** What makes a change: another key does where it seals something. */
-  const meaning = (inputs: MarathonWorkloadInputs) => kind.put(empty, whole(inputs)).specs;
+  /** What Marathon would store. A new key changes it only if there are secrets. */
+  const storedSpecs = (inputs: MarathonWorkloadInputs) => kind.put(empty, withSecrets(inputs)).specs;
   return {
     check: (_olds, news) => (isUnknown(news.definition) ? [] : failures(kind, news)),
     changed: (olds, news) =>
       isUnknown(news.definition) ||
-      !isDeepStrictEqual(meaning(olds), meaning(news)) ||
+      !isDeepStrictEqual(storedSpecs(olds), storedSpecs(news)) ||
       areAllReplaced(olds.core, news.core),
     create: deploy,
     async update(olds, news, progress, operation) {
-      if (isDeepStrictEqual(meaning(olds), meaning(news))) return {};
+      if (isDeepStrictEqual(storedSpecs(olds), storedSpecs(news))) return {};
       await deploy(news, progress, operation);
       const run = { declared: declaredIn(operation).add(news.definition), operation };
       await withMarathon(news.core, ({ marathon }) => removeFormer(marathon, kind, olds.definition, run));
@@ -175,12 +175,12 @@ function workload(kind: Kind): Handler {
         const found = await find(marathon, kind, olds.definition);
         if (!found) return undefined;
         const before = kind.put(empty, found);
-        const after = kind.put(before, whole(olds));
+        const after = kind.put(before, withSecrets(olds));
         if (isSame(before, after)) return olds;
         const { definition, secrets } = olds;
         const open = withoutVariables(found, Object.keys(secrets));
         const fields = drifted(definition, open, before, after).map((key) => [key, open[key]]);
-        // Without the secrets the next update puts all of it, whichever field it was.
+        // Clearing the secrets forces the next update to send the definition, whichever field drifted.
         return { ...olds, definition: { ...definition, ...Object.fromEntries(fields) }, secrets: {} };
       }),
   };

@@ -13,7 +13,7 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => machines?.remove(), 60_000);
 
-/** What becomes of a connection from this computer: "open", "refused", or "dropped" when nothing answers. */
+/** The result of connecting from the host: "open", "refused", or "dropped" on a timeout. */
 function knock(port: number): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect({ host: machines.address(number), port });
@@ -26,7 +26,7 @@ function knock(port: number): Promise<string> {
   });
 }
 
-it("sets a machine up as often as it is asked to, closes it to others, and leaves it as it was", async () => {
+it("sets a server up idempotently, firewalls it, and restores it", async () => {
   const login = await machines.bootOwned(number);
   const waits = "[Service]\nExecStart=sleep infinity\n[Install]\nWantedBy=multi-user.target\n";
   const around = firewall({ inside: "10.79.11.128/25", open: [443], from: ["0.0.0.0/0"] });
@@ -53,7 +53,7 @@ it("sets a machine up as often as it is asked to, closes it to others, and leave
   expect(await ownMachine.read?.(there)).toEqual(there);
 
   await ownMachine.remove?.(there, () => {});
-  // Its sshd starts again, and a machine that does not answer counts as being there.
+  // Its sshd restarts, and an unreachable server counts as existing.
   await expect.poll(() => ownMachine.read?.(there), { timeout: 10_000 }).toBeUndefined();
   expect(await machines.everythingOn(number)).toBe(before);
   expect(await knock(5050)).toBe("refused");

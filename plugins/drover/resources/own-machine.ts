@@ -9,36 +9,36 @@ import { instanceFile, leaveScript, setUpScript } from "../own-machine/scripts";
 import type { ResourceHandler } from "../server/resource";
 
 export interface OwnMachineInputs {
-  /** How its owner logs in. */
+  /** The owner's SSH login. */
   login: SshTarget;
-  /** What a cloud's machine would be started with. */
+  /** The cloud-init user data to apply. */
   userData: string;
-  /** With another one the machine is set up anew. Default: only when that is asked for. */
+  /** The user-data hash, whose change repeats the set-up. Without one, set-up is repeated only on request. */
   recipe?: string;
-  /** Images of this computer that its units start. */
+  /** The locally built images that its units run. */
   images: string[];
-  /** Whether what is in /disk/ssd/data stays when the cluster leaves the machine. */
+  /** Whether to keep /disk/ssd/data when the server leaves the cluster. */
   keepsData: boolean;
-  /** The command that shows how its set-up goes on. */
+  /** The command that shows the set-up's log. */
   bootLog: string;
-  /** How long its set-up may take, a restart included. */
+  /** The set-up's timeout, including a reboot. */
   timeoutSeconds: number;
 }
 
 export interface OwnMachineOutputs {
-  /** Another one each time that the machine was set up anew. */
+  /** Changes each time the server is set up again. */
   instance: string;
 }
 
-/** The machine is there already: it answers, or somebody has to look. */
+/** The server is already running, so it should respond at once. */
 const answerLimitSeconds = 30;
 
 const scriptLimitMs = 5 * 60_000;
 
-/** What goes before a command that is root's. */
+/** The prefix of a command that needs root. */
 const asRoot = ({ user }: SshTarget) => (user === "root" ? "" : "sudo -n ");
 
-/** Runs a script as root. It travels as input: it is too long for a command line, and may hold keys. */
+/** Runs a script as root. It is sent on standard input, because it is long and may contain keys. */
 async function runScript(connection: SshConnection, script: string): Promise<string> {
   const command = `f=$(mktemp) && trap 'rm -f $f' EXIT && cat >$f && ${asRoot(connection.target)}sh $f </dev/null`;
   try {
@@ -49,14 +49,14 @@ async function runScript(connection: SshConnection, script: string): Promise<str
   }
 }
 
-/** Succeeds when everything is installed and the engine runs; else it says what the machine is about to do. */
+/** Succeeds when everything is installed and Docker runs; otherwise it prints the pending step. */
 function booted(sudo: string) {
   const boot = "drover-boot.service";
   const last = `${sudo}journalctl --quiet --lines 1 --output cat --unit ${boot}`;
   const isBooted = `test "$(systemctl is-system-running)" != stopping && systemctl is-active --quiet ${boot}`;
   return {
     command: `{ ${isBooted} && ${sudo}docker version >/dev/null; } || { ${last} >&2; exit 1; }`,
-    label: "the end of its set-up",
+    label: "its set-up to finish",
   };
 }
 
@@ -81,7 +81,7 @@ async function setUp(inputs: OwnMachineInputs, progress: Progress): Promise<OwnM
   return { instance };
 }
 
-/** Machines that were there before the cluster: set up over SSH with the user data of others, and left as they were. */
+/** An existing server. It is set up over SSH from the usual user data, and restored when it is deleted. */
 export const ownMachine: ResourceHandler<OwnMachineInputs, OwnMachineOutputs> = {
   changed: (olds, news) =>
     Object.keys(news).some((key) => {
@@ -103,7 +103,7 @@ export const ownMachine: ResourceHandler<OwnMachineInputs, OwnMachineOutputs> = 
     return { instance };
   },
   async read(olds) {
-    // One that is off is still the cluster's.
+    // A server that is switched off still belongs to the cluster.
     const connection = await SshConnection.connect(olds.login).catch(() => undefined);
     if (!connection) return olds;
     try {
@@ -119,13 +119,13 @@ export const ownMachine: ResourceHandler<OwnMachineInputs, OwnMachineOutputs> = 
       connection = await SshConnection.connect(login);
     } catch (error) {
       progress(
-        `the cluster was not taken off ${login.hostname}: ${(error as Error).message}. Run ${leaveScript} there when it is back`,
+        `the cluster was not removed from ${login.hostname}: ${(error as Error).message}. Run ${leaveScript} there when it is reachable again`,
         "warning",
       );
       return;
     }
     try {
-      progress("taking the cluster off it");
+      progress("removing the cluster from it");
       await runScript(connection, `${leaveScript}${keepsData ? " --keep-data" : ""} >&2`);
     } finally {
       connection.close();

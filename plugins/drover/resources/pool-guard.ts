@@ -17,7 +17,7 @@ import { recordedResources } from "../../../stacks/recorded-state";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 
-/** The cluster that is asked for its persistent volumes. */
+/** The cluster whose persistent volumes are checked. */
 interface GuardedCluster {
   stack: string;
   core: SshTarget[];

@@ -36,7 +36,7 @@ it.each([
   ["a targeted update that skips the resize", updateOf(1)],
   ["a targeted destroy", { kind: "destroy" } as const],
 ])("keeps a core machine in %s while another is down", async (_, operation) => {
-  await expect(remove(operation)).rejects.toThrow(/ops3 was left as it is.*ZooKeeper on ops2/);
+  await expect(remove(operation)).rejects.toThrow(/ops3 without losing quorum.*ZooKeeper on ops2/);
   expect(wasStopped()).toBe(false);
 });
 

@@ -10,18 +10,18 @@ import { unknown } from "../server/values";
 
 export interface QuorumGuardInputs extends Quorum {
   core: SshTarget[];
-  /** Name of the core machine that it stands before. */
+  /** The core machine that it guards. */
   hostname: string;
-  /** Changes when the machine was made again. */
+  /** Changes when the machine is replaced. */
   machineId: string;
-  /** How long the others may take to be healthy. */
+  /** How long the other machines may take to become healthy. */
   timeoutSeconds: number;
 }
 
-/** Containers that go with their machine. Pulumi removes them next, for which it needs their engine. */
+/** The containers that are deleted with the machine. Pulumi deletes them next, so their engine must keep running. */
 const boundContainers = "docker ps -aq --filter label=drover.machine 2>/dev/null";
 
-/** Core services end in an orderly way, leaders give up their place; and the disk is emptied if that is wanted. */
+/** Stops the core services gracefully, so that leaders step down, and erases the disk if that was requested. */
 const stopScript = `sudo sh -euc '
 bound=$(${boundContainers} || true)
 if [ -n "$bound" ]; then docker stop -t 30 $bound; else systemctl stop docker.socket docker; fi
@@ -31,7 +31,7 @@ pkill -x glusterfs || true
 [ ! -e ${eraseMarkerFile} ] || find /disk/ssd -mindepth 1 -maxdepth 1 ! -path ${eraseMarkerFile} -exec rm -rf {} +
 rm -f ${eraseMarkerFile}'`;
 
-/** Where there is no shared volume, glusterd may be there, but is not enabled. */
+/** Without a shared volume, glusterd may be installed but is not enabled. */
 const startScript = `sudo sh -euc '
 systemctl start --no-block docker
 ${boundContainers} | xargs -r docker start
@@ -53,12 +53,12 @@ function withRoutes(inputs: QuorumGuardInputs, routes: CoreRoutes): QuorumGuardI
   return { ...inputs, members: inputs.members ?? inputs.core, core: routes.with(inputs.core) };
 }
 
-/** What the others lack to do without the machine. */
-async function look(ofState: QuorumGuardInputs, routes: CoreRoutes): Promise<string[]> {
+/** Why the cluster cannot do without this machine; empty if it can. */
+async function problemsWithout(ofState: QuorumGuardInputs, routes: CoreRoutes): Promise<string[]> {
   const inputs = withRoutes(ofState, routes);
   const { core } = inputs;
   if (core.length === 1) {
-    // Nobody else can be asked; and one that is away already costs nothing by going.
+    // There is no other machine to query. Deleting one that is already down loses nothing.
     const failure = await onMachine(inputs, "systemctl is-active docker").catch((error: Error) => error);
     if (failure && /exited with code 3:|EHOSTUNREACH/.test(failure.message)) return [];
     if (failure) return [`${failure.message}. If it is dead, delete it and run \`pulumi refresh\``];
@@ -81,11 +81,11 @@ async function hasLeftQuorum({ core, hostname }: QuorumGuardInputs, operation?: 
 
 type Guard = ResourceHandler<QuorumGuardInputs, object>;
 
-/** The two guards of core machines. They share one order, so that only one machine is away at a time. */
+/** The two guards of core machines. They share a lock, so that only one machine is down at a time. */
 export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard: Guard } {
   const order = new ReplacementLock();
 
-  /** Stands before a core machine that is recreated: only while the others are healthy without it. */
+  /** Lets a core machine be replaced only while the others are healthy without it. */
   const quorumGuard: Guard = {
     changed: (olds, news) => {
       const wanted = ({ core, members, machineId, volume, timeoutSeconds }: QuorumGuardInputs) => [
@@ -106,14 +106,14 @@ export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard
         if (members.length > 1 && !(await hasLeftQuorum(withRoutes(olds, routes), operation))) {
           await order.acquire(
             hostname,
-            () => look(olds, routes),
+            () => problemsWithout(olds, routes),
             timeoutSeconds * 1000,
-            (wrong) => progress(`${hostname} stays until the others do without it: ${wrong}`),
+            (wrong) => progress(`waiting until the quorum is healthy without ${hostname}: ${wrong}`),
           );
         }
       } catch (error) {
         throw new Error(
-          `${hostname} was left as it is, since the others cannot do without it: ${(error as Error).message}`,
+          `cannot replace or delete ${hostname} without losing quorum: ${(error as Error).message}. ${hostname} was not changed`,
         );
       }
       await onMachine(withRoutes(olds, routes), stopScript).catch((error: Error) =>

@@ -2,7 +2,7 @@ import { docker } from "@drover/lib/test/image";
 import { expect, it } from "vitest";
 import { placingScript } from "./service-files";
 
-it("gives a service its files and the data that root has left, and takes former files away", async () => {
+it("gives a service its files and root-owned data, and removes obsolete files", async () => {
   const content = "it's $(secret)\n\\n";
   const given = (file: string, owner: string) =>
     placingScript({ home: "/c/s", uploads: [{ file, content, permissions: "0600" }], folders: ["/data"], owner });

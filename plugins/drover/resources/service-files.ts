@@ -6,30 +6,30 @@ import { shellWord } from "../../../operations/ssh/shell";
 import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import type { ResourceHandler } from "../server/resource";
 
-/** What a container mounts of its machine. */
+/** The files and folders that a container mounts. */
 export interface Mounted {
-  /** Where the files lie, each at its path below it. Only root can enter it, and nothing else stays in it. */
+  /** The root-only folder that holds the files, each at its path below it. Anything else in it is deleted. */
   home: string;
   uploads: { file: string; content: string; permissions: string }[];
-  /** Made where they are missing; what is in them is kept. */
+  /** Created if missing; their content is kept. */
   folders: string[];
-  /** "user:group" in numbers: whose files and folders they are. */
+  /** The numeric "user:group" that owns the files and folders. */
   owner: string;
 }
 
 export interface ServiceFilesInputs extends Mounted {
   machine: SshTarget;
-  /** Changes when the machine was made again. */
+  /** Changes when the machine is replaced. */
   machineId: string;
-  /** The command that shows how the machine boots. */
+  /** The command that shows the machine's boot log. */
   bootLog: string;
 }
 
 const limitSeconds = 120;
 
 /**
- * A script for root's shell. It has the secrets, so it goes by standard input. Files are new ones: a container that runs
- * keeps those that it was started with.
+ * A root script, sent on standard input because it contains secrets. It writes new inodes, so a running container keeps
+ * its old files.
  */
 export function placingScript({ home, uploads, folders, owner }: Mounted): string {
   const [present, next] = [shellWord(home), shellWord(`${home}.new`)];
@@ -38,7 +38,7 @@ export function placingScript({ home, uploads, folders, owner }: Mounted): strin
     return `echo ${encoded} | base64 -d | install -D -m ${permissions} /dev/stdin ${next}${shellWord(file)}`;
   });
   const [user] = owner.split(":");
-  // chown comes to the folder itself last: one that was cut off is done again.
+  // The folder itself is changed last, so that an interrupted chown is repeated.
   const owned = folders
     .map(shellWord)
     .map((folder) => `mkdir -p ${folder}; [ "$(stat -c %u ${folder})" = ${user} ] || chown -R ${owner} ${folder}`);
@@ -52,7 +52,7 @@ ${owned.join("\n")}
 `;
 }
 
-/** A digest in the place of the files, which the state would otherwise hold twice, and write anew at each step. */
+/** The outputs have a digest instead of the files, which the state would otherwise hold twice. */
 interface Placed extends Pick<Mounted, "uploads"> {
   digest: string;
 }
@@ -75,7 +75,7 @@ async function place(inputs: ServiceFilesInputs, progress: Progress): Promise<Pl
   return { uploads: [], digest: digestOf(inputs) };
 }
 
-/** Files and folders of a core service, on its machine: Docker puts nothing into a container whose root is read-only. */
+/** A core service's files and folders on its machine. Docker cannot upload files into a read-only container. */
 export const serviceFiles: ResourceHandler<ServiceFilesInputs, Placed> = {
   changed: (olds, news) => olds.digest !== digestOf(news),
   create: place,

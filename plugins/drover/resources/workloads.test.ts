@@ -23,20 +23,20 @@ const declared = (definition: Definition) => ({
 });
 const web = { "GET /v2/apps/web": [{ body: { app: anApp() } }], "PUT /v2/apps/web": done };
 
-/** @returns what gives the URLs that were asked with a method */
+/** @returns a function that lists the URLs requested with a method */
 async function marathonThat(answers: Answers): Promise<(method: string) => unknown[]> {
   const { cluster, asked } = await mockCluster(answers);
   vi.mocked(withMarathon).mockImplementation((_core, work) => work(cluster));
   return (method) => asked.filter((line) => line.startsWith(method)).map((line) => line.split(" ")[1]);
 }
 
-it("an app is put as a whole, so that a field that is left out goes", async () => {
+it("replaces an app as a whole, so that an omitted field is removed", async () => {
   const asked = await marathonThat(web);
   await marathonApp.create(declared(app("web")), quiet);
   expect(asked("PUT")).toEqual([expect.stringContaining("partialUpdate=false")]);
 });
 
-it("an app goes for one of another id, and not for another spelling of its own", async () => {
+it("deletes the old app when the id changes, but not when only its spelling does", async () => {
   const asked = await marathonThat({ ...web, "PUT /v2/apps/site": done, "DELETE /v2/apps/web": done });
   await marathonApp.update(declared(app("web")), declared({ ...app("/web"), mem: 64 }), quiet);
   expect(asked("DELETE")).toEqual([]);
@@ -44,7 +44,7 @@ it("an app goes for one of another id, and not for another spelling of its own",
   expect(asked("DELETE")).toEqual(["/v2/apps/web?force=true"]);
 });
 
-it("of a group that moves into itself only the former apps go", async () => {
+it("deletes only the old apps of a group that moves into its own subgroup", async () => {
   const asked = await marathonThat({ "GET /v2/groups/shop": done, "PUT /v2/groups/shop/eu": done });
   const group = (id: string) => declared({ id, apps: [app("web")] });
   await marathonGroup.update(group("shop"), group("shop/eu"), quiet);
@@ -57,7 +57,7 @@ it("an app counts as removed only when it is gone", async () => {
   await marathonApp.remove?.(declared(app("gone")), quiet);
 });
 
-it("the state learns of new core machines, and the app is left alone", async () => {
+it("records new core machines without redeploying the app", async () => {
   const asked = await marathonThat(web);
   const on = (hostKeyAlias: string) => ({ ...declared(app("web")), core: [{ hostKeyAlias } as never] });
   expect(["old", "new"].map((machine) => marathonApp.changed(on("old"), on(machine)))).toEqual([false, true]);
@@ -79,7 +79,7 @@ it("a job counts as removed only when it is gone", async () => {
   await chronosJob.remove?.(job, quiet);
 });
 
-it("a job drifts by a change, and not by its runs", async () => {
+it("a job drifts when it is changed, but not when it runs", async () => {
   const ran = { ...definition, environmentVariables: [], successCount: 3, schedule: "R/2030-01-01T03:00:00Z/PT1H" };
   chronosAnswers(200, JSON.stringify(ran));
   expect(await chronosJob.read?.(job)).toEqual(job);

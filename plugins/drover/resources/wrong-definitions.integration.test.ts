@@ -9,7 +9,7 @@ const docker = (more: object = {}, container: object = {}) => ({
 const volume = (more: object) => docker({}, { volumes: [{ containerPath: "/data", mode: "RW", ...more }] });
 const check = (more: object) => ({ healthChecks: [{ protocol: "HTTP", path: "/", ...more }] });
 
-/** What is wrong with an app, and the path that must be named. */
+/** Invalid apps, each with the path that the message must name. */
 const apps: [object, string][] = [
   [{ id: "Web" }, "/id"],
   [{ id: undefined }, "/id"],
@@ -57,7 +57,7 @@ const never = { core: [], secrets: {}, timeoutSeconds: 60, rollBack: false };
 const reasonsOf = (definition: object) =>
   (marathonApp.check?.({}, { ...never, definition: definition as never }) ?? []).map(({ reason }) => reason);
 
-it("refuses 40 wrong apps with the path of the field, before anything is asked of the cluster", () => {
+it("rejects 40 invalid apps with the field's path, without querying the cluster", () => {
   expect(apps).toHaveLength(40);
   const right = { id: "/web", cmd: "sleep 1000" };
   expect(reasonsOf(right)).toEqual([]);
@@ -67,7 +67,7 @@ it("refuses 40 wrong apps with the path of the field, before anything is asked o
   expect(notTold).toEqual([]);
 });
 
-it("refuses a group for what is wrong in one of its apps", () => {
+it("rejects a group that contains an invalid app", () => {
   const definition = {
     id: "/shop",
     apps: [
@@ -80,7 +80,7 @@ it("refuses a group for what is wrong in one of its apps", () => {
   ]);
 });
 
-it("refuses a wrong job with the name of the field", () => {
+it("rejects an invalid job with the field's name", () => {
   const check = (more: object) => {
     const definition = { name: "backup", command: "date", schedule: "R/2030-01-01T00:00:00Z/PT1H", ...more };
     const news = { core: [], placement: "core" as const, secrets: {}, definition: definition as JobDefinition };

@@ -5,7 +5,7 @@ import { type Owners, setRights } from "../../../operations/zookeeper/rights";
 import type { ResourceHandler } from "../server/resource";
 
 export interface ZooKeeperRightsInputs {
-  /** Others when a machine was made again, which may have begun without data. */
+  /** Changes when a machine is replaced, which may have started without data. */
   core: SshTarget[];
   /** Secret. */
   owners: Owners;
@@ -16,7 +16,7 @@ async function set({ core, owners }: ZooKeeperRightsInputs): Promise<object> {
   return {};
 }
 
-/** ZooKeeper keeps the digests of passwords with each node, so each has to be told when passwords come or go. */
+/** ZooKeeper stores password digests in each node's ACL, so every node is updated when the passwords change. */
 export const zooKeeperRights: ResourceHandler<ZooKeeperRightsInputs, object> = {
   changed: (olds, news) => !isDeepStrictEqual([olds.core, olds.owners], [news.core, news.owners]),
   create: set,

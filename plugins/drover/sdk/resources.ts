@@ -7,7 +7,6 @@ import type { CertificateInputs, CertificateOutputs } from "../resources/certifi
 import type { ChronosJobInputs } from "../resources/chronos-job";
 import type { ClusterReadyInputs, ClusterReadyOutputs } from "../resources/cluster-ready";
 import type { CoreSettledInputs, CoreSizeInputs, CoreSizeOutputs } from "../resources/core-size";
-import type { CoreVersionInputs, CoreVersionOutputs } from "../resources/core-version";
 import type { DrainInputs } from "../resources/drain";
 import type { GateInputs } from "../resources/gate";
 import type { GlusterVolumeInputs } from "../resources/gluster-volume";
@@ -19,7 +18,7 @@ import type { MarathonWorkloadInputs } from "../resources/marathon-workload";
 import type { OwnMachineInputs, OwnMachineOutputs } from "../resources/own-machine";
 import type { PoolGuardInputs } from "../resources/pool-guard";
 import type { QuorumGuardInputs } from "../resources/quorum-guard";
-import type { RotationDoneInputs } from "../resources/rotation-done";
+import type { CoreVersionInputs, CoreVersionOutputs, RotationDoneInputs } from "../resources/records";
 import type { ServiceFilesInputs } from "../resources/service-files";
 import type { ZooKeeperRightsInputs } from "../resources/zookeeper-rights";
 import { childName } from "./names";
@@ -29,7 +28,10 @@ type Args<Inputs> = { [Key in keyof Inputs]: pulumi.Input<Inputs[Key]> };
 
 /** A resource of the drover provider, named after its cluster. */
 class ClusterResource extends pulumi.CustomResource {
-  /** @param outputs the SDK fills in only declared outputs @param secrets the inputs and outputs to encrypt */
+  /**
+   * @param outputs the SDK resolves only declared outputs
+   * @param secrets the inputs and outputs to encrypt
+   */
   constructor(
     type: string,
     name: string,
@@ -45,7 +47,7 @@ class ClusterResource extends pulumi.CustomResource {
 
 /** The cluster's certificate authority, certificate, SSH key and password. */
 export class Identity extends ClusterResource {
-  /** The authority that signs now. Who checks certificates needs {@link authorities}. */
+  /** The current signing CA. To verify certificates, use {@link authorities}. */
   declare readonly caCertificate: pulumi.Output<IdentityOutputs["caCertificate"]>;
   /** Secret. */
   declare readonly caKey: pulumi.Output<IdentityOutputs["caKey"]>;
@@ -73,21 +75,21 @@ export class Identity extends ClusterResource {
   }
 }
 
-/** The SSH keys and authorities that a running machine trusts. */
+/** The SSH keys and CAs that a running machine trusts. */
 export class MachineTrust extends ClusterResource {
   constructor(name: string, args: Args<MachineTrustInputs>, opts?: pulumi.CustomResourceOptions) {
     super("MachineTrust", name, args, opts);
   }
 }
 
-/** Notes in the state which step of a rotation has reached all that it depends on. */
+/** Records the rotation step that all its dependencies have applied. */
 export class RotationDone extends ClusterResource {
   constructor(name: string, args: Args<RotationDoneInputs>, opts?: pulumi.CustomResourceOptions) {
     super("RotationDone", name, args, opts);
   }
 }
 
-/** A certificate of the cluster's authority, by which its members know each other. */
+/** A certificate for internal TLS, signed by the cluster's CA. */
 export class Certificate extends ClusterResource {
   declare readonly certificate: pulumi.Output<CertificateOutputs["certificate"]>;
   /** Secret. */
@@ -98,7 +100,7 @@ export class Certificate extends ClusterResource {
   }
 }
 
-/** A machine that was there before the cluster; there when it is set up. */
+/** An existing server, set up over SSH. */
 export class OwnMachine extends ClusterResource {
   declare readonly instance: pulumi.Output<OwnMachineOutputs["instance"]>;
 
@@ -107,14 +109,14 @@ export class OwnMachine extends ClusterResource {
   }
 }
 
-/** There when a machine takes connections and has its images. */
+/** Waits until a machine accepts connections and has its images. */
 export class MachineReady extends ClusterResource {
   constructor(name: string, args: Args<MachineReadyInputs>, opts?: pulumi.CustomResourceOptions) {
     super("MachineReady", name, args, opts);
   }
 }
 
-/** Secrets that a machine's service reads: brought over SSH, and so in no user data. */
+/** Secret files, which are copied over SSH to keep them out of user data. */
 export class MachineFiles extends ClusterResource {
   constructor(name: string, args: Args<MachineFilesInputs>, opts?: pulumi.CustomResourceOptions) {
     super("MachineFiles", name, args, opts);
@@ -128,14 +130,14 @@ export class ServiceFiles extends ClusterResource {
   }
 }
 
-/** Holds a change back until the member that was changed before is healthy again. */
+/** A health gate: it holds a change back until the previously changed member is healthy. */
 export class Gate extends ClusterResource {
   constructor(name: string, args: Args<GateInputs>, opts?: pulumi.CustomResourceOptions) {
     super("Gate", name, args, opts);
   }
 }
 
-/** Stands before a slave's machine: when the slave goes, its tasks go elsewhere first. */
+/** Drains a slave before it is deleted. */
 export class Drain extends ClusterResource {
   constructor(name: string, args: Args<DrainInputs>, opts?: pulumi.CustomResourceOptions) {
     super("Drain", name, args, opts);
@@ -149,21 +151,21 @@ export class PoolGuard extends ClusterResource {
   }
 }
 
-/** Stands before a core machine: it is made again only while the others are healthy without it. */
+/** Lets a core machine be replaced only while the others are healthy without it. */
 export class QuorumGuard extends ClusterResource {
   constructor(name: string, args: Args<QuorumGuardInputs>, opts?: pulumi.CustomResourceOptions) {
     super("QuorumGuard", name, args, opts);
   }
 }
 
-/** Stands in for a QuorumGuard that is not back yet. */
+/** Guards a core machine until its QuorumGuard exists again. */
 export class EarlyGuard extends ClusterResource {
   constructor(name: string, args: Args<QuorumGuardInputs>, opts?: pulumi.CustomResourceOptions) {
     super("EarlyGuard", name, args, opts);
   }
 }
 
-/** Which core machines there are to be; refuses a change that is not safe. */
+/** The wanted core machines. It rejects an unsafe resize. */
 export class CoreSize extends ClusterResource {
   declare readonly resizes: pulumi.Output<CoreSizeOutputs["resizes"]>;
 
@@ -181,14 +183,14 @@ export class CoreVersion extends ClusterResource {
   }
 }
 
-/** Brings what ZooKeeper and the masters know to a core of another size. */
+/** Moves ZooKeeper's and the masters' data to a resized core. */
 export class CoreHandOver extends ClusterResource {
   constructor(name: string, args: Args<Ensemble>, opts?: pulumi.CustomResourceOptions) {
     super("CoreHandOver", name, args, opts);
   }
 }
 
-/** There when ZooKeeper and the masters are healthy after a hand-over. */
+/** Waits until ZooKeeper and the masters are healthy after a resize. */
 export class CoreSettled extends ClusterResource {
   constructor(name: string, args: Args<CoreSettledInputs>, opts?: pulumi.CustomResourceOptions) {
     super("CoreSettled", name, args, opts);
@@ -202,7 +204,7 @@ export class RollingUpdate extends ClusterResource {
   }
 }
 
-/** There when the whole cluster answers. */
+/** Waits until the whole cluster responds. */
 export class ClusterReady extends ClusterResource {
   declare readonly waitedSeconds: pulumi.Output<ClusterReadyOutputs["waitedSeconds"]>;
 
@@ -211,7 +213,7 @@ export class ClusterReady extends ClusterResource {
   }
 }
 
-/** There when every node of ZooKeeper is its owners' alone. */
+/** Sets the ACLs of all ZooKeeper nodes. */
 export class ZooKeeperRights extends ClusterResource {
   constructor(name: string, args: Args<ZooKeeperRightsInputs>, opts?: pulumi.CustomResourceOptions) {
     super("ZooKeeperRights", name, args, opts, [], ["owners"]);
@@ -220,21 +222,21 @@ export class ZooKeeperRights extends ClusterResource {
 
 const secretInputs = ["secrets", "secretsKey"];
 
-/** An app on the cluster's own Marathon; there when its instances are healthy. */
+/** An app on the cluster's Marathon. */
 export class MarathonApp extends ClusterResource {
   constructor(name: string, args: Args<MarathonWorkloadInputs>, opts?: pulumi.CustomResourceOptions) {
     super("MarathonApp", name, args, opts, [], secretInputs);
   }
 }
 
-/** A group on the cluster's own Marathon; there when the instances of all its apps are healthy. */
+/** A group on the cluster's Marathon. */
 export class MarathonGroup extends ClusterResource {
   constructor(name: string, args: Args<MarathonWorkloadInputs>, opts?: pulumi.CustomResourceOptions) {
     super("MarathonGroup", name, args, opts, [], secretInputs);
   }
 }
 
-/** An image of this computer in the cluster's registry, where slaves get it. */
+/** A local image, pushed to the cluster's registry. */
 export class AppImage extends ClusterResource {
   constructor(name: string, args: Args<AppImageInputs>, opts?: pulumi.CustomResourceOptions) {
     super("AppImage", name, args, opts, [], ["password"]);
@@ -248,14 +250,14 @@ export class ChronosJob extends ClusterResource {
   }
 }
 
-/** A block volume that an environment declares: it can grow, and nothing else of it can change. */
+/** A declared block volume. It can grow, but not change otherwise. */
 export class BlockVolume extends ClusterResource {
   constructor(name: string, args: Args<BlockVolumeInputs>, opts?: pulumi.CustomResourceOptions) {
     super("BlockVolume", name, args, opts);
   }
 }
 
-/** There when the volume is whole: all servers in the pool, all bricks up, nothing left to heal. */
+/** The shared volume. It completes when all bricks are up and healed. */
 export class GlusterVolume extends ClusterResource {
   constructor(name: string, args: Args<GlusterVolumeInputs>, opts?: pulumi.CustomResourceOptions) {
     super("GlusterVolume", name, args, opts);

@@ -1,7 +1,7 @@
 import type { Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
 
-/** Why a property cannot be what the program says. */
+/** Why an input is invalid. */
 export interface Failure {
   property: string;
   reason: string;
@@ -10,13 +10,13 @@ export interface Failure {
 /** What the provider does for one type of resource. Properties come without secret and output wrappers. */
 export interface ResourceHandler<Inputs, Outputs extends object> {
   /**
-   * What is wrong with these inputs, asked before anything is done, in previews too. Default: nothing.
-   * @param olds inputs that there were before; empty for a resource that is new
+   * Validates inputs before any change, also in previews.
+   * @param olds the previous inputs; empty for a new resource
    */
   check?(olds: Partial<Inputs>, news: Inputs): Failure[];
-  /** True when these inputs ask for something else than what there is. */
+  /** Whether the resource needs an update. */
   changed(olds: Inputs & Outputs, news: Inputs): boolean;
-  /** Names of the inputs for whose sake it is removed and made again, rather than updated. Default: none. */
+  /** The inputs whose change replaces the resource instead of updating it. Default: none. */
   replacedBy?(news: Inputs, olds: Inputs & Outputs): string[];
   create(news: Inputs, progress: Progress, operation?: Operation): Promise<Outputs>;
   /**
@@ -26,6 +26,6 @@ export interface ResourceHandler<Inputs, Outputs extends object> {
    */
   remove?(olds: Inputs & Outputs, progress: Progress, operation?: Operation): Promise<void>;
   update(olds: Inputs & Outputs, news: Inputs, progress: Progress, operation?: Operation): Promise<Outputs>;
-  /** What a refresh finds: the properties as they are, or undefined when it is gone. Default: as the state says. */
+  /** The actual properties for a refresh, or undefined if the resource is gone. Default: those in the state. */
   read?(olds: Inputs & Outputs): Promise<(Inputs & Outputs) | undefined>;
 }

@@ -8,7 +8,7 @@ export const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
 export const isUnknown = (value: unknown): boolean => value === unknown;
 
-/** Takes the wrappers off secrets and outputs. Which outputs are secret is said by the resource's class. */
+/** Unwraps secrets and outputs. The resource's class declares which outputs are secret. */
 export function plain(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(plain);
   if (typeof value !== "object" || value === null) return value;

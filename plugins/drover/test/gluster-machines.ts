@@ -10,7 +10,7 @@ import type { Machines } from "./machines";
 export const servers = [1, 2, 3];
 export const client = 4;
 
-/** Boots them. @returns what the shared volume of a cluster of their size is made from */
+/** Boots the machines. @returns the inputs of a shared volume on them */
 export async function bootServersAndClient(machines: Machines): Promise<GlusterVolumeInputs> {
   const addresses = servers.map((number) => machines.address(number));
   await Promise.all([

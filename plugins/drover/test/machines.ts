@@ -12,10 +12,10 @@ const room = "drover.test=gluster";
 /** The network of each test file, and of the bench, by the third octet of its addresses. */
 const thirdOctets = { volume: 7, tls: 8, bench: 9, secrets: 10, own: 11, cluster: 12, reserve: 13 } as const;
 
-/** What a machine of the test is made from, beside its name and key. */
+/** A test machine's user data, except its name and key. */
 export type Role = Pick<UserDataArgs, "packages" | "files" | "units">;
 
-/** Who logs in to machines that others than Drover have made. */
+/** The account on machines that simulate existing servers. */
 const owner = "admin";
 
 /** Machines on a network of their own, from the real machine image, booted by the real cloud-init. */
@@ -36,7 +36,7 @@ export class Machines {
     this.label = `drover.test.machines=${name}`;
   }
 
-  /** @param name tells those of one test file from those of another, which may run beside it */
+  /** @param name distinguishes test files, which may run concurrently */
   static async make(name: keyof typeof thirdOctets): Promise<Machines> {
     const machines = new Machines(await buildTestImage("machine"), thirdOctets[name], name);
     await machines.clear();
@@ -55,12 +55,12 @@ export class Machines {
     return `${this.network}-${number}`;
   }
 
-  /** The data disk of a machine: outlives the container. */
+  /** A machine's data disk, which outlives its container. */
   disk(number: number): string {
     return `${this.name(number)}-data`;
   }
 
-  /** @param user default: the one that Drover's user data makes */
+  /** @param user default: the account that Drover's user data creates */
   target(number: number, user = adminUser): SshTarget {
     return {
       hostname: `m${number}`,
@@ -73,12 +73,12 @@ export class Machines {
     };
   }
 
-  /** Boots a machine as clouds do, on the disk that it had before if it was there. */
+  /** Boots a machine as a cloud does, on its previous disk if it has one. */
   boot(number: number, role: Role, dockerOptions: readonly string[] = []): Promise<void> {
     return this.start(number, this.userData(number, role), dockerOptions);
   }
 
-  /** What a cloud would start a machine with. */
+  /** A machine's user data. */
   userData(number: number, role: Role): string {
     const args = { domain: "drover.test", resolvers: ["127.0.0.11"], sshPublicKey: this.key.public };
     return renderUserData({ hostname: `m${number}`, ...args, ...role });
@@ -92,8 +92,8 @@ export class Machines {
   }
 
   /**
-   * All that a set-up could leave on a machine: files with mode, size and target, and by them what starts by itself, and accounts.
-   * Images are not looked at.
+   * Everything that a set-up could leave on a machine except images: files with mode, size and link target, and
+   * accounts.
    */
   everythingOn(number: number): Promise<string> {
     return this.run(
@@ -105,7 +105,7 @@ cat /etc/passwd /etc/group /etc/resolv.conf`,
     );
   }
 
-  /** Boots a machine that knows nothing of Drover. @returns how its owner logs in */
+  /** Boots a machine without Drover. @returns its owner's login */
   async bootOwned(number: number): Promise<SshTarget> {
     const account = { name: owner, shell: "/bin/bash", sudo: "ALL=(ALL) NOPASSWD:ALL" };
     const users = [{ ...account, ssh_authorized_keys: [this.key.public] }];
@@ -139,7 +139,7 @@ cat /etc/passwd /etc/group /etc/resolv.conf`,
     return docker("exec", this.name(number), "bash", "-ec", script);
   }
 
-  /** Takes a machine away, and its disk too when `disk` is true. */
+  /** Deletes a machine, and its disk if `disk` is true. */
   async lose(number: number, disk: boolean): Promise<void> {
     await docker("rm", "-fv", this.name(number));
     if (disk) await docker("volume", "rm", this.disk(number));

@@ -15,7 +15,7 @@ import { answerOf, computedOutputs } from "../../mocks/cloud";
 
 // The drover provider with its real guards. They query the mock cluster in cluster.json; all other types are mocks.
 
-const file = join(process.env.DOUBLE_FOLDER ?? "", "..", "cluster.json");
+const file = join(process.env.MOCK_FOLDER ?? "", "..", "cluster.json");
 SshConnection.connect = async () => mockConnection(() => JSON.parse(readFileSync(file, "utf8")));
 
 function mockHandler(type: string): AnyHandler {

@@ -41,7 +41,7 @@ ${sections[cloud]}  drover:blockVolumes:
 `;
 }
 
-/** Slips in one line; each gives the lines that take its place. */
+/** Typing mistakes in one line. Each returns the lines that replace it. */
 const slips: Record<string, (line: string) => string[]> = {
   indent: (line) => [`  ${line}`],
   "indent by one": (line) => [` ${line}`],

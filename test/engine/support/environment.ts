@@ -13,12 +13,12 @@ export function shipped(stack: string): Config {
   return (parse(yaml) as { config: Config }).config;
 }
 
-/** What a configuration describes. */
+/** The environment that a configuration describes. */
 export function environmentFrom(stack: string, config: Config): Environment {
   return environmentIn(stack, stringify({ config }));
 }
 
-/** The configuration with something else for the policy pack. */
+/** The configuration with more policy settings. */
 export function withPolicy(config: Config, more: Config): Config {
   return { ...config, "drover:policy": { ...(config["drover:policy"] as Config | undefined), ...more } };
 }

@@ -8,19 +8,19 @@ import { bundle } from "../../../cli/images/bundle";
 import { imageNames } from "../../../stacks/settings/services";
 import { Store } from "../../mocks/store";
 
-/** Packages that no engine test may reach for real. */
+/** The providers that are always mocked. */
 const packages = ["openstack", "azure-native", "docker", "drover"];
 
 const minuteMs = 60_000;
 
-/** What a run of the CLI printed, and how it ended. */
+/** The result of a CLI run. */
 export interface Run {
   ok: boolean;
   output: string;
   seconds: number;
 }
 
-/** A project in a folder of its own, with its own state, whose providers are doubles. */
+/** A Pulumi project in a temporary folder, with its own state and mock providers. */
 export class Project {
   readonly store: Store;
   private readonly env: Record<string, string>;
@@ -38,7 +38,7 @@ export class Project {
       PULUMI_SKIP_UPDATE_CHECK: "true",
       PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
       DROVER_STATE_DIR: ".drover",
-      DOUBLE_FOLDER: join(folder, "cloud"),
+      MOCK_FOLDER: join(folder, "cloud"),
     };
   }
 
@@ -63,7 +63,7 @@ export class Project {
     const plugins = { providers: [{ name: "drover", path: "bin" }] };
     writeFileSync(join(folder, "Pulumi.yaml"), stringify({ ...shipped, runtime, plugins }));
     writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "drover", main: "index.ts" }));
-    // Node.js looks for what the program imports beside the real files.
+    // Node.js resolves the program's imports from its real path.
     symlinkSync(program, join(folder, "index.ts"));
     symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
     symlinkSync(join(root, "policy"), join(folder, "policy"));
@@ -77,13 +77,10 @@ export class Project {
       appImages: {},
     };
     writeFileSync(join(folder, ".drover", "images.json"), JSON.stringify(setUp));
-    await bundle({ double: join(root, "test", "mocks", "main.ts") }, join(folder, "bin"));
+    await bundle({ mock: join(root, "test", "mocks", "main.ts") }, join(folder, "bin"));
     for (const name of packages) {
       const launcher = join(folder, "bin", `pulumi-resource-${name}`);
-      writeFileSync(
-        launcher,
-        `#!/bin/sh\nDOUBLE_PACKAGE=${name} exec node '${join(folder, "bin", "double.cjs")}' "$@"\n`,
-      );
+      writeFileSync(launcher, `#!/bin/sh\nMOCK_PACKAGE=${name} exec node '${join(folder, "bin", "mock.cjs")}' "$@"\n`);
       chmodSync(launcher, 0o755);
     }
     project.configure(config);
@@ -91,7 +88,7 @@ export class Project {
     return project;
   }
 
-  /** Puts a real plugin in the place of its double. @param variables what it needs to log in */
+  /** Replaces a mock with a real plugin. `variables` are its credentials. */
   usePlugin(binary: string, variables: Readonly<Record<string, string>>): void {
     const launcher = join(this.folder, "bin", basename(binary));
     rmSync(launcher);
@@ -119,7 +116,7 @@ export class Project {
     }
   }
 
-  /** Runs the CLI on the stack; a run that fails is an answer, not an error. */
+  /** Runs the CLI on the stack. A failed run is returned, not thrown. */
   async run(...words: string[]): Promise<Run> {
     const started = performance.now();
     const named = words[0] === "stack" ? words : [...words, "--stack", this.stack];
@@ -133,8 +130,8 @@ export class Project {
     }
   }
 
-  /** Resources that the doubles have, as "type name". */
-  made(type = ""): string[] {
+  /** The sorted names of the mock cloud's resources whose type contains `type`. */
+  resourceNames(type = ""): string[] {
     return [...this.store.all().values()]
       .filter((kept) => kept.type.includes(type))
       .map(({ name }) => name)

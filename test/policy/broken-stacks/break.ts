@@ -1,10 +1,10 @@
 import type { Resource } from "../../../policy/resource";
 import { azure, confined, openStack, type TestStack, userData } from "../stacks";
 
-/** What is broken, the stack, and everything the pack has to say. */
+/** A case: its title, the stack, and the expected messages. */
 export type Broken = [what: string, stack: TestStack, messages: string[]];
 
-/** The stack with other inputs of one resource. */
+/** The stack with changed inputs for one resource. */
 export function withInputs(stack: TestStack, name: string, more: object, type = ""): TestStack {
   const change = (it: Resource) =>
     it.name === name && it.type.includes(type) ? { ...it, inputs: { ...it.inputs, ...more } } : it;

@@ -13,7 +13,7 @@ export const brokenContainers: Broken[] = [
     "a container that stays down",
     container("zookeeper", { envs: [], restart: "on-failure" }),
     [
-      "container-restart: container zookeeper does not come back after a reboot: its restart policy must be always or unless-stopped",
+      "container-restart: container zookeeper does not restart after a reboot: its restart policy must be always or unless-stopped",
     ],
   ],
   [
@@ -56,7 +56,7 @@ export const brokenContainers: Broken[] = [
     "a container as Docker makes it",
     container("zookeeper", { envs: [], user: undefined, readOnly: false, capabilities: {}, securityOpts: [] }),
     [
-      "confined: container zookeeper needs a read-only root; all capabilities dropped but those it names; no-new-privileges; a user other than root, or its name in drover:policy.root",
+      "confined: container zookeeper needs a read-only root; all capabilities dropped except the listed ones; no-new-privileges; a user other than root, or its name in drover:policy.root",
     ],
   ],
   [
@@ -90,14 +90,14 @@ export const brokenContainers: Broken[] = [
     "a password in a variable",
     container("zookeeper", { envs: [`ZK_PASSWORD=${password}`] }),
     [
-      "clear-secrets: container zookeeper has a secret in clear (ZK_PASSWORD): put it into a file that only the container reads",
+      "clear-secrets: container zookeeper has a plaintext secret (ZK_PASSWORD): put it into a file that only the container reads",
     ],
   ],
   [
     "a password in a command",
     container("mesos-master", { envs: [], command: ["run", `--http-password=${password}`] }),
     [
-      "clear-secrets: container mesos-master has a secret in clear (--http-password): put it into a file that only the container reads",
+      "clear-secrets: container mesos-master has a plaintext secret (--http-password): put it into a file that only the container reads",
     ],
   ],
   [

@@ -12,7 +12,7 @@ import {
   withResource,
 } from "./break";
 
-/** Machines, their network, and who gets in. */
+/** Machines, networks and logins. */
 export const brokenMachines: Broken[] = [
   [
     "an even ensemble",
@@ -45,43 +45,43 @@ export const brokenMachines: Broken[] = [
     ["core-zones: ops110 has no zone: choose one of 1, 2, 3"],
   ],
   [
-    "SSH open to the world (OpenStack)",
+    "SSH open to the internet (OpenStack)",
     openRule({ remoteIpPrefix: "0.0.0.0/0" }),
     [
-      "open-ports: ssh opens port 22 to 0.0.0.0/0: only 80, 443 may be open to the world; name the networks that need it",
+      "open-ports: ssh opens port 22 to 0.0.0.0/0: only 80, 443 may be open to the internet; list the networks that need it",
     ],
   ],
   [
     "everything open, since nothing is said (OpenStack)",
     openRule({ remoteIpPrefix: undefined, portRangeMin: undefined, ethertype: "IPv6" }),
     [
-      "open-ports: ssh opens ports 0 to 65535 to ::/0: only 80, 443 may be open to the world; name the networks that need it",
+      "open-ports: ssh opens ports 0 to 65535 to ::/0: only 80, 443 may be open to the internet; list the networks that need it",
     ],
   ],
   [
     "half the world (OpenStack)",
     openRule({ remoteIpPrefix: "128.0.0.0/1" }),
     [
-      "open-ports: ssh opens port 22 to 128.0.0.0/1: only 80, 443 may be open to the world; name the networks that need it",
+      "open-ports: ssh opens port 22 to 128.0.0.0/1: only 80, 443 may be open to the internet; list the networks that need it",
     ],
   ],
   [
-    "SSH open to the world (Azure)",
+    "SSH open to the internet (Azure)",
     nsg({ sourceAddressPrefix: "*" }),
-    ["open-ports: r opens port 22 to *: only 80, 443 may be open to the world; name the networks that need it"],
+    ["open-ports: r opens port 22 to *: only 80, 443 may be open to the internet; list the networks that need it"],
   ],
   [
     "a range of ports around an allowed one (Azure)",
     nsg({ sourceAddressPrefix: "Internet", destinationPortRange: "80-90" }),
     [
-      "open-ports: r opens ports 80 to 90 to Internet: only 80, 443 may be open to the world; name the networks that need it",
+      "open-ports: r opens ports 80 to 90 to Internet: only 80, 443 may be open to the internet; list the networks that need it",
     ],
   ],
   [
     "a container's port on every address",
     container("zookeeper", { envs: [], ports: [{ internal: 2181, external: 2181 }] }),
     [
-      "open-ports: zookeeper-ops110 opens port 2181 to 0.0.0.0/0: only 80, 443 may be open to the world; name the networks that need it",
+      "open-ports: zookeeper-ops110 opens port 2181 to 0.0.0.0/0: only 80, 443 may be open to the internet; list the networks that need it",
     ],
   ],
   [
@@ -114,34 +114,34 @@ export const brokenMachines: Broken[] = [
   [
     "a password for the cloud's account",
     withInputs(openStack(), "ops100", { adminPass: password }),
-    ["password-login: ops100 allows login by password (its cloud is told to): only keys may open a machine"],
+    ["password-login: ops100 allows login by password (enabled in its cloud settings): allow only SSH keys"],
   ],
   [
     "a cloud that may set passwords",
     scaleSet({ osProfile: { linuxConfiguration: { disablePasswordAuthentication: false } } }),
-    ["password-login: pool-slave allows login by password (its cloud is told to): only keys may open a machine"],
+    ["password-login: pool-slave allows login by password (enabled in its cloud settings): allow only SSH keys"],
   ],
   [
     "passwords over SSH",
     slave(userData({ ssh_pwauth: true })),
-    ["password-login: slave-001 allows login by password (ssh_pwauth): only keys may open a machine"],
+    ["password-login: slave-001 allows login by password (ssh_pwauth): allow only SSH keys"],
   ],
   [
     "an account with a password",
     slave(userData({ users: [{ name: "ops", plain_text_passwd: password }] })),
-    ["password-login: slave-001 allows login by password (account ops): only keys may open a machine"],
+    ["password-login: slave-001 allows login by password (account ops): allow only SSH keys"],
   ],
   [
-    "caches in clear",
+    "unencrypted caches",
     scaleSet({ securityProfile: {} }),
-    ["encrypted-disks: pool-slave keeps temporary disks and caches in clear: set securityProfile.encryptionAtHost"],
+    ["encrypted-disks: pool-slave does not encrypt temporary disks and caches: set securityProfile.encryptionAtHost"],
   ],
   [
     "a volume of a type that does not encrypt",
     withInputs(openStack(), "ops100-data", { volumeType: "fast" }),
     [
       "encrypted-disks: ops100-data has the volume type fast, which is not listed as encrypting in drover:policy.encryptedVolumeTypes (luks)",
-      "replaced-data: the data volume ops100-data would be replaced with an empty one, because of another volumeType; if that is meant, run drover up with --delete-data disk:ops100",
+      "replaced-data: the data volume ops100-data would be replaced with an empty one, because of a change to volumeType; if that is intended, run drover up with --delete-data disk:ops100",
     ],
   ],
   [

@@ -8,16 +8,16 @@ const grant = (inputs: Record<string, string>) =>
   );
 
 const withoutRules =
-  "least-roles: the credential volumes may do all that its maker may: give it accessRules, or set drover:policy.credentialWithoutRules to true if the cloud refuses those";
+  "least-roles: the credential volumes has all of its creator's rights: give it accessRules, or set drover:policy.credentialWithoutRules to true if the cloud rejects them";
 
-/** What machines may ask of their cloud, and what it knows of their secrets. */
+/** Cloud permissions, and secrets that the cloud can read. */
 export const brokenRights: Broken[] = [
   ...["/subscriptions/s", "/subscriptions/s/resourceGroups/prod"].map(
     (scope): Broken => [
       `a role for ${scope}`,
       grant({ scope }),
       [
-        `least-roles: grant holds for ${scope}, core machines and their disks included: give it for the slaves' resource group`,
+        `least-roles: grant applies to ${scope}, which includes the core machines and their disks: limit it to the slaves' resource group`,
       ],
     ],
   ),
@@ -27,7 +27,7 @@ export const brokenRights: Broken[] = [
       scope: "/subscriptions/s/resourceGroups/prod-slaves",
       roleDefinitionId: "/providers/Microsoft.Authorization/roleDefinitions/b24988ac-6180-42a0-ab88-20f7382dd24c",
     }),
-    ["least-roles: grant gives a role that may do nearly everything: give one of single actions"],
+    ["least-roles: grant assigns an administrative role: assign a role that lists its actions"],
   ],
   [
     "a role with all actions of a kind",
@@ -37,7 +37,7 @@ export const brokenRights: Broken[] = [
         permissions: [{ actions: ["Microsoft.Compute/disks/read", "Microsoft.Compute/*"] }],
       }),
     ),
-    ["least-roles: the role volumes allows Microsoft.Compute/*: name the single actions that volumes need"],
+    ["least-roles: the role volumes allows Microsoft.Compute/*: list only the actions that volumes need"],
   ],
   [
     "a credential without limits",
@@ -45,7 +45,7 @@ export const brokenRights: Broken[] = [
       openStack(),
       resource("openstack:identity/applicationCredential:ApplicationCredential", "volumes", { unrestricted: true }),
     ),
-    ["least-roles: the credential volumes may make further ones: remove unrestricted", withoutRules],
+    ["least-roles: the credential volumes can create more credentials: remove unrestricted", withoutRules],
   ],
   [
     "a credential whose rules the environment leaves out",
@@ -69,7 +69,7 @@ export const brokenRights: Broken[] = [
     "a script that every reader of the scale set sees",
     scaleSet({ extensionProfile: { extensions: [{ name: "secrets", settings: { script: "ZWNobw==" } }] } }),
     [
-      "user-data-secrets: the cloud shows the script secrets of pool-slave to all who may look: put it in protected settings",
+      "user-data-secrets: the cloud shows the script secrets of pool-slave to anyone with read access: put it in protected settings",
     ],
   ],
 ];

@@ -1,7 +1,7 @@
 import { azure, openStack, resource } from "../stacks";
 import { type Broken, withInputs, without, withResource } from "./break";
 
-/** Data, names, numbers, and what an update takes away. */
+/** Data, names, counts and removals. */
 export const brokenWholes: Broken[] = [
   [
     "production without backups",
@@ -31,7 +31,7 @@ export const brokenWholes: Broken[] = [
   [
     "a machine of nobody",
     withInputs(openStack(), "slave-001", { metadata: { "drover.stack": "other" } }),
-    ["tags: slave-001 does not say whose it is: it needs drover.stack = prod in its metadata"],
+    ["tags: slave-001 is not tagged with its stack: it needs drover.stack = prod in its metadata"],
   ],
   [
     "a name that Nova would cut",
@@ -62,35 +62,35 @@ export const brokenWholes: Broken[] = [
     without(openStack(), "slave-000", "slave-001", "slave-002"),
     [
       "slave-count: there would be 0 slaves; allowed are 1 to 10 (drover:policy.maximumSlaves)",
-      "removals: 3 of 3 slaves would be removed, more than 50 % (drover:policy.maximumRemovedShare); if that is meant, raise that setting for this update",
+      "removals: 3 of 3 slaves would be removed, more than 50 % (drover:policy.maximumRemovedShare); if that is intended, raise that setting for this update",
     ],
   ],
   [
     "a scale set that lost a digit",
     withInputs(azure(), "pool-slave", { sku: { name: "Standard_D2s_v5", capacity: 1 } }),
     [
-      "removals: 3 of 4 slaves would be removed, more than 50 % (drover:policy.maximumRemovedShare); if that is meant, raise that setting for this update",
+      "removals: 3 of 4 slaves would be removed, more than 50 % (drover:policy.maximumRemovedShare); if that is intended, raise that setting for this update",
     ],
   ],
   [
     "a data volume that goes",
     without(openStack(), "ops120-data"),
     [
-      "removals: the data volume ops120-data would be removed with all that is on it; if that is meant, run drover up with --delete-data disk:ops120",
+      "removals: the data volume ops120-data would be deleted with its data; if that is intended, run drover up with --delete-data disk:ops120",
     ],
   ],
   [
     "a data volume in another zone, and smaller",
     withInputs(openStack(), "ops120-data", { availabilityZone: "a", size: 64 }),
     [
-      "replaced-data: the data volume ops120-data would be replaced with an empty one, because of another availabilityZone, size; if that is meant, run drover up with --delete-data disk:ops120",
+      "replaced-data: the data volume ops120-data would be replaced with an empty one, because of a change to availabilityZone, size; if that is intended, run drover up with --delete-data disk:ops120",
     ],
   ],
   [
     "a disk of another name",
     withInputs(azure(), "ops100-data", { diskName: "drover-prod-other", diskSizeGB: 256 }),
     [
-      "replaced-data: the data volume ops100-data would be replaced with an empty one, because of another diskName; if that is meant, run drover up with --delete-data disk:ops100",
+      "replaced-data: the data volume ops100-data would be replaced with an empty one, because of a change to diskName; if that is intended, run drover up with --delete-data disk:ops100",
     ],
   ],
   [
@@ -99,7 +99,7 @@ export const brokenWholes: Broken[] = [
       blockDevices: [{ bootIndex: 0 }, { uuid: "volume", bootIndex: -1, deleteOnTermination: true }],
     }),
     [
-      "protected-data: a data disk of ops110 is deleted when the machine is: make it a resource of its own, attached to the machine",
+      "protected-data: a data disk of ops110 is deleted when the machine is: declare it as a separate resource, and attach it",
     ],
   ],
   [
@@ -111,7 +111,7 @@ export const brokenWholes: Broken[] = [
       "VirtualMachine",
     ),
     [
-      "protected-data: a data disk of ops110 is deleted when the machine is: make it a resource of its own, attached to the machine",
+      "protected-data: a data disk of ops110 is deleted when the machine is: declare it as a separate resource, and attach it",
     ],
   ],
   [

@@ -4,7 +4,7 @@ import type { Environment } from "../../stacks/environment";
 import { ownFrameworks } from "../../stacks/internal-auth";
 import { type Logins, loginSetting, principalOf, type Role } from "./logins";
 
-/** Actions of a master's ACLs, each with what it calls its objects. */
+/** The actions of a master's ACLs, each with the name of its objects. */
 type Actions = Readonly<Record<string, string>>;
 
 const look: Actions = { view_frameworks: "users", view_tasks: "users", view_executors: "users", view_roles: "roles" };
@@ -39,7 +39,7 @@ const operate: Actions = {
 
 const any = { type: "ANY" };
 
-/** A master's `--acls`: what is not here, nobody may do. */
+/** A master's `--acls`. Everything that is not listed is denied. */
 export function masterAcls(environment: Environment, logins: Logins): object {
   const acls: Record<string, object[]> = {};
   const allow = (principals: string[], actions: Actions, values?: readonly string[]) => {
@@ -54,7 +54,7 @@ export function masterAcls(environment: Environment, logins: Logins): object {
   allow(names("slave"), { register_agents: "agents", ...(cloudFacts(environment).slavesDrainThemselves && leave) });
   for (const name of frameworksOf(environment)) {
     const itself = [principalOf(name)];
-    // Marathon and Chronos run what they are told, as any user and in any role.
+    // Marathon and Chronos run tasks as any user and in any role.
     const limits = environment.frameworks[name];
     allow(itself, run, limits?.users);
     allow(itself, useRoles, limits?.roles);
@@ -65,12 +65,12 @@ export function masterAcls(environment: Environment, logins: Logins): object {
   return { permissive: false, ...acls };
 }
 
-/** An agent's `--acls`: whoever it knows may look and open shells, but start nothing that no master has sent. */
+/** An agent's `--acls`. Known principals may read and open shells, but not launch standalone containers. */
 export const agentAcls = { launch_standalone_containers: [{ principals: any, users: { type: "NONE" } }] };
 
 const frameworksOf = ({ frameworks }: Environment) => [...ownFrameworks, ...Object.keys(frameworks)];
 
-/** In Mesos' words. */
+/** Credentials in Mesos's JSON format. */
 export const mesosCredential = ({ user, password }: Credentials) => ({ principal: user, secret: password });
 
 /** A master's `--credentials`. */
@@ -79,15 +79,15 @@ export function masterCredentials(environment: Environment, logins: Logins): obj
   return { credentials: [...roles, ...frameworksOf(environment).map((name) => logins.framework(name))] };
 }
 
-/** Of masters and agents. */
+/** For masters and agents. */
 export const mesosAuthEnv = {
   MESOS_AUTHENTICATE_HTTP_READONLY: "true",
   MESOS_AUTHENTICATE_HTTP_READWRITE: "true",
-  // Their messages to each other carry no password, only the sender's name: else anybody could send a task as the master.
+  // Messages between them carry only the sender's name, so without this check anyone could launch a task as the master.
   LIBPROCESS_REQUIRE_PEER_ADDRESS_IP_MATCH: "true",
 };
 
-/** Of masters. */
+/** For masters. */
 export const masterAuthEnv = {
   ...mesosAuthEnv,
   MESOS_CREDENTIALS: loginSetting("credentials"),

@@ -11,7 +11,7 @@ import { Commands } from "../../services/mesos/test/commands";
 import { environmentOf } from "../../stacks/environment";
 import { Logins, loginsFolder, type Role } from "./logins";
 import { slaveAuth, slaveFiles } from "./machines";
-import { masterAcls, masterAuthEnv, masterCredentials, mesosCredential } from "./mesos-rights";
+import { masterAcls, masterAuthEnv, masterCredentials, mesosCredential } from "./mesos-acls";
 
 const folder = mkdtempSync(join(tmpdir(), "drover-logins-"));
 const environment = environmentOf("test", {
@@ -29,7 +29,7 @@ const as = (role: Role) => ({ Authorization: basicHeader(logins.of(role, former)
 let master: MesosMaster;
 let agent: MesosAgent;
 
-/** Writes files for a program, and gives its settings with their place. */
+/** Writes a program's files, and returns its settings with their real paths. */
 function placed(env: Record<string, string>, files: Record<string, string>): Record<string, string> {
   const own = mkdtempSync(join(folder, "of-"));
   for (const [path, content] of Object.entries(files)) writeFileSync(join(own, basename(path)), content);
@@ -68,7 +68,7 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(`${master.output}\n${agent.output}`);
 });
 
-test("Marathon finds the secret that the master knows, and runs tasks as root; no slave or other framework tears it down", async () => {
+test("Marathon finds the valid secret and runs tasks as root; no slave or other framework can tear it down", async () => {
   const { principal, secret } = logins.framework("marathon");
   await framework({ principal, secret: `${logins.framework("marathon", former).secret}\n${secret}` }).run(
     "one",
@@ -109,7 +109,7 @@ test("Marathon can list the agents' reservations, and other frameworks cannot", 
   expect(await reservedRoles("guest")).toEqual([]);
 });
 
-test("an agent without credentials is not let in", async () => {
+test("an agent without credentials cannot register", async () => {
   const stranger = await MesosAgent.create(await mesosPrograms(), {
     MESOS_MASTER: `127.0.0.1:${master.port}`,
     MESOS_CONTAINERIZERS: "mesos",
@@ -119,13 +119,13 @@ test("an agent without credentials is not let in", async () => {
   await waitFor("the refusal", () => master.output.includes(`:${stranger.port} because it is not authenticated`));
 });
 
-test("a framework of others runs nothing as root unless it is allowed to", async () => {
+test("a third-party framework runs tasks as root only with permission", async () => {
   const guest = framework(logins.framework("guest"));
   guest.run("as-root", "true").catch(() => {});
   expect((await guest.state("as-root", "TASK_ERROR")).reason).toBe("REASON_TASK_UNAUTHORIZED");
 });
 
-test("nothing that a slave holds makes a framework, or starts a container of its own on an agent", async () => {
+test("a slave's credentials can neither register a framework nor launch a container on an agent", async () => {
   for (const credentials of [undefined, mesosCredential(logins.of("slave")), mesosCredential(logins.of("visitor"))]) {
     const refused = framework(credentials);
     expect(await waitFor("the refusal", () => refused.refusal)).toMatch(/401|authorized/i);

@@ -12,8 +12,11 @@ import type { CertificateFiles } from "./certificate-files";
 const settingsFile = "/door.json";
 const providerCaFile = "/provider-ca.pem";
 
-/** What edges are given for logins at a provider, and for the audit log: its password, also without `drover:internalAuth`. */
-export function doorParts(
+/**
+ * The route controller's settings for OpenID Connect and the audit log. They have a password even without internal
+ * authentication.
+ */
+export function authApiParts(
   environment: Environment,
   identity: Identity,
   { providerCa }: CertificateFiles,

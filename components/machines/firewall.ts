@@ -8,16 +8,16 @@ import { taskWalls } from "../../templates/firewall/task-walls";
 import { mountFolder } from "../storage/volume-driver";
 import { joinParts, type MachineParts } from "./parts";
 
-/** A core machine keeps its user data when others join it: it must let in every address that those may have. */
+/** A core machine keeps its user data when the core grows, so it must admit every address that a new member could have. */
 function coreAddresses(role: PlannedMachine["role"], environment: Environment): string[] {
   const { subnet, core } = environment;
   if (!cloudFacts(environment).addresses) return [coreRange(subnet)];
   return role === "core" ? [subnet.cidr] : core.map(({ address }) => address);
 }
 
-/** What stands between a machine's services and those who have no reason to speak to them. */
-export function wallsOf(role: PlannedMachine["role"], environment: Environment): MachineParts {
-  const walled = role === "slave" && environment.internalAuth;
+/** A machine's firewall rules and task isolation. */
+export function firewallParts(role: PlannedMachine["role"], environment: Environment): MachineParts {
+  const isolatesTasks = role === "slave" && environment.internalAuth;
   const hasFrameworks = Object.keys(environment.frameworks).length > 0;
   return joinParts(
     hostFirewall({
@@ -27,6 +27,6 @@ export function wallsOf(role: PlannedMachine["role"], environment: Environment):
       internalAuth: environment.internalAuth,
       hasFrameworks,
     }),
-    walled ? taskWalls([dirname(sharedVolume.mountPoint), mountFolder]) : undefined,
+    isolatesTasks ? taskWalls([dirname(sharedVolume.mountPoint), mountFolder]) : undefined,
   );
 }

@@ -1,31 +1,30 @@
 import { createPrivateKey, createPublicKey, type KeyObject, webcrypto } from "node:crypto";
 import type { Seed } from "../../plugins/drover/resources/identity";
-import { derivedKey } from "./derived-key";
-import { derive, type Logins } from "./logins";
+import { derive, derivedKey, type Logins } from "./logins";
 
-/** By what the members of a circle know each other in TLS, as PEM: a password in the form of a certificate. */
-export interface Circle {
-  /** The same for all members. */
+/** Mutual TLS credentials in PEM, shared by a group of peers. */
+export interface MutualTlsCredentials {
+  /** The same for all peers. */
   certificate: string;
   key: string;
-  /** One for each seed. They have signed nothing else, unlike the cluster's authority. */
+  /** One CA for each seed. Unlike the cluster's CA, they sign nothing else. */
   authorities: string;
 }
 
-/** Its signatures have nothing random, so that a seed always gives the same certificates. */
+/** Ed25519 signatures are deterministic, so a seed always gives the same certificates. */
 const signing = { name: "Ed25519" };
 
-/** What PKCS #8 has before the 32 bytes of such a key (RFC 8410). */
-const keyHead = Buffer.from("302e020100300506032b657004220420", "hex");
+/** The PKCS #8 header of an Ed25519 private key (RFC 8410). */
+const keyHeader = Buffer.from("302e020100300506032b657004220420", "hex");
 
-/** They end with their seed, not with time. */
+/** The certificates never expire; rotating the seed replaces them. */
 const validity = { notBefore: new Date("2020-01-01"), notAfter: new Date("2120-01-01") };
 
 async function issue(seed: Seed, name: string) {
-  // Loaded only here: they would slow every update of a cluster without passwords inside.
+  // Loaded on use, because they would slow every update of a cluster without internal authentication.
   await import("reflect-metadata");
   const x509 = await import("@peculiar/x509");
-  const secret = Buffer.concat([keyHead, derive(seed, `authority of ${name}`)]);
+  const secret = Buffer.concat([keyHeader, derive(seed, `authority of ${name}`)]);
   const signingKey = await webcrypto.subtle.importKey("pkcs8", secret, signing, false, ["sign"]);
   const issuer = `CN=Drover ${name} ${seed.generation}`;
   const sign = async (key: KeyObject, isAuthority: boolean) => {
@@ -44,7 +43,7 @@ async function issue(seed: Seed, name: string) {
     );
     return `${certificate.toString("pem")}\n`;
   };
-  // ZooKeeper reads no key of Ed25519.
+  // ZooKeeper cannot read Ed25519 keys.
   const key = derivedKey(derive(seed, `member of ${name}`));
   return {
     authority: await sign(createPrivateKey({ key: secret, format: "der", type: "pkcs8" }), true),
@@ -53,8 +52,11 @@ async function issue(seed: Seed, name: string) {
   };
 }
 
-/** The circle of ZooKeeper's members, or of those who may read the registry. */
-export async function circleOf({ seedInUse, acceptedSeeds }: Logins, name: "zookeeper" | "registry"): Promise<Circle> {
+/** Derives the credentials of ZooKeeper's members, or of the registry's readers. */
+export async function deriveMutualTlsCredentials(
+  { seedInUse, acceptedSeeds }: Logins,
+  name: "zookeeper" | "registry",
+): Promise<MutualTlsCredentials> {
   const { certificate, key } = await issue(seedInUse, name);
   const accepted = await Promise.all(acceptedSeeds.map((seed) => issue(seed, name)));
   return { certificate, key, authorities: accepted.map(({ authority }) => authority).join("") };

@@ -1,8 +1,15 @@
 import { modelOf } from "../clouds";
 import { machines } from "../model/machine";
-import type { StackRule } from "../rule";
+import type { ResourceRule, StackRule } from "../rule";
 
-/** What a cloud allows a slave, it allows whoever becomes root there. */
+export const encryptedDisks: ResourceRule = {
+  name: "encrypted-disks",
+  description: "Every disk and volume is encrypted.",
+  level: "mandatory",
+  resource: (resource, { environment }) => modelOf(resource)?.unencryptedDisks(resource, environment) ?? [],
+};
+
+/** Whoever becomes root on a slave gets its cloud permissions. */
 export const leastRoles: StackRule = {
   name: "least-roles",
   description: "Machines have only the cloud permissions that they need for images and block volumes.",

@@ -1,0 +1,40 @@
+import type { RollingPlan } from "../../../operations/drain/rolling-update";
+import type { ResourceHandler } from "../server/resource";
+
+// Resources that only record something in the state.
+
+export interface CoreVersionInputs {
+  /** The images of ZooKeeper and the masters. */
+  images: string[];
+}
+
+export interface CoreVersionOutputs {
+  /** The number of image changes. */
+  upgrades: number;
+}
+
+/** Lets the program distinguish an upgrade from a first start. */
+export const coreVersion: ResourceHandler<CoreVersionInputs, CoreVersionOutputs> = {
+  changed: (olds, news) => String(olds.images) !== String(news.images),
+  create: async () => ({ upgrades: 0 }),
+  update: async ({ upgrades }) => ({ upgrades: upgrades + 1 }),
+};
+
+/** Only records the plan. Drains take it from the run's settings, because `--target` skips this resource. */
+export const rollingUpdate: ResourceHandler<RollingPlan, object> = {
+  changed: () => false,
+  create: async () => ({}),
+  update: async () => ({}),
+};
+
+export interface RotationDoneInputs {
+  /** `drover:rotation` */
+  rotation: number;
+}
+
+/** Comes last in an update, so that the state records which rotation step the whole cluster has applied. */
+export const rotationDone: ResourceHandler<RotationDoneInputs, object> = {
+  changed: (olds, news) => olds.rotation !== news.rotation,
+  create: async () => ({}),
+  update: async () => ({}),
+};
