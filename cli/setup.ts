@@ -1,3 +1,4 @@
+import { cloudFacts } from "../stacks/clouds";
 import type { Environment } from "../stacks/environment";
 import { checkEngine, platformProblem } from "./host/computer";
 import { checkArchitecture } from "./images/mesos-library";
@@ -54,7 +55,7 @@ export async function setUpImages(environment?: Environment): Promise<void> {
 
 /** Sets up what a preview needs. It builds no image, and uses Docker only if the machines run on it. */
 export async function setUpPreview(environment: Environment): Promise<void> {
-  await (environment.cloud === "docker" ? setUpTools() : setUpPulumi());
+  await (cloudFacts(environment).isOneComputer ? setUpTools() : setUpPulumi());
   await setUpCloud(environment);
   await recordImages(environment);
 }

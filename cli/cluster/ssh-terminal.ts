@@ -1,6 +1,6 @@
 import { sshArgs } from "../../components/machines/ssh-options";
 import { root } from "../host/paths";
-import { writeSshKey } from "../pulumi/open-stack";
+import { writeSshKey } from "../pulumi/load-stack";
 import type { Outputs } from "../pulumi/stack";
 import { runInTerminal } from "../terminal/run";
 import type { Login } from "./ssh-targets";

@@ -11,9 +11,9 @@ import { missingStateHint } from "../pulumi/conflicts";
 import { outputsIn, protectedIn, resourcesIn, type State } from "../pulumi/deployment";
 import type { DockerObject } from "../pulumi/engines";
 import { removeStaleLocks } from "../pulumi/file-backend";
+import { loadStack } from "../pulumi/load-stack";
 import { withStackLock } from "../pulumi/lock";
 import { forgetMachineSteps } from "../pulumi/machine-steps";
-import { openStack } from "../pulumi/open-stack";
 import { compareWithHost, isProvisioned, removeUnrecorded, repairBeforeDestroy } from "../pulumi/recovery";
 import { deleteRecords } from "../pulumi/shared-records";
 import { dropEncryptionSalt, pulumi, stackEnvironment, stackExists } from "../pulumi/stack";
@@ -44,7 +44,7 @@ export function addDown(drover: Command): void {
 
 async function down(stack: string, skipsPrompt: boolean): Promise<number> {
   await setUpTools();
-  const opened = await openStack(stack);
+  const opened = await loadStack(stack);
   const [exists, state] = [opened !== undefined, opened ?? {}];
   assertUnprotected(stack, state);
   const { unrecorded, foreign, volumes } = await compareWithHost(stack, state);

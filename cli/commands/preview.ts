@@ -8,7 +8,7 @@ import { renderCost } from "../init/report";
 import { dataAtRisk } from "../pulumi/data-at-risk";
 import { withDeleteData } from "../pulumi/delete-data";
 import { nameOf } from "../pulumi/deployment";
-import { openStack } from "../pulumi/open-stack";
+import { loadStack } from "../pulumi/load-stack";
 import { readProgramSettings, withScratchStack } from "../pulumi/preview";
 import { machineToReplace, replaceArgs } from "../pulumi/replacement";
 import { configFile, stackEnvironment } from "../pulumi/stack";
@@ -47,7 +47,7 @@ async function preview(stack: string, options: PreviewOptions): Promise<number> 
   // Pulumi would erase the misplaced keys of a damaged file.
   stackEnvironment(stack);
   await setUpPulumi();
-  const state = await openStack(stack);
+  const state = await loadStack(stack);
   await readProgramSettings(stack, state);
   const environment = stackEnvironment(stack);
   await setUpPreview(environment);

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { copiedVolume } from "../../components/storage/gluster-options";
+import { replicatedVolume } from "../../components/storage/gluster-options";
 import { describeVolume } from "../../operations/drain/volume-inventory";
 import { type Quorum, quorumProblems } from "../../operations/quorum/health";
 import { waitUntilStable } from "../../operations/quorum/stability";
@@ -57,7 +57,7 @@ async function replace(stack: string, hostname: string, skipsPrompt: boolean): P
   const machine = findMachine(stack, outputs, hostname);
   const isCore = machine.role === "core";
   const environment = stackEnvironment(stack);
-  const quorum = (now: Outputs): Quorum => ({ core: coreTargets(stack, now), volume: copiedVolume(environment) });
+  const quorum = (now: Outputs): Quorum => ({ core: coreTargets(stack, now), volume: replicatedVolume(environment) });
   if (isCore) {
     say(`${hostname}: checking that the other core machines are healthy without it`);
     await waitUntilStable(() => quorumProblems(quorum(outputs), hostname), 0).catch((error: Error) => {

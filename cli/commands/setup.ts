@@ -1,4 +1,5 @@
 import { type Command, Option } from "commander";
+import { cloudFacts } from "../../stacks/clouds";
 import { examples, parseEnvironment } from "../command-line";
 import { stackEnvironment } from "../pulumi/stack";
 import { setUp, setUpImages, setUpTools } from "../setup";
@@ -20,6 +21,6 @@ export function addSetup(drover: Command): void {
 async function setup(options: { for?: string }): Promise<void> {
   if (options.for === undefined) return setUp();
   const environment = stackEnvironment(options.for);
-  await setUpTools(environment.cloud === "docker");
+  await setUpTools(cloudFacts(environment).isOneComputer === true);
   await setUpImages(environment);
 }

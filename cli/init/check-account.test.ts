@@ -1,12 +1,12 @@
 import { expect, it, vi } from "vitest";
 import { up } from "../commands/up";
-import { createStack } from "../pulumi/open-stack";
+import { createStack } from "../pulumi/load-stack";
 import { setUpImages } from "../setup";
 import { publicAzure } from "./azure/credentials";
 import { testServer } from "./test/server";
 
 vi.mock("../setup");
-vi.mock("../pulumi/open-stack");
+vi.mock("../pulumi/load-stack");
 
 it("`up` checks the account of an environment that `init` did not create", async () => {
   const { url } = await testServer({

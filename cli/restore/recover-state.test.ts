@@ -20,7 +20,7 @@ vi.mock("../host/paths", async (original) => {
 vi.mock("../../components/machines/ssh-options", () => ({ knownHosts: () => ".drover/known_hosts" }));
 vi.mock("../pulumi/stack", async (original) => ({ ...(await original<object>()), listStacks: vi.fn() }));
 vi.mock("../pulumi/deployment");
-vi.mock("../pulumi/open-stack");
+vi.mock("../pulumi/load-stack");
 vi.mock("../terminal/progress");
 
 const saved = {

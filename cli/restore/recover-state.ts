@@ -4,7 +4,7 @@ import { knownHosts } from "../../components/machines/ssh-options";
 import type { SavedState } from "../../operations/backup/contents";
 import { passphraseFile, root } from "../host/paths";
 import { createEmptyStack, importState, type State } from "../pulumi/deployment";
-import { openStack } from "../pulumi/open-stack";
+import { loadStack } from "../pulumi/load-stack";
 import { companionSuffix, readIfExists, replaceFile } from "../pulumi/shared-records";
 import { configFile, listStacks, withoutEncryptionSalt } from "../pulumi/stack";
 import { say } from "../terminal/progress";
@@ -65,5 +65,5 @@ export async function recoverState(stack: string, saved: SavedState): Promise<St
   if (saved.knownHosts !== "") replaceFile(join(root, knownHosts(stack)), saved.knownHosts);
   if (!existing) await createEmptyStack(stack);
   await importState(stack, JSON.parse(saved.deployment) as State);
-  return (await openStack(stack)) ?? {};
+  return (await loadStack(stack)) ?? {};
 }

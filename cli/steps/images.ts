@@ -4,6 +4,7 @@ import { imageFolders } from "../../components/apps/app-images";
 import { declaredApps } from "../../components/apps/declared-apps";
 import type { LocalSetUp } from "../../components/local-setup";
 import { version } from "../../package.json";
+import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { imageNamesOf, optionalImageNames } from "../../stacks/settings/services";
 import { writeAtomically } from "../compile/stamp";
@@ -22,7 +23,7 @@ const storeStamp = join(stateDir, "image-store");
 const readText = (file: string) => (existsSync(file) ? readFileSync(file, "utf8") : undefined);
 
 /** Whether machines are containers on this host. Without an environment, everything is set up. */
-const runsMachines = (environment?: Environment) => !environment || environment.cloud === "docker";
+const runsMachines = (environment?: Environment) => !environment || cloudFacts(environment).isOneComputer === true;
 
 /**
  * The catalogue's images that an environment uses. On Docker that includes the whole image store, because apps that are

@@ -11,8 +11,8 @@ import { currentBackend, localBackendUrl } from "../pulumi/backend";
 import { withBackendLock } from "../pulumi/backend-lock";
 import { createEmptyStack, exportState, importState, tryExportState } from "../pulumi/deployment";
 import * as fileBackend from "../pulumi/file-backend";
+import { loadStack } from "../pulumi/load-stack";
 import { withStackLock } from "../pulumi/lock";
-import { openStack } from "../pulumi/open-stack";
 import { forgetReplacement, machineToReplace, requestReplacement } from "../pulumi/replacement";
 import { deleteRecords } from "../pulumi/shared-records";
 import { initStack, listStacks, pulumi } from "../pulumi/stack";
@@ -120,12 +120,12 @@ it("a fresh checkout gets the outputs and the pinned host keys", async () => {
 it("another checkout sees an unfinished replacement until it is finished", async () => {
   await withStackLock(stack, async () => requestReplacement(stack, { hostname: "ops100", instance: "aaa" }));
   freshCheckout();
-  const state = (await openStack(stack)) ?? {};
+  const state = (await loadStack(stack)) ?? {};
   expect(machineToReplace(stack, state)?.urn).toBe(urn(machine, "ops100"));
   expect(readFileSync(join(root, keyFile(stack)), "utf8")).toBe("SECRET");
   await withStackLock(stack, async () => forgetReplacement(stack));
   freshCheckout();
-  await openStack(stack);
+  await loadStack(stack);
   expect(machineToReplace(stack, state)).toBeUndefined();
 });
 

@@ -8,8 +8,8 @@ import type { Definition } from "../../operations/workloads/definition";
 import { Certificate, type Identity, MarathonApp } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import { appRegistry } from "../../templates/cloud-init/app-registry";
-import { circleOf } from "../auth/circle";
 import type { Logins } from "../auth/logins";
+import { deriveMutualTlsCredentials } from "../auth/mutual-tls";
 import { confinedParameters } from "../confinement";
 import { imageOf } from "../images";
 import type { LocalSetUp } from "../local-setup";
@@ -54,7 +54,7 @@ export function runAppRegistry(
 ): MarathonApp {
   const { caCertificate, caKey, username, password } = identity;
   const issued = new Certificate("app-registry", { caCertificate, caKey, commonName: appRegistry.host }, opts);
-  const circle = logins?.apply(async (known) => (await circleOf(known, "registry")).authorities);
+  const circle = logins?.apply(async (known) => (await deriveMutualTlsCredentials(known, "registry")).authorities);
   const secrets = pulumi
     .all([issued.certificate, issued.key, username, password, circle])
     .apply(([certificate, key, user, secret, readers]) => ({

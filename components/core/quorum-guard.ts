@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { EarlyGuard, type Identity, QuorumGuard } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import type { CoreHost } from "../machines/core-host";
-import { copiedVolume } from "../storage/gluster-options";
+import { replicatedVolume } from "../storage/gluster-options";
 import type { CoreService } from "./core-service";
 
 /**
@@ -20,7 +20,7 @@ export function guardQuorum(
   const inCluster = { ...opts, deletedWith: identity };
   for (const { machine, ssh } of hosts) {
     const guarded = {
-      volume: copiedVolume(environment),
+      volume: replicatedVolume(environment),
       hostname: machine.hostname,
       machineId: machine.instance,
       timeoutSeconds: environment.readyTimeoutSeconds,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { keepalivedParts } from "../../components/clouds/openstack/keepalived";
-import { common, slaveUserData } from "../../components/machines/slave";
+import { commonUserData, slaveUserData } from "../../components/machines/slave";
 import { environmentOf } from "../../stacks/environment";
 import { registryLogin } from "../azure/registry-login";
 import { placeholders } from "./placeholders";
@@ -23,16 +23,16 @@ const login = registryLogin("drovertest.azurecr.io", "00000000-1111-2222-3333-44
 
 /** The user data of each role on a cloud. */
 const roles = {
-  bastion: renderUserData({ ...common(environment, key), hostname: "bastion", engine: false }),
+  bastion: renderUserData({ ...commonUserData(environment, key), hostname: "bastion", engine: false }),
   "core machine on OpenStack": renderUserData({
-    ...common(environment, key),
+    ...commonUserData(environment, key),
     hostname: core.hostname,
     dataDisk: ["/dev/disk/by-id/virtio-0123"],
     fallbackResolver: "203.0.113.53",
     ...keepalivedParts(core, environment),
   }),
   "core machine on Azure": renderUserData({
-    ...common(environment, key),
+    ...commonUserData(environment, key),
     hostname: core.hostname,
     dataDisk: ["/dev/disk/azure/scsi1/lun0"],
     fallbackResolver: "168.63.129.16",

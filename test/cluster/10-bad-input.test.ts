@@ -29,7 +29,7 @@ it.each([
   [
     "a network that is too small",
     { "drover:network": { subnet: "10.79.0.0/27" }, "drover:slaves": 12 },
-    "10.79.0.0/27 is too small: it has addresses for 11 slaves beside the core machines, drover:slaves asks for 12",
+    "10.79.0.0/27 is too small: it has addresses for 11 slaves in addition to the core machines, but the environment needs 12",
   ],
 ])("rejects %s before creating anything", async (_what, config, message) => {
   configure(config);

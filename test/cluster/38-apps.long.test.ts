@@ -121,7 +121,7 @@ it("a failing change reports its cause and log, and rolls back if configured", a
 it("a change to a missing image is rolled back", async () => {
   const container = { type: "DOCKER", docker: { image: "docker.marathon.mesos:5000/none" } };
   declare({ web: web({ container }), job }, { rollBack: true, timeoutSeconds: 10 });
-  expect((await up()).output).toContain("It is taken back");
+  expect((await up()).output).toContain("The change was rolled back");
   expect(await found()).not.toHaveProperty("container.docker");
 });
 

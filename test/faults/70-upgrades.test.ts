@@ -50,7 +50,7 @@ it("a broken core service image stops at the first machine, and reverting the se
       const { code, output } = await up();
       expect(code).not.toBe(0);
       expect(output).toMatch(/marathon on ops100 is not healthy \(`.*\/ping.*\) 180 s after its change/s);
-      expect(output).toContain(`To go back, restore the former value and run \`npm run up -- ${stack}\``);
+      expect(output).toContain(`To roll back, restore the previous value and run \`drover up ${stack}\``);
       const inspections = cluster
         .names("core")
         .map((hostname) => cluster.on(hostname, "docker inspect -f '{{.Config.Image}}' marathon || true"));
@@ -74,7 +74,9 @@ it("a ZooKeeper update stops no server while another is down, and succeeds once 
       try {
         const { code, output } = await up();
         expect(code).not.toBe(0);
-        expect(output).toMatch(/zookeeper on ops100 was left as it is.*ZooKeeper on ops120 is not serving/);
+        expect(output).toMatch(
+          /cannot update zookeeper on ops100 without losing quorum.*ZooKeeper on ops120 is not serving/,
+        );
         expect(await members()).toEqual(before);
         const [, target = ""] = /--target '(\S+ops120)'/.exec(output) ?? [];
         await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack, "--target", target]));

@@ -11,7 +11,7 @@ import { keepalivedParts } from "../../components/clouds/openstack/keepalived";
 import type { CoreContext } from "../../components/core/core-service";
 import { configServer } from "../../components/dns/config-server";
 import { joinParts } from "../../components/machines/parts";
-import { common, slaveUserData } from "../../components/machines/slave";
+import { commonUserData, slaveUserData } from "../../components/machines/slave";
 import { aliases } from "../../components/proxy/aliases";
 import { proxyPaths } from "../../components/proxy/edge";
 import { ConfigurationError, type Environment, environmentOf } from "../../stacks/environment";
@@ -92,7 +92,9 @@ function render(environment: Environment): void {
   for (const machine of core.slice(0, 1)) {
     const rules = firewall({ inside: subnet.cidr, open: frontDoor.ports, from: environment.access.webFrom });
     const parts = joinParts(rules, keepalivedParts(machine, environment));
-    keepUserData(renderUserData({ ...common(environment, sshPublicKey), hostname: machine.hostname, ...parts }));
+    keepUserData(
+      renderUserData({ ...commonUserData(environment, sshPublicKey), hostname: machine.hostname, ...parts }),
+    );
     const context: Partial<CoreContext> = { environment, forwarders: dns.forwarders ?? [], plansSlaves: true };
     const [conf = "", zone = ""] =
       configServer(machine, context as CoreContext).files?.map(({ content }) => String(content)) ?? [];

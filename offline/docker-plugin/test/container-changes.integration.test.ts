@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { engineLimits } from "../../../components/engine-limits";
+import { engineLimits } from "../../../components/confinement";
 import { UNKNOWN } from "../server/values";
 import { docker, IMAGE, inspect, removeLeftovers, TEST_LABEL_OPTIONS, TEST_LABELS } from "./docker";
 import { type Created, type Inputs, TestPlugin } from "./plugin";

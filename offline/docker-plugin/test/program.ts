@@ -1,4 +1,4 @@
-import { engineLimits } from "../../../components/engine-limits";
+import { engineLimits } from "../../../components/confinement";
 import type { Label } from "../schema/labels";
 import { IMAGE } from "./docker";
 import type { Inputs } from "./plugin";

@@ -1,7 +1,7 @@
 import { parse } from "yaml";
 import type { State } from "../../../cli/pulumi/deployment";
 import type { Project } from "../../engine/support/project";
-import type { Kept } from "../../mocks/store";
+import type { StoredResource } from "../../mocks/store";
 import { fixtureText, portableJson, save } from "./fixture";
 import type { Load } from "./routes";
 
@@ -12,7 +12,7 @@ export interface RecordedCloud {
   config: Record<string, unknown>;
   state: State;
   /** What the mock providers hold, by id. */
-  resources: Record<string, Kept>;
+  resources: Record<string, StoredResource>;
 }
 
 /** Records the state of each cloud environment, with a block volume added. */

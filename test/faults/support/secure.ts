@@ -6,8 +6,8 @@ import { coreTargets } from "../../../cli/cluster/ssh-targets";
 import { secretsIn } from "../../../cli/diagnose/secrets";
 import { exportState, resourcesIn } from "../../../cli/pulumi/deployment";
 import { outputs, stackEnvironment } from "../../../cli/pulumi/stack";
-import { circleOf } from "../../../components/auth/circle";
 import { Logins, type Role } from "../../../components/auth/logins";
+import { deriveMutualTlsCredentials } from "../../../components/auth/mutual-tls";
 import { withZooKeeper } from "../../../operations/zookeeper/access";
 import { run, succeeded } from "../../cluster/support/cli";
 
@@ -76,7 +76,7 @@ export async function readableTrees(credentials: Credentials[]): Promise<string[
 
 /** Whether the registry serves a slave that presents the client certificate derived from `logins`, or none. */
 export async function readsRegistry(logins?: Logins): Promise<boolean> {
-  const tls = logins && (await circleOf(logins, "registry"));
+  const tls = logins && (await deriveMutualTlsCredentials(logins, "registry"));
   const options = tls ? `--cert <(echo '${tls.certificate}') --key <(echo '${tls.key}')` : "";
   return (await on("slave-000", `curl -sk -m 30 ${options} https://${slave}:5000/v2/_catalog || true`)).includes(
     "repositories",
@@ -95,7 +95,10 @@ async function secretsOfState(): Promise<string[]> {
 /** The state's secrets and everything derived from the current password and seed, in printable forms. */
 export async function secretsOf(logins: Logins): Promise<string[]> {
   const roles = (["core", "reader", "slave", "visitor"] as const).map((role) => logins.of(role));
-  const tlsCredentials = [await circleOf(logins, "zookeeper"), await circleOf(logins, "registry")];
+  const tlsCredentials = [
+    await deriveMutualTlsCredentials(logins, "zookeeper"),
+    await deriveMutualTlsCredentials(logins, "registry"),
+  ];
   const { credentials } = await outputs(stack);
   return [
     ...(await secretsOfState()),
