@@ -41,7 +41,7 @@ export async function planDeployment(cluster: ClusterApi, workloads: readonly Wo
     const current = await tryGet(cluster, workload.kind, workload.id);
     const { before, after, errors } = predict(workload, current, rules);
     const changed = before && after ? differences(before, after) : [];
-    const action = !current ? "create" : changed.length > 0 || !after ? "update" : "unchanged";
+    const action = !current ? "create" : changed.length > 0 || !before || !after ? "update" : "unchanged";
     const lastFailure = current?.lastTaskFailure as TaskFailure | undefined;
     plan.steps.push({ workload, action, differences: changed, errors, lastFailure });
     if (workload.kind === "group" && current) plan.unlisted.push(...memberIds(current).filter((id) => !listed.has(id)));

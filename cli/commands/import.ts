@@ -40,7 +40,7 @@ async function importFrom(source: string, options: { out: string; ca?: string; j
   const reports = converted.map(({ report }) => report);
   const unsupported = reports.filter(({ errors }) => errors.length > 0).length;
   process.stdout.write(json ? `${JSON.stringify(reports, null, 2)}\n` : renderReport(reports));
-  process.stderr.write(`Wrote ${reports.length} definitions to ${out}, of which ${unsupported} are unsupported.\n`);
+  process.stderr.write(`Definitions written to ${out}: ${reports.length} (${unsupported} unsupported).\n`);
   if (unsupported < reports.length) process.stderr.write(`Next: drover deploy --dry-run ${out}/*.json\n`);
   return unsupported > 0 ? exitCodes.failed : 0;
 }

@@ -2,6 +2,7 @@ import { Cluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
 import { type Outputs, stackEnvironment } from "../pulumi/stack";
 import type { Finding } from "../terminal/format";
+import { backupFinding } from "./backups";
 import { checkCoreMachines, coreFindings, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";
 import { checkLoadBalancer, loadBalancerFindings } from "./load-balancer";
@@ -15,12 +16,14 @@ import { vitalsFindings } from "./vitals";
 export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 2_500): Promise<Finding[]> {
   const cluster = new Cluster(stack, outputs, timeoutMs);
   const core = coreTargets(stack, outputs);
+  const environment = stackEnvironment(stack);
   // Gluster has no heal status for a single replica.
-  const isReplicated = stackEnvironment(stack).sharedVolume.enabled && core.length > 1;
-  const [loadBalancer, services, { machines, volume }] = await Promise.all([
+  const isReplicated = environment.sharedVolume.enabled && core.length > 1;
+  const [loadBalancer, services, { machines, volume }, backup] = await Promise.all([
     checkLoadBalancer(outputs, timeoutMs),
     serviceFindings(cluster),
     checkCoreMachines(core, isReplicated, timeoutMs),
+    environment.backup && backupFinding(core, timeoutMs),
   ]);
   return [
     ...loadBalancerFindings(stack, loadBalancer, new Date()),
@@ -31,5 +34,6 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     ...services,
     ...routeFindings(machines.flatMap(({ edge }) => edge?.problems ?? [])),
     ...(volume ? [volumeFinding(volume, (address) => cluster.machineName(address))] : []),
+    ...(backup ? [backup] : []),
   ];
 }

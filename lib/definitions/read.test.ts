@@ -120,6 +120,7 @@ it.each<[string, string]>([
   [json([job, { ...job, retries: "often" }]), "f:12: [1].retries: must be a number"],
   ['{\n"id": "a"\n"cmd": "b"}', "f:3: invalid JSON: expected a comma"],
   ["{\n“id”: “a”}", "f:2: invalid JSON: unexpected text"],
+  ["```json\n{}\n```", "f:1: remove the Markdown code fence"],
   ["id: a\nid: b", "f:2: invalid YAML"],
   ["services:\n  web: {}", "f:1: expected an app, group or pod"],
   [json({ id: "a", run: { cmd: "b" } }), "Metronome jobs are not supported"],

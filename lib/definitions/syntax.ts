@@ -30,6 +30,7 @@ export function parseText(file: string, input: string): { sources: Source[]; war
     throw new DefinitionError(file, [{ message, ...(offset !== undefined && { line: lineAt(offset) }) }]);
   };
   if (text.includes("\0")) reject("the file is not text. Save it as UTF-8");
+  if (/^\s*```/.test(text)) reject("remove the Markdown code fence (```) around the definition", text.indexOf("`"));
   const isJson = /^\s*[{[/]/.test(text) && !/\.ya?ml$/i.test(file);
   const maxBytes = isJson ? limits.jsonBytes : limits.yamlBytes;
   if (text.length > maxBytes) reject(`${isJson ? "JSON" : "YAML"} files are limited to ${maxBytes / 2 ** 20} MiB`);

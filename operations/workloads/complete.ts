@@ -59,12 +59,22 @@ type Predictor = (
   rules: MarathonRules,
 ) => { before?: object; after: object; details: ErrorDetail[] };
 
+/** Today's rules may reject what an earlier release stored. That must not block its replacement. */
+function unlessInvalid<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
 const versioned = <T>(spec: T): T & { version: string } => ({ ...spec, version: "" });
 
 const predictors: Record<Workload["kind"], Predictor> = {
   app({ id, value }, current, rules) {
     const { initial: role, allowed } = rolesFor(id, rules.groups, rules.role);
-    const before = current && completeApp(id, migrateNetworking(appSchema.parse(current), undefined), { role });
+    const before =
+      current && unlessInvalid(() => completeApp(id, migrateNetworking(appSchema.parse(current), undefined), { role }));
     const wanted = completeApp(id, readApp(value, "/", rules).app, { role });
     // Service port 0 keeps the port that was assigned before.
     const assigned = before ? appPorts(before) : [];
@@ -79,7 +89,8 @@ const predictors: Record<Workload["kind"], Predictor> = {
   },
 
   pod({ id, value }, current, rules) {
-    const [before, after] = [current && readPod(current, rules, rules.groups), readPod(value, rules, rules.groups)];
+    const before = current && unlessInvalid(() => readPod(current, rules, rules.groups));
+    const after = readPod(value, rules, rules.groups);
     const allowed = rolesFor(id, rules.groups, rules.role).allowed.concat(before?.role ?? []);
     const details = [
       ...podProblems(after, allowed),
@@ -105,8 +116,9 @@ const predictors: Record<Workload["kind"], Predictor> = {
     const read = hasParents(value) ? readDependentJob : readScheduledJob;
     const posted = read(Buffer.from(JSON.stringify(value)), jobDefaults);
     const view = (job: Job): object => withoutState("job", listedJobView(job));
-    if (!current) return { after: view(posted), details: [] };
-    const { scheduleTimeZone, ...fields } = jobSchema(jobDefaults).parse(current);
+    const parsed = jobSchema(jobDefaults).safeParse(current).data;
+    if (!current || !parsed) return { after: view(posted), details: [] };
+    const { scheduleTimeZone, ...fields } = parsed;
     const stored = (hasParents(current) ? fields : { ...fields, scheduleTimeZone }) as Job;
     // Chronos advances a schedule with each run, and recognizes the original one.
     const { job } = afterPost({ job: stored, activity: noActivity }, posted, Date.now());
