@@ -23,6 +23,7 @@ vi.mock("../../cli/host/paths", async (original) => {
 vi.mock("../../cli/host/preflight", async (original) => ({
   ...(await original<object>()),
   checkFreeDisk() {},
+  dockerFolder() {},
   checkPorts() {},
 }));
 vi.mock("../../cli/setup");
