@@ -1,9 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { guestAgent } from "../../components/clouds/azure/machines";
 import { keepalivedParts } from "../../components/clouds/openstack/keepalived";
+import { joinParts } from "../../components/machines/parts";
+
 import { commonUserData, slaveUserData } from "../../components/machines/slave";
+
 import { environmentOf } from "../../stacks/environment";
 import { registryLogin } from "../azure/registry-login";
+import { terminationNotice } from "../azure/termination-notice";
+import { dockerMtu } from "./docker-mtu";
+import { growDataDisk } from "./grow-data-disk";
 import { placeholders } from "./placeholders";
 import { filesOf, inMachine, placeFiles } from "./test/in-machine";
 import { renderUserData } from "./user-data";
@@ -29,18 +36,24 @@ const roles = {
     hostname: core.hostname,
     dataDisk: ["/dev/disk/by-id/virtio-0123"],
     fallbackResolver: "203.0.113.53",
-    ...keepalivedParts(core, environment),
+    ...joinParts(dockerMtu, growDataDisk, keepalivedParts(core, environment)),
   }),
   "core machine on Azure": renderUserData({
     ...commonUserData(environment, key),
     hostname: core.hostname,
     dataDisk: ["/dev/disk/azure/scsi1/lun0"],
     fallbackResolver: "168.63.129.16",
-    ...login,
+    ...joinParts(guestAgent, login, growDataDisk),
   }),
   "slave of a scale set": slaveUserData(
     { ...placeholders, role: "slave", attributes: { kind: "spot" } },
-    { environment, sshPublicKey: key, authority, imageOf: (service) => `drover/${service}:1`, parts: login },
+    {
+      environment,
+      sshPublicKey: key,
+      authority,
+      imageOf: (service) => `drover/${service}:1`,
+      parts: joinParts(guestAgent, login, terminationNotice([core.address])),
+    },
   ),
 };
 

@@ -27,6 +27,7 @@ users:
 ssh_pwauth: false
 ssh_genkeytypes:
   - ed25519
+  - rsa
 ssh:
   emit_keys_to_console: false
 disable_root: true
@@ -126,6 +127,18 @@ write_files:
       [Install]
       WantedBy=timers.target
     permissions: "0644"
+  - path: /etc/systemd/system/drover-grow-data-disk.timer
+    content: |
+      [Unit]
+      Description=Check whether the data disk has grown
+
+      [Timer]
+      OnActiveSec=0
+      OnUnitActiveSec=5min
+
+      [Install]
+      WantedBy=timers.target
+    permissions: "0644"
   - path: /usr/local/sbin/drover-registry-login
     content: |
       #!/usr/bin/python3
@@ -160,6 +173,24 @@ write_files:
       Restart=on-failure
       RestartSec=10
     permissions: "0644"
+  - path: /usr/local/sbin/drover-grow-data-disk
+    content: |
+      #!/bin/sh
+      set -eu
+      disk=$(findmnt --noheadings --output SOURCE --mountpoint /disk/ssd)
+      rescan=/sys/class/block/$(basename "$disk")/device/rescan
+      [ ! -e "$rescan" ] || echo 1 >"$rescan"
+      resize2fs "$disk"
+    permissions: "0755"
+  - path: /etc/systemd/system/drover-grow-data-disk.service
+    content: |
+      [Unit]
+      Description=Grow /disk/ssd to the size of its disk
+
+      [Service]
+      Type=oneshot
+      ExecStart=/usr/local/sbin/drover-grow-data-disk
+    permissions: "0644"
   - path: /usr/local/sbin/drover-boot
     content: |
       #!/bin/sh
@@ -193,9 +224,9 @@ write_files:
         apt-get update -q
         DEBIAN_FRONTEND=noninteractive apt-get install -qy docker.io
       }
-      systemctl enable drover-resolver.service docker.service drover-registry-login.timer
+      systemctl enable drover-resolver.service docker.service drover-registry-login.timer drover-grow-data-disk.timer
       systemctl start drover-resolver.service docker.service
-      systemctl start --no-block drover-registry-login.timer
+      systemctl start --no-block drover-registry-login.timer drover-grow-data-disk.timer
     permissions: "0755"
 runcmd:
   - - systemctl

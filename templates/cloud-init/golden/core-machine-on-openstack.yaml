@@ -114,6 +114,58 @@ write_files:
       Environment="HTTPS_PROXY=http://proxy.example.org:3128"
       Environment="NO_PROXY=localhost,127.0.0.1,169.254.169.254,168.63.129.16,10.77.0.0/24,.drover.localhost,.mesos"
     permissions: "0644"
+  - path: /etc/systemd/system/drover-grow-data-disk.timer
+    content: |
+      [Unit]
+      Description=Check whether the data disk has grown
+
+      [Timer]
+      OnActiveSec=0
+      OnUnitActiveSec=5min
+
+      [Install]
+      WantedBy=timers.target
+    permissions: "0644"
+  - path: /usr/local/sbin/drover-docker-mtu
+    content: |
+      #!/usr/bin/python3
+      import json, os, subprocess, sys
+
+      path = sys.argv[1]
+      links = json.loads(subprocess.check_output(["ip", "-json", "-4", "address", "show"]))
+      uplinks = [link for link in links if link.get("addr_info") and not link["ifname"].startswith(("docker", "br-"))]
+      with open(path) as file: config = json.load(file)
+      mtu = min([1500] + [link["mtu"] for link in uplinks])
+      if config.get("mtu", 1500) != mtu:
+          with open(path + ".new", "w") as file:
+              json.dump(config | {"mtu": mtu}, file, indent=2)
+              file.flush()
+              os.fsync(file.fileno())
+          os.replace(path + ".new", path)
+    permissions: "0755"
+  - path: /etc/systemd/system/docker.service.d/30-mtu.conf
+    content: |
+      [Service]
+      ExecStartPre=-/usr/local/sbin/drover-docker-mtu /etc/docker/daemon.json
+    permissions: "0644"
+  - path: /usr/local/sbin/drover-grow-data-disk
+    content: |
+      #!/bin/sh
+      set -eu
+      disk=$(findmnt --noheadings --output SOURCE --mountpoint /disk/ssd)
+      rescan=/sys/class/block/$(basename "$disk")/device/rescan
+      [ ! -e "$rescan" ] || echo 1 >"$rescan"
+      resize2fs "$disk"
+    permissions: "0755"
+  - path: /etc/systemd/system/drover-grow-data-disk.service
+    content: |
+      [Unit]
+      Description=Grow /disk/ssd to the size of its disk
+
+      [Service]
+      Type=oneshot
+      ExecStart=/usr/local/sbin/drover-grow-data-disk
+    permissions: "0644"
   - path: /etc/keepalived/keepalived.conf
     content: |
       global_defs {
@@ -199,8 +251,9 @@ write_files:
         apt-get update -q
         DEBIAN_FRONTEND=noninteractive apt-get install -qy keepalived
       }
-      systemctl enable drover-resolver.service docker.service
+      systemctl enable drover-resolver.service docker.service drover-grow-data-disk.timer
       systemctl start drover-resolver.service docker.service
+      systemctl start --no-block drover-grow-data-disk.timer
     permissions: "0755"
 runcmd:
   - - systemctl

@@ -25,6 +25,7 @@ users:
 ssh_pwauth: false
 ssh_genkeytypes:
   - ed25519
+  - rsa
 ssh:
   emit_keys_to_console: false
 disable_root: true
@@ -137,6 +138,23 @@ write_files:
 
       [Install]
       WantedBy=timers.target
+    permissions: "0644"
+  - path: /etc/systemd/system/drover-leave.service
+    content: |
+      [Unit]
+      Description=Drain this slave before Azure deletes or restarts it
+      After=mesos-agent.service
+      StartLimitIntervalSec=0
+
+      [Service]
+      EnvironmentFile=/etc/drover/mesos-agent.env
+      StateDirectory=drover-leave
+      ExecStart=/usr/local/sbin/drover-leave
+      Restart=on-failure
+      RestartSec=5
+
+      [Install]
+      WantedBy=multi-user.target
     permissions: "0644"
   - path: /etc/systemd/system/drover-shared-volume.service
     content: |
@@ -335,6 +353,101 @@ write_files:
       Restart=on-failure
       RestartSec=10
     permissions: "0644"
+  - path: /usr/local/sbin/drover-leave
+    content: |
+      #!/usr/bin/python3
+      import base64, email.utils, json, os, subprocess, time, urllib.error, urllib.request
+
+      core = ["10.77.0.10"]
+      metadata = "http://169.254.169.254/metadata"
+      agent_api = f"http://{os.environ['MESOS_IP']}:5051/api/v1"
+      direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+      maintenance = ("Reboot", "Redeploy")
+      drained_file = os.path.join(os.environ["STATE_DIRECTORY"], "drained")
+
+      def login(variable):
+          """Rereads the agent's credential file on every call, because passwords rotate."""
+          if variable not in os.environ: return {}
+          with open(os.environ[variable]) as file: known = json.load(file)
+          pair = "{principal}:{secret}".format(**known.get("credentials", [known])[0])
+          return {"Authorization": "Basic " + base64.b64encode(pair.encode()).decode()}
+
+      def ask(url, body=None, method=None):
+          data = None if body is None else json.dumps(body).encode()
+          headers = {"Metadata": "true", "Content-Type": "application/json"}
+          if not url.startswith(metadata): headers |= login("MESOS_HTTP_CREDENTIALS" if url == agent_api else "MESOS_CREDENTIAL")
+          with direct.open(urllib.request.Request(url, data, headers, method=method), timeout=5) as answer:
+              text = answer.read()
+          return json.loads(text) if text else {}
+
+      def ask_core(port, path, **question):
+          """Tries each core machine, because only the leading master accepts calls."""
+          for address in core:
+              try:
+                  return ask(f"http://{address}:{port}{path}", **question)
+              except OSError as error:
+                  problem = error
+          raise problem
+
+      def mesos(call, **fields):
+          return ask_core(5050, "/api/v1", body={"type": call, call.lower(): fields})
+
+      def event():
+          name = ask(f"{metadata}/instance/compute?api-version=2021-02-01")["name"]
+          events = ask(f"{metadata}/scheduledevents?api-version=2020-07-01")["Events"]
+          def is_due(e):
+              # A started maintenance event may still be listed after the reboot.
+              return e["EventType"] in ("Terminate", "Preempt") or (e["EventType"] in maintenance and e["EventStatus"] == "Scheduled")
+          return next((e for e in events if is_due(e) and name in e["Resources"]), None)
+
+      def reactivate():
+          if not os.path.exists(drained_file): return
+          with open(drained_file) as file: agent = file.read()
+          try:
+              mesos("REACTIVATE_AGENT", agent_id={"value": agent})
+          except OSError as error:
+              print(f"cannot reactivate agent {agent}: {error}", flush=True)
+              # Give up eventually, so that a later manual drain is not undone.
+              if time.monotonic() - started < 1800: return
+          os.remove(drained_file)
+
+      def has_tasks():
+          tasks = ask(agent_api, {"type": "GET_TASKS"})["get_tasks"]
+          return any(tasks.get(kind) for kind in ("pending_tasks", "queued_tasks", "launched_tasks"))
+
+      def leave(event):
+          agent = {"value": ask(agent_api, {"type": "GET_AGENT"})["get_agent"]["agent_info"]["id"]["value"]}
+          left = email.utils.parsedate_to_datetime(event["NotBefore"]).timestamp() - time.time() if event["NotBefore"] else 0
+          print(f"{event['EventType']} in {left:.0f} s: moving tasks", flush=True)
+          returns = event["EventType"] in maintenance
+          if returns:
+              with open(drained_file, "w") as file: file.write(agent["value"])
+          mesos("DEACTIVATE_AGENT", agent_id=agent)
+          # The last third of the time is for killing the remaining tasks and releasing volumes.
+          until = time.time() + left * 2 / 3
+          while time.time() < until and has_tasks():
+              try:
+                  ask_core(8080, f"/v2/leaving-agents/{agent['value']}", method="PUT")
+              except urllib.error.HTTPError as error:
+                  # Upstream Marathon lacks this route, and restarts the tasks elsewhere after they are killed.
+                  if error.code in (404, 405): break
+              time.sleep(1)
+          grace = max(1, int(left / 6))
+          mesos("DRAIN_AGENT", agent_id=agent, max_grace_period={"seconds": grace})
+          until = time.time() + grace
+          while time.time() < until and has_tasks(): time.sleep(0.5)
+          subprocess.run("timeout 60 sh -c 'until docker exec volumes node /usr/local/lib/drover/volumes.cjs let-go; do sleep 0.5; done'", shell=True)
+          if not returns:
+              subprocess.run(["systemctl", "stop", "mesos-agent"])
+              mesos("MARK_AGENT_GONE", agent_id=agent)
+          ask(f"{metadata}/scheduledevents?api-version=2020-07-01", {"StartRequests": [{"EventId": event["EventId"]}]})
+
+      started = time.monotonic()
+      while not (notice := event()):
+          reactivate()
+          time.sleep(5)
+      leave(notice)
+    permissions: "0755"
   - path: /usr/local/sbin/drover-shared-volume
     content: |
       #!/bin/sh
@@ -498,9 +611,9 @@ write_files:
         apt-get update -q
         DEBIAN_FRONTEND=noninteractive apt-get install -qy glusterfs-client
       }
-      systemctl enable drover-resolver.service docker.service drover-host-firewall.service drover-registry-login.timer drover-shared-volume.service volumes.service mesos-agent.service edge.service haproxy.service
+      systemctl enable drover-resolver.service docker.service drover-host-firewall.service drover-registry-login.timer drover-leave.service drover-shared-volume.service volumes.service mesos-agent.service edge.service haproxy.service
       systemctl start drover-resolver.service docker.service
-      systemctl start --no-block drover-host-firewall.service drover-registry-login.timer drover-shared-volume.service volumes.service mesos-agent.service edge.service haproxy.service
+      systemctl start --no-block drover-host-firewall.service drover-registry-login.timer drover-leave.service drover-shared-volume.service volumes.service mesos-agent.service edge.service haproxy.service
     permissions: "0755"
 runcmd:
   - - systemctl
