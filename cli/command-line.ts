@@ -74,8 +74,8 @@ function checkedDefault(command: Command): string {
 
 /** Decides which environment a command acts on, and passes it to the action as both the option and the argument. */
 export function resolveEnvironment(command: Command): void {
-  if (!hasEnvironmentOption(command)) return;
   const position = positionOfEnvironment(command);
+  if (position < 0 && !hasEnvironmentOption(command)) return;
   const given: (string | undefined)[] = [command.processedArgs[position]];
   for (let each: Command | null = command; each; each = each.parent) given.push(each.opts().environment);
   const names = [...new Set(given.flatMap((name) => name ?? []))];
