@@ -13,6 +13,7 @@ import { waitFor } from "@drover/lib/test/wait";
 import { Command } from "commander";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { resolveEnvironment } from "../../cli/command-line";
 import { addAudit } from "../../cli/commands/audit";
 import { addLogin } from "../../cli/commands/login";
 import { addLogs } from "../../cli/commands/logs";
@@ -147,7 +148,7 @@ async function drover(line: string, account: keyof typeof accounts = "eve"): Pro
     return true;
   };
   const spies = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockImplementation(print));
-  const program = new Command();
+  const program = new Command().hook("preAction", (_, command) => resolveEnvironment(command));
   for (const add of [addLogin, addAudit, addRemove, addLogs]) add(program);
   await program.parseAsync(line.split(" "), { from: "user" }).finally(() => spies.map((spy) => spy.mockRestore()));
   await browsing;
