@@ -10,6 +10,7 @@ import { usedBlockVolumes } from "../../operations/restore/used-volumes";
 import { withChronos } from "../../operations/workloads/chronos";
 import { withMarathon } from "../../operations/workloads/marathon";
 import { withZooKeeper } from "../../operations/zookeeper/access";
+import { environmentOfSettings, mainSettings } from "../../stacks/cluster-resources";
 import { clusterAccess } from "../backup/access";
 import { runningOutputs } from "../cluster/outputs";
 import { exportState, resourcesIn, revealSecrets, type StateResource } from "../pulumi/deployment";
@@ -25,12 +26,15 @@ export async function withTarget<T>(
 ): Promise<T> {
   const access = clusterAccess(stack, await runningOutputs(stack));
   const { core } = access;
-  const { chronos, sharedVolume } = stackEnvironment(stack);
   const [state, secretsKey, clusterId] = await Promise.all([
     exportState(stack),
     readSecretsKey(core),
     readClusterId(core),
   ]);
+  const resources = revealSecrets(resourcesIn(state)) as StateResource[];
+  // The recorded settings describe what runs, even if the program overrides the file or the file was edited since.
+  const settings = mainSettings(resources);
+  const { chronos, sharedVolume } = settings ? environmentOfSettings(settings) : stackEnvironment(stack);
   const { manifest } = backup;
   const isOrigin = manifest.cluster === clusterId;
 
@@ -50,7 +54,7 @@ export async function withTarget<T>(
         chronos: askChronos,
         journal: zookeeperJournal((use) => withZooKeeper(core, use)),
         secretsKey,
-        declared: declaredDefinitions(revealSecrets(resourcesIn(state)) as StateResource[]),
+        declared: declaredDefinitions(resources, stack),
         hasSharedVolume: sharedVolume.enabled,
         isOrigin,
         usedBlockVolumes: (names) => usedBlockVolumes(access, names),

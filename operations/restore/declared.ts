@@ -18,9 +18,12 @@ function inputsOf<D>(resources: readonly RecordedResource[], ...types: string[])
 
 /**
  * The apps, groups and jobs that Pulumi manages, as the provider sends them to the cluster.
- * @param resources of the stack's state, with their secrets revealed
+ * @param all the resources of the stack's state, with their secrets revealed
  */
-export function declaredDefinitions(resources: readonly RecordedResource[]): Definitions {
+export function declaredDefinitions(all: readonly RecordedResource[], environment: string): Definitions {
+  // A stack can have several clusters. States of earlier releases have one, and do not name it.
+  const clusterOf = ({ inputs }: RecordedResource) => (inputs?.core as { stack?: string }[] | undefined)?.[0]?.stack;
+  const resources = all.filter((resource) => (clusterOf(resource) ?? environment) === environment);
   const trees = inputsOf<Definition>(resources, "MarathonApp", "MarathonGroup").map(
     ({ definition, secrets = {}, secretsKey }) => withVariables(definition, sealed(secrets, secretsKey)),
   );

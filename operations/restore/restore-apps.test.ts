@@ -180,10 +180,14 @@ test("declared apps stay as Pulumi's state has them, and another cluster's regis
   await cluster.deploy(kept, added);
   const group = { id: "shop", apps: [app("deleted", { cmd: "declared" })] };
   const inputs = { definition: group, secrets: { TOKEN: "value" }, secretsKey: newKey };
-  cluster.declared = declaredDefinitions([
-    ...[kept, added].map((definition) => ({ urn: "", type: "drover:index:MarathonApp", inputs: { definition } })),
-    { urn: "", type: "drover:index:MarathonGroup", inputs },
-  ]);
+  cluster.declared = declaredDefinitions(
+    [
+      ...[kept, added].map((definition) => ({ urn: "", type: "drover:index:MarathonApp", inputs: { definition } })),
+      { urn: "", type: "drover:index:MarathonGroup", inputs },
+      { urn: "", type: "drover:index:MarathonApp", inputs: { definition: registry, core: [{ stack: "second" }] } },
+    ],
+    "test",
+  );
 
   const plan = await cluster.restore(backup, { ...appsOnly, prune: true });
 
