@@ -105,6 +105,7 @@ async function restore(location: string | undefined, stack: string, options: Res
   const { manifest } = backup;
   const progress = (line: string) => say(`${stack}: ${line}`);
 
+  progress("comparing the backup with the cluster");
   return withTarget(stack, backup, async (target) => {
     const plan = await planRestore(source, target, selection);
     process.stdout.write(renderPlan(plan, manifest, stack, source.warnings));
