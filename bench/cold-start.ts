@@ -36,7 +36,7 @@ export async function forgetImages(): Promise<void> {
  */
 export async function coldStart(): Promise<number> {
   if (await tryExec("docker", ["network", "inspect", "drover-local-network"])) {
-    throw new Error("the bench brings local up and down, and it is running: `npm run down` first");
+    throw new Error("local is running, but this benchmark creates and deletes it: run `drover down` first");
   }
   const folder = mkdtempSync(join(tmpdir(), "drover-cold-"));
   const clone = join(folder, "clone");
@@ -72,7 +72,7 @@ export async function coldStart(): Promise<number> {
       row("Pulumi toolchain", between("state folder", "Pulumi toolchain"), limits.toolchain),
       row("base image", between("Pulumi plugins", "base image")),
       row("images", between("base image", "images")),
-      row("npm run up, all of it", ready, limits.ready),
+      row("drover up, total", ready, limits.ready),
     ];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
     return rows.some(missesTarget) ? 1 : 0;

@@ -83,7 +83,9 @@ async function measurePlain(folder: string) {
 export async function firstLight(): Promise<number> {
   await setUp();
   if ((await stackExists(stack)) || (await tryExec("docker", ["network", "inspect", `drover-${stack}-network`]))) {
-    throw new Error(`the bench brings ${stack} up and down, and it is running: \`npm run down\` first`);
+    throw new Error(
+      `${stack} is running, but this benchmark creates and deletes it: run \`drover down ${stack}\` first`,
+    );
   }
   const setUpAgain = await seconds("set-up, nothing to do", () => npm("setup"));
   const folder = mkdtempSync(join(tmpdir(), "drover-bench-"));

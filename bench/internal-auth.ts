@@ -71,7 +71,8 @@ function writeCopy(): void {
 /** Measures the cost of `drover:internalAuth`. */
 export async function internalAuth(): Promise<number> {
   await drover("setup");
-  if (await stackExists(stacks.on)) throw new Error(`this makes ${stacks.on} anew: \`drover down ${stacks.on}\` first`);
+  if (await stackExists(stacks.on))
+    throw new Error(`${stacks.on} exists, but this benchmark creates it: run \`drover down ${stacks.on}\` first`);
   writeCopy();
   try {
     for (const stack of Object.values(stacks)) {

@@ -55,7 +55,7 @@ export async function setUpImages(environment?: Environment): Promise<void> {
 
 /** Sets up what a preview needs. It builds no image, and uses Docker only if the machines run on it. */
 export async function setUpPreview(environment: Environment): Promise<void> {
-  await (cloudFacts(environment).isOneComputer ? setUpTools() : setUpPulumi());
+  await (cloudFacts(environment).isSingleHost ? setUpTools() : setUpPulumi());
   await setUpCloud(environment);
   await recordImages(environment);
 }

@@ -173,7 +173,7 @@ export function environmentOf(
   const subnet = parseSubnet(network.subnet);
   if (!subnet) throw rejected([`${prefix}network.subnet: ${network.subnet} is not a valid network`]);
   const cloud = cloudFacts(rest);
-  const internalAuth = rest.internalAuth ?? !cloud.isOneComputer;
+  const internalAuth = rest.internalAuth ?? !cloud.isSingleHost;
   const problems = [
     ...(internalAuth ? internalAuthProblems(rest) : []),
     ...poolProblems(slaves, configured),

@@ -36,7 +36,7 @@ export async function collectState(stack: string, core: readonly SshTarget[]): P
 /** Creates a repository folder on the host before Docker mounts it. Docker would create it as root. */
 export async function createRepositoryFolder(environment: Environment): Promise<void> {
   const folder = repositoryFolder(environment.backup);
-  if (folder && cloudFacts(environment).isOneComputer) await mkdir(folder, { recursive: true, mode: 0o700 });
+  if (folder && cloudFacts(environment).isSingleHost) await mkdir(folder, { recursive: true, mode: 0o700 });
 }
 
 /**

@@ -7,8 +7,8 @@ import { isCheckout, root } from "../host/paths";
 import { environmentIn } from "../host/preflight";
 import { checkAccount } from "../init/check-account";
 import { accounts } from "../init/clouds";
+import { dockerEnvironment } from "../init/docker-environment";
 import { EnvironmentFile, template } from "../init/environment-file";
-import { environmentHere } from "../init/environment-here";
 import { checkProject, createProject, isProject } from "../init/project";
 import { type Asked, askRest, clouds, here, questions, readArgs } from "../init/questions";
 import { renderCost } from "../init/report";
@@ -86,7 +86,7 @@ async function newEnvironment(asked: Asked): Promise<string> {
   const { cloud, name, given } = asked;
   const file = configFile(name);
   if (existsSync(file)) throw new Error(`${file} already exists. Choose another name, or edit the file.`);
-  return cloud === here ? environmentHere(name, given) : environmentInCloud(asked);
+  return cloud === here ? dockerEnvironment(name, given) : environmentInCloud(asked);
 }
 
 /** Builds a cloud environment from flags and prompts, and checks the account's credentials, names and quotas. */

@@ -21,6 +21,6 @@ export function addSetup(drover: Command): void {
 async function setup(options: { for?: string }): Promise<void> {
   if (options.for === undefined) return setUp();
   const environment = stackEnvironment(options.for);
-  await setUpTools(cloudFacts(environment).isOneComputer === true);
+  await setUpTools(cloudFacts(environment).isSingleHost === true);
   await setUpImages(environment);
 }

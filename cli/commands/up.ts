@@ -88,7 +88,7 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   const [exists, state] = [found !== undefined, found ?? {}];
   await readProgramSettings(stack, found);
   const environment = checkedEnvironment(stack);
-  const isLocal = cloudFacts(environment).isOneComputer === true;
+  const isLocal = cloudFacts(environment).isSingleHost === true;
   await setUpTools(isLocal);
   if (isLocal) await runStep(kernelDevices);
   await assertRotationStepIsSafe(stack, environment.rotation, state);

@@ -6,9 +6,9 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Environment } from "../../stacks/environment";
 import { environmentIn } from "../host/preflight";
 import { accounts } from "./clouds";
+import { dockerEnvironment } from "./docker-environment";
 import { EnvironmentFile } from "./environment-file";
-import { environmentHere } from "./environment-here";
-import { freePlace, networkOf } from "./free-place";
+import { findFreeNetwork, networkOf } from "./free-network";
 import { askRest, questions, readArgs } from "./questions";
 import { renderCost } from "./report";
 
@@ -137,9 +137,9 @@ it("a cluster on Docker gets the next free subnet and ports", async () => {
   const { subnet, frontDoor } = environmentIn("local", shipped("local"));
   const used = { subnet, frontDoor, cloud: "docker" } as Environment;
   const networks = [networkOf("10.78.0.1/24"), networkOf("10.79.77.5/17")];
-  const place = await freePlace([used], networks, async (port) => port !== 8543);
+  const place = await findFreeNetwork([used], networks, async (port) => port !== 8543);
   expect(place).toEqual({ subnet: "10.80.0.0/24", httpPort: 8280, httpsPort: 8643 });
-  const yaml = await environmentHere("demo", new Map([["slaves", "1"]]));
+  const yaml = await dockerEnvironment("demo", new Map([["slaves", "1"]]));
   const made = environmentIn("demo", yaml);
   expect(made).toMatchObject({ cloud: "docker", domain: "demo.drover.localhost" });
   expect(made.slaves).toHaveLength(1);

@@ -23,7 +23,7 @@ const storeStamp = join(stateDir, "image-store");
 const readText = (file: string) => (existsSync(file) ? readFileSync(file, "utf8") : undefined);
 
 /** Whether machines are containers on this host. Without an environment, everything is set up. */
-const runsMachines = (environment?: Environment) => !environment || cloudFacts(environment).isOneComputer === true;
+const runsMachines = (environment?: Environment) => !environment || cloudFacts(environment).isSingleHost === true;
 
 /**
  * The catalogue's images that an environment uses. On Docker that includes the whole image store, because apps that are

@@ -59,7 +59,7 @@ export function backup(
       // restic runs as the folder's owner, who can then read the backups.
       user: "root",
       capabilities: ["SETUID", "SETGID", "KILL", "DAC_OVERRIDE"],
-      mounts: { [cloudFacts(environment).isOneComputer ? hostRepositoryMount : folder]: folder },
+      mounts: { [cloudFacts(environment).isSingleHost ? hostRepositoryMount : folder]: folder },
     }),
     health: httpHealth(backupAddress.host, backupAddress.port, "/health"),
   };

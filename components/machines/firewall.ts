@@ -4,7 +4,7 @@ import { coreRange } from "../../stacks/addresses";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment, PlannedMachine } from "../../stacks/environment";
 import { hostFirewall } from "../../templates/firewall/host-firewall";
-import { taskWalls } from "../../templates/firewall/task-walls";
+import { taskIsolation } from "../../templates/firewall/task-isolation";
 import { mountFolder } from "../storage/volume-driver";
 import { joinParts, type MachineParts } from "./parts";
 
@@ -27,6 +27,6 @@ export function firewallParts(role: PlannedMachine["role"], environment: Environ
       internalAuth: environment.internalAuth,
       hasFrameworks,
     }),
-    isolatesTasks ? taskWalls([dirname(sharedVolume.mountPoint), mountFolder]) : undefined,
+    isolatesTasks ? taskIsolation([dirname(sharedVolume.mountPoint), mountFolder]) : undefined,
   );
 }

@@ -55,7 +55,7 @@ function noticeSeconds(environment: Environment): number {
   const { probeSeconds, failures } = loadBalancerPolicy;
   return environment.core.length === 1
     ? 0
-    : probeSeconds[cloudFacts(environment).isOneComputer ? "local" : "cloud"] * failures + 1;
+    : probeSeconds[cloudFacts(environment).isSingleHost ? "local" : "cloud"] * failures + 1;
 }
 
 /** The ingress proxy on each core machine. It routes ports 80 and 443 by host name. */

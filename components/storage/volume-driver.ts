@@ -1,7 +1,7 @@
 import { volumesPort } from "@drover/lib/ports";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment, PlannedSlave } from "../../stacks/environment";
-import { ofTheMachine } from "../../templates/firewall/task-walls";
+import { systemCgroupOption } from "../../templates/firewall/task-isolation";
 import { confinedOptions } from "../confinement";
 import { zooKeeperUrl } from "../core/ports";
 
@@ -43,7 +43,7 @@ export function volumesOptions(environment: Environment): string[] {
     `--volume=${mountFolder}:${mountFolder}:rshared`,
     `--volume=${pluginFolder}:${pluginFolder}`,
     `--volume=${dockerSocket}:${dockerSocket}`,
-    ...(environment.internalAuth ? [ofTheMachine] : []),
+    ...(environment.internalAuth ? [systemCgroupOption] : []),
     ...cloudFacts(environment).volumes.options,
   ];
 }

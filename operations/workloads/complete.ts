@@ -16,7 +16,7 @@ import { podProblems } from "@drover/lib/marathon/model/pod-validation";
 import { appPorts, withServicePorts } from "@drover/lib/marathon/model/ports";
 import { rolesFor } from "@drover/lib/marathon/model/roles";
 import type { Root } from "@drover/lib/marathon/model/root";
-import { unworkableProblems } from "@drover/lib/marathon/model/unworkable";
+import { strictValidationProblems } from "@drover/lib/marathon/model/strict-validation";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
 import type { Job } from "../../services/chronos/model/job";
 import { readDependentJob, readScheduledJob } from "../../services/chronos/model/job-request";
@@ -83,7 +83,7 @@ const predictors: Record<Workload["kind"], Predictor> = {
     const stored = before && versioned(before);
     const details = [
       ...appProblems(after, allowed.concat(before?.role ?? []), stored),
-      ...unworkableProblems(versioned(after), stored),
+      ...strictValidationProblems(versioned(after), stored),
     ];
     return { before, after, details };
   },
@@ -94,7 +94,7 @@ const predictors: Record<Workload["kind"], Predictor> = {
     const allowed = rolesFor(id, rules.groups, rules.role).allowed.concat(before?.role ?? []);
     const details = [
       ...podProblems(after, allowed),
-      ...unworkableProblems(versioned(after), before && versioned(before)),
+      ...strictValidationProblems(versioned(after), before && versioned(before)),
     ];
     const flat = ({ pod, healthChecks: _, ...rest }: typeof after): object => ({ ...rest, ...pod });
     return { before: before && flat(before), after: flat(after), details };

@@ -38,7 +38,7 @@ export interface CloudFacts {
   /** The default of `drover:policy.previewFirst`. */
   previewsFirst: boolean;
   /** All machines run on the host, so internal authentication is off by default. */
-  isOneComputer?: true;
+  isSingleHost?: true;
   /** The cloud deletes slaves by itself, so they must drain themselves. */
   slavesDrainThemselves?: true;
   /** The Pulumi type of a machine. */

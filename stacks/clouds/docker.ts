@@ -8,7 +8,7 @@ const volumeTypes = ["thin", "thick"];
 export const dockerFacts: CloudFacts = {
   // Local machines are disposable, so a preview is not worth its time.
   previewsFirst: false,
-  isOneComputer: true,
+  isSingleHost: true,
   machineType: "docker:index/container:Container",
   // The bricks are on the host's own disk, and a share of its size could exceed its free space.
   diskReserveGb: 2,

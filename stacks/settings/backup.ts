@@ -72,7 +72,7 @@ export function repositoryFolder(settings: BackupSettings | undefined): string |
 /** A cloud's core machines have no folder that outlives them. */
 export function backupProblems(settings: BackupSettings | undefined, cloud: CloudFacts): string[] {
   const folder = repositoryFolder(settings);
-  return folder && !cloud.isOneComputer && !cloud.addresses
+  return folder && !cloud.isSingleHost && !cloud.addresses
     ? [refused("backup.repository", folder, "a folder would be deleted with the cluster; use s3:, azure: or sftp:")]
     : [];
 }

@@ -8,7 +8,7 @@ export interface HostFirewallArgs {
   inside: string;
   /** Where core machines are: addresses, networks, or "first-last". */
   core: readonly string[];
-  /** Slaves then use task-walls.ts: every process outside the system cgroups is a task, even on the host network. */
+  /** Slaves then use task-isolation.ts: every process outside the system cgroups is a task, even on the host network. */
   internalAuth?: boolean;
   /** With `internalAuth`: some tasks are frameworks, so all tasks reach the ports that frameworks need. */
   hasFrameworks?: boolean;

@@ -9,7 +9,7 @@ import { appOf, type GroupInfo, type Root, withAncestors } from "@drover/lib/mar
 import { rootProblems } from "@drover/lib/marathon/model/root-validation";
 import { isPod, type RunSpec, type Unversioned } from "@drover/lib/marathon/model/run-spec";
 import { assignServicePorts, type PortRange } from "@drover/lib/marathon/model/service-ports";
-import { unworkableProblems } from "@drover/lib/marathon/model/unworkable";
+import { strictValidationProblems } from "@drover/lib/marathon/model/strict-validation";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
 
 /** A requested state. Apps and pods without a version get one if they differ from the stored definition. */
@@ -24,7 +24,7 @@ export interface ChangeRules {
   defaultRole: string;
   confinement?: Confinement;
   /** Also rejects what can never work. Off for callers that replay definitions which an earlier release accepted. */
-  rejectsUnworkable?: boolean;
+  strictValidation?: boolean;
 }
 
 /**
@@ -41,10 +41,10 @@ export function prepareChange(root: Root, draft: Draft, version: string, rules: 
   const after = { groups, specs: new Map(specs.map((spec) => [spec.id, spec])) };
   const problems = changed.flatMap((spec) => {
     // A rollback restores a stored version as it was.
-    const isStrict = rules.rejectsUnworkable && spec.version === version;
+    const isStrict = rules.strictValidation && spec.version === version;
     const found = [
       ...problemsIn(spec, root, groups, rules),
-      ...(isStrict ? unworkableProblems(spec, root.specs.get(spec.id)) : []),
+      ...(isStrict ? strictValidationProblems(spec, root.specs.get(spec.id)) : []),
     ];
     return changed.length > 1 ? found.map((problem) => withId(problem, spec.id)) : found;
   });

@@ -32,7 +32,7 @@ export class DeploymentManager {
 
   private get rules(): ChangeRules {
     const { local_port_min: first, local_port_max: last, mesos_role: defaultRole } = this.context.settings;
-    return { servicePorts: { first, last }, defaultRole, confinement: this.context.settings, rejectsUnworkable: true };
+    return { servicePorts: { first, last }, defaultRole, confinement: this.context.settings, strictValidation: true };
   }
 
   /** @throws ApiError 422 for an invalid change, 409 if an app is locked, 403 if too many deployments are running */

@@ -6,7 +6,7 @@ import { portIsFree } from "../host/preflight";
 import { overlapping } from "../host/subnet";
 
 /** The subnet and ports of a cluster on Docker. */
-export interface Place {
+export interface DockerNetwork {
   subnet: string;
   httpPort: number;
   httpsPort: number;
@@ -25,24 +25,24 @@ function hostNetworks(): string[] {
   return all.flatMap(({ family, cidr }) => (family === "IPv4" && cidr ? [networkOf(cidr)] : []));
 }
 
-const places = Array.from({ length: 100 }, (_, i) => i);
+const candidates = Array.from({ length: 100 }, (_, i) => i);
 
 /**
  * Finds a subnet and two ports that neither the host nor another environment uses, even a stopped one.
  * @throws Error when 100 candidates are taken
  */
-export async function freePlace(
+export async function findFreeNetwork(
   environments: readonly Environment[],
   networks = hostNetworks(),
   isFree = portIsFree,
-): Promise<Place> {
+): Promise<DockerNetwork> {
   const taken = [{ name: "", subnets: [...networks, ...environments.map(({ subnet }) => subnet.cidr)] }];
-  const subnet = places
+  const subnet = candidates
     .map((i) => parseSubnet(`10.${77 + i}.0.0/24`))
     .find((candidate) => candidate && !overlapping(candidate, taken));
   if (!subnet) throw new Error("no network from 10.77.0.0/24 to 10.176.0.0/24 is free on this host");
   const known = new Set(environments.flatMap((environment) => Object.values(localPorts(environment))));
-  for (const i of places) {
+  for (const i of candidates) {
     const [httpPort, httpsPort] = [8080 + 100 * i, 8443 + 100 * i];
     const isAvailable = async (port: number) => !known.has(port) && (await isFree(port));
     if ((await isAvailable(httpPort)) && (await isAvailable(httpsPort)))

@@ -3,7 +3,7 @@ import { environments } from "../environments";
 import { stackEnvironment } from "../pulumi/stack";
 import { at } from "./account";
 import { EnvironmentFile, template } from "./environment-file";
-import { freePlace } from "./free-place";
+import { findFreeNetwork } from "./free-network";
 
 /** The project's environments, except for invalid ones. */
 function others(): Environment[] {
@@ -20,13 +20,13 @@ function others(): Environment[] {
  * The text of a Docker environment like `local`, with its own domain, ports and subnet.
  * @param given answers by flag
  */
-export async function environmentHere(name: string, given: ReadonlyMap<string, string>): Promise<string> {
-  const place = await freePlace(others());
+export async function dockerEnvironment(name: string, given: ReadonlyMap<string, string>): Promise<string> {
+  const network = await findFreeNetwork(others());
   const file = new EnvironmentFile(template("local"), "docker", name);
   file.set(at("domain"), given.get("domain") ?? (name === "local" ? "drover.localhost" : `${name}.drover.localhost`));
-  file.set(at("network", "subnet"), place.subnet);
-  file.set(at("frontDoor", "httpPort"), place.httpPort);
-  file.set(at("frontDoor", "httpsPort"), place.httpsPort);
+  file.set(at("network", "subnet"), network.subnet);
+  file.set(at("frontDoor", "httpPort"), network.httpPort);
+  file.set(at("frontDoor", "httpsPort"), network.httpsPort);
   const slaves = given.get("slaves");
   if (slaves !== undefined) file.set(at("slaves"), slaves);
   return file.toString();

@@ -10,7 +10,7 @@ import { isPod, type PodSpec, type RunSpec, type UnversionedApp } from "./run-sp
  * Reasons why a definition can never work, although earlier releases accepted it. Errors that the stored definition
  * already has are not reported, so that it can still be scaled and restarted.
  */
-export function unworkableProblems(spec: RunSpec, stored: RunSpec | undefined): ErrorDetail[] {
+export function strictValidationProblems(spec: RunSpec, stored: RunSpec | undefined): ErrorDetail[] {
   const known = stored ? problemsOf(stored) : [];
   return problemsOf(spec).filter((problem) => !known.some((each) => isDeepStrictEqual(each, problem)));
 }

@@ -1,7 +1,7 @@
 import { hostFirewallUnit } from "./host-firewall";
 
 /** The `docker run` option that makes the firewall treat a container as a system service. */
-export const ofTheMachine = "--cgroup-parent=system.slice";
+export const systemCgroupOption = "--cgroup-parent=system.slice";
 
 const runtime = "/usr/local/sbin/drover-runc";
 
@@ -58,7 +58,7 @@ WantedBy=multi-user.target
  * User data that separates a slave's tasks from its system services, so that the firewall can match them by cgroup.
  * @param volumeFolders below which volumes are mounted
  */
-export function taskWalls(volumeFolders: readonly string[]) {
+export function taskIsolation(volumeFolders: readonly string[]) {
   return {
     daemon: {
       runtimes: { walled: { path: runtime } },
