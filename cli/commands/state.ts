@@ -5,7 +5,7 @@ import { absoluteUrl, currentBackend, displayUrl } from "../pulumi/backend";
 import { lockHolders } from "../pulumi/backend-lock";
 import { describeHolder, isHolderRunning } from "../pulumi/file-backend";
 import { pulumiEnv } from "../pulumi/pulumi-env";
-import { companionSuffix } from "../pulumi/shared-records";
+import { companionSuffix, trySyncRecords } from "../pulumi/shared-records";
 import { listStacks, pulumi, stackExists } from "../pulumi/stack";
 import { setUpPulumi } from "../setup";
 import { movedStatesDir, moveState } from "../teams/move-state";
@@ -110,6 +110,7 @@ export function addUnlock(drover: Command): void {
 
 async function unlock(stack: string, { yes }: { yes?: boolean }): Promise<number> {
   await setUpPulumi();
+  await trySyncRecords(stack);
   const holders = (await stackExists(stack)) ? await lockHolders(stack) : undefined;
   if (!holders) {
     process.stdout.write(`${stack} is not locked.\n`);

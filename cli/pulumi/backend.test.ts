@@ -1,10 +1,11 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { root } from "../host/paths";
+import { passphraseFile, root } from "../host/paths";
 import { currentBackend, displayUrl, isBackendShared, localBackendUrl } from "./backend";
 import { holdersIn } from "./backend-lock";
 import { outputsIn } from "./deployment";
+import { passesOnlyConfig } from "./preview";
 import { pulumiEnv } from "./pulumi-env";
 import { mergeRecords } from "./shared-records";
 
@@ -52,10 +53,29 @@ it("ignores a login while the local backend has stacks", () => {
   expect(currentBackend().source).toBe("default");
 });
 
-it("follows backend.url in a shell that ran `drover env` before the state was moved", () => {
-  vi.stubEnv("PULUMI_BACKEND_URL", localBackendUrl);
+it("ignores what `drover env` exported, also for another project, but not what the user has set since", () => {
+  const exported = { PULUMI_BACKEND_URL: "s3://other-project", PULUMI_CONFIG_PASSPHRASE_FILE: "/other/passphrase" };
+  const enterShell = () => {
+    for (const [name, value] of Object.entries(exported)) vi.stubEnv(name, value);
+    vi.stubEnv("DROVER_EXPORTED", JSON.stringify(exported));
+  };
+  vi.stubEnv("PULUMI_CONFIG_PASSPHRASE", undefined);
   write("Pulumi.yaml", "backend:\n  url: s3://team\n");
-  expect(currentBackend().url).toBe("s3://team");
+  enterShell();
+  expect(pulumiEnv()).toMatchObject({ PULUMI_BACKEND_URL: "s3://team", PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile });
+  enterShell();
+  // As `drover test` does.
+  vi.stubEnv("PULUMI_BACKEND_URL", localBackendUrl);
+  expect(currentBackend().url).toBe(localBackendUrl);
+});
+
+it.each([
+  [readFileSync("index.ts", "utf8"), true],
+  ['new Cluster("shop", { ...fromConfig(), slaves: 5 })', false],
+  ['new Cluster("a", fromConfig()); new Cluster("b", { slaves: 1 })', false],
+  ['import "./cluster";', false],
+])("recognizes a program that passes only the environment file (%#)", (program, expected) => {
+  expect(passesOnlyConfig(program)).toBe(expected);
 });
 
 it("shows no password of a backend", () => {

@@ -1,4 +1,5 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseDocument } from "yaml";
@@ -16,9 +17,38 @@ function projectSetting(...path: string[]): string | undefined {
 
 export const projectName = (): string => projectSetting("name") ?? "drover";
 
+export function writeProjectSetting(path: readonly string[], value: string): void {
+  const document = parseDocument(readFileSync(projectFile, "utf8"));
+  document.setIn(path, value);
+  writeFileSync(projectFile, document.toString({ lineWidth: 0 }));
+}
+
+/** The key in Pulumi.yaml that tells projects of the same name apart in a shared backend. */
+export const projectIdKey = "droverProjectId";
+
+export const projectId = (): string | undefined => projectSetting(projectIdKey);
+
+export function ensureProjectId(): void {
+  if (!projectId()) writeProjectSetting([projectIdKey], randomUUID());
+}
+
+/** Lists, as JSON, the variables that `drover env` has set in a shell. */
+export const exportedVariable = "DROVER_EXPORTED";
+
+/**
+ * The process's variables, after deleting those that still have the value from `drover env`. They may describe another
+ * project, or a backend that the state has since left.
+ */
+export function usersVariables(): NodeJS.ProcessEnv {
+  const exported = JSON.parse(process.env[exportedVariable] || "{}") as Record<string, string>;
+  for (const [name, value] of Object.entries(exported)) if (process.env[name] === value) delete process.env[name];
+  delete process.env[exportedVariable];
+  return process.env;
+}
+
 /** Where `pulumi login` stored its credentials. Drover moves PULUMI_HOME, so Pulumi would not find them itself. */
 export function credentialsDir(): string | undefined {
-  const { PULUMI_CREDENTIALS_PATH, PULUMI_HOME } = process.env;
+  const { PULUMI_CREDENTIALS_PATH, PULUMI_HOME } = usersVariables();
   if (PULUMI_CREDENTIALS_PATH) return PULUMI_CREDENTIALS_PATH;
   const usersHome = PULUMI_HOME && PULUMI_HOME !== pulumiHome ? PULUMI_HOME : join(homedir(), ".pulumi");
   return [usersHome, pulumiHome].find((folder) => existsSync(join(folder, "credentials.json")));
@@ -60,13 +90,11 @@ export interface Backend {
   source: "PULUMI_BACKEND_URL" | "backend.url" | "pulumi login" | "default";
 }
 
-/** The backend that holds the project's state. The order is Pulumi's, with two exceptions that keep stacks reachable. */
+/** The backend that holds the project's state. The order is Pulumi's, except that local stacks outrank a login. */
 export function currentBackend(): Backend {
-  const variable = process.env.PULUMI_BACKEND_URL;
+  const variable = usersVariables().PULUMI_BACKEND_URL;
   const configured = projectSetting("backend", "url");
-  // A shell that ran `drover env` before the state was moved still names the local backend.
-  const isOutdated = variable === localBackendUrl && configured !== undefined;
-  if (variable && !isOutdated) return { url: absoluteUrl(variable), source: "PULUMI_BACKEND_URL" };
+  if (variable) return { url: absoluteUrl(variable), source: "PULUMI_BACKEND_URL" };
   if (configured) return { url: absoluteUrl(configured), source: "backend.url" };
   // A login for another project must not hide this project's stacks.
   const login = hasLocalStacks() ? undefined : loginUrl();

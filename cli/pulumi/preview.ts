@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ClusterSettings, mainSettings, settingsFileVariable } from "../../stacks/cluster-resources";
+import { type ClusterSettings, settingsFileVariable } from "../../stacks/cluster-resources";
 import type { PreviewStep } from "../cluster/slave-volumes";
-import { isCheckout } from "../host/paths";
-import { resourcesIn, type State } from "./deployment";
+import { isCheckout, root } from "../host/paths";
+import type { State } from "./deployment";
 import { readIfExists } from "./shared-records";
 import { dropEncryptionSalt, pulumi, useSettings } from "./stack";
 
@@ -40,15 +40,20 @@ export function withScratchStack<T>(stack: string, work: () => Promise<T>): Prom
   });
 }
 
+/** True when every `Cluster` in a program gets exactly the environment file, as in the one that `init` writes. */
+export function passesOnlyConfig(program: string): boolean {
+  const calls = program.split("new Cluster(").slice(1);
+  return calls.length > 0 && calls.every((call) => /^[^,]+,\s*fromConfig\(\)\s*[,)]/.test(call));
+}
+
 /**
  * Makes `stackEnvironment` follow the arguments that the program passes to `Cluster` now. That takes a few seconds, so
- * it is skipped for a program that passed exactly the environment file last time. If such a program has changed since,
- * only the command's early checks miss the change: the provider and the policy pack still see it.
+ * it is skipped for a program that visibly passes only the environment file.
  * @param state undefined for a stack that does not exist
  */
 export async function readProgramSettings(stack: string, state: State | undefined): Promise<void> {
-  const recorded = mainSettings(resourcesIn(state ?? {}));
-  if (recorded ? recorded.overridden.length === 0 : isCheckout) return;
+  const program = readIfExists(join(root, "index.ts"));
+  if (program === undefined ? isCheckout : passesOnlyConfig(program)) return useSettings(stack, undefined);
   const read = () =>
     withTemporaryFolder(async (folder) => {
       const file = join(folder, "settings.json");

@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import { binDir, passphraseFile, pulumiHome, root, stateDir } from "../host/paths";
-import { credentialsDir, currentBackend } from "./backend";
+import { credentialsDir, currentBackend, usersVariables } from "./backend";
 
 export { localBackendUrl as backendUrl } from "./backend";
 
@@ -9,7 +9,7 @@ const parallel = 32;
 
 /** The variables that Pulumi runs with in this project, except PATH. The user's backend and passphrase take precedence. */
 export function pulumiEnv(): Record<string, string> {
-  const { PULUMI_CONFIG_PASSPHRASE, PULUMI_CONFIG_PASSPHRASE_FILE } = process.env;
+  const { PULUMI_CONFIG_PASSPHRASE, PULUMI_CONFIG_PASSPHRASE_FILE } = usersVariables();
   const passphraseGiven = PULUMI_CONFIG_PASSPHRASE !== undefined || PULUMI_CONFIG_PASSPHRASE_FILE !== undefined;
   const credentials = credentialsDir();
   return {

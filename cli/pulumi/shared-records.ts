@@ -5,7 +5,15 @@ import { retry } from "@drover/lib/poll";
 import { knownHosts } from "../../components/machines/ssh-options";
 import { root, stateDir } from "../host/paths";
 import { say } from "../terminal/progress";
-import { currentBackend, displayUrl, isBackendShared, projectName } from "./backend";
+import {
+  currentBackend,
+  displayUrl,
+  ensureProjectId,
+  isBackendShared,
+  projectId,
+  projectIdKey,
+  projectName,
+} from "./backend";
 import { createEmptyStack, importState, resourcesIn, tryExportState } from "./deployment";
 import { pulumi } from "./stack";
 
@@ -90,12 +98,21 @@ export function mergeRecords(base: Records, local: Records, shared: Records): Re
   return Object.fromEntries(entries);
 }
 
-async function synchronize(stack: string): Promise<void> {
+/** A stack of this name belongs to another project that uses the same backend. */
+class ForeignStackError extends Error {}
+
+async function synchronize(stack: string, claim: boolean): Promise<void> {
   const [project, name] = [projectName(), `${stack}${companionSuffix}`];
   const state = await tryExportState(name, { encrypted: true });
   const shared = (resourcesIn(state ?? {})[0]?.outputs ?? {}) as Records;
+  const id = projectId();
+  if (shared.project && shared.project !== id) {
+    throw new ForeignStackError(
+      `the stack ${stack} in ${displayUrl(currentBackend().url)} belongs to another project, so nothing was changed.\nUse another environment name or backend path. If it is this project's, pull Pulumi.yaml, or add to it: ${projectIdKey}: ${shared.project}`,
+    );
+  }
   const local = readLocal(stack);
-  const merged = mergeRecords(readBase(stack), local, shared);
+  const merged = { ...mergeRecords(readBase(stack), local, shared), ...(claim && id && { project: id }) };
   writeLocal(stack, local, merged);
   if (!isDeepStrictEqual(merged, shared)) {
     if (!state) await createEmptyStack(name);
@@ -109,18 +126,24 @@ async function synchronize(stack: string): Promise<void> {
   replaceFile(baseFile(stack), JSON.stringify(base));
 }
 
-/** Exchanges host keys and unfinished operations with a shared backend. Does nothing on the local one. */
-export async function syncRecords(stack: string): Promise<void> {
+/**
+ * Exchanges host keys and unfinished operations with a shared backend. Does nothing on the local one.
+ * @param claim records this project as the stack's owner
+ * @throws Error when another project owns the stack
+ */
+export async function syncRecords(stack: string, { claim = false } = {}): Promise<void> {
   if (!isBackendShared()) return;
+  if (claim) ensureProjectId();
   const retryIf = (error: unknown) => /currently locked|already exists/.test(String(error));
-  await retry(() => synchronize(stack), { timeoutMs: 20_000, intervalMs: 1_000, retryIf });
+  await retry(() => synchronize(stack, claim), { timeoutMs: 20_000, intervalMs: 1_000, retryIf });
 }
 
 /** For callers that must work without write access to the backend, or that are already reporting another result. */
 export function trySyncRecords(stack: string): Promise<void> {
-  return syncRecords(stack).catch((error: Error) =>
-    say(`${stack}: warning: host keys and unfinished operations were not synchronized: ${error.message}`),
-  );
+  return syncRecords(stack).catch((error: Error) => {
+    if (error instanceof ForeignStackError) throw error;
+    say(`${stack}: warning: host keys and unfinished operations were not synchronized: ${error.message}`);
+  });
 }
 
 /** True when the working copy has changes that a shared backend lacks. */

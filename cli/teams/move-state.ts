@@ -1,9 +1,9 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { parseDocument } from "yaml";
 import { stateDir } from "../host/paths";
-import { absoluteUrl, backendFolder, currentBackend, displayUrl, projectFile } from "../pulumi/backend";
+import { absoluteUrl, backendFolder, currentBackend, displayUrl, writeProjectSetting } from "../pulumi/backend";
 import { lockHolders } from "../pulumi/backend-lock";
 import {
   createEmptyStack,
@@ -83,10 +83,12 @@ async function copyStacks(stacks: readonly string[], target: string): Promise<vo
 const removeStack = (stack: string, backend: string): Promise<string> =>
   pulumi(["stack", "rm", "--yes", "--force", "--preserve-config", stack], { backend });
 
-function writeBackendUrl(url: string): void {
-  const document = parseDocument(readFileSync(projectFile, "utf8"));
-  document.setIn(["backend", "url"], url);
-  writeFileSync(projectFile, document.toString({ lineWidth: 0 }));
+/** Different URLs can name one backend, where removing the originals would delete the only state. */
+async function assertDifferentBackend(target: string): Promise<void> {
+  const probe = `drover-probe-${randomUUID()}`;
+  await createEmptyStack(probe, target);
+  const isVisible = await tryExportState(probe, { encrypted: true }).finally(() => removeStack(probe, target));
+  if (isVisible) throw new Error(`${displayUrl(target)} is the same backend under another URL.`);
 }
 
 async function move(stacks: readonly string[], url: string): Promise<void> {
@@ -94,21 +96,20 @@ async function move(stacks: readonly string[], url: string): Promise<void> {
   const folder = backendFolder(target);
   if (folder) mkdirSync(folder, { recursive: true, mode: 0o700 });
   try {
-    // Also checks the target when there is no stack to copy.
-    await pulumi(["stack", "ls"], { backend: target });
+    await assertDifferentBackend(target);
     for (const stack of stacks) await syncRecords(stack);
     await copyStacks(stacks, target);
   } catch (error) {
     throw new Error(`cannot move the state, so it stays in ${displayUrl(source)}:\n${(error as Error).message}`);
   }
-  writeBackendUrl(url);
+  writeProjectSetting(["backend", "url"], url);
   // The variable would override the new setting.
   delete process.env.PULUMI_BACKEND_URL;
   for (const stack of stacks) {
     const encrypted = await exportState(stack, { encrypted: true, backend: source });
     replaceFile(join(movedStatesDir, `${stack}.json`), JSON.stringify(encrypted, null, 2));
     await removeStack(stack, source);
-    await syncRecords(stack);
+    await syncRecords(stack, { claim: true });
     const companion = `${stack}${companionSuffix}`;
     if (await tryExportState(companion, { encrypted: true, backend: source })) await removeStack(companion, source);
   }

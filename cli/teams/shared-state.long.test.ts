@@ -1,17 +1,17 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { startS3 } from "@drover/lib/test/s3";
-import { afterAll, beforeAll, beforeEach, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { keyFile, knownHosts } from "../../components/machines/ssh-options";
 import { runningOutputs } from "../cluster/outputs";
 import { backendDir, root, stateDir } from "../host/paths";
 import { main } from "../main";
-import { currentBackend, localBackendUrl } from "../pulumi/backend";
+import { currentBackend, localBackendUrl, projectFile } from "../pulumi/backend";
 import { withBackendLock } from "../pulumi/backend-lock";
 import { createEmptyStack, exportState, importState, tryExportState } from "../pulumi/deployment";
 import * as fileBackend from "../pulumi/file-backend";
-import { loadStack } from "../pulumi/load-stack";
+import { createStack, loadStack } from "../pulumi/load-stack";
 import { withStackLock } from "../pulumi/lock";
 import { forgetReplacement, machineToReplace, requestReplacement } from "../pulumi/replacement";
 import { deleteRecords } from "../pulumi/shared-records";
@@ -97,6 +97,13 @@ it("`state move` changes nothing when the target has a different stack of that n
   expect(currentBackend().url).toBe(localBackendUrl);
 });
 
+it("`state move` rejects the same backend under another URL", async () => {
+  symlinkSync(backendDir, join(root, "link"));
+  expect(await drover("state", "move", "file://link", "--yes")).toBe(1);
+  expect(printed).toContain("is the same backend under another URL");
+  expect((await listStacks()).map(({ name }) => name)).toEqual([stack]);
+});
+
 it("`state move` moves the stack, keeps an encrypted copy and sets backend.url", async () => {
   expect(await drover("state", "move", bucketUrl("team"), "--yes"), printed).toBe(0);
   expect(readFileSync(join(root, "Pulumi.yaml"), "utf8")).toMatch(/^# ours\n.*^backend:\n {2}url: s3:/ms);
@@ -109,6 +116,15 @@ it("`state move` moves the stack, keeps an encrypted copy and sets backend.url",
   }
   await drover("state", "--json");
   expect(JSON.parse(printed)).toMatchObject({ source: "backend.url", stacks: [{ name: stack, resources: 2 }] });
+});
+
+it("another project with the same backend and passphrase cannot use the stack", async () => {
+  const ours = readFileSync(projectFile, "utf8");
+  onTestFinished(() => writeFileSync(projectFile, ours));
+  writeFileSync(projectFile, ours.replace(/^droverProjectId.*$/m, ""));
+  expect(await drover("down", stack, "--yes")).toBe(1);
+  expect(printed).toContain("belongs to another project");
+  await expect(runningOutputs(stack)).rejects.toThrow("belongs to another project");
 });
 
 it("a fresh checkout gets the outputs and the pinned host keys", async () => {
@@ -154,4 +170,14 @@ it("deleting a cluster's records removes the companion stack", async () => {
   await deleteRecords(stack);
   expect((await listStacks()).map(({ name }) => name)).toEqual([stack]);
   expect(existsSync(hostKeys)).toBe(false);
+});
+
+it("a stack that is created under a login stays reachable after another login", async () => {
+  const logIn = (url: string) => write(join(root, "login", "credentials.json"), JSON.stringify({ current: url }));
+  vi.stubEnv("PULUMI_CREDENTIALS_PATH", join(root, "login"));
+  write(projectFile, "name: drover\nruntime: nodejs\nstackConfigDir: stacks\n");
+  logIn(bucketUrl("login"));
+  await createStack(stack);
+  logIn(bucketUrl("other"));
+  expect(currentBackend()).toEqual({ url: bucketUrl("login"), source: "backend.url" });
 });
