@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { shellWord } from "../../operations/ssh/shell";
 import { binDir, shellDir } from "../host/paths";
+import { exportedVariable } from "../pulumi/backend";
 import { pulumiEnv } from "../pulumi/pulumi-env";
 
 export function addEnv(drover: Command): void {
@@ -14,6 +15,12 @@ export function addEnv(drover: Command): void {
 }
 
 function env(): void {
-  const lines = Object.entries(pulumiEnv()).map(([name, value]) => `export ${name}=${shellWord(value)}`);
+  const variables = pulumiEnv();
+  // What the user has set stays theirs; `drover` recomputes the rest for the project that it runs in.
+  const ours = Object.entries(variables).filter(([name]) => name.startsWith("PULUMI_") && !process.env[name]);
+  const marker = { [exportedVariable]: JSON.stringify(Object.fromEntries(ours)) };
+  const lines = Object.entries({ ...variables, ...marker }).map(
+    ([name, value]) => `export ${name}=${shellWord(value)}`,
+  );
   process.stdout.write(`${[...lines, `export PATH=${shellWord(`${shellDir}:${binDir}`)}:"$PATH"`].join("\n")}\n`);
 }

@@ -3,7 +3,7 @@ import { join, relative } from "node:path";
 import type { Command } from "commander";
 import { examples, exitsWith } from "../command-line";
 import { requireCheckout, root, stateDir } from "../host/paths";
-import { localBackendUrl } from "../pulumi/backend";
+import { localBackendUrl, usersVariables } from "../pulumi/backend";
 import { pulumiEnv, toolPath } from "../pulumi/pulumi-env";
 import { setUp } from "../setup";
 import { say } from "../terminal/progress";
@@ -91,8 +91,8 @@ export function addTest(drover: Command): void {
 async function test(options: readonly string[], selection: TestOptions): Promise<number> {
   requireCheckout("test");
   const { only, long } = selection;
-  // Tests must not create stacks in the backend of a `pulumi login`.
-  process.env.PULUMI_BACKEND_URL ??= localBackendUrl;
+  // Tests must not create stacks in the backend of a `pulumi login` or of backend.url.
+  usersVariables().PULUMI_BACKEND_URL ??= localBackendUrl;
   // Unit tests need neither Docker nor Pulumi.
   if (only === "unit") mkdirSync(stateDir, { recursive: true });
   else await setUp();

@@ -4,7 +4,7 @@ import { keyFile } from "../../components/machines/ssh-options";
 import { mainSettings } from "../../stacks/cluster-resources";
 import { passphraseFile, root } from "../host/paths";
 import { say } from "../terminal/progress";
-import { currentBackend, displayUrl, isBackendShared } from "./backend";
+import { currentBackend, displayUrl, isBackendShared, writeProjectSetting } from "./backend";
 import { outputsIn, resourcesIn, type State, tryExportState } from "./deployment";
 import { pulumiEnv } from "./pulumi-env";
 import { replaceFile, syncRecords } from "./shared-records";
@@ -37,6 +37,10 @@ export async function createStack(stack: string): Promise<void> {
   if (!isBackendShared()) return;
   const { url, source } = currentBackend();
   say(`${stack}: the state is stored in ${displayUrl(url)} (${source})`);
+  // After a login to another backend, `up` would otherwise find no stack and create the cluster again.
+  if (source === "pulumi login") writeProjectSetting(["backend", "url"], url.replace(/^(\w+:\/\/[^:/@]*):.*@/, "$1@"));
+  await syncRecords(stack, { claim: true });
+  say(`${stack}: commit Pulumi.yaml, which identifies this project in the backend`);
   if (pulumiEnv().PULUMI_CONFIG_PASSPHRASE_FILE === passphraseFile && !url.startsWith("http")) {
     say(
       `${stack}: warning: its passphrase exists only in ${passphraseFile}. Keep a copy: the state is unreadable without it.`,
