@@ -1,48 +1,48 @@
-# Production on Azure: three core machines in three zones, slaves in a scale set. docs/azure.md leads through it.
+# Production on Azure: three core machines in three zones, and slaves in a scale set. See docs/azure.md.
 config:
-  # Where the machines are: components/clouds/azure/ makes them.
+  # The cloud that provides the machines.
   drover:cloud: azure
-  # Data disks are protected, and kept when the stack is destroyed. `test` would let them go.
+  # `production` protects data disks and retains them when the stack is destroyed. `test` deletes them.
   drover:purpose: production
-  # The cluster's DNS domain. It and every name below it must lead to the front door's address (docs/azure.md).
+  # The cluster's DNS domain. Point it and its wildcard at the load balancer (the output frontDoorAddress).
   drover:domain: mesos.example.org
-  # How many slaves: the capacity of the scale set `slave`.
+  # Number of slaves: the capacity of the scale set `slave`.
   drover:slaves: "3"
-  # Three core machines. The id gives the address and is ZooKeeper's id: never change or reuse one. One zone each.
+  # Core machines, one per zone. An id determines the address and the ZooKeeper id: never change or reuse it.
   drover:core:
     ops100: { id: 1, zone: "1" }
     ops110: { id: 2, zone: "2" }
     ops120: { id: 3, zone: "3" }
-  # Room for 32763 slaves: they have the upper half. Must not overlap networks that this one is to be joined with.
+  # The subnet's upper half has addresses for 32763 slaves. It must not overlap any peered network.
   drover:network:
     subnet: 10.77.0.0/16
-  # Sizes, and the data disk of a core machine (/disk/ssd) and the root disk of a slave in GB.
+  # Machine sizes. diskGb is the data disk (/disk/ssd) of a core machine, and the root disk of a slave.
   drover:machines:
     core: { size: Standard_D4s_v5, diskGb: 128 }
-    # The d in the name: a local disk, so that the slave's operating system needs no disk that is paid for.
+    # A "d" size has a local disk, which holds the operating system at no extra cost.
     slave: { size: Standard_D4ds_v5, diskGb: 64 }
     bastion: { size: Standard_B2ts_v2 }
-  # Who may log in to the bastion: the networks that `pulumi up` and operators are in. Replace it by yours.
+  # Networks allowed to reach the bastion. Replace this with those of your operators and CI.
   drover:access:
     sshFrom: [203.0.113.0/24]
-    # Who may use the front door: everyone, on ports 80 and 443 only.
+    # Networks allowed to reach the load balancer's ports.
     webFrom: [0.0.0.0/0]
-  # The front door's public ports.
+  # The load balancer's public ports.
   drover:frontDoor: { httpPort: 80, httpsPort: 443 }
-  # How long `pulumi up` waits until everything answers: virtual machines boot twice and install Docker.
+  # How long `up` waits for a healthy cluster. Machines install Docker and reboot once.
   drover:readyTimeoutSeconds: "1800"
-  # On everything that can carry a tag, beside drover.stack, drover.part and drover.purpose.
+  # Tags for every resource that supports them, in addition to drover.stack, drover.part and drover.purpose.
   drover:tags:
     owner: platform
   drover:azure:
-    # The region; with zones, or set `zones: []` below and give the core machines no zone.
+    # The region. If it has no availability zones, set `zones: []` and remove the core machines' zones.
     location: westeurope
     zones: ["1", "2", "3"]
-    # Debian 12 by its exact version: `az vm image list --all --publisher Debian --offer debian-12 --sku 12-gen2`.
+    # An exact version of Debian 12: `az vm image list --all --publisher Debian --offer debian-12 --sku 12-gen2`.
     image: { version: 0.20261026.2643 }
-  # What the policy pack holds this environment to: `pulumi preview --policy-pack policy`.
+  # Limits that the policy pack enforces in `drover preview` and `drover up`.
   drover:policy:
-    # The most slaves there may be.
+    # The maximum number of slaves.
     maximumSlaves: 50
-    # US dollars a month that the estimate must not pass (prices: policy/cost/prices.ts).
+    # The maximum estimated monthly cost in USD. `prices` overrides the built-in prices.
     monthlyBudget: 2000

@@ -1,4 +1,4 @@
-# The smallest useful cluster, beside a running `local` one: one core machine and one slave.
+# The smallest cluster: one core machine and one slave. It can run alongside `local`.
 config:
   drover:cloud: docker
   drover:slaves: "1"

@@ -1,4 +1,4 @@
-# A laptop with Docker: three core machines and two slaves, each a container that boots like a machine.
+# A development cluster on Docker: three core machines and two slaves, each a container that boots systemd.
 config:
   drover:cloud: docker
   drover:slaves: "2"

@@ -1,38 +1,38 @@
-# A cluster on machines that are there already: of metal, or anybody's virtual ones. docs/machines.md leads through it.
+# A cluster on existing servers, physical or virtual. See docs/machines.md.
 config:
-  # Where the machines are: components/clouds/machines/ sets them up.
+  # The cloud that provides the machines.
   drover:cloud: machines
-  # `test`: all data goes with the cluster. `production` leaves what is in /disk/ssd/data on the machines.
+  # With `test`, `down` erases /disk/ssd/data on the machines. With `production`, it remains.
   drover:purpose: test
-  # The cluster's DNS domain. It and every name below it must lead to the core machines.
+  # The cluster's DNS domain. Point it and its wildcard at every core machine.
   drover:domain: mesos.example.org
-  # How many slaves: slave-000, slave-001, …
+  # Number of slaves, named slave-000, slave-001 and so on.
   drover:slaves: "2"
-  # One core machine, or three. The id is ZooKeeper's: never change or reuse one.
+  # One or three core machines. The id is the ZooKeeper id: never change or reuse it.
   drover:core:
     ops100: { id: 1 }
     ops110: { id: 2 }
     ops120: { id: 3 }
-  # Racks, where there are several. Machines are taken to be in one after the other, by their ids and numbers.
+  # Racks, if there are several. Machines are assigned to them round-robin, by id or number.
   # drover:zones: [r1, r2, r3]
-  # The network in which the machines reach each other. The cluster's services are closed to everybody else.
+  # The network that the machines share. The firewall closes internal ports to all other addresses.
   drover:network:
     subnet: 192.0.2.0/24
   drover:ownMachines:
-    # Where each machine is. Slaves that are not counted above yet may be named.
+    # Each machine's address. You can list more slaves than drover:slaves uses.
     addresses:
       ops100: 192.0.2.10
       ops110: 192.0.2.11
       ops120: 192.0.2.12
       slave-000: 192.0.2.20
       slave-001: 192.0.2.21
-    # Who logs in to set them up, root or somebody with sudo, and the file with that user's key.
+    # The SSH user for set-up (root, or a user with passwordless sudo), and its private key file.
     user: root
     key: ~/.ssh/id_ed25519
-  # Resolvers that the machines can ask for names outside the cluster.
+  # DNS resolvers for names outside the cluster. The machines must be able to reach them.
   drover:dns:
     forwarders: [192.0.2.1]
-  # The ports of the front door, which is on every core machine.
+  # The public HTTP and HTTPS ports of every core machine.
   drover:frontDoor: { httpPort: 80, httpsPort: 443 }
-  # How long `pulumi up` waits for a machine, and for the whole: Docker is installed, and machines may start again.
+  # How long `up` waits for each machine and for a healthy cluster. Machines install Docker and may reboot.
   drover:readyTimeoutSeconds: "900"

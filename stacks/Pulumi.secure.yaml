@@ -1,4 +1,4 @@
-# A cluster on this computer whose services ask each other for passwords, as those in clouds do.
+# A cluster on Docker with internal authentication, which is the default on clouds.
 config:
   drover:cloud: docker
   drover:internalAuth: "true"

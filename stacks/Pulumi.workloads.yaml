@@ -1,4 +1,4 @@
-# Every app of apps/ at once, on this computer: one core machine and three slaves, beside a running `local`.
+# Every example in apps/, on Docker: one core machine and three slaves. It can run alongside `local`.
 config:
   drover:cloud: docker
   drover:slaves: "3"
@@ -13,7 +13,7 @@ config:
     httpsPort: 8691
   drover:slaveTimeoutSeconds: "15"
   drover:slave:
-    cpus: 4 # Shares of the computer's, whatever it has.
+    cpus: 4 # CPU shares, regardless of the host's core count.
     memoryMb: 4096
     ports: [16666] # apps/mywebservice
   drover:limits:
