@@ -31,7 +31,7 @@ export async function forgetImages(): Promise<void> {
 }
 
 /**
- * Measures `npm run up` in a fresh clone with cold caches.
+ * Measures `drover up` in a fresh clone with cold caches.
  * Deletes Drover's cached images, and points the npm, Go and toolchain caches at empty folders.
  */
 export async function coldStart(): Promise<number> {
