@@ -67,6 +67,12 @@ export function convert(source: DefinitionFile): Converted[] {
   });
 }
 
+/** The reader's warnings that no definition's report repeats, such as those about the encoding or a repeated field. */
+export function unreported(warnings: readonly Problem[], reports: readonly Imported[]): Problem[] {
+  const reported = [...new Set(reports.flatMap((report) => report.warnings))];
+  return warnings.filter((warning) => !reported.some((text) => `.${problemText(warning)}`.endsWith(`.${text}`)));
+}
+
 /** @throws Error if the directory has contents, which may be edited files of an earlier import */
 export function assertEmpty(directory: string): void {
   if (existsSync(directory) && readdirSync(directory).length > 0) {
@@ -93,6 +99,10 @@ export function renderReport(reports: readonly Imported[]): string {
       ...warnings.map((text) => `  warning: ${text}`),
     ];
   });
-  // The text comes from another system, and could contain terminal escape sequences.
+  return printable(lines);
+}
+
+/** Joins lines without control characters: the text comes from another system, and could contain escape sequences. */
+export function printable(lines: readonly string[]): string {
   return lines.map((line) => `${line.replace(/\p{Cc}/gu, " ")}\n`).join("");
 }

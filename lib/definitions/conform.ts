@@ -1,6 +1,6 @@
 import type * as z from "zod";
 import { nearest } from "../nearest";
-import { isFields, type Path } from "./problem";
+import { isEmpty, isFields, type Path } from "./problem";
 
 type Schema = z.core.$ZodType;
 type SchemaDefinition = z.core.$ZodTypes["_zod"]["def"];
@@ -54,6 +54,10 @@ export function conform(schema: Schema, value: unknown, path: Path, context: Con
     case "object":
     case "record": {
       if (!isFields(value)) return value;
+      // In a map such as `env`, the key is the user's data, and YAML makes `FOO:` look like an empty string.
+      for (const [key, each] of def.type === "record" ? Object.entries(value) : []) {
+        if (each === null) context.warn([...path, key], 'has no value, ignored. Write "" for an empty string');
+      }
       const given = Object.entries(value).filter(([, each]) => each !== null);
       const entries = given.map(([key, each]) => {
         if (def.type === "record") return [key, child(def.valueType, each, key)];
@@ -98,14 +102,17 @@ function isPlainNumber(text: string): boolean {
   return /^[+-]?(\d+(\.\d+)?|\.\d+)(e[+-]?\d+)?$/i.test(text) && !/^[1-9]\d{0,2}\.\d{3}$/.test(text);
 }
 
+/** Editors and YAML anchors use these fields by convention. */
+export function isExtension(name: string): boolean {
+  return name === "$schema" || name.startsWith("x-");
+}
+
 function reportUnknown(path: Path, value: unknown, known: readonly string[], { warn }: ConformContext): void {
   const name = String(path.at(-1)).trim().slice(0, 64);
-  // Editors and YAML anchors use these by convention.
-  if (name === "$schema" || name.startsWith("x-")) return;
+  if (isExtension(name)) return;
   const alias = synonyms.get(nearest(name, [...synonyms.keys()]) ?? "")?.find((each) => known.includes(each));
   const meant = synonyms.get(name)?.find((each) => known.includes(each)) ?? nearest(name, known) ?? alias;
   // Exports of other Marathon releases contain fields that are empty and have no effect.
-  const isEmpty = value === "" || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
-  if (isEmpty) return;
+  if (isEmpty(value)) return;
   warn(path, meant ? `unknown field, ignored. Did you mean ${meant}?` : "unknown field, ignored");
 }

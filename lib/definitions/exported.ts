@@ -1,4 +1,4 @@
-import { type Fields, isFields } from "./problem";
+import { type Fields, isEmpty, isFields } from "./problem";
 
 export type Kind = "app" | "group" | "pod" | "job";
 
@@ -11,9 +11,16 @@ const marathonState = new Set([
 /** What Chronos counts for a job. */
 const chronosState = new Set(["successCount", "errorCount", "errorsSinceLastSuccess", "lastSuccess", "lastError"]);
 
+/** The fields that mark a job, pod or group. Templates also leave them empty in apps. */
+const otherKindFields = ["schedule", "parents", "containers", "apps", "groups", "pods", "enforceRole"];
+
+const isUnset = (value: unknown): boolean => !value || isEmpty(value);
+
 /** The kind of a definition, by its fields. Undefined if it has none that identifies it. */
 export function kindOf(fields: Fields): Kind | undefined {
   const has = (...names: string[]): boolean => names.some((name) => name in fields);
+  const runsTasks = has("id") && has("cmd", "args", "container");
+  if (runsTasks && otherKindFields.every((name) => isUnset(fields[name]))) return "app";
   if (has("schedule", "parents")) return "job";
   if (has("containers")) return "pod";
   if (has("apps", "groups", "pods", "enforceRole")) return "group";
@@ -31,6 +38,7 @@ export function withoutState(kind: Kind, fields: Fields): Fields {
   const isRepeated =
     Array.isArray(fetch) && fetch.length > 0 && JSON.stringify(fetch.map((each) => each?.uri)) === JSON.stringify(uris);
   if (kind === "job" && isRepeated) delete definition.uris;
+  if (kind === "app") for (const name of otherKindFields) if (isUnset(definition[name])) delete definition[name];
   if (kind !== "group") return definition;
   for (const [list, member] of [
     ["apps", "app"],

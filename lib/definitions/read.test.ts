@@ -77,6 +77,33 @@ it("recognizes each kind, in lists and in YAML documents", () => {
   }
 });
 
+it("ignores anchors and $schema beside lists of apps and jobs", () => {
+  const head = "$schema: a.json\nx-defaults: &d { mem: 64 }\n";
+  const [apps, jobs] = ["apps:\n  - { <<: *d, id: a }\n", "jobs:\n  - { <<: *d, name: b, command: c }\n"];
+  const [first, second] = [
+    { id: "a", mem: 64 },
+    { name: "b", command: "c", mem: 64 },
+  ];
+  expect(valuesOf(head + apps)).toEqual([first]);
+  expect(valuesOf(head + jobs)).toEqual([second]);
+  expect(valuesOf(head + apps + jobs)).toEqual([first, second]);
+});
+
+it.each(["groups", "apps", "pods", "containers", "parents"])(
+  "reads an app with an empty list of %s as an app",
+  (name) => {
+    const { definitions } = readDefinitions("f", json({ ...app, [name]: [] }), { strict: true });
+    expect(definitions.map(({ kind, value }) => [kind, value])).toEqual([["app", app]]);
+  },
+);
+
+it("warns about a variable or label without a value, and fails on it when strict", () => {
+  const text = "id: a\nenv: {FOO: }\nlabels:\n  team:\n";
+  const message = 'has no value, ignored. Write "" for an empty string';
+  expect(warningsOf(text)).toEqual([`f:2: env.FOO: ${message}`, `f:4: labels.team: ${message}`]);
+  expect(() => valuesOf(text)).toThrow(message);
+});
+
 it("unpacks API exports and drops their runtime state", () => {
   const exported = { ...app, version: "2026-01-01T00:00:00.000Z", tasksRunning: 1, deployments: [{ id: "d" }] };
   const status = { id: pod.id, spec: { ...pod, version: "v" }, status: "STABLE" };

@@ -3,7 +3,7 @@ import { jobSchema } from "../chronos/job-schema";
 import { newAppSchema } from "../marathon/model/app-schema";
 import { groupSchema } from "../marathon/model/group-request";
 import { podSchema } from "../marathon/model/pod-schema";
-import { conform } from "./conform";
+import { conform, isExtension } from "./conform";
 import { decodeText } from "./decode";
 import { explainIssue } from "./explain";
 import { type Kind, kindOf, withoutState } from "./exported";
@@ -25,6 +25,12 @@ export interface DefinitionFile {
   warnings: Problem[];
 }
 
+export interface Inspection extends DefinitionFile {
+  errors: Problem[];
+  /** The errors of entries that are not in `definitions`, because they are of no supported kind. */
+  skipped: Problem[];
+}
+
 /** The defaults do not matter, because only the validation's errors are used. */
 export const jobDefaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
 
@@ -42,24 +48,27 @@ const schemas: Record<Kind, z.ZodType> = {
  * @throws DefinitionError
  */
 export function readDefinitions(file: string, content: Uint8Array | string, { strict = false } = {}): DefinitionFile {
-  const { errors, ...found } = inspectDefinitions(file, content);
+  const { errors, skipped: _, ...found } = inspectDefinitions(file, content);
   if (errors.length === 0 && !(strict && found.warnings.length > 0)) return found;
   // A misspelt field often explains a missing one.
   throw new DefinitionError(file, [...errors, ...found.warnings]);
 }
 
 /** Like {@link readDefinitions}, but also returns invalid definitions. @throws DefinitionError for syntax and size */
-export function inspectDefinitions(file: string, content: Uint8Array | string): DefinitionFile & { errors: Problem[] } {
+export function inspectDefinitions(file: string, content: Uint8Array | string): Inspection {
   if (content.length > limits.jsonBytes) throw tooLarge(file);
   const decoded = typeof content === "string" ? { text: content, warnings: [] } : decodeText(content);
   const parsed = parseText(file, decoded.text);
   const warnings = [...decoded.warnings, ...parsed.warnings];
   const errors: Problem[] = [];
+  const skipped: Problem[] = [];
   const definitions = parsed.sources.flatMap((source) =>
-    entriesIn(source.value, []).flatMap(({ value, path }) => readEntry(source, value, path, errors, warnings)),
+    entriesIn(source.value, []).flatMap(({ value, path }) =>
+      readEntry(source, value, path, { errors, warnings, skipped }),
+    ),
   );
   if (errors.length === 0 && definitions.length === 0) errors.push({ message: "the file contains no definition" });
-  return { file, definitions, warnings, errors };
+  return { file, definitions, warnings, errors, skipped };
 }
 
 export function tooLarge(file: string): DefinitionError {
@@ -70,26 +79,35 @@ export function tooLarge(file: string): DefinitionError {
 function entriesIn(value: unknown, path: Path): { value: unknown; path: Path }[] {
   if (Array.isArray(value)) return value.flatMap((each, index) => entriesIn(each, [...path, index]));
   if (!isFields(value)) return [{ value, path }];
-  const [only = "", ...others] = Object.keys(value);
-  if (others.length === 0 && ["app", "apps", "*", "jobs"].includes(only))
-    return entriesIn(value[only], [...path, only]);
+  const keys = Object.keys(value).filter((key) => !isExtension(key));
+  if (keys.length > 0 && keys.every((key) => ["app", "apps", "*", "jobs"].includes(key))) {
+    return keys.flatMap((key) => entriesIn(value[key] ?? [], [...path, key]));
+  }
   const isPodStatus = isFields(value.spec) && "id" in value.spec && "containers" in value.spec;
   return isPodStatus ? [{ value: value.spec, path: [...path, "spec"] }] : [{ value, path }];
 }
 
-function readEntry(source: Source, entry: unknown, base: Path, errors: Problem[], warnings: Problem[]): Definition[] {
+function readEntry(
+  source: Source,
+  entry: unknown,
+  base: Path,
+  { errors, warnings, skipped }: Pick<Inspection, "errors" | "warnings" | "skipped">,
+): Definition[] {
   const problemAt = (path: Path, message: string): Problem => {
     const field = fieldName([...base, ...path]);
     return { line: source.lineOf(inSource(source.value, [...base, ...path])), ...(field && { field }), message };
   };
+  const skip = (problem: Problem): Definition[] => {
+    errors.push(problem);
+    skipped.push(problem);
+    return [];
+  };
   const kind = isFields(entry) ? kindOf(entry) : undefined;
   if (!isFields(entry) || kind === undefined) {
-    errors.push(problemAt([], 'expected an app, group or pod with an "id", or a job with a "name" and a "command"'));
-    return [];
+    return skip(problemAt([], 'expected an app, group or pod with an "id", or a job with a "name" and a "command"'));
   }
   if (kind === "app" && isFields(entry.run)) {
-    errors.push(problemAt(["run"], "Metronome jobs are not supported. Rewrite this as a Chronos job"));
-    return [];
+    return skip(problemAt(["run"], "Metronome jobs are not supported. Rewrite this as a Chronos job"));
   }
   const value = conform(schemas[kind], withoutState(kind, entry), [], {
     spellingOf: (path) => source.spellingOf(inSource(source.value, [...base, ...path])),
