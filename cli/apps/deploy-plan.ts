@@ -1,5 +1,4 @@
 import { describeDetails, nameOf, type Workload } from "@drover/lib/definitions/workloads";
-import { changeApp } from "@drover/lib/marathon/change-app";
 import { resourcePath } from "@drover/lib/marathon/client";
 import { isPassing, MarathonError } from "@drover/lib/marathon/error";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
@@ -9,7 +8,8 @@ import { hasParents } from "../../operations/workloads/complete";
 import type { ClusterApi } from "../cluster/api";
 import { say } from "../terminal/progress";
 import { reportWhenUp } from "./apply";
-import type { Plan } from "./plan";
+import type { Plan, Step } from "./plan";
+import { reconfigure } from "./reconfigure";
 
 /** The number of apps that are polled at once. */
 const batchSize = 10;
@@ -38,7 +38,7 @@ export async function sendPlan(cluster: ClusterApi, plan: Plan): Promise<void> {
     deployed.push(...workloads);
   };
   const put = (ids: string[], path: string, body: unknown): Promise<unknown> =>
-    changeApp(marathon, ids, ({ force }) =>
+    reconfigure(marathon, ids, ({ force }) =>
       marathon.call("PUT", path, { query: { partialUpdate: "false", force: String(force) }, body }),
     );
 
@@ -54,7 +54,7 @@ export async function sendPlan(cluster: ClusterApi, plan: Plan): Promise<void> {
     await send(apps, () => put(ids, "/v2/apps", values));
   } else if (only) {
     await send(apps, () =>
-      changeApp(marathon, only.id, ({ force }) => marathon.putApp(only.id, only.value as AppRequest, { force })),
+      reconfigure(marathon, [only.id], ({ force }) => marathon.putApp(only.id, only.value as AppRequest, { force })),
     );
   }
   for (const job of ofKind("job")) {
@@ -84,16 +84,29 @@ function explained(error: Error & { status?: number }, sent: Workload[], deploye
   return error;
 }
 
-/** Waits until a plan's apps and pods are healthy, and prints the apps' addresses. */
+/** What to do about an app that does not start. A rollback only undoes a change of its configuration. */
+function adviceFor({ workload, action, differences }: Step): string {
+  const name = nameOf(workload);
+  if (action === "create") return `Deploy a corrected definition, or run: drover remove ${name}`;
+  const isScaling = differences.length > 0 && differences.every(({ field }) => field === "instances");
+  if (action === "unchanged" || isScaling) return "This deployment did not change the app's configuration.";
+  return `Deploy a corrected definition, or run: drover rollback ${name}`;
+}
+
+/** Waits until a plan's apps and pods are healthy, and prints the apps' addresses in the order of the files. */
 export async function awaitPlan(cluster: ClusterApi, { steps }: Plan, timeoutSeconds: number): Promise<void> {
   const running = steps.filter(({ workload }) => workload.kind === "app" || workload.kind === "pod");
   for (let start = 0; start < running.length; start += batchSize) {
-    const waits = running
-      .slice(start, start + batchSize)
-      .map(({ workload: { kind, id }, lastFailure }) =>
-        kind === "app" ? reportWhenUp(cluster, id, lastFailure, timeoutSeconds) : awaitPod(cluster, id, timeoutSeconds),
-      );
-    const errors = (await Promise.allSettled(waits)).flatMap((each) => (each.status === "rejected" ? each.reason : []));
+    const waits = running.slice(start, start + batchSize).map((step) => {
+      const { kind, id } = step.workload;
+      if (kind === "pod") return awaitPod(cluster, id, timeoutSeconds);
+      return reportWhenUp(cluster, id, step.lastFailure, { timeoutSeconds, advice: adviceFor(step) });
+    });
+    const errors: Error[] = [];
+    for (const result of await Promise.allSettled(waits)) {
+      if (result.status === "rejected") errors.push(result.reason);
+      else if (result.value) process.stdout.write(`${result.value}\n`);
+    }
     if (errors.length === 1) throw errors[0];
     if (errors.length > 1) throw new Error(errors.map(({ message }) => message).join("\n\n"));
   }

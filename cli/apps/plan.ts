@@ -65,7 +65,9 @@ async function marathonRules(cluster: ClusterApi, workloads: readonly Workload[]
   const groups = [...(root.groups ?? []), ...given.map(({ value }) => value)].map(
     ({ id, enforceRole }) => [String(id), { ...newGroup(String(id), ""), enforceRole: enforceRole === true }] as const,
   );
-  return { role: String(info.marathon_config.mesos_role ?? "*"), features, groups: new Map(groups) };
+  const { mesos_role: role, default_network_name: network } = info.marathon_config;
+  const defaultNetworkName = typeof network === "string" ? network : undefined;
+  return { role: String(role ?? "*"), defaultNetworkName, features, groups: new Map(groups) };
 }
 
 function assertUnique(workloads: readonly Workload[]): void {

@@ -1,3 +1,4 @@
+import { changeApp } from "@drover/lib/marathon/change-app";
 import type { Command } from "commander";
 import { applyToApp } from "../apps/apply";
 import { findApp } from "../apps/find";
@@ -18,6 +19,8 @@ export function addRestart(drover: Command): void {
 function restart(name: string, options: { environment: string; timeout: number }): Promise<number> {
   return withClusterApi(options.environment, async (cluster) => {
     const { id } = await findApp(cluster.marathon, name);
-    return applyToApp(cluster, id, options.timeout, (force) => cluster.marathon.restartApp(id, force));
+    return applyToApp(cluster, id, { timeoutSeconds: options.timeout }, () =>
+      changeApp(cluster.marathon, id, (force) => cluster.marathon.restartApp(id, force)),
+    );
   });
 }

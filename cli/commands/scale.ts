@@ -1,3 +1,4 @@
+import { changeApp } from "@drover/lib/marathon/change-app";
 import type { Command } from "commander";
 import { applyToApp } from "../apps/apply";
 import { findApp } from "../apps/find";
@@ -18,9 +19,11 @@ export function addScale(drover: Command): void {
 
 function scale(name: string, instances: number, options: { environment: string; timeout: number }): Promise<number> {
   return withClusterApi(options.environment, async (cluster) => {
-    const { id } = await findApp(cluster.marathon, name);
-    return applyToApp(cluster, id, options.timeout, ({ force }) =>
-      cluster.marathon.putApp(id, { instances }, { replace: false, force }),
+    const { marathon } = cluster;
+    const { id, instances: previous } = await findApp(marathon, name);
+    const advice = previous === instances ? undefined : `To undo this, run: drover scale ${id.slice(1)} ${previous}`;
+    return applyToApp(cluster, id, { timeoutSeconds: options.timeout, advice }, () =>
+      changeApp(marathon, id, ({ force }) => marathon.putApp(id, { instances }, { replace: false, force })),
     );
   });
 }

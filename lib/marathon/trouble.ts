@@ -11,7 +11,7 @@ export const troubleEmbeds: readonly AppEmbed[] = [
 ];
 
 /** Why an app is unhealthy. */
-export interface Trouble {
+export interface AppProblem {
   /** One line. */
   text: string;
   /** The first of the current run of failures, or else when the app was queued. ISO 8601. */
@@ -39,7 +39,7 @@ function isCrashLooping(app: App, nowMs: number): boolean {
 }
 
 /** Why an app, or the new version of it, is unhealthy. Undefined if it is healthy or starting normally. */
-export function appTrouble(app: App, queue: readonly QueueEntry[], machineName?: MachineName): Trouble | undefined {
+export function appTrouble(app: App, queue: readonly QueueEntry[], machineName?: MachineName): AppProblem | undefined {
   const isDeploying = app.deployments.length > 0;
   const isLooping = isCrashLooping(app, Date.now());
   if (isUp(app) && !isDeploying && !isLooping) return undefined;

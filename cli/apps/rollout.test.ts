@@ -1,0 +1,107 @@
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { addDeploy } from "../commands/deploy";
+import { addRestart } from "../commands/restart";
+import { addRollback } from "../commands/rollback";
+import { addScale } from "../commands/scale";
+import { SimulatedCluster } from "../test/simulated-cluster";
+
+let cluster: SimulatedCluster;
+
+vi.mock("@drover/lib/mesos/scheduler", () => import("../../services/marathon/test/simulated-mesos"));
+vi.mock("../cluster/cluster", () => ({
+  withClusterApi: (_: string, work: (api: unknown) => unknown) => work(cluster.api),
+}));
+// Each poll advances the simulation instead of waiting.
+vi.mock("node:timers/promises", () => ({ setTimeout: () => tick() }));
+
+let lastTick = Promise.resolve();
+
+/** Ends the tasks that are being killed, and lets a second pass. Ticks of concurrent polls run one at a time. */
+function tick(): Promise<void> {
+  lastTick = lastTick.then(async () => {
+    const { mesos } = cluster.marathon;
+    for (const task of mesos.inState("TASK_KILLING")) mesos.update(task, "TASK_KILLED");
+    await cluster.marathon.advance(1);
+  });
+  return lastTick;
+}
+
+beforeEach(async () => {
+  cluster = await SimulatedCluster.start();
+});
+
+const app = (id: string, fields: object = {}) => ({ id, cmd: "one", cpus: 0.1, portDefinitions: [], ...fields });
+const unplaceable = { cmd: "two", cpus: 1e6 };
+const briefly = ["--timeout", "5"];
+const deploy = (content: unknown, ...options: string[]) => cluster.run(addDeploy, cluster.file(content), ...options);
+const commands = (): unknown[] => cluster.marathon.mesos.live.map(({ info }) => info.command?.value).sort();
+
+describe("after one of several apps fails to deploy", () => {
+  it.each([
+    ["the advised rollback", () => cluster.run(addRollback, "b"), "one"],
+    ["its corrected file", () => deploy(app("b", { cmd: "three" })), "three"],
+  ])("%s repairs it", async (_, repair, command) => {
+    await deploy([app("a"), app("b")]);
+    const { stderr } = await deploy([app("a", { cmd: "new" }), app("b", unplaceable)], ...briefly);
+    expect(stderr).toMatch(/drover rollback b$/);
+    expect(await repair()).toMatchObject({ code: 0 });
+    expect(commands()).toEqual(["new", command]);
+  });
+
+  it("another app's unfinished rollout continues, and can be rolled back too", async () => {
+    await deploy([app("a"), app("b")]);
+    await deploy([app("a", unplaceable), app("b", unplaceable)], ...briefly);
+    expect(await cluster.run(addRollback, "b")).toMatchObject({ code: 0 });
+    expect(await cluster.api.marathon.deployments()).toMatchObject([{ affectedApps: ["/a"] }]);
+    expect(await cluster.run(addRollback, "a")).toMatchObject({ code: 0 });
+    expect(commands()).toEqual(["one", "one"]);
+  });
+
+  describe("an app that depends on it", () => {
+    const dependent = app("a", { cmd: "new", dependencies: ["/b"] });
+    beforeEach(async () => {
+      await deploy([app("a"), app("b")]);
+      await deploy([dependent, app("b", unplaceable)], ...briefly);
+    });
+
+    it("keeps its tasks after a rollback, with a warning", async () => {
+      expect((await cluster.run(addRollback, "b")).stderr).toContain("To update it, run: drover restart a");
+      expect(commands()).toEqual(["one", "one"]);
+    });
+
+    it("is updated when all files are deployed again", async () => {
+      expect(await deploy([dependent, app("b", { cmd: "three" })])).toMatchObject({ code: 0 });
+      expect(commands()).toEqual(["new", "three"]);
+    });
+  });
+});
+
+it("advises a rollback only after a change of the configuration", async () => {
+  const web = app("web", { instances: 0, cpus: 1e6 });
+  await deploy({ ...web, cmd: "earlier" });
+  await deploy(web);
+  const lastLine = async (result: Promise<{ stderr: string }>) => (await result).stderr.split("\n").at(-1);
+  expect(await lastLine(cluster.run(addScale, "web", "1", ...briefly))).toBe(
+    "Marathon keeps trying. To undo this, run: drover scale web 0",
+  );
+  expect(await lastLine(cluster.run(addRestart, "web", ...briefly))).toBe("Marathon keeps trying.");
+  expect(await lastLine(deploy({ ...web, instances: 2 }, ...briefly))).toMatch(
+    /did not change the app's configuration/,
+  );
+  expect(await lastLine(cluster.run(addRollback, "web", ...briefly))).toMatch(/drover show web --versions$/);
+});
+
+it("prints addresses in the order of the file, not of completion", async () => {
+  let release = (): void => {};
+  const secondIsRouted = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  const getPublic = async (address: string) => {
+    if (address.includes("second")) setImmediate(release);
+    else await secondIsRouted;
+    return { status: 200, body: "" };
+  };
+  Object.assign(cluster.api, { getPublic, endpoints: { ...cluster.api.endpoints, frontDoor: "https://cluster.test" } });
+  const { stdout } = await deploy(["first", "second"].map((id) => app(id, { portDefinitions: [{ port: 0 }] })));
+  expect(stdout).toBe("https://first.cluster.test\nhttps://second.cluster.test\n");
+});
