@@ -15,6 +15,7 @@ import { addShow } from "../commands/show";
 import { addVolumes } from "../commands/volumes";
 import { allJobs } from "../jobs/jobs";
 import { jobsFinding } from "../status/services";
+import { renderFindings } from "../terminal/format";
 import { SimulatedCluster } from "../test/simulated-cluster";
 
 let cluster: SimulatedCluster;
@@ -104,6 +105,22 @@ describe("deploy", () => {
     expect(ids()).toEqual([]);
   });
 
+  it("takes port definitions in bridge mode, and an exported version", async () => {
+    const container = { docker: { image: "web" }, portMappings: [{ containerPort: 80 }] };
+    const bridged = { ...stopped, container, networks: [{ mode: "container/bridge" }], portDefinitions: [{ port: 0 }] };
+    expect((await deploy({ ...bridged, version: "2020-02-02T00:00:00.000Z" }, "--strict")).code).toBe(0);
+    expect(await shown("web")).toMatchObject({ container: { portMappings: [{ containerPort: 80 }] } });
+  });
+
+  it("validates with Marathon's default network", async () => {
+    const info = await cluster.api.marathon.info();
+    const marathon_config = { ...info.marathon_config, default_network_name: "blue" };
+    const app = { ...stopped, container: { docker: { image: "web" } }, networks: [{ mode: "container" }] };
+    expect((await deploy(app, "--dry-run")).code).toBe(1);
+    vi.spyOn(cluster.api.marathon, "info").mockResolvedValue({ ...info, marathon_config });
+    expect(await deploy(app, "--dry-run")).toEqual({ code: 0, stdout: "app web: create\n", stderr: "" });
+  });
+
   it("suggests a rollback when a new version does not start", async () => {
     await deploy(web);
     const { code, stderr } = await deploy({ ...web, cpus: 1e6 }, "--timeout", "5");
@@ -183,8 +200,22 @@ it("remove takes an app before a job of the same name, and never a group", async
   await deploy([stopped, { ...job, name: "web" }, job, { id: "shop", pods: [pod] }]);
   expect((await cluster.run(addRemove, "shop", "--yes")).stderr).toContain("shop is a group");
   expect((await cluster.run(addRemove, "reprot", "--yes")).stderr).toContain("did you mean report?");
-  for (const name of ["web", "report", "shop/pair"]) expect((await cluster.run(addRemove, name, "--yes")).code).toBe(0);
+  for (const words of [["web"], ["report", "--job"], ["shop/pair"]]) {
+    expect((await cluster.run(addRemove, ...words, "--yes")).code).toBe(0);
+  }
+  expect(await cluster.run(addRemove, "web", "--yes")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("Add --job"),
+  });
   expect([ids(), cluster.chronos.registry.all().map(({ job }) => job.name)]).toEqual([[], ["web"]]);
+});
+
+it("remove --yes names the volumes that it destroys and the jobs that it changes", async () => {
+  const container = { type: "MESOS", volumes: [{ containerPath: "data", mode: "RW", persistent: { size: 1 } }] };
+  const children = ["mail", "purge"].map((name) => ({ name, command: "true", parents: ["report"] }));
+  await deploy([{ ...stopped, id: "shop/db", role: "shop", container }, job, ...children]);
+  expect((await cluster.run(addRemove, "shop/db", "--yes")).stderr).toContain("its persistent volumes: data\n");
+  expect((await cluster.run(addRemove, "report", "--job", "--yes")).stderr).toContain("run after it: mail, purge.");
 });
 
 it("logs shows a crashed task while its replacement is silent, and alone with --previous", async () => {
@@ -214,11 +245,9 @@ it("a failed job shows its exit code in jobs, status and logs, and its output", 
   await cluster.chronos.tracker.update({ task_id: { value: taskId }, state: "TASK_FAILED", message });
   cluster.sandboxes[`${taskId}/stderr`] = "disk is full\n";
   expect((await cluster.run(addJobs)).stdout).toContain(message);
-  expect(jobsFinding(await allJobs(cluster.api), Date.now())).toEqual({
-    what: "jobs",
-    ok: false,
-    text: `report failed 0 s ago: ${message}`,
-  });
+  const finding = jobsFinding(await allJobs(cluster.api), Date.now());
+  expect(finding.ok).toBe(true);
+  expect(renderFindings([finding])).toBe(`  !   jobs  warning: report failed 0 s ago: ${message}\n`);
   const { stdout, stderr } = await cluster.run(addLogs, "report", "--follow");
   expect(stdout).toMatch(/^slave-000\/\d+:0 \| disk is full\n$/);
   expect(stderr).toContain(`failed: ${message}`);
@@ -260,6 +289,25 @@ describe("import", () => {
     expect(code).toBe(0);
     expect((await cluster.run(addDeploy, "--dry-run", ...files())).stdout).toMatch(/^(.*: unchanged\n){3}$/);
     expect((await cluster.run(addImport, cluster.marathon.url, "--out", out())).stderr).toContain("is not empty");
+  });
+
+  it("reports skipped entries and the reader's warnings, each once", async () => {
+    const entries = [
+      '{"id": "web", "cmd": "a", "cmd": "b", "memory": 1}',
+      '{"id": "nightly", "run": {"cmd": "a"}}',
+      '{"a": 1}',
+    ];
+    const { code, stdout, stderr } = await cluster.run(
+      addImport,
+      cluster.file(`[${entries.join(",\n")}]`),
+      "--out",
+      out(),
+    );
+    expect(stderr).toContain("warning: app.json:1: cmd: given twice");
+    expect(stderr).toContain("skipped: app.json:2: [1].run: Metronome jobs are not supported");
+    expect(stderr).toContain("skipped: app.json:3: [2]: expected an app");
+    expect(`${stdout}${stderr}`.match(/memory: unknown field/g)).toHaveLength(1);
+    expect([code, files().length]).toEqual([1, 1]);
   });
 
   it("rewrites DC/OS apps, names replacements for VIPs, and sets unsupported apps aside", async () => {

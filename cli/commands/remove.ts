@@ -1,8 +1,9 @@
 import { nameOf } from "@drover/lib/definitions/workloads";
 import type { Command } from "commander";
 import { persistentPaths } from "../../operations/workloads/members";
-import { type Found, findWorkload, jobPath } from "../apps/find";
+import { type Found, findWorkload, jobPath, jobSummaries } from "../apps/find";
 import { removeApp, removePod } from "../apps/remove";
+import type { ClusterApi } from "../cluster/api";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { isConfirmed } from "../terminal/ask";
@@ -19,7 +20,7 @@ export function addRemove(drover: Command): void {
   command
     .description("Stop an app, pod or job, and delete its definition and persistent volumes.")
     .argument("<app>", "an id, or a job's name")
-    .option("--job", "the job, if an app has the same name")
+    .option("--job", "a job, not an app; required with --yes")
     .addOption(environmentOption())
     .option("-y, --yes", "do not prompt")
     .addHelpText("after", examples("remove demo-nginx", "remove backup --job --yes"))
@@ -31,10 +32,17 @@ export function addRemove(drover: Command): void {
     });
 }
 
-function consequences({ kind, value }: Found): string {
-  if (kind !== "app") return "";
-  const volumes = persistentPaths(value).length > 0 ? " and the data in its persistent volumes" : "";
-  return `, with its ${value.tasksRunning} running instances${volumes}`;
+/** What a removal destroys or changes besides the definition. */
+async function sideEffects(cluster: ClusterApi, found: Found): Promise<string | undefined> {
+  if (found.kind === "job") {
+    const children = (await jobSummaries(cluster)).filter(({ parents }) => parents?.includes(found.id));
+    if (children.length === 0) return undefined;
+    const names = children.map(({ name }) => name).join(", ");
+    return `Removing ${found.id} changes the jobs that run after it: ${names}. They inherit its parents, or its schedule if they have no other parent.`;
+  }
+  const paths = persistentPaths(found.value);
+  if (paths.length === 0) return undefined;
+  return `Removing ${nameOf(found)} destroys the data in its persistent volumes: ${paths.join(", ")}`;
 }
 
 function remove(name: string, { environment, yes, job }: RemoveOptions): Promise<number> {
@@ -42,10 +50,14 @@ function remove(name: string, { environment, yes, job }: RemoveOptions): Promise
     const found = await findWorkload(cluster, name, job);
     const { kind, id } = found;
     if (kind === "group") throw new Error(`${nameOf(found)} is a group. Remove each of its apps and pods by name`);
-    if (
-      !yes &&
-      !(await isConfirmed(`Remove the ${kind} ${nameOf(found)} from ${environment}${consequences(found)}?`))
-    ) {
+    // A script that repeats an app's removal must not delete a job of the same name.
+    if (kind === "job" && yes && !job) {
+      throw new Error(`there is no app ${name}, but a job has that name. Add --job to remove it. Nothing was removed`);
+    }
+    const effects = await sideEffects(cluster, found);
+    if (effects) say(effects);
+    const instances = kind === "app" ? `, with its ${found.value.tasksRunning} running instances` : "";
+    if (!yes && !(await isConfirmed(`Remove the ${kind} ${nameOf(found)} from ${environment}${instances}?`))) {
       process.stderr.write("Nothing was removed.\n");
       return exitCodes.failed;
     }

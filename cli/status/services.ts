@@ -64,12 +64,13 @@ export function appsFinding(
   return { what: "apps", ok: false, text: someOf(troubles) };
 }
 
-/** Lists the enabled jobs whose last run failed. */
+/** Warns about enabled jobs whose last run failed. They do not make the cluster unhealthy. */
 export function jobsFinding(jobs: readonly Job[], now: number): Finding {
   const failed = jobs
     .filter((job) => hasFailed(job) && job.state !== "disabled")
     .map((job) => `${job.name} ${lastRun(job, now)}${job.failure ? `: ${job.failure}` : ""}`);
-  return { what: "jobs", ok: failed.length === 0, text: someOf(failed) || `${jobs.length}, none failing` };
+  if (failed.length === 0) return { what: "jobs", ok: true, text: `${jobs.length}, none failing` };
+  return { what: "jobs", ok: true, isWarning: true, text: `warning: ${someOf(failed)}` };
 }
 
 async function mesosFindings(cluster: Cluster): Promise<Finding[]> {
