@@ -1,8 +1,9 @@
+import { formatProblem } from "@drover/lib/definitions/problem";
 import { inspectDefinitions } from "@drover/lib/definitions/read";
 import { readFileBytes } from "@drover/lib/definitions/read-file";
 import type { Command } from "commander";
 import { examples, exitCodes, exitsWith } from "../command-line";
-import { assertEmpty, convert, renderReport, writeFiles } from "../import/convert";
+import { assertEmpty, convert, printable, renderReport, unreported, writeFiles } from "../import/convert";
 import { downloadGroups } from "../import/source";
 
 export function addImport(drover: Command): void {
@@ -34,13 +35,21 @@ async function importFrom(source: string, options: { out: string; ca?: string; j
     ? [new URL(source).host, await downloadGroups(source, { ca, token: process.env.DCOS_AUTH_TOKEN })]
     : [source, readFileBytes(source)];
   // Invalid definitions are reported one by one.
-  const converted = convert(inspectDefinitions(name, content));
-  if (converted.length === 0) throw new Error(`${name} has no apps, pods or jobs`);
-  writeFiles(out, converted);
+  const inspection = inspectDefinitions(name, content);
+  const { skipped, warnings } = inspection;
+  const converted = convert(inspection);
   const reports = converted.map(({ report }) => report);
+  const notes = [
+    ...unreported(warnings, reports).map((problem) => `warning: ${formatProblem(name, problem)}`),
+    ...skipped.map((problem) => `skipped: ${formatProblem(name, problem)}`),
+  ];
+  process.stderr.write(printable(notes));
+  if (converted.length === 0) throw new Error(`${name} has no apps, pods or Chronos jobs`);
+  writeFiles(out, converted);
   const unsupported = reports.filter(({ errors }) => errors.length > 0).length;
   process.stdout.write(json ? `${JSON.stringify(reports, null, 2)}\n` : renderReport(reports));
   process.stderr.write(`Definitions written to ${out}: ${reports.length} (${unsupported} unsupported).\n`);
+  if (skipped.length > 0) process.stderr.write(`Entries skipped: ${skipped.length}.\n`);
   if (unsupported < reports.length) process.stderr.write(`Next: drover deploy --dry-run ${out}/*.json\n`);
-  return unsupported > 0 ? exitCodes.failed : 0;
+  return unsupported + skipped.length > 0 ? exitCodes.failed : 0;
 }

@@ -2,6 +2,7 @@ import type { AppRequest } from "@drover/lib/marathon/types";
 import type { Command } from "commander";
 import { applyToApp } from "../apps/apply";
 import { findApp } from "../apps/find";
+import { reconfigure } from "../apps/reconfigure";
 import { appVersion, previousVersion } from "../apps/versions";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
@@ -30,6 +31,9 @@ function rollback(
     const version = wanted ?? (await previousVersion(marathon, id));
     const definition = { ...(await appVersion(marathon, id, version)), instances } as AppRequest;
     say(`${id.slice(1)}: rolling back to ${version}`);
-    return applyToApp(cluster, id, timeout, ({ force }) => marathon.putApp(id, definition, { force }));
+    const advice = `To choose another version, see: drover show ${id.slice(1)} --versions`;
+    return applyToApp(cluster, id, { timeoutSeconds: timeout, advice }, () =>
+      reconfigure(marathon, [id], ({ force }) => marathon.putApp(id, definition, { force })),
+    );
   });
 }

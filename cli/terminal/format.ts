@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 
 /** Colors text if standard output is a terminal with colors. Node.js honors NO_COLOR. */
-export function colorize(color: "green" | "red", text: string): string {
+export function colorize(color: "green" | "yellow" | "red", text: string): string {
   if (!process.stdout.isTTY || !process.stdout.hasColors()) return text;
   const [begin, end] = inspect.colors[color] ?? [];
   return `\x1b[${begin}m${text}\x1b[${end}m`;
@@ -33,6 +33,8 @@ export function renderTable(rows: readonly (readonly string[])[]): string {
 export interface Finding {
   what: string;
   ok: boolean;
+  /** The check passed, but something needs attention. */
+  isWarning?: boolean;
   /** The details, and the remedy if the check failed. */
   text: string;
 }
@@ -42,6 +44,9 @@ export function renderFindings(
   findings: readonly Finding[],
   width = Math.max(...findings.map(({ what }) => what.length)),
 ): string {
-  const mark = (ok: boolean) => (ok ? colorize("green", "ok ") : colorize("red", "NO "));
-  return findings.map(({ what, ok, text }) => `  ${mark(ok)} ${what.padEnd(width)}  ${text}\n`).join("");
+  const mark = ({ ok, isWarning }: Finding): string => {
+    if (!ok) return colorize("red", "NO ");
+    return isWarning ? colorize("yellow", "!  ") : colorize("green", "ok ");
+  };
+  return findings.map((each) => `  ${mark(each)} ${each.what.padEnd(width)}  ${each.text}\n`).join("");
 }

@@ -27,6 +27,7 @@ import { noActivity } from "../../services/chronos/model/run";
 /** The parts of a Marathon's configuration that decide what it accepts. */
 export interface MarathonRules {
   role: string;
+  defaultNetworkName?: string;
   features: ReadonlySet<string>;
   groups: Root["groups"];
 }

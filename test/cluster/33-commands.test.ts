@@ -113,7 +113,7 @@ it("a failed job shows its exit code and output, and can be removed", async () =
   const command = "echo disk is full >&2; exit 7";
   writeFileSync(file, `name: ${job}\ncommand: ${command}\nschedule: R/2099-01-01T00:00:00Z/P1D\nretries: 0\nmem: 32\n`);
   await succeeded(drover("deploy", file));
-  onTestFinished(async () => void (await succeeded(drover("remove", job, "--yes"))));
+  onTestFinished(async () => void (await succeeded(drover("remove", job, "--job", "--yes"))));
   await succeeded(drover("run", job));
   await until("the job's failure", 60, async () => {
     const { stdout } = await drover("jobs");
