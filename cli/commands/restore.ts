@@ -8,7 +8,7 @@ import { addRepositoryOptions, openBackupAt } from "../backup/repository";
 import { environmentArgument, examples, exitCodes, timeoutOption } from "../command-line";
 import { withStackLock } from "../pulumi/lock";
 import { confirmRestore } from "../restore/confirm";
-import { hasWork, renderPlan } from "../restore/render-plan";
+import { hasWork, renderOverwritten, renderPlan } from "../restore/render-plan";
 import { readSource } from "../restore/source";
 import { withTarget } from "../restore/target";
 import { say } from "../terminal/progress";
@@ -109,6 +109,11 @@ async function restore(location: string | undefined, stack: string, options: Res
   return withTarget(stack, backup, async (target) => {
     const plan = await planRestore(source, target, selection);
     process.stdout.write(renderPlan(plan, manifest, stack, source.warnings));
+    const shared = plan.sharedVolume && isChange(plan.sharedVolume) ? manifest.sharedVolume : undefined;
+    if (shared) {
+      progress("comparing the shared volume");
+      process.stdout.write(renderOverwritten(await target.overwrittenSharedFiles(), options.dryRun ? Infinity : 20));
+    }
     if (options.dryRun || !hasWork(plan)) {
       progress(options.dryRun ? "dry run; nothing was changed" : "nothing to restore");
       return 0;
@@ -116,7 +121,6 @@ async function restore(location: string | undefined, stack: string, options: Res
     const refusal = await confirmRestore(stack, lossesOf(plan), { ...selection, yes: options.yes ?? false });
     if (refusal !== undefined) return refusal;
 
-    const shared = plan.sharedVolume && isChange(plan.sharedVolume) ? manifest.sharedVolume : undefined;
     const archives = [...(shared ? [shared] : []), ...plan.blockVolumes.filter(isChange).map(({ volume }) => volume)];
     if (archives.length > 0) {
       progress("verifying the backup");

@@ -1,6 +1,7 @@
 import type { Manifest } from "../../operations/backup/contents";
 import { isChange } from "../../operations/restore/definitions";
 import { type Plan, stepsOf, wasInterrupted } from "../../operations/restore/plan";
+import { sharedVolumeName } from "../../operations/restore/plan-volumes";
 import { renderTable } from "../terminal/format";
 
 /** Notes quote a backup's text, which must not send escape sequences to the terminal. */
@@ -31,4 +32,18 @@ export function renderPlan(plan: Plan, manifest: Manifest, stack: string, warnin
   ];
   const title = `Restore the backup of ${manifest.environment} from ${manifest.createdAt} into ${stack}:\n`;
   return printable(title + renderTable(rows) + notes.map((note) => `${note}\n`).join(""));
+}
+
+const imageTag = /^docker\/docker\/registry\/v2\/repositories\/(.+)\/_manifests\/tags\/([^/]+)\/current\/link$/;
+
+/** Lists the image tags, and then the other files, that a restore of the shared volume takes back. */
+export function renderOverwritten(files: readonly string[], limit: number): string {
+  if (files.length === 0) return "";
+  const tags = files.filter((file) => imageTag.test(file)).map((file) => file.replace(imageTag, "image $1:$2"));
+  const names = [...tags, ...files.filter((file) => !imageTag.test(file))];
+  const more = names.length > limit ? [`and ${names.length - limit} more; --dry-run lists all`] : [];
+  const lines = [...names.slice(0, limit), ...more].map((name) => `  ${name}\n`).join("");
+  return printable(
+    `These have changed on the shared volume and are overwritten (--skip ${sharedVolumeName} keeps them):\n${lines}`,
+  );
 }

@@ -4,9 +4,9 @@ import { readClusterId, readSecretsKey } from "../../operations/backup/definitio
 import { restoreSharedVolume } from "../../operations/backup/shared-volume";
 import { declaredDefinitions } from "../../operations/restore/declared";
 import { zookeeperJournal } from "../../operations/restore/journal";
-import { restoreChangedFiles } from "../../operations/restore/shared-volume";
+import { overwrittenFiles, restoreChangedFiles } from "../../operations/restore/shared-volume";
 import type { RestoreTarget } from "../../operations/restore/target";
-import { usedBlockVolumes } from "../../operations/restore/used-volumes";
+import { blockVolumeProblem, usedBlockVolumes } from "../../operations/restore/used-volumes";
 import { withChronos } from "../../operations/workloads/chronos";
 import { withMarathon } from "../../operations/workloads/marathon";
 import { withZooKeeper } from "../../operations/zookeeper/access";
@@ -38,10 +38,10 @@ export async function withTarget<T>(
   const { manifest } = backup;
   const isOrigin = manifest.cluster === clusterId;
 
+  const archive = manifest.sharedVolume;
+  const read = archive && (() => withCopyProgress(backup.read(archive), `${stack}: shared volume`));
   const restoreShared = async (): Promise<void> => {
-    const archive = manifest.sharedVolume;
-    if (!archive) return;
-    const read = () => withCopyProgress(backup.read(archive), `${stack}: shared volume`);
+    if (!read) return;
     // No app of a new cluster serves the saved files yet, so one pass is enough. Format 1 names no cluster.
     if (!isOrigin && manifest.cluster !== "") return restoreSharedVolume(core, read());
     say(`${stack}: restored ${await restoreChangedFiles(core, read)} missing or changed files and directories`);
@@ -60,6 +60,8 @@ export async function withTarget<T>(
         usedBlockVolumes: (names) => usedBlockVolumes(access, names),
         restoreBlockVolume: (volume) =>
           restoreBlockVolume(access, volume, withCopyProgress(backup.read(volume), `${stack}: ${volume.name}`)),
+        blockVolumeProblem: (volume) => blockVolumeProblem(access, volume),
+        overwrittenSharedFiles: async () => (read ? overwrittenFiles(core, read) : []),
         restoreSharedVolume: restoreShared,
       }),
     ),

@@ -1,8 +1,10 @@
+import { poll } from "@drover/lib/poll";
 import { isChange } from "./definitions";
 import type { Journal } from "./journal";
 import { callChronos, readJobs } from "./live-definitions";
-import type { Plan } from "./plan";
+import { type Plan, wasInterrupted } from "./plan";
 import { withoutOverdueRuns } from "./plan-jobs";
+import type { VolumeStep } from "./plan-volumes";
 import { type DeployOptions, ServiceDeployer } from "./service-deployer";
 import type { RestoreTarget } from "./target";
 
@@ -40,6 +42,13 @@ async function restoreJobs({ chronos }: RestoreTarget, plan: Plan, journal: Jour
   }
 }
 
+/** Checks a volume right before it is written, because an app may have filled it since the plan found it empty. */
+async function volumeProblem(target: RestoreTarget, { action, volume }: VolumeStep): Promise<string | undefined> {
+  const problem = await target.blockVolumeProblem(volume);
+  if (problem !== undefined || action !== "create") return problem;
+  return (await target.usedBlockVolumes([volume.name])).length > 0 ? "it is no longer empty" : undefined;
+}
+
 /**
  * Carries out a plan. Data comes first, so that no app or job starts without its images and files. After a failure, a
  * new plan continues where this one stopped.
@@ -54,12 +63,23 @@ export async function applyPlan(plan: Plan, target: RestoreTarget, options: Depl
     await target.journal.write(journal);
   };
 
+  // A backup checks the journal after it has taken its lock, so one of the two always sees the other.
+  await record({ backup: plan.backupId });
+  if (await target.journal.isBackupRunning()) {
+    progress("waiting for a running backup");
+    const timing = { timeoutMs: options.timeoutMs, intervalMs: options.intervalMs ?? 2_000 };
+    if (!(await poll(async () => !(await target.journal.isBackupRunning()), timing))) {
+      if (!wasInterrupted(plan)) await target.journal.clear();
+      throw new Error(`a backup is still running after ${options.timeoutMs / 1000} s`);
+    }
+  }
+
   if (plan.sharedVolume && isChange(plan.sharedVolume)) {
     progress("restoring the shared volume");
     await target.restoreSharedVolume();
   }
 
-  const volumes = plan.blockVolumes.filter(isChange).map(({ volume }) => volume);
+  const volumes = plan.blockVolumes.filter(isChange);
   if (volumes.length > 0) {
     await record({
       stoppedApps: { ...journal.stoppedApps, ...plan.stop.apps },
@@ -68,14 +88,23 @@ export async function applyPlan(plan: Plan, target: RestoreTarget, options: Depl
     await disableJobs(target, plan.stop.jobs);
     await deployer.stop(Object.keys(plan.stop.apps));
   }
-  for (const volume of volumes) {
-    progress(`restoring the block volume ${volume.name}`);
-    await record({ incomplete: union(journal.incomplete, [volume.name]) });
-    await target.restoreBlockVolume(volume);
-    await record({
-      incomplete: journal.incomplete.filter((name) => name !== volume.name),
-      restored: { ...journal.restored, [volume.name]: plan.backupId },
-    });
+  for (const step of volumes) {
+    const { name } = step.volume;
+    const problem = await volumeProblem(target, step);
+    if (problem !== undefined) {
+      // Without a half-written volume, nothing has to stay stopped.
+      if (Object.keys(journal.incomplete).length === 0) {
+        await deployer.start(Object.entries(journal.stoppedApps));
+        await restoreJobs(target, { ...plan, jobs: [] }, journal);
+        await target.journal.release({ ...journal, stoppedApps: {}, disabledJobs: [] });
+      }
+      throw new Error(`cannot restore the block volume ${name}, which was not changed: ${problem}`);
+    }
+    progress(`restoring the block volume ${name}`);
+    await record({ incomplete: { ...journal.incomplete, [name]: plan.backupId } });
+    await target.restoreBlockVolume(step.volume);
+    const { [name]: _finished, ...incomplete } = journal.incomplete;
+    await record({ incomplete, restored: { ...journal.restored, [name]: plan.backupId } });
   }
 
   const ids = plan.services.filter(isChange).map(({ id }) => id);
@@ -83,7 +112,7 @@ export async function applyPlan(plan: Plan, target: RestoreTarget, options: Depl
   await deployer.start(Object.entries(journal.stoppedApps).filter(([id]) => !ids.includes(id)));
   await deployer.deploy(plan);
   await restoreJobs(target, plan, journal);
-  await record({ stoppedApps: {}, disabledJobs: [] });
+  await target.journal.release({ ...journal, incomplete: {}, stoppedApps: {}, disabledJobs: [] });
 
   const unhealthy = await deployer.waitUntilDeployed(journal.deployed);
   await target.journal.clear();

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { type DataFormat, supportedVersion } from "@drover/lib/zookeeper/format-version";
 
@@ -6,8 +7,10 @@ import { type DataFormat, supportedVersion } from "@drover/lib/zookeeper/format-
  * and the journal is deleted when the restore ends.
  */
 export interface Journal {
-  /** Block volumes whose files are partly overwritten. */
-  incomplete: string[];
+  /** The id of the backup that is being restored. */
+  backup?: string;
+  /** Block volumes whose files are partly overwritten, with the id of the backup that was being written. */
+  incomplete: Record<string, string>;
   /** Finished block volumes, with the id of the backup that each came from. */
   restored: Record<string, string>;
   /** Apps that were scaled to 0 to free a volume, with their former number of instances. */
@@ -20,15 +23,25 @@ export interface Journal {
 
 export interface JournalStore {
   read(): Promise<Journal>;
+  /** No backup starts from now on. */
   write(journal: Journal): Promise<void>;
+  /** Stores the journal of a restore that only waits for its apps, and allows backups again. */
+  release(journal: Journal): Promise<void>;
+  isBackupRunning(): Promise<boolean>;
   clear(): Promise<void>;
 }
 
+/** Backups do not start while this node exists. */
 const journalPath = "/drover/restore";
+const releasedPath = "/drover/restore-waiting";
+
+/** Held by the backup service while it takes a backup. */
+export const backupLockPath = "/backup/lock";
+
 const format: DataFormat = { service: "drover restore", version: 1 };
 
 export function emptyJournal(): Journal {
-  return { incomplete: [], restored: {}, stoppedApps: {}, disabledJobs: [], deployed: [] };
+  return { incomplete: {}, restored: {}, stoppedApps: {}, disabledJobs: [], deployed: [] };
 }
 
 /**
@@ -38,22 +51,35 @@ export function emptyJournal(): Journal {
 export function zookeeperJournal(
   withClient: <T>(work: (client: ZookeeperClient) => Promise<T>) => Promise<T>,
 ): JournalStore {
+  const put = async (client: ZookeeperClient, path: string, journal: Journal): Promise<void> => {
+    const data = Buffer.from(JSON.stringify({ formatVersion: format.version, journal }));
+    await client.mkdirp(posix.dirname(path));
+    if (await client.exists(path)) await client.set(path, data);
+    else await client.create(path, data);
+  };
+  const remove = async (client: ZookeeperClient, path: string): Promise<void> => {
+    if (await client.exists(path)) await client.remove(path);
+  };
   return {
     read: () =>
       withClient(async (client) => {
-        if (!(await client.exists(journalPath))) return emptyJournal();
-        const { data } = await client.get(journalPath);
-        if (supportedVersion(data, journalPath, format) === undefined) return emptyJournal();
-        return (JSON.parse(String(data)) as { journal: Journal }).journal;
+        for (const path of [journalPath, releasedPath]) {
+          if (!(await client.exists(path))) continue;
+          const { data } = await client.get(path);
+          if (supportedVersion(data, path, format)) return (JSON.parse(String(data)) as { journal: Journal }).journal;
+        }
+        return emptyJournal();
       }),
-    write: (journal) =>
+    write: (journal) => withClient((client) => put(client, journalPath, journal)),
+    release: (journal) =>
       withClient(async (client) => {
-        await client.mkdirp(journalPath);
-        await client.set(journalPath, Buffer.from(JSON.stringify({ formatVersion: format.version, journal })));
+        await put(client, releasedPath, journal);
+        await remove(client, journalPath);
       }),
+    isBackupRunning: () => withClient((client) => client.exists(backupLockPath)),
     clear: () =>
       withClient(async (client) => {
-        if (await client.exists(journalPath)) await client.remove(journalPath);
+        for (const path of [releasedPath, journalPath]) await remove(client, path);
       }),
   };
 }

@@ -16,6 +16,8 @@ export interface VolumePlanInput {
   journal: Journal;
   /** Volumes of the cluster that may hold data. */
   used: readonly string[];
+  /** Volumes whose apps or jobs are not stopped. */
+  active: readonly string[];
   isOrigin: boolean;
 }
 
@@ -38,18 +40,22 @@ export function selectedBlockVolumes(
  * and keeping it silently would look like a complete restore, so the user has to decide.
  */
 export function planBlockVolumes(volumes: readonly SavedBlockVolume[], input: VolumePlanInput): VolumeStep[] {
-  const { manifest, selection, journal, used, isOrigin } = input;
+  const { manifest, selection, journal, used, active, isOrigin } = input;
   return volumes.map((volume): VolumeStep => {
     const name = `volume:${volume.name}` as const;
     const step = (action: Step["action"], ...notes: string[]) => ({ name, volume, action, notes });
     const isNamed = selection.volumes.includes(volume.name);
-    if (journal.incomplete.includes(volume.name)) return step("replace", "an interrupted restore left it incomplete");
+    const loss = { name, what: `the current files of the block volume ${volume.name}` };
+    if (Object.hasOwn(journal.incomplete, volume.name)) {
+      // The earlier permission covers neither another backup nor what an app has written since.
+      const isCovered = journal.incomplete[volume.name] === manifest.id && !active.includes(volume.name);
+      return { ...step("replace", "an interrupted restore left it incomplete"), ...(!isCovered && { loss }) };
+    }
     if (!used.includes(volume.name)) return step("create", `${volume.sizeGb} GB`);
     if (journal.restored[volume.name] === manifest.id) return step("keep", "the interrupted restore finished it");
     if (isOrigin && !isNamed && !selection.deleteData.includes(name)) {
       return step("keep", `NOT restored, because it has newer data; --delete-data ${name} restores it`);
     }
-    const loss = { name, what: `the current files of the block volume ${volume.name}` };
     return { ...step("replace", "its current files are deleted"), loss };
   });
 }

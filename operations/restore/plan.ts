@@ -92,7 +92,7 @@ function unknownNames(source: RestoreSource, live: Definitions, journal: Journal
         const meant = nearest(name, known);
         return `${name} is ${where}${meant ? `; did you mean ${meant}?` : ""}`;
       });
-  const anywhere = [...saved, ...namesIn(live), ...journal.incomplete.map((name) => `volume:${name}`)];
+  const anywhere = [...saved, ...namesIn(live), ...Object.keys(journal.incomplete).map((name) => `volume:${name}`)];
   return [
     ...missing(selected, saved, "not in the backup"),
     ...missing(selection.skip, anywhere, "neither in the backup nor an app or job of the cluster"),
@@ -114,7 +114,11 @@ export async function planRestore(source: RestoreSource, target: RestoreTarget, 
   const mounted = new Set([...apps.flatMap(volumesMountedBy), ...jobs.flatMap(volumesMountedByJob)]);
   const selected = selectedBlockVolumes(manifest, selection, mounted);
   const used = selected.length > 0 ? await target.usedBlockVolumes(selected.map(({ name }) => name)) : [];
-  const volumes = { manifest, selection, journal, used, isOrigin: target.isOrigin };
+  const active = [
+    ...current.apps.filter(({ instances }) => instances !== 0).flatMap(volumesMountedBy),
+    ...current.jobs.filter(({ disabled }) => !disabled).flatMap(volumesMountedByJob),
+  ];
+  const volumes = { manifest, selection, journal, used, active, isOrigin: target.isOrigin };
   const usesRegistry = [...apps, ...jobs].some(({ container }) =>
     JSON.stringify(container ?? {}).includes(appRegistry.host),
   );
@@ -126,7 +130,7 @@ export async function planRestore(source: RestoreSource, target: RestoreTarget, 
   }
   const blockVolumes = planBlockVolumes(selected, volumes);
   const written = blockVolumes.filter(isChange).map(({ volume }) => volume.name);
-  for (const name of journal.incomplete) {
+  for (const name of Object.keys(journal.incomplete)) {
     if (written.includes(name) || selection.skip.includes(`volume:${name}`)) continue;
     problems.push(
       `an interrupted restore left volume:${name} incomplete: restore it with --volume ${name}, or accept it with --skip volume:${name}`,

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { backupLockPath } from "./journal";
 import { exceeds, lossesOf, wasInterrupted } from "./plan";
 import type { RestoreSource } from "./target";
 import { changesIn, SimulatedCluster } from "./test/simulated-cluster";
@@ -152,4 +153,49 @@ test("no other restore starts an app on a half-written volume", async () => {
   expect(lossesOf(await cluster.plan(backup))).toEqual([]);
   await cluster.restore(backup, { skip: ["volume:pgdata"] });
   expect(cluster.tasks("db")).toHaveLength(1);
+});
+
+const blocksBackups = () => cluster.zookeeper.nodes.has("/drover/restore");
+
+test("a half-written volume has to be named again for another backup, or after its app has run", async () => {
+  await interrupt((what) => what === "during volume pgdata", { volumes: ["pgdata"] });
+  const other = { ...backup, manifest: { ...backup.manifest, id: "other" } };
+  expect(lossesOf(await cluster.plan(other))).toMatchObject([{ name: "volume:pgdata" }]);
+  await cluster.deploy(database);
+  expect(lossesOf(await cluster.plan(backup))).toMatchObject([{ name: "volume:pgdata" }]);
+});
+
+test("a volume that cannot be written stays intact and protected, and its app and job run again", async () => {
+  cluster.volumeProblem = "it is too small";
+  await expect(cluster.restore(backup, { volumes: ["pgdata"] })).rejects.toThrow("not changed: it is too small");
+  expect(blocksBackups()).toBe(false);
+  expect(cluster.chronos.job("dump").disabled).toBe(false);
+  await cluster.marathon.settle();
+  expect(cluster.tasks("db")).toHaveLength(1);
+  cluster.volumeProblem = undefined;
+  await cluster.restore(backup);
+  expect(cluster.volumes.get("pgdata")).toBe("newer rows");
+});
+
+test("a volume that was empty in the plan is not overwritten once it has data", async () => {
+  await replaceCluster();
+  cluster.onChange = (what) => void (what === "after shared volume" && cluster.volumes.set("pgdata", "new rows"));
+  await expect(cluster.restore(backup)).rejects.toThrow("it is no longer empty");
+  expect(cluster.volumes.get("pgdata")).toBe("new rows");
+});
+
+test("a restore waits for a running backup, and blocks new ones except while it waits for its apps", async () => {
+  await replaceCluster();
+  await cluster.zookeeper.mkdirp(backupLockPath);
+  const { nodes } = cluster.zookeeper;
+  let checks = 0;
+  cluster.zookeeper.exists = async (path) => {
+    if (path === backupLockPath && ++checks === 3) nodes.delete(path);
+    return nodes.has(path);
+  };
+  const [whileChanging, whileWaiting] = [new Set<boolean>(), new Set<boolean>()];
+  cluster.onChange = () => void whileChanging.add(blocksBackups() && !nodes.has(backupLockPath));
+  cluster.marathon.mesos.onLaunch = () => void whileWaiting.add(blocksBackups());
+  await cluster.restore(backup);
+  expect([[...whileChanging], [...whileWaiting]]).toEqual([[true], [false]]);
 });

@@ -15,7 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { compareScript, extractScript } from "./shared-volume";
+import { compareScript, extractScript, overwrittenScript } from "./shared-volume";
 
 const oddNames = ["a: Size differs", "back\\slash", "back\\:colon", "new\nline", "ünïcode", "-x *", " space "];
 
@@ -52,6 +52,10 @@ test("only missing and changed files are written, whatever their names", () => {
   chmodSync(at("private"), 0o400);
   for (const name of ["site", "link"]) rmSync(at(name), { recursive: true });
   for (const name of oddNames) rmSync(at(name));
+  const listed = String(sh(overwrittenScript(join(folder, "list")), archive))
+    .trimEnd()
+    .split("\n");
+  expect(listed.filter((name) => !name.includes("\\"))).toEqual(["corrupted", "edited", "private"]);
   expect(restore()).toBe(7 + oddNames.length);
 
   for (const name of oddNames) writeFileSync(at(name), "written later");

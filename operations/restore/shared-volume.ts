@@ -28,6 +28,23 @@ rm ${report}
 wc -l <${shellWord(list)}`;
 }
 
+/** Prints the existing files that differ from the archive, one in each line. It changes nothing. */
+export function overwrittenScript(list: string): string {
+  return `{ ${compareScript(list)}
+} >/dev/null
+while IFS= read -r name; do
+  # A name with an escape sequence cannot be tested here, so it is listed in any case.
+  case $name in *\\*) ;; *) [ -e "$name" ] || [ -L "$name" ] || continue ;; esac
+  printf '%s\\n' "\${name#./}"
+done <${shellWord(list)}
+rm ${shellWord(list)}`;
+}
+
+export async function overwrittenFiles(core: readonly SshTarget[], tar: () => Readable): Promise<string[]> {
+  const script = inVolume(overwrittenScript(`/var/tmp/drover-restore-${randomUUID()}`));
+  return (await runScript(await machineWithVolume(core), script, copyTimeoutMs, tar())).split("\n").filter(Boolean);
+}
+
 /** Extracts the files that {@link compareScript} has listed. */
 export function extractScript(list: string): string {
   return `status=0

@@ -24,8 +24,12 @@ export interface RestoreTarget {
   isOrigin: boolean;
   /** Those of the named block volumes that may hold data. */
   usedBlockVolumes(names: readonly string[]): Promise<string[]>;
+  /** Why the volume cannot be written now, if there is a reason. */
+  blockVolumeProblem(volume: SavedBlockVolume): Promise<string | undefined>;
   /** Creates the volume if it is missing, and replaces all its files. */
   restoreBlockVolume(volume: SavedBlockVolume): Promise<void>;
+  /** The existing files that {@link restoreSharedVolume} would overwrite with other content or attributes. */
+  overwrittenSharedFiles(): Promise<string[]>;
   /** Overwrites the files that are in the backup, and keeps the others. */
   restoreSharedVolume(): Promise<void>;
 }

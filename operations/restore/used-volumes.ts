@@ -1,6 +1,8 @@
+import { poll } from "@drover/lib/poll";
 import type { ReportedVolume } from "@drover/lib/volume-report";
 import { type ClusterAccess, runScript } from "../backup/access";
-import { type Inventory, readInventory, slaveFor } from "../backup/block-volumes";
+import { assertFits, type Inventory, readInventory, slaveFor } from "../backup/block-volumes";
+import type { SavedBlockVolume } from "../backup/contents";
 import { shellWord } from "../ssh/shell";
 
 /** Attaching takes some clouds minutes. */
@@ -36,4 +38,23 @@ export async function usedBlockVolumes(access: ClusterAccess, names: readonly st
     if (await isUsed(access, inventory, volume)) used.push(volume.name);
   }
   return used;
+}
+
+/** How long a container that was told to stop may keep its volume. */
+const release = { timeoutMs: 60_000, intervalMs: 2_000 };
+
+/** Why a saved volume cannot be written now; undefined if it can. */
+export async function blockVolumeProblem(access: ClusterAccess, saved: SavedBlockVolume): Promise<string | undefined> {
+  const inventory = await readInventory(access);
+  const existing = inventory.volumes.find(({ name }) => name === saved.name);
+  if (!existing) return undefined;
+  try {
+    assertFits(saved, existing);
+    const slave = access.slave(slaveFor(inventory, existing));
+    const script = `docker ps -q --filter volume=${shellWord(saved.name)}`;
+    const isFree = await poll(async () => (await runScript(slave, script, probeTimeoutMs)).trim() === "", release);
+    return isFree ? undefined : `a container on ${slave.hostname} is using it`;
+  } catch (error) {
+    return (error as Error).message;
+  }
 }

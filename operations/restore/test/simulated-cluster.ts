@@ -36,6 +36,8 @@ export class SimulatedCluster {
   declared: Definitions = { groups: [], apps: [], pods: [], jobs: [] };
   /** Called before and after every request or copy that changes something. It can throw to interrupt a restore. */
   onChange: (what: string) => void = () => {};
+  /** Why no block volume can be written. */
+  volumeProblem: string | undefined;
   readonly client: MarathonClient;
 
   private constructor(
@@ -173,6 +175,8 @@ export class SimulatedCluster {
           this.onChange(`during volume ${name}`);
           this.volumes.set(name, file);
         }),
+      blockVolumeProblem: async () => this.volumeProblem,
+      overwrittenSharedFiles: async () => [],
       restoreSharedVolume: () => this.observed("shared volume", async () => {}),
     };
   }
