@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { reachableFirst } from "../../operations/backup/access";
 import { readClusterId } from "../../operations/backup/definitions";
 import { addRepositoryOptions, openBackupAt, type RepositoryOptions } from "../backup/repository";
@@ -12,24 +12,39 @@ import { say } from "../terminal/progress";
 
 interface RecoverOptions extends RepositoryOptions {
   backup?: string;
+  /** Empty if none is named. */
+  environment: string;
 }
 
 /** Pulumi's rule for stack names. The name comes from the backup and becomes part of file names. */
 const stackName = /^\w[\w.-]{0,99}$/;
 
 export function addRecover(drover: Command): void {
-  const command = drover
+  const command: Command = drover
     .command("recover")
     .description(
       "Recover a running cluster's Pulumi state, passphrase, SSH key and environment file from a backup. The cluster is not changed.",
     )
     .argument("<location>", "a backup's folder or a repository")
-    // Not the usual environment argument, because its file may be lost too.
-    .argument("[name]", "the environment, if the repository has backups of several")
+    // Not the usual environment argument and option, which need the environment's file. It may be lost too.
+    .argument("[name]", "same as -e")
+    .addOption(
+      new Option("-e, --environment <name>", "the environment, if the repository has backups of several")
+        .env("DROVER_ENV")
+        .default("", "the backup's"),
+    )
     .option("--backup <id>", "the backup to use, from `drover backups` (default: the newest)");
   addRepositoryOptions(command)
     .addHelpText("after", examples("recover s3:s3.example.org/backups", "recover /srv/backups/monday"))
-    .action(exitsWith(recover));
+    .action(
+      exitsWith((location: string, name: string | undefined, options: RecoverOptions) => {
+        const { environment } = options;
+        if (name !== undefined && name !== environment && command.getOptionValueSource("environment") === "cli") {
+          command.error(`error: more than one environment is named: ${name}, ${environment}`);
+        }
+        return recover(location, name ?? (environment || undefined), options);
+      }),
+    );
 }
 
 async function recover(location: string, name: string | undefined, options: RecoverOptions): Promise<number> {

@@ -34,7 +34,7 @@ export function overwrittenScript(list: string): string {
 } >/dev/null
 while IFS= read -r name; do
   # A name with an escape sequence cannot be tested here, so it is listed in any case.
-  case $name in *\\*) ;; *) [ -e "$name" ] || [ -L "$name" ] || continue ;; esac
+  case $name in *\\\\*) ;; *) [ -e "$name" ] || [ -L "$name" ] || continue ;; esac
   printf '%s\\n' "\${name#./}"
 done <${shellWord(list)}
 rm ${shellWord(list)}`;
