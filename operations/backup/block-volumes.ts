@@ -159,6 +159,13 @@ esac
 docker run --rm -i --network none --log-driver none -v "$volume:/volume:nocopy" --entrypoint sh "$image" -euc ${shellWord(extract)}`;
 }
 
+/** @throws Error when the saved files may not fit into a volume that is smaller than the saved one */
+export function assertFits(saved: SavedBlockVolume, existing: ReportedVolume): void {
+  if (existing.sizeGb < saved.sizeGb && saved.bytes > existing.sizeGb * 0.8 * 1024 ** 3) {
+    throw new Error(`it has ${existing.sizeGb} GB and had ${saved.sizeGb} GB in the backup. Grow it first`);
+  }
+}
+
 /**
  * Replaces all files of a volume with those of a tar archive, and creates the volume if it is missing.
  * @throws Error, before anything is deleted, when a container uses the volume or the volume is too small
@@ -169,9 +176,7 @@ export async function restoreBlockVolume(access: ClusterAccess, saved: SavedBloc
   try {
     const inventory = await readInventory(access);
     const existing = inventory.volumes.find(({ name }) => name === saved.name);
-    if (existing && existing.sizeGb < saved.sizeGb && saved.bytes > existing.sizeGb * 0.8 * 1024 ** 3) {
-      throw new Error(`it has ${existing.sizeGb} GB and had ${saved.sizeGb} GB in the backup. Grow it first`);
-    }
+    if (existing) assertFits(saved, existing);
     const machine = access.slave(slaveFor(inventory, existing));
     await runScript(machine, restoreScript(saved, existing !== undefined), copyTimeoutMs, tar);
   } catch (error) {
