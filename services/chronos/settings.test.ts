@@ -25,9 +25,9 @@ test.each([
   [[...minimal, "--zk_hosts", "zk://u:secret@h:1/x"], /zk_auth/],
   [[...minimal, "--slack_url", "http://x"], /slack_url: not supported/],
   [[...minimal, "--mesos_task_cpu", "0"], /greater than 0/],
-  [[...minimal, "--falure_retry", "5"], /nearest one is CHRONOS_FAILURE_RETRY/],
+  [[...minimal, "--falure_retry", "5"], /did you mean CHRONOS_FAILURE_RETRY/],
   [[...minimal, "x"], /use --flag value/],
-  [[], /CHRONOS_MASTER is missing/],
+  [[], /CHRONOS_MASTER is required/],
 ])("rejects %j without revealing credentials", (args, message) => {
   const read = () => readSettings(args, {});
   expect(read).toThrow(message);

@@ -34,7 +34,7 @@ test("parses switches, credentials and features", () => {
 });
 
 test.each([
-  [{}, "MARATHON_MASTER is missing"],
+  [{}, "MARATHON_MASTER is required"],
   [{ ...minimal, MARATHON_HTTP_PORT: "x" }, "MARATHON_HTTP_PORT"],
   [{ ...minimal, MARATHON_ENABLE_FEATURES: "magic" }, "unsupported features magic"],
   [{ ...minimal, MARATHON_ENABLE_FEATURES: "secrets" }, "needs MARATHON_SECRETS_KEY"],
