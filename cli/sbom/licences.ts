@@ -2,7 +2,7 @@ import { docFolder } from "../images/part";
 import { summarize } from "../pulumi/recovery";
 import type { Contents } from "./contents";
 
-/** Licences that only require attribution. A compound expression is listed exactly as its package writes it. */
+/** Licences that require at most attribution. A compound expression is listed exactly as its package writes it. */
 const allowed = new Set([
   "0BSD",
   "Apache-2.0",
@@ -11,6 +11,7 @@ const allowed = new Set([
   "CC0-1.0 OR BSD-2-Clause",
   "ISC",
   "MIT",
+  "Unlicense",
 ]);
 
 /** The licence problems of redistributing an image. Packages from Debian's main archive are trusted. */
