@@ -84,7 +84,7 @@ it("a killed container is replaced", async () => {
     ensure(now.filter((task) => !before.has(task.id)).length === 1, now);
     return now;
   });
-  await until("the new task behind the front door", 30, async () => {
+  await until("the new task behind the load balancer", 30, async () => {
     const answer = await cluster.frontDoor.request("demo-nginx", "/");
     ensure(answer.status === 200, answer);
     return true;

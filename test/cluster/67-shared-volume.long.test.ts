@@ -73,7 +73,7 @@ const whole = () =>
   });
 
 const shows = (site: string) =>
-  until(`site ${site} at the front door`, 30, async () => {
+  until(`site ${site} behind the load balancer`, 30, async () => {
     const { status, body } = await cluster.frontDoor.request(site, "/");
     ensure(status === 200 && body.trim() === `site ${site}`, `${status} ${body}`);
     return true;

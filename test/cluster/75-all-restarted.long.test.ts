@@ -36,7 +36,7 @@ it("the cluster recovers after all machines restart at once", async () => {
     return true;
   });
   await cluster.healthyTasks(2, timeoutSeconds);
-  await until("the app at the front door", timeoutSeconds, async () => {
+  await until("the app behind the load balancer", timeoutSeconds, async () => {
     const { status } = await cluster.frontDoor.request("demo-nginx", "/");
     ensure(status === 200, `status ${status}`);
     return true;

@@ -61,9 +61,9 @@ async function pulumiProcesses(): Promise<string[]> {
 }
 
 it.each([
-  ["the first machine is being made", /docker:index:Container ops100 creating/],
-  ["the first core service is being made", /docker:index:Container zookeeper-ops100 creating/],
-  ["it waits for the cluster", /drover:index:ClusterReady ready (creating|updating)/],
+  ["the first machine is being created", /docker:index:Container ops100 creating/],
+  ["the first core service is being created", /docker:index:Container zookeeper-ops100 creating/],
+  ["it waits for readiness", /drover:index:ClusterReady ready (creating|updating)/],
 ])("killing `up` while %s leaves no plugin running", async (_when, moment) => {
   const log = updateLog("ci");
   rmSync(log, { force: true });

@@ -1,4 +1,4 @@
-import { type DoubleAnswer, type DoubleRequest, HttpDouble } from "./mock-http";
+import { MockHttpServer, type MockRequest, type MockResponse } from "./mock-http";
 
 interface Disk {
   id: string;
@@ -36,11 +36,11 @@ export class MockAzure {
   private readonly operations = new Map<string, { polls: number; finish: () => void }>();
   private begun = 0;
 
-  private constructor(readonly http: HttpDouble) {}
+  private constructor(readonly http: MockHttpServer) {}
 
   static async open(): Promise<MockAzure> {
     let mock: MockAzure | undefined;
-    const http = await HttpDouble.open((request) => {
+    const http = await MockHttpServer.open((request) => {
       if (!mock) throw new Error("received a request before the mock was ready");
       return mock.answer(request);
     });
@@ -48,7 +48,7 @@ export class MockAzure {
     return mock;
   }
 
-  private answer(request: DoubleRequest): DoubleAnswer {
+  private answer(request: MockRequest): MockResponse {
     const { path, headers, query, method } = request;
     if (path === "/identity/oauth2/token") {
       const expires_on = String(Math.floor(Date.now() / 1000) + 3600);
@@ -64,7 +64,7 @@ export class MockAzure {
     return this.machine(method, path.toLowerCase(), request);
   }
 
-  private snapshot(method: string, path: string, { body }: DoubleRequest): DoubleAnswer {
+  private snapshot(method: string, path: string, { body }: MockRequest): MockResponse {
     const name = path.split("/")[8];
     if (name === undefined) return { status: 200, body: { value: [...this.snapshots.values()] } };
     const snapshot = this.snapshots.get(name);
@@ -76,7 +76,7 @@ export class MockAzure {
     return method === "GET" ? { status: 200, body: snapshot } : this.accept(() => this.snapshots.delete(name));
   }
 
-  private list(query: URLSearchParams): DoubleAnswer {
+  private list(query: URLSearchParams): MockResponse {
     const from = Number(query.get("$skiptoken"));
     const next = from + this.pageSize;
     const value = [...this.disks.values()].slice(from, next);
@@ -84,7 +84,7 @@ export class MockAzure {
     return { status: 200, body: { value, nextLink: next < this.disks.size ? nextLink : undefined } };
   }
 
-  private disk(method: string, path: string, { body, query }: DoubleRequest): DoubleAnswer {
+  private disk(method: string, path: string, { body, query }: MockRequest): MockResponse {
     const name = path.split("/")[8];
     if (name === undefined) return this.list(query);
     const disk = this.disks.get(name);
@@ -110,7 +110,7 @@ export class MockAzure {
     return this.accept(() => this.disks.delete(name));
   }
 
-  private machine(method: string, path: string, { body }: DoubleRequest): DoubleAnswer {
+  private machine(method: string, path: string, { body }: MockRequest): MockResponse {
     const id = path.replace(/\/attachdetachdatadisks$/, "");
     if (/\/virtualmachinescalesets\/[^/]+\/virtualmachines\/(?!\d+$)/.test(id)) {
       return refusal(400, "InvalidParameter", "instanceId must be a number");
@@ -150,14 +150,14 @@ export class MockAzure {
     });
   }
 
-  private accept(finish: () => void): DoubleAnswer {
+  private accept(finish: () => void): MockResponse {
     const path = `/operations/${++this.begun}`;
     this.operations.set(path, { polls: this.slowness, finish });
     const headers = { "Azure-AsyncOperation": this.http.url + path, "x-ms-request-id": "req-1" };
     return { status: 202, headers };
   }
 
-  private poll(path: string): DoubleAnswer {
+  private poll(path: string): MockResponse {
     const operation = this.operations.get(path);
     if (!operation) return { status: 200, body: { status: "Succeeded" } };
     if (operation.polls-- > 0) return { status: 200, body: { status: "InProgress" } };
@@ -168,6 +168,6 @@ export class MockAzure {
   }
 }
 
-function refusal(status: number, code: string, message: string): DoubleAnswer {
+function refusal(status: number, code: string, message: string): MockResponse {
   return { status, body: { error: { code, message } }, headers: { "x-ms-request-id": "req-2" } };
 }

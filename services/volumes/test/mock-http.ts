@@ -1,13 +1,13 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 
-export interface DoubleAnswer {
+export interface MockResponse {
   status: number;
   body?: unknown;
   headers?: Record<string, string>;
 }
 
-export interface DoubleRequest {
+export interface MockRequest {
   method: string;
   path: string;
   query: URLSearchParams;
@@ -16,20 +16,20 @@ export interface DoubleRequest {
 }
 
 /** A cloud's HTTP side for tests: answers come from a function, faults can be put in before them. */
-export class HttpDouble {
-  readonly requests: DoubleRequest[] = [];
-  private readonly faults: { matches: RegExp; answer: DoubleAnswer | "hang" }[] = [];
+export class MockHttpServer {
+  readonly requests: MockRequest[] = [];
+  private readonly faults: { matches: RegExp; answer: MockResponse | "hang" }[] = [];
 
   private constructor(private readonly server: Server) {}
 
-  static async open(answer: (request: DoubleRequest) => DoubleAnswer): Promise<HttpDouble> {
+  static async open(answer: (request: MockRequest) => MockResponse): Promise<MockHttpServer> {
     const server = createServer();
-    const double = new HttpDouble(server);
+    const double = new MockHttpServer(server);
     server.on("request", async (request, response) => {
       let text = "";
       for await (const chunk of request) text += chunk;
       const url = new URL(request.url ?? "/", "http://double");
-      const seen: DoubleRequest = {
+      const seen: MockRequest = {
         method: request.method ?? "",
         path: url.pathname,
         query: url.searchParams,
@@ -53,7 +53,7 @@ export class HttpDouble {
   }
 
   /** The next request that matches `METHOD /path` is answered with this instead. */
-  fault(matches: RegExp, answer: DoubleAnswer | "hang"): void {
+  fault(matches: RegExp, answer: MockResponse | "hang"): void {
     this.faults.push({ matches, answer });
   }
 

@@ -1,4 +1,4 @@
-import { type DoubleAnswer, type DoubleRequest, HttpDouble } from "./mock-http";
+import { MockHttpServer, type MockRequest, type MockResponse } from "./mock-http";
 
 interface Volume {
   id: string;
@@ -39,11 +39,11 @@ export class MockOpenStack {
   private readonly changes = new Map<string, { reads: number; finish: () => void }>();
   private made = 0;
 
-  private constructor(readonly http: HttpDouble) {}
+  private constructor(readonly http: MockHttpServer) {}
 
   static async open(): Promise<MockOpenStack> {
     let mock: MockOpenStack | undefined;
-    const http = await HttpDouble.open((request) => {
+    const http = await MockHttpServer.open((request) => {
       if (!mock) throw new Error("received a request before the mock was ready");
       return mock.answer(request);
     });
@@ -51,7 +51,7 @@ export class MockOpenStack {
     return mock;
   }
 
-  private answer(request: DoubleRequest): DoubleAnswer {
+  private answer(request: MockRequest): MockResponse {
     const { method, path, headers } = request;
     if (path === "/v3/auth/tokens") return this.token();
     if (headers["x-auth-token"] !== `token-${this.tokens}`)
@@ -60,7 +60,7 @@ export class MockOpenStack {
     return service === "volume" ? this.cinder(method, rest, request) : this.nova(method, rest, request);
   }
 
-  private token(): DoubleAnswer {
+  private token(): MockResponse {
     this.tokens++;
     const endpoints = (path: string) => [
       { interface: "internal", region: "one", url: "http://internal.invalid" },
@@ -82,7 +82,7 @@ export class MockOpenStack {
     };
   }
 
-  private cinder(method: string, [kind, id = "", action]: string[], { query, body }: DoubleRequest): DoubleAnswer {
+  private cinder(method: string, [kind, id = "", action]: string[], { query, body }: MockRequest): MockResponse {
     if (method === "GET" && id === "detail") {
       return kind === "volumes" ? this.list(kind, this.volumes, query) : this.list("snapshots", this.snapshots, query);
     }
@@ -108,7 +108,7 @@ export class MockOpenStack {
     return action === "action" ? this.act(volume, body as Record<string, Record<string, unknown>>) : refusal(405, "no");
   }
 
-  private list(kind: string, all: Map<string, { name: string }>, query: URLSearchParams): DoubleAnswer {
+  private list(kind: string, all: Map<string, { name: string }>, query: URLSearchParams): MockResponse {
     const name = query.get("name");
     const found = [...all.values()].filter((one) => name === null || one.name === name);
     const from = Number(query.get("offset"));
@@ -118,7 +118,7 @@ export class MockOpenStack {
     return { status: 200, body: { [kind]: found.slice(from, from + this.pageSize), ...links } };
   }
 
-  private snapshot(method: string, id: string, body: unknown): DoubleAnswer {
+  private snapshot(method: string, id: string, body: unknown): MockResponse {
     if (method === "POST") {
       const { name, volume_id, metadata } = (body as { snapshot: Snapshot }).snapshot;
       const size = this.volumes.get(volume_id)?.size ?? 0;
@@ -129,7 +129,7 @@ export class MockOpenStack {
     return this.snapshots.delete(id) ? { status: 202 } : refusal(404, `Snapshot ${id} could not be found.`);
   }
 
-  private create(asked: Record<string, unknown>): DoubleAnswer {
+  private create(asked: Record<string, unknown>): MockResponse {
     const id = `0a1b2c3d-0000-4000-8000-${String(++this.made).padStart(12, "0")}`;
     const type = String(asked.volume_type ?? "plain");
     if (type === "none") return refusal(404, "Volume type with name none could not be found.");
@@ -151,7 +151,7 @@ export class MockOpenStack {
     return { status: 202, body: { volume } };
   }
 
-  private act(volume: Volume, body: Record<string, Record<string, unknown>>): DoubleAnswer {
+  private act(volume: Volume, body: Record<string, Record<string, unknown>>): MockResponse {
     if (body["os-force_detach"]) {
       if (!this.allowsForceDetach)
         return refusal(403, "Policy doesn't allow volume_extension:volume_admin_actions:force_detach");
@@ -169,7 +169,7 @@ export class MockOpenStack {
     return { status: 202 };
   }
 
-  private nova(method: string, [, server = "", , id = ""]: string[], { body }: DoubleRequest): DoubleAnswer {
+  private nova(method: string, [, server = "", , id = ""]: string[], { body }: MockRequest): MockResponse {
     const letsGo = this.servers.get(server);
     if (letsGo === undefined) return refusal(404, `Instance ${server} could not be found.`);
     if (method === "POST") {
@@ -213,6 +213,6 @@ export class MockOpenStack {
   }
 }
 
-function refusal(code: number, message: string): DoubleAnswer {
+function refusal(code: number, message: string): MockResponse {
   return { status: code, body: { error: { code, message } }, headers: { "x-openstack-request-id": "req-7" } };
 }

@@ -35,9 +35,9 @@ export function pulumi(args: readonly string[], options: RunOptions = {}): Promi
 
 /** Throws with the end of the output unless the command exits with 0. */
 export async function succeeded(running: Promise<CommandResult>): Promise<CommandResult> {
-  const ran = await running;
-  if (ran.code !== 0) throw new Error(`ended with code ${ran.code}:\n${ran.output.slice(-6000)}`);
-  return ran;
+  const result = await running;
+  if (result.code !== 0) throw new Error(`exited with code ${result.code}:\n${result.output.slice(-6000)}`);
+  return result;
 }
 
 /** A command running in its own process group. */
@@ -70,7 +70,7 @@ export class RunningCommand {
     this.ended = new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.kill();
-        reject(new Error(`\`${words}\` did not end within ${timeoutSeconds} s:\n${output.slice(-6000)}`));
+        reject(new Error(`\`${words}\` timed out after ${timeoutSeconds} s:\n${output.slice(-6000)}`));
       }, timeoutSeconds * 1000);
       child.on("error", reject);
       // Not "close": processes that outlive the command may keep its pipes open.
