@@ -1,6 +1,7 @@
-import type { Command } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import { FolderDestination } from "../../operations/backup/folder";
 import { backUpInCluster } from "../../operations/backup/service";
+import { isSkipName } from "../../operations/backup/skips";
 import { describeResult } from "../../operations/backup/summary";
 import { takeBackup } from "../../operations/backup/take-backup";
 import { clusterAccess } from "../backup/access";
@@ -16,11 +17,18 @@ import { collectState, handOverState } from "../backup/state";
 import { runningOutputs } from "../cluster/outputs";
 import { coreTargets } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitsWith } from "../command-line";
+import { environments } from "../environments";
 import { stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 
 interface BackupOptions extends RepositoryOptions {
   encrypt?: boolean;
+  skip?: string[];
+}
+
+function addSkipName(text: string, names: readonly string[] = []): string[] {
+  if (isSkipName(text)) return [...names, text];
+  throw new InvalidArgumentError("it must be volume:<name> or block-volumes");
 }
 
 export function addBackup(drover: Command): void {
@@ -29,7 +37,8 @@ export function addBackup(drover: Command): void {
     .description("Back up apps, jobs, secrets, the shared volume, block volumes and the Pulumi state.")
     .argument("[folder]", "a new or empty folder, or a restic repository (default: drover:backup.repository)")
     .addArgument(environmentArgument())
-    .option("--encrypt", "create a restic repository in the folder, and prompt for a password if none is given");
+    .option("--encrypt", "create a restic repository in the folder, and prompt for a password if none is given")
+    .option("--skip <data>", "leave out volume:<name> or all block-volumes (repeatable)", addSkipName);
   addRepositoryOptions(command)
     .addHelpText(
       "after",
@@ -37,21 +46,27 @@ export function addBackup(drover: Command): void {
     )
     .action(
       exitsWith((folder: string | undefined, stack: string, options: BackupOptions) => {
+        // Earlier releases read this word as a folder too, so it is only a warning.
+        if (folder !== undefined && environments().includes(folder)) {
+          say(
+            `warning: ${folder} is taken as a folder, for a backup of ${stack}. For that environment, use: -e ${folder}`,
+          );
+        }
         if (folder !== undefined) return backUpTo(resolveLocation(folder, stack), stack, options);
         if (!stackEnvironment(stack).backup) {
           command.error(`error: missing required argument 'folder', because ${stack} has no drover:backup`);
         }
         if (options.passwordFile !== undefined) command.error("error: --password-file needs a folder or repository");
-        return backUpFromCluster(stack);
+        return backUpFromCluster(stack, options);
       }),
     );
 }
 
 /** The data goes from the cluster straight to its repository. */
-async function backUpFromCluster(stack: string): Promise<number> {
+async function backUpFromCluster(stack: string, { skip = [] }: BackupOptions): Promise<number> {
   const core = coreTargets(stack, await runningOutputs(stack));
   await handOverState(stackEnvironment(stack));
-  await backUpInCluster(core, (line) => process.stdout.write(`${line}\n`));
+  await backUpInCluster(core, skip, (line) => process.stdout.write(`${line}\n`));
   return 0;
 }
 
@@ -74,6 +89,7 @@ async function backUpTo(location: string, stack: string, options: BackupOptions)
       access,
       destination: repository ? repository.destination() : new FolderDestination(location),
       scheduled: false,
+      skip: options.skip,
       readState: () => collectState(stack, access.core),
       progress: (line) => say(`${stack}: ${line}`),
       signal: interrupted.signal,

@@ -31,3 +31,6 @@ export function isRemoteLocation(location: string): boolean {
 
 /** Starts the name that a backup gives its temporary snapshot and the volume made from it. The backup's id follows. */
 export const temporaryPrefix = "drover-backup-";
+
+/** The ZooKeeper node in which `drover restore` keeps its journal until it has finished. */
+export const restoreJournal = "/drover/restore";

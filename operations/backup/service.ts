@@ -30,12 +30,16 @@ export async function queryBackupService(
 }
 
 /** Has the cluster's backup service take a backup now, and passes on its output. */
-export async function backUpInCluster(core: readonly SshTarget[], print: (line: string) => void): Promise<void> {
+export async function backUpInCluster(
+  core: readonly SshTarget[],
+  skip: readonly string[],
+  print: (line: string) => void,
+): Promise<void> {
   const { machine } = await queryBackupService(core);
   const connection = await SshConnection.connect(machine);
   const output = new PassThrough();
   createInterface({ input: output }).on("line", print);
-  const command = shellCommand(["docker", "exec", backupContainer, ...backupProgram, "now"]);
+  const command = shellCommand(["docker", "exec", backupContainer, ...backupProgram, "now", ...skip]);
   try {
     await connection.exec(command, 2 * backupTimeoutMs, undefined, output);
   } catch (error) {

@@ -14,6 +14,7 @@ export function describeContents({ manifest, definitions, state }: Contents): st
     ...blockVolumes.map(({ name, bytes }) => `block volume ${name} (${formatBytes(bytes)})`),
     ...(sharedVolume ? [`the shared volume, with any pushed images (${formatBytes(sharedVolume.bytes)})`] : []),
     ...(state ? [`the Pulumi state and the environment file, as of ${state.savedAt}`] : []),
+    ...(state?.passphrase ? ["the state's passphrase, which also opens the project's other environments"] : []),
   ];
   const missing = [...notSaved.map(({ what, why }) => `${what}: ${why}`), "logs, task sandboxes and the audit log"];
   const indent = (line: string) => `  ${line}`;

@@ -1,10 +1,13 @@
 import { addAbortSignal, pipeline, type Readable, Transform } from "node:stream";
 import { formatBytes } from "@drover/lib/backup/format-bytes";
+import { restoreJournal } from "@drover/lib/backup/service";
 import { fileSystems } from "@drover/lib/block-volume";
+import { retry } from "@drover/lib/poll";
 import { MesosOperator } from "../drain/mesos-operator";
 import { describeVolume, readVolumeInventory } from "../drain/volume-inventory";
 import type { ChronosPlacement } from "../workloads/chronos";
 import { withMarathon } from "../workloads/marathon";
+import { withZooKeeper } from "../zookeeper/access";
 import { type ClusterAccess, reachableFirst } from "./access";
 import { backupTimeoutMs, newBackupId } from "./backup-id";
 import {
@@ -19,6 +22,7 @@ import { type Archive, backupFormat, type Contents, type Manifest, type SavedSta
 import { readClusterId, readDefinitions } from "./definitions";
 import type { BackupLabel, Destination } from "./destination";
 import { readSharedVolume } from "./shared-volume";
+import { skippedVolumes } from "./skips";
 
 /** What a backup needs to know from the environment's file. */
 export interface ClusterFacts {
@@ -32,6 +36,8 @@ export interface BackupRequest extends ClusterFacts {
   access: ClusterAccess;
   destination: Destination;
   scheduled: boolean;
+  /** `block-volumes` or `volume:<name>`. */
+  skip?: readonly string[];
   /** Undefined is reported as not saved. */
   readState(): Promise<SavedState | undefined>;
   progress(line: string): void;
@@ -40,6 +46,8 @@ export interface BackupRequest extends ClusterFacts {
 
 export interface BackupResult extends Contents {
   encrypted: boolean;
+  /** False when it lacks block volumes or the state, which a backup normally has. */
+  isComplete: boolean;
   /** Bytes of the volumes that the destination did not have yet. */
   addedBytes: number;
 }
@@ -63,6 +71,7 @@ class BackupRun {
 
   async run(): Promise<BackupResult> {
     const { access, destination, environment, scheduled, chronos } = this.request;
+    await this.assertNotRestoring();
     const startedAt = new Date();
     const [, definitions, cluster, inventory, state] = await allSettled([
       destination.prepare(),
@@ -86,7 +95,16 @@ class BackupRun {
     };
     this.signal.throwIfAborted();
     await destination.commit(label, { manifest, definitions, state });
-    return { manifest, definitions, state, encrypted: destination.encrypted, addedBytes: this.addedBytes };
+    const isComplete = Boolean(state && inventory) && !this.request.skip?.length;
+    return { manifest, definitions, state, isComplete, encrypted: destination.encrypted, addedBytes: this.addedBytes };
+  }
+
+  /** During a restore, apps are stopped and volumes may be half written. */
+  private async assertNotRestoring(): Promise<void> {
+    const check = () => withZooKeeper(this.request.access.core, (client) => client.exists(restoreJournal));
+    if (await retry(check, { timeoutMs: 60_000, intervalMs: 1_000 })) {
+      throw new Error("a restore is running, or was interrupted. Finish it first.");
+    }
   }
 
   private skip(what: string, why: string): void {
@@ -94,11 +112,17 @@ class BackupRun {
   }
 
   private async listBlockVolumes(): Promise<Inventory | undefined> {
+    if (this.request.skip?.includes("block-volumes")) {
+      this.skip("block volumes", "skipped on request");
+      return undefined;
+    }
     try {
       return await readInventory(this.request.access);
     } catch (error) {
       const isWithoutSlaves = error instanceof NoSlaves && !this.request.hasSlaves;
-      if (!isWithoutSlaves && !(error instanceof OutdatedDriver)) throw error;
+      if (!isWithoutSlaves && !(error instanceof OutdatedDriver)) {
+        throw new Error(`${(error as Error).message}\nTo go without them, use: drover backup --skip block-volumes`);
+      }
       const why = isWithoutSlaves
         ? "the cluster has no slave to read them"
         : "the volume driver is too old to list them";
@@ -121,7 +145,13 @@ class BackupRun {
     const { access } = this.request;
     await removeLeftovers(access, inventory);
     const saved: Manifest["blockVolumes"] = [];
-    for (const [index, { name }] of inventory.volumes.entries()) {
+    const names = inventory.volumes.map(({ name }) => name);
+    const skipped = skippedVolumes(this.request.skip ?? [], names);
+    for (const [index, name] of names.entries()) {
+      if (skipped.includes(name)) {
+        this.skip(`block volume ${name}`, "skipped on request");
+        continue;
+      }
       // The volume may have moved or been deleted while the earlier ones were copied.
       const current = index === 0 ? inventory : await readInventory(access);
       const volume = current.volumes.find((candidate) => candidate.name === name);

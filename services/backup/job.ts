@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type BackupServiceSettings, isRemoteLocation } from "@drover/lib/backup/service";
 import type { ClusterAccess } from "../../operations/backup/access";
-import { Repository } from "../../operations/backup/repository";
+import { Repository, type Retention } from "../../operations/backup/repository";
 import { readStateCopy } from "../../operations/backup/state-copy";
 import { describeResult } from "../../operations/backup/summary";
-import { takeBackup } from "../../operations/backup/take-backup";
+import { type BackupResult, takeBackup } from "../../operations/backup/take-backup";
 import type { Job } from "./scheduler";
 
 /** Host keys are pinned for one backup only: the service is not told when a machine is replaced. */
@@ -32,8 +32,37 @@ async function openRepository({ repository, password, variables }: BackupService
   });
 }
 
+/**
+ * Applies the retention, unless the new backup is incomplete: it must not displace complete ones.
+ * @param keep false for a manual backup
+ * @returns a warning, which completes "Backup … succeeded, but"
+ */
+export async function expireBackups(
+  repository: Pick<Repository, "applyRetention">,
+  { isComplete, state, manifest }: Pick<BackupResult, "isComplete" | "state" | "manifest">,
+  keep: Retention | false,
+  progress: (line: string) => void,
+): Promise<string | undefined> {
+  if (!isComplete) {
+    const missing = state ? "block volumes" : "the Pulumi state, which drover up gives the cluster";
+    return `it lacks ${missing}. No backup expires until one is complete.`;
+  }
+  try {
+    const deleted = keep ? await repository.applyRetention(manifest.cluster, keep) : [];
+    if (deleted.length > 0) progress(`deleted expired backups: ${deleted.join(", ")}`);
+    return undefined;
+  } catch (error) {
+    return `expired backups were not deleted: ${(error as Error).message}`;
+  }
+}
+
 /** Backs up the cluster to its repository, and then applies the retention. */
-export function backupJob(settings: BackupServiceSettings, progress: (line: string) => void, signal: AbortSignal): Job {
+export function backupJob(
+  settings: BackupServiceSettings,
+  progress: (line: string) => void,
+  signal: AbortSignal,
+  skip: readonly string[],
+): Job {
   return async (scheduled) => {
     const repository = await openRepository(settings);
     const folder = await mkdtemp(join(tmpdir(), "backup-"));
@@ -43,18 +72,15 @@ export function backupJob(settings: BackupServiceSettings, progress: (line: stri
       access,
       destination: repository.destination(),
       scheduled,
+      skip,
       readState: () => readStateCopy(access.core),
       progress,
       signal,
     }).finally(() => rm(folder, { recursive: true }));
     for (const line of describeResult(result, repository.location)) progress(line);
-    const warnings = result.state ? [] : ["it lacks the Pulumi state. Run drover up, which gives the cluster a copy."];
-    try {
-      const deleted = scheduled ? await repository.applyRetention(result.manifest.cluster, settings.keep) : [];
-      if (deleted.length > 0) progress(`deleted expired backups: ${deleted.join(", ")}`);
-    } catch (error) {
-      warnings.push(`expired backups were not deleted: ${(error as Error).message}`);
-    }
-    return { id: result.manifest.id, warning: warnings[0] };
+    return {
+      id: result.manifest.id,
+      warning: await expireBackups(repository, result, scheduled && settings.keep, progress),
+    };
   };
 }

@@ -19,7 +19,7 @@ const stopping = new AbortController();
 async function withScheduler(progress: (line: string) => void, work: (scheduler: Scheduler) => Promise<void>) {
   const { settings, zk } = readSettings(process.env);
   const store = new BackupStore(zk, displayLocation(settings.repository));
-  const job = backupJob(settings, progress, stopping.signal);
+  const job = backupJob(settings, progress, stopping.signal, process.argv.slice(3));
   try {
     await work(new Scheduler({ store, job, schedule: settings.schedule, machine: settings.core[0]?.hostname ?? "" }));
   } finally {
@@ -48,7 +48,7 @@ function serve(): Promise<void> {
   );
 }
 
-/** `drover backup` runs this over SSH. The backup goes on if the connection breaks. */
+/** `drover backup` runs `now [data to skip…]` over SSH. The backup goes on if the connection breaks. */
 function backUpNow(): Promise<void> {
   process.stdout.on("error", () => {});
   const print = (line: string) => void process.stdout.write(`${line}\n`);

@@ -1,3 +1,4 @@
+import { restoreJournal } from "@drover/lib/backup/service";
 import { retry } from "@drover/lib/poll";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
@@ -8,9 +9,6 @@ const recordFormat = 1;
 
 /** Outlasts an election, so that a running backup keeps its lock. */
 const sessionTimeoutMs = 30_000;
-
-/** `drover restore` keeps its journal here while apps are stopped and volumes may be half written. */
-const restoreJournal = "/drover/restore";
 
 /** The backup record and lock in ZooKeeper. An expired session is replaced on the next call. */
 export class BackupStore {
