@@ -1,4 +1,5 @@
 import { appStart } from "./app-start";
+import { backup } from "./backup";
 import { coldStart } from "./cold-start";
 import { consolePages } from "./console";
 import { dns } from "./dns";
@@ -24,6 +25,7 @@ const benches: Record<string, () => Promise<number>> = {
   "first-light": firstLight,
   "cold-start": coldStart,
   "app-start": appStart,
+  backup,
   console: consolePages,
   dns,
   "elected-master": electedMaster,

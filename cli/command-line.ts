@@ -47,9 +47,17 @@ export function addEnvironmentOptions(command: Command): void {
 /** Options that destroy something without a prompt. They never apply to the selected environment. */
 const unattendedOptions = ["--yes", "--force", "--delete-data"];
 
+const environmentless = new WeakMap<Command, () => boolean>();
+
+/** Lets a command run although its default environment does not exist, while `condition` holds. */
+export function needsNoEnvironmentIf(command: Command, condition: () => boolean): void {
+  environmentless.set(command, condition);
+}
+
 /** The default environment, after checking that the command may use it. */
 function checkedDefault(command: Command): string {
   const { name, source } = defaultEnvironment();
+  if (environmentless.get(command)?.()) return name;
   try {
     parseEnvironment(name);
   } catch (error) {

@@ -10,7 +10,7 @@ import {
   type RepositoryOptions,
   resolveLocation,
 } from "../backup/repository";
-import { environmentOption, examples, exitsWith } from "../command-line";
+import { environmentOption, examples, exitsWith, needsNoEnvironmentIf } from "../command-line";
 import { renderTable } from "../terminal/format";
 import { say } from "../terminal/progress";
 
@@ -32,6 +32,8 @@ export function addBackups(drover: Command): void {
     .option("--show <id>", "print what one backup has and lacks")
     .addOption(new Option("--delete <id>", "delete one backup from a repository").conflicts(["verify", "show", "json"]))
     .option("--json", "print JSON");
+  // A recovery starts in a project that has no environment yet.
+  needsNoEnvironmentIf(command, () => command.args.length > 0);
   addRepositoryOptions(command)
     .addHelpText("after", examples("backups -e prod", "backups /srv/backups/monday --verify"))
     .action(exitsWith(backups));
