@@ -56,13 +56,13 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     const { output } = await project.run("preview");
     const steps = output.match(/^ [+~-]+ .*$/gm)?.filter((line) => !line.includes("pulumi:pulumi:Stack")) ?? [];
     const changes = steps.filter((line) => / (create|delete|replace|update)/.test(line));
-    // In the order in which their inputs are known.
     expect(changes.map((line) => line.trim().replace(/ +/g, " ")).sort()).toEqual([
       "+ drover:index:Drain slave-003-drain create",
       "+ drover:index:MachineFiles slave-003-secrets create",
       "+ openstack:compute:Instance slave-003 create",
       expect.stringMatching(/^~ drover:index:ClusterReady ready update/),
       expect.stringMatching(/^~ drover:index:RollingUpdate slaves update/),
+      expect.stringMatching(/^~ drover:index:Settings settings update/),
     ]);
   });
 
