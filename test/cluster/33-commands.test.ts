@@ -118,6 +118,7 @@ it("a failed job shows its exit code and output, and can be removed", async () =
   await until("the job's failure", 60, async () => {
     const { stdout } = await drover("jobs");
     ensure(stdout.includes("status 7"), stdout);
+    return true;
   });
   expect((await succeeded(drover("logs", job))).stdout).toContain("| disk is full");
 });
