@@ -13,7 +13,7 @@ import { renderLoadBalancer } from "../../../templates/haproxy/load-balancer";
 import type { Cloud, FrontDoor, Slaves } from "../../cloud";
 import { engineLimits } from "../../confinement";
 import { imageOf } from "../../images";
-import type { LocalSetUp } from "../../local-setup";
+import { hostImage, type LocalSetUp } from "../../local-setup";
 import type { CoreMachine } from "../../machines/machine";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
@@ -126,7 +126,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       {
         name: this.nameOf("front-door"),
         hostname: "front-door",
-        image: imageOf("haproxy", this.environment, this.local),
+        image: this.environment.images.haproxy ?? hostImage("haproxy", this.local),
         user: "root",
         restart: "always",
         ...engineLimits(frontDoorMemoryMb, 1),
@@ -174,7 +174,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       {
         name: this.nameOf(hostname),
         hostname,
-        image: this.machineImage(),
+        image: hostImage("machine", this.local),
         capabilities: { adds: machineCapabilities },
         securityOpts: ["seccomp=unconfined", "apparmor=unconfined"],
         cgroupnsMode: this.local.cgroupVersion === 1 ? "host" : "private",
@@ -233,7 +233,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       childName({ parent: this }, `${hostname}-${diskName}-seed`),
       {
         name: this.nameOf(`${hostname}-${diskName}-seed`),
-        image: this.machineImage(),
+        image: hostImage("machine", this.local),
         command: ["sh", "-c", seedScript, "seed", this.local.store, disk.name],
         networkMode: "none",
         volumes: [{ hostPath: volumes, containerPath: "/volumes" }],
@@ -245,12 +245,6 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       },
       { parent: this, deleteBeforeReplace: true, ignoreChanges: [...ignoreLabels, "image", "command"] },
     );
-  }
-
-  private machineImage(): string {
-    const image = this.local.images.machine;
-    if (!image) throw new Error("the machine image is missing; run `drover setup`");
-    return image;
   }
 
   private nameOf(part: string): string {
