@@ -62,9 +62,9 @@ describe.each(releases)("a cluster created by $commit", (release) => {
 
     if (release.upgradesUnderLoad) {
       it("has failed no request", () => {
-        console.log(`${loads.map(({ requests: asked }) => asked).join(" + ")} requests during the upgrade`);
+        console.log(`${loads.map(({ requests }) => requests).join(" + ")} requests during the upgrade`);
         expect(loads.flatMap(({ failures }) => failures)).toEqual([]);
-        for (const { requests: asked } of loads) expect(asked).toBeGreaterThan(0);
+        for (const { requests } of loads) expect(requests).toBeGreaterThan(0);
       });
 
       it("has every row that was acknowledged during the upgrade", async () => {
@@ -131,6 +131,8 @@ describe.each(releases)("a cluster created by $commit", (release) => {
     });
 
     it("restores the backup that the release made", async () => {
+      // Unchanged jobs keep the results of runs that are newer than the backup.
+      const { jobs } = await userDefinitions(cluster);
       await cluster.door.marathon("/v2/apps/shop/idle?force=true", { method: "DELETE" });
       await chronos(cluster, "DELETE", "job/paused");
       await cluster.on("slave-000", `rm ${sharedFile.path}`);
@@ -139,7 +141,7 @@ describe.each(releases)("a cluster created by $commit", (release) => {
 
       await waitForApps(cluster);
       expect(await until("Marathon and Chronos", 120, () => userDefinitions(cluster))).toMatchObject(
-        restorable(expectedToday(before, release)),
+        restorable({ ...expectedToday(before, release), jobs }),
       );
       expect(await cluster.on("slave-000", `cat ${sharedFile.path}`)).toBe(sharedFile.text);
       await writeRow(cluster, "after-restore");
