@@ -5,7 +5,7 @@ import { type Measured, missesTarget, renderTable } from "./table";
 
 const rounds = 9;
 const pollMs = 20;
-const limitMs = 60_000;
+const timeoutMs = 60_000;
 
 /** Targets in seconds. */
 const limits = { command: 0.8, twenty: 5 };
@@ -18,7 +18,7 @@ export async function startMs({ marathon }: Cluster, app: { id: string; instance
   await marathon.createApp({ ...small, ...app });
   const running = async () => (await marathon.tasks(app.id)).filter(({ state }) => state === "TASK_RUNNING").length;
   while ((await running()) < (app.instances ?? 1)) {
-    if (performance.now() - started > limitMs) throw new Error(`${app.id} does not run after ${limitMs / 1000} s`);
+    if (performance.now() - started > timeoutMs) throw new Error(`${app.id} does not run after ${timeoutMs / 1000} s`);
     await delay(pollMs);
   }
   const taken = performance.now() - started;

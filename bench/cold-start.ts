@@ -19,14 +19,14 @@ const progressLine = /^\[\s*([\d.]+)s\] (.*)$/;
 
 /** Removes the images and image stores that set-up built. Fails while a cluster uses them. */
 export async function forgetImages(): Promise<void> {
-  const listed = await exec("docker", ["image", "ls", "--format", "{{.Repository}}:{{.Tag}}"], { limitMs: 30_000 });
+  const listed = await exec("docker", ["image", "ls", "--format", "{{.Repository}}:{{.Tag}}"], { timeoutMs: 30_000 });
   const tags = [baseImage, ...catalogue.map(({ tag }) => tag)];
   const ours = listed.split("\n").filter((ref) => ref.startsWith("drover/") || tags.includes(ref));
-  if (ours.length > 0) await exec("docker", ["image", "rm", "-f", ...ours], { limitMs: 300_000 });
-  await exec("docker", ["image", "prune", "-f"], { limitMs: 300_000 });
-  const stores = await exec("docker", ["volume", "ls", "-q", "--filter", `label=${storeLabel}`], { limitMs: 30_000 });
+  if (ours.length > 0) await exec("docker", ["image", "rm", "-f", ...ours], { timeoutMs: 300_000 });
+  await exec("docker", ["image", "prune", "-f"], { timeoutMs: 300_000 });
+  const stores = await exec("docker", ["volume", "ls", "-q", "--filter", `label=${storeLabel}`], { timeoutMs: 30_000 });
   for (const volume of stores.split("\n").filter(Boolean)) {
-    await exec("docker", ["volume", "rm", volume], { limitMs: 60_000 });
+    await exec("docker", ["volume", "rm", volume], { timeoutMs: 60_000 });
   }
 }
 
@@ -48,7 +48,7 @@ export async function coldStart(): Promise<number> {
     GOFLAGS: "-modcacherw",
   };
   try {
-    await exec("git", ["clone", "--quiet", root, clone], { limitMs: 60_000 });
+    await exec("git", ["clone", "--quiet", root, clone], { timeoutMs: 60_000 });
     await forgetImages();
     const ended: Record<string, number> = {};
     const onLine = (line: string) => {
@@ -58,7 +58,7 @@ export async function coldStart(): Promise<number> {
       if (at && !what.includes(": still ")) say(what);
     };
     const started = performance.now();
-    await exec("npm", ["run", "--silent", "up"], { cwd: clone, env, limitMs: 2 * limits.ready * 1000, onLine });
+    await exec("npm", ["run", "--silent", "up"], { cwd: clone, env, timeoutMs: 2 * limits.ready * 1000, onLine });
     const ready = (performance.now() - started) / 1000;
     const between = (from: string, to: string) => (ended[to] ?? Number.NaN) - (ended[from] ?? Number.NaN);
     const row = (what: string, seconds: number, limit?: number): Measured => ({

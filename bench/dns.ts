@@ -14,7 +14,7 @@ const moves = 20;
 
 const load = { perSecond: 10_000, seconds: 10, sockets: 8 };
 /** A slower response counts as lost. */
-const answerLimitMs = 1_000;
+const answerTimeoutMs = 1_000;
 
 function question(name: string): Buffer {
   return encode({ type: "query", id: 0, flags: 0x100, questions: [{ name, type: "A" }] });
@@ -30,7 +30,7 @@ async function addressesOf(server: string, name: string): Promise<string[]> {
   const socket = await openSocket(server);
   try {
     return await new Promise((resolve) => {
-      setTimeout(() => resolve([]), answerLimitMs).unref();
+      setTimeout(() => resolve([]), answerTimeoutMs).unref();
       socket.once("message", (message) => {
         const { answers = [] }: DecodedPacket = decode(message);
         resolve(answers.flatMap((answer) => (answer.type === "A" ? [answer.data] : [])));
@@ -107,11 +107,11 @@ async function answerTimes(server: string, names: readonly string[]): Promise<Me
     "-c",
     load.sockets,
     "-t",
-    answerLimitMs / 1000,
+    answerTimeoutMs / 1000,
   ];
   // Uses files, so that this process stays idle meanwhile.
   const script = 'f=$(mktemp); cat >"$f"; dnsperf -v -d "$f" "$@" >"$f.out"; cat "$f.out"; rm "$f" "$f.out"';
-  const printed = await exec("sh", ["-ec", script, "sh", ...options.map(String)], { input, limitMs: 60_000 });
+  const printed = await exec("sh", ["-ec", script, "sh", ...options.map(String)], { input, timeoutMs: 60_000 });
   const times = [...printed.matchAll(/^> NOERROR .* ([\d.]+)$/gm)].map(([, time]) => Number(time) * 1000);
   const seconds = Number(/Run time \(s\): +([\d.]+)/.exec(printed)?.[1]);
   const slow = times.sort((a, b) => a - b)[Math.ceil(all * 0.99) - 1] ?? Number.NaN;

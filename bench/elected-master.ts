@@ -8,7 +8,7 @@ import { type Measured, missesTarget, renderTable } from "./table";
 import { until } from "./until";
 
 const kills = 10;
-const limitMs = 60_000;
+const timeoutMs = 60_000;
 
 /** Whether a master returns 200 for a path on its own port. */
 function answers(address: string, path: string): Promise<boolean> {
@@ -32,7 +32,7 @@ async function killMaster(cluster: Cluster, addresses: readonly string[]): Promi
   const target = coreTargets(cluster.name, cluster.outputs).find(({ address }) => address === leader);
   if (!target) throw new Error(`no core machine has the address ${leader}`);
   const connection = await SshConnection.connect(target);
-  await connection.exec(kill, limitMs).finally(() => connection.close());
+  await connection.exec(kill, timeoutMs).finally(() => connection.close());
 
   const others = addresses.filter((address) => address !== leader);
   let wrong = 0;

@@ -24,7 +24,7 @@ const limits = {
 };
 
 /** Timeout of one measured command. */
-const commandLimitMs = 10 * 60_000;
+const commandTimeoutMs = 10 * 60_000;
 
 async function seconds(what: string, work: () => Promise<unknown>): Promise<number> {
   say(`bench: ${what}`);
@@ -33,10 +33,11 @@ async function seconds(what: string, work: () => Promise<unknown>): Promise<numb
   return (performance.now() - started) / 1000;
 }
 
-const npm = (...args: string[]) => exec("npm", ["run", "--silent", ...args], { cwd: root, limitMs: commandLimitMs });
-const pulumiUp = () => pulumi(["up", "--yes", "--skip-preview", "-s", stack], { limitMs: commandLimitMs });
+const npm = (...args: string[]) =>
+  exec("npm", ["run", "--silent", ...args], { cwd: root, timeoutMs: commandTimeoutMs });
+const pulumiUp = () => pulumi(["up", "--yes", "--skip-preview", "-s", stack], { timeoutMs: commandTimeoutMs });
 const plain = (command: string, folder: string) =>
-  exec(join(__dirname, "plain.sh"), [command, folder], { limitMs: commandLimitMs });
+  exec(join(__dirname, "plain.sh"), [command, folder], { timeoutMs: commandTimeoutMs });
 
 /** Measures the stack's life cycle, and writes the inputs of plain.sh into the folder. */
 async function measureDrover(folder: string) {

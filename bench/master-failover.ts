@@ -7,7 +7,7 @@ import { type Measured, missesTarget, renderTable } from "./table";
 import { until } from "./until";
 
 const rounds = 20;
-const commandLimitMs = 60_000;
+const commandTimeoutMs = 60_000;
 const app = { id: "/bench-failover", cpus: 0.01, mem: 16, cmd: "exec sleep 3600", instances: 10 };
 
 /** Ways to stop the leader, each with the recovery target in seconds. */
@@ -49,11 +49,11 @@ async function failOver(masters: readonly SshTarget[], command: string): Promise
   const connection = await SshConnection.connect(master);
   try {
     const startMs = performance.now();
-    await connection.exec(`docker ${command} mesos-master`, commandLimitMs);
+    await connection.exec(`docker ${command} mesos-master`, commandTimeoutMs);
     await until("all that the leader had", async () => (await leaderAmong(others))?.has === has || undefined);
     return (performance.now() - startMs) / 1000;
   } finally {
-    await connection.exec("docker start mesos-master", commandLimitMs).finally(() => connection.close());
+    await connection.exec("docker start mesos-master", commandTimeoutMs).finally(() => connection.close());
     const redirect = `http://${master.address}:${mesosMasterPort}/redirect`;
     const follows = () => fetch(redirect, { redirect: "manual" }).then(({ status }) => status === 307 || undefined);
     await until("the former leader's return", () => follows().catch(() => undefined));

@@ -32,9 +32,9 @@ function workingSet(group: string): number {
  */
 export async function workingSetMb(stack: string): Promise<Record<string, number>> {
   const filters = ["--filter", `label=drover.stack=${stack}`];
-  const ids = (await exec("docker", ["ps", "-q", ...filters], { limitMs: 10_000 })).trim().split("\n");
+  const ids = (await exec("docker", ["ps", "-q", ...filters], { timeoutMs: 10_000 })).trim().split("\n");
   const format = "{{.Config.Hostname}} {{.Id}} {{.State.Pid}}";
-  const lines = (await exec("docker", ["inspect", "-f", format, ...ids], { limitMs: 10_000 })).trim().split("\n");
+  const lines = (await exec("docker", ["inspect", "-f", format, ...ids], { timeoutMs: 10_000 })).trim().split("\n");
   const machines = lines
     .map((line) => line.split(" "))
     .filter(([hostname]) => hostname !== "front-door")

@@ -26,7 +26,7 @@ const patienceSeconds = 180;
 
 const prefix = "drover-bench";
 const addresses = ["--env", "BROKER_URL=amqp://jobs:jobs@broker:5672", "--env", "MARATHON_URL=http://marathon:8080"];
-const docker = (...args: string[]) => exec("docker", args, { limitMs: 240_000 });
+const docker = (...args: string[]) => exec("docker", args, { timeoutMs: 240_000 });
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 
 /** Starts a container that the others can reach by name. */

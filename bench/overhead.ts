@@ -11,7 +11,7 @@ import { type StateResource, writePlainInputs } from "./plain-inputs";
 import { type Measured, missesTarget, renderTable } from "./table";
 
 const stack = "local";
-const limitMs = 10 * 60_000;
+const timeoutMs = 10 * 60_000;
 
 /** The highest acceptable ratios. */
 const targets = { help: 3, unchangedUp: 1.2, warmUp: 1.3, down: 2 };
@@ -19,7 +19,7 @@ const targets = { help: 3, unchangedUp: 1.2, warmUp: 1.3, down: 2 };
 type Work = () => Promise<unknown>;
 type Pair = [drover: number, baseline: number];
 
-const drover = (...args: string[]) => exec(join(root, "drover"), args, { cwd: root, limitMs });
+const drover = (...args: string[]) => exec(join(root, "drover"), args, { cwd: root, timeoutMs });
 
 async function seconds(work: Work): Promise<number> {
   const started = performance.now();
@@ -47,8 +47,8 @@ function rows(what: string, baseline: string, [ours, theirs]: Pair, limit: numbe
 }
 
 async function measureCluster(folder: string): Promise<Measured[]> {
-  const plain = (command: string) => exec(join(__dirname, "plain.sh"), [command, folder], { limitMs });
-  const pulumiUp = () => pulumi(["up", "--yes", "--skip-preview", "-s", stack], { limitMs });
+  const plain = (command: string) => exec(join(__dirname, "plain.sh"), [command, folder], { timeoutMs });
+  const pulumiUp = () => pulumi(["up", "--yes", "--skip-preview", "-s", stack], { timeoutMs });
   say("bench: drover up");
   const up = await seconds(() => drover("up", stack));
   const unchanged = await compare("updates without changes", 5, () => drover("up", stack), pulumiUp);
@@ -73,7 +73,7 @@ export async function overhead(): Promise<number> {
   if (await tryExec("docker", ["network", "inspect", `drover-${stack}-network`])) {
     throw new Error(`this benchmark creates and destroys ${stack}, which is running. Run: drover down ${stack}`);
   }
-  const node = () => exec(process.execPath, ["-e", "0"], { limitMs });
+  const node = () => exec(process.execPath, ["-e", "0"], { timeoutMs });
   const result = rows(
     "drover --help",
     "node -e 0",

@@ -172,7 +172,7 @@ export function writePlainInputs(folder: string, resources: readonly StateResour
     write(`container/${basename(mounted.home)}@${address(mounted.machine.hostname)}/place`, placingScript(mounted));
   }
   const [shared] = ofType("drover:index:GlusterVolume") as unknown as { inputs: GlusterVolumeInputs }[];
-  const door = new URL(outputs.endpoints.frontDoor ?? "");
+  const endpoint = new URL(outputs.endpoints.frontDoor ?? "");
   const settings = {
     network: network.inputs.name,
     subnet: ipam.subnet,
@@ -181,8 +181,8 @@ export function writePlainInputs(folder: string, resources: readonly StateResour
     machine_image: seeds[0].inputs.image,
     core: outputs.dnsServers.join(" "),
     slaves: outputs.machines.filter(({ role }) => role === "slave").length,
-    domain: door.hostname,
-    https_port: door.port,
+    domain: endpoint.hostname,
+    https_port: endpoint.port,
     shared_volume: shared?.inputs.name ?? "",
     brick_folder: shared?.inputs.brickFolder ?? "",
     replicas: shared?.inputs.replicas ?? 0,

@@ -85,7 +85,7 @@ name_known() {
   node -e 'const r = new (require("dns").promises.Resolver)({timeout: 1000, tries: 1}); r.setServers([process.argv[1]]);
     r.resolve4(process.argv[2]).catch(() => process.exit(1))' "$1" "$2"
 }
-door_open() {
+endpoint_open() {
   curl -fsS -m 3 --cacert "$here/ca.pem" --resolve "$domain:$https_port:127.0.0.1" "https://$domain:$https_port/_drover/health"
 }
 
@@ -121,7 +121,7 @@ up() {
     until_true name_known "$address" "marathon.$domain"
     until_true name_known "$address" leader.mesos
   done
-  until_true door_open
+  until_true endpoint_open
 }
 
 down() {

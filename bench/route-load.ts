@@ -19,13 +19,13 @@ const reloads = 50;
 const appId = "/bench-load";
 /** An app without tasks. Changing its host name causes a reload. */
 const otherId = "/bench-reload";
-const limitMs = 180_000;
+const timeoutMs = 180_000;
 /** Load runs this long before and after each phase, to establish connections and to catch late failures. */
 const marginMs = 3_000;
 
 /** Polls slowly to add no load. Errors are ignored, because leaders are killed here. */
 async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
-  await waitFor(what, isTrue, limitMs, 250);
+  await waitFor(what, isTrue, timeoutMs, 250);
 }
 
 /** A copy of demo-nginx with faster health checks: its 20 s interval would dominate every deployment. */
@@ -55,10 +55,10 @@ async function kill({ name, outputs }: Cluster, host: string | undefined, contai
   const connection = await SshConnection.connect(sshTarget(name, outputs, machine));
   try {
     const pid = async () =>
-      Number(await connection.exec(`sudo docker inspect -f '{{.State.Pid}}' ${container}`, limitMs));
+      Number(await connection.exec(`sudo docker inspect -f '{{.State.Pid}}' ${container}`, timeoutMs));
     const killed = await pid();
     if (!(killed > 0)) throw new Error(`${container} does not run on ${machine.hostname}`);
-    await connection.exec(`sudo kill -KILL ${killed}`, limitMs);
+    await connection.exec(`sudo kill -KILL ${killed}`, timeoutMs);
     await until(`the return of ${container}`, async () => ![0, killed].includes(await pid()));
   } finally {
     connection.close();

@@ -11,7 +11,7 @@ const stack = "local";
 async function scaleTo(slaves: number): Promise<number> {
   await pulumi(["config", "set", "slaves", String(slaves), "-s", stack]);
   const started = performance.now();
-  await pulumi(["up", "--yes", "--skip-preview", "-s", stack], { limitMs: 600_000 });
+  await pulumi(["up", "--yes", "--skip-preview", "-s", stack], { timeoutMs: 600_000 });
   return (performance.now() - started) / 1000;
 }
 

@@ -5,7 +5,7 @@ import { waitFor } from "@drover/lib/test/wait";
 const newEvery = 10;
 /** Further requests queue, which lowers the measured rate. */
 const mostUnderWay = 200;
-const silenceLimitMs = 10_000;
+const silenceTimeoutMs = 10_000;
 
 export interface LoadTarget {
   address: string;
@@ -31,7 +31,7 @@ export async function underLoad(target: LoadTarget, work: () => Promise<unknown>
   const failures: string[] = [];
 
   const open = (isKept: boolean): Socket => {
-    const socket = connect({ host: target.address, port: target.port, noDelay: true, timeout: silenceLimitMs });
+    const socket = connect({ host: target.address, port: target.port, noDelay: true, timeout: silenceTimeoutMs });
     const end = (reason: string) => {
       if (busy.delete(socket)) failures.push(reason);
       idle.delete(socket);
@@ -74,7 +74,7 @@ export async function underLoad(target: LoadTarget, work: () => Promise<unknown>
   try {
     await work().finally(() => clearInterval(timer));
     const perSecond = (sent - busy.size) / seconds();
-    await waitFor("the last answers", () => busy.size === 0, 2 * silenceLimitMs);
+    await waitFor("the last answers", () => busy.size === 0, 2 * silenceTimeoutMs);
     return { perSecond, failures };
   } finally {
     for (const socket of [...idle, ...busy]) socket.destroy();

@@ -21,7 +21,7 @@ export interface Slaves {
 }
 
 /** The load balancer, which is the cluster's only public endpoint. */
-export interface FrontDoor {
+export interface PublicEndpoint {
   /** The address that users connect to. */
   address: pulumi.Input<string>;
   httpPort: number;
@@ -49,7 +49,7 @@ export interface Cloud extends pulumi.Resource {
   coreMachines(userData: UserData): CoreMachine[];
   /** Creates a declared block volume, which the volume driver finds by name. */
   blockVolume(volume: PlannedVolume): void;
-  frontDoor(core: readonly CoreMachine[]): FrontDoor;
+  frontDoor(core: readonly CoreMachine[]): PublicEndpoint;
   /** @param guards for pools whose slaves are not among `Slaves.machines` */
   slaves(userData: UserData, guards: PoolGuards): Slaves;
 }

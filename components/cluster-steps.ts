@@ -9,7 +9,7 @@ import { pushImages } from "./apps/push-images";
 import { Logins } from "./auth/logins";
 import { coreKeyring, slaveLogins } from "./auth/machines";
 import { setZooKeeperAcls } from "./auth/zookeeper";
-import type { Cloud, FrontDoor, Slaves } from "./cloud";
+import type { Cloud, PublicEndpoint, Slaves } from "./cloud";
 import { runAppRegistry } from "./core/app-registry";
 import { runChronosOnMarathon } from "./core/chronos-app";
 import type { CoreService } from "./core/core-service";
@@ -137,7 +137,7 @@ export function startControlPlane(
     plansSlaves: cloud.plansSlaves,
     proxyConfig: ingressProxyConfig(environment, identity, logins),
     certificates: ingressCertificates(environment, identity, certificateFiles, logins),
-    door: authApiParts(environment, identity, certificateFiles),
+    authApi: authApiParts(environment, identity, certificateFiles),
     secretsKeys: keys,
     logins,
   };
@@ -167,10 +167,13 @@ export function waitUntilReady(
   { hosts, secretFiles }: Core,
   { services }: ControlPlane,
   slaves: Workers,
-  door: FrontDoor,
+  endpoint: PublicEndpoint,
 ): pulumi.Resource {
   const dependsOn = [...secretFiles, ...slaves.secretFiles];
-  const ready = createReadinessCheck({ environment, identity, hosts, services, door, slaves }, { ...child, dependsOn });
+  const ready = createReadinessCheck(
+    { environment, identity, hosts, services, endpoint, slaves },
+    { ...child, dependsOn },
+  );
   return logins ? setZooKeeperAcls(logins, hosts, { ...child, dependsOn: ready }) : ready;
 }
 
@@ -181,7 +184,7 @@ export function waitUntilReady(
 export function prepareForApps(
   { environment, local, identity, logins, keys, child }: Foundation,
   { hosts }: Core,
-  { ready, door, declared }: { ready: pulumi.Resource; door: FrontDoor; declared: DeclaredApps },
+  { ready, endpoint, declared }: { ready: pulumi.Resource; endpoint: PublicEndpoint; declared: DeclaredApps },
 ): { target: AppTarget; apps: DeclaredApps } {
   // When the whole cluster is deleted, Marathon may no longer be there to remove its apps.
   const opts = { ...child, deletedWith: identity, dependsOn: ready };
@@ -190,7 +193,7 @@ export function prepareForApps(
   const registry = hasRegistry
     ? runAppRegistry({ environment, identity, local, hosts, keys, logins }, opts)
     : undefined;
-  const { apps, pushed } = pushImages(declared, { environment, identity, door, local, registry }, child);
+  const { apps, pushed } = pushImages(declared, { environment, identity, endpoint, local, registry }, child);
   return { target: { environment, identity, hosts, keys, logins, ready: pushed ?? ready }, apps };
 }
 
@@ -198,7 +201,7 @@ export function clusterOutputs(
   { environment, identity, logins }: Foundation,
   { machines: core, bastion }: Core,
   slaves: Slaves,
-  loadBalancer: FrontDoor,
+  loadBalancer: PublicEndpoint,
 ): ClusterOutputs {
   const host = `${environment.domain}${loadBalancer.httpsPort === 443 ? "" : `:${loadBalancer.httpsPort}`}`;
   const url = (service: string) => `https://${service}.${host}`;

@@ -45,15 +45,15 @@ export class Cluster extends pulumi.ComponentResource implements ClusterOutputs 
     const foundation = createFoundation(declaration, cloud, this);
     const core = createCoreMachines(foundation);
     const controlPlane = startControlPlane(foundation, core, declaration.certificateFiles);
-    const door = cloud.frontDoor(core.machines);
+    const endpoint = cloud.frontDoor(core.machines);
     const slaves = createSlaves(foundation, core, controlPlane);
-    const ready = waitUntilReady(foundation, core, controlPlane, slaves, door);
-    const { target, apps } = prepareForApps(foundation, core, { ready, door, declared: declaration.apps });
+    const ready = waitUntilReady(foundation, core, controlPlane, slaves, endpoint);
+    const { target, apps } = prepareForApps(foundation, core, { ready, endpoint, declared: declaration.apps });
     deployDeclaredApps(target, apps, args.apps, this);
     const appsFromCode = acceptAppsFromCode(this, declaration, target);
     finishRotationStep(declaration, core, slaves, () => [this, cloud, ...appsFromCode]);
 
-    const outputs = clusterOutputs(foundation, core, slaves, door);
+    const outputs = clusterOutputs(foundation, core, slaves, endpoint);
     Object.assign(this, outputs);
     this.registerOutputs({ ...outputs });
   }

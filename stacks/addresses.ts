@@ -33,7 +33,7 @@ export function parseSubnet(cidr: string, longest = 30): Subnet | undefined {
 }
 
 /** Offsets into the subnet. The first address is the gateway's; the last one is the broadcast address. */
-const frontDoorOffset = 2;
+const loadBalancerOffset = 2;
 const bastionOffset = 3;
 /** The range between the bastion and the core machines, which the cloud uses for DHCP and load balancers. */
 const serviceOffsets = [4, 9] as const;
@@ -53,7 +53,7 @@ export function gatewayAddress(subnet: Subnet): string {
 }
 
 export function frontDoorAddress(subnet: Subnet): string {
-  return formatAddress(subnet.base + frontDoorOffset);
+  return formatAddress(subnet.base + loadBalancerOffset);
 }
 
 export function bastionAddress(subnet: Subnet): string {

@@ -1,6 +1,6 @@
 import { describeDetails, nameOf, type Workload } from "@drover/lib/definitions/workloads";
 import { resourcePath } from "@drover/lib/marathon/client";
-import { isPassing, MarathonError } from "@drover/lib/marathon/error";
+import { isTransient, MarathonError } from "@drover/lib/marathon/error";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { AppRequest } from "@drover/lib/marathon/types";
 import { poll } from "@drover/lib/poll";
@@ -116,7 +116,7 @@ async function awaitPod({ marathon }: ClusterApi, id: string, timeoutSeconds: nu
   let state = "Marathon did not respond";
   const isStable = async (): Promise<boolean> => {
     const pod = await marathon.call<PodStatus>("GET", `${resourcePath("pods", id)}::status`).catch((error) => {
-      if (!isPassing(error)) throw error;
+      if (!isTransient(error)) throw error;
     });
     state = pod?.message ?? state;
     return pod?.status === "STABLE";

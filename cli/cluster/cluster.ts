@@ -1,4 +1,4 @@
-import { isPassing } from "@drover/lib/marathon/error";
+import { isTransient } from "@drover/lib/marathon/error";
 import { ClusterLink } from "../../operations/ready/link";
 import { connectionTo, savedLogin } from "../login/saved-login";
 import type { Outputs } from "../pulumi/stack";
@@ -45,7 +45,7 @@ export async function withCluster<T>(environment: string, work: (cluster: Cluste
   try {
     return await work(cluster);
   } catch (error) {
-    if (!isPassing(error) && !(error instanceof ServiceUnavailableError)) throw error;
+    if (!isTransient(error) && !(error instanceof ServiceUnavailableError)) throw error;
     throw new Error(`${error.message}\nTo see what is unhealthy, run: drover status ${environment}`);
   } finally {
     cluster.close();

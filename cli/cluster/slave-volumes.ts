@@ -58,7 +58,7 @@ export function volumesLostBy(
 }
 
 /** An update may be what repairs the cluster, so it does not wait for a leader. */
-const leaderLimitMs = 0;
+const leaderTimeoutMs = 0;
 
 /** The volumes that are known now; undefined for a cluster that does not exist yet or does not answer. */
 async function tryReadInventory(stack: string, values: Outputs): Promise<VolumeInventory | undefined> {
@@ -66,7 +66,7 @@ async function tryReadInventory(stack: string, values: Outputs): Promise<VolumeI
   const core = coreTargets(stack, values);
   return withMarathon(core, async ({ marathon, link }) => {
     const { volumes, registered } = await readVolumeInventory(
-      new MesosOperator(link.dial, core, leaderLimitMs),
+      new MesosOperator(link.dial, core, leaderTimeoutMs),
       marathon,
     );
     return { volumes, registered };

@@ -42,9 +42,9 @@ async function logs(name: string, given: Options): Promise<number> {
   const options = { ...given, follow: given.follow ?? false };
   const { environment } = options;
   if (savedLogin(environment) && !isInfrastructure(name, options)) {
-    const isPrinted = await withClusterApi(environment, async (door) => {
-      const { kind, id } = await findWorkload(door, name, options.job);
-      if (kind === "app") await printFromConsole(door, id, options, print);
+    const isPrinted = await withClusterApi(environment, async (api) => {
+      const { kind, id } = await findWorkload(api, name, options.job);
+      if (kind === "app") await printFromConsole(api, id, options, print);
       return kind === "app";
     });
     if (isPrinted) return 0;

@@ -17,7 +17,7 @@ import { say } from "../terminal/progress";
 /** The registry's address inside the cluster. */
 const registry = `${appRegistry.host}:${appRegistry.port}`;
 
-const buildLimitMs = 60 * 60_000;
+const buildTimeoutMs = 60 * 60_000;
 const registryLimitSeconds = 60;
 
 export function addPush(drover: Command): void {
@@ -38,13 +38,13 @@ async function build(path: string): Promise<string> {
   if (!existsSync(join(folder, "Dockerfile"))) throw new Error(`${folder} has no Dockerfile`);
   const name = `${registry}/${basename(folder)}`;
   say(`building ${folder}`);
-  const recipe = appImage(basename(folder));
-  if (recipe.folder === folder) {
-    const { [recipe.name]: built = "" } = await buildImages([recipe], say);
-    await exec("docker", ["tag", built, name], { limitMs: 10_000 });
+  const spec = appImage(basename(folder));
+  if (spec.folder === folder) {
+    const { [spec.name]: built = "" } = await buildImages([spec], say);
+    await exec("docker", ["tag", built, name], { timeoutMs: 10_000 });
     return name;
   }
-  await buildFolder(folder, name, { limitMs: buildLimitMs, onLine: (line) => process.stderr.write(`${line}\n`) });
+  await buildFolder(folder, name, { timeoutMs: buildTimeoutMs, onLine: (line) => process.stderr.write(`${line}\n`) });
   return name;
 }
 

@@ -28,11 +28,11 @@ async function sbom(names: string[]): Promise<number> {
   const unknown = names.find((name) => !known.includes(name));
   if (unknown) throw new Error(`unknown image ${unknown}; choose from ${known.join(", ")}`);
   await runStep(dockerEngine);
-  const recipes = allImages().filter(({ name }) => names.length === 0 || names.includes(name));
+  const specs = allImages().filter(({ name }) => names.length === 0 || names.includes(name));
   const folder = join(stateDir, "sbom");
   await mkdir(folder, { recursive: true });
   const problems: string[] = [];
-  for (const [name, reference] of Object.entries(await buildImages(recipes, say))) {
+  for (const [name, reference] of Object.entries(await buildImages(specs, say))) {
     const contents = await contentsOf(reference);
     const file = join(folder, `${name}.cdx.json`);
     await writeFile(file, cycloneDx(contents));

@@ -132,7 +132,7 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
   }
   forgetReplacement(stack);
   const values = await outputs(stack);
-  const door = await checkLoadBalancer(values, probeTimeoutMs);
-  process.stdout.write(renderClosingBlock(stack, values, `load balancer ${door.text}`));
+  const endpoint = await checkLoadBalancer(values, probeTimeoutMs);
+  process.stdout.write(renderClosingBlock(stack, values, `load balancer ${endpoint.text}`));
   return 0;
 }

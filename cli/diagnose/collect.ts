@@ -13,10 +13,10 @@ import { collectFromMachine } from "./machine";
 import { collectFromServices } from "./services";
 
 /** The timeout of the whole collection. */
-export const limitMs = 60_000;
+export const timeoutMs = 60_000;
 
 /** The timeout of one command on the host. */
-const localLimitMs = 10_000;
+const localTimeoutMs = 10_000;
 
 /** In a large cluster, the unhealthy slaves and a few others are enough. */
 const maxSlaves = 12;
@@ -30,16 +30,16 @@ export async function collectFromHost(stack: string, diagnostics: Diagnostics): 
     "here/containers.txt": ["docker", "ps", "--all", "--filter", `label=drover.stack=${stack}`],
   };
   const results = Object.entries(commands).map(([file, [command = "", ...args]]) =>
-    diagnostics.collect(file, localLimitMs, () => exec(command, args, { limitMs: localLimitMs })),
+    diagnostics.collect(file, localTimeoutMs, () => exec(command, args, { timeoutMs: localTimeoutMs })),
   );
   const log = updateLog(stack);
   const drover = `drover ${version}, Node.js ${process.versions.node}\n`;
   await Promise.all([
     ...results,
-    diagnostics.collect("here/pulumi.txt", localLimitMs, () => pulumi(["version"])),
-    diagnostics.collect("here/drover.txt", localLimitMs, async () => drover),
-    diagnostics.collect("here/environment.yaml", localLimitMs, async () => readFileSync(configFile(stack), "utf8")),
-    existsSync(log) && diagnostics.collect("here/update.log", localLimitMs, async () => readFileSync(log, "utf8")),
+    diagnostics.collect("here/pulumi.txt", localTimeoutMs, () => pulumi(["version"])),
+    diagnostics.collect("here/drover.txt", localTimeoutMs, async () => drover),
+    diagnostics.collect("here/environment.yaml", localTimeoutMs, async () => readFileSync(configFile(stack), "utf8")),
+    existsSync(log) && diagnostics.collect("here/update.log", localTimeoutMs, async () => readFileSync(log, "utf8")),
   ]);
 }
 
@@ -55,7 +55,7 @@ async function slavesByPriority(cluster: Cluster): Promise<Login[]> {
 
 export async function collectFromCluster(stack: string, outputs: Outputs, diagnostics: Diagnostics): Promise<void> {
   const cluster = new Cluster(stack, outputs);
-  const deadline = Date.now() + limitMs;
+  const deadline = Date.now() + timeoutMs;
   const collectAs = (role: string) => (login: Login) =>
     collectFromMachine(role, sshTarget(stack, outputs, login), diagnostics, deadline);
   try {
@@ -63,7 +63,7 @@ export async function collectFromCluster(stack: string, outputs: Outputs, diagno
     const rest = slaves.splice(maxSlaves).map(({ hostname }) => hostname);
     if (rest.length > 0) diagnostics.addMissing("slaves", new Error(`skipped: ${rest.join(", ")}`));
     await Promise.all([
-      diagnostics.collect("status.json", limitMs, async () =>
+      diagnostics.collect("status.json", timeoutMs, async () =>
         JSON.stringify(await statusReport(stack, outputs), null, 2),
       ),
       collectFromServices(cluster, stackEnvironment(stack), diagnostics),

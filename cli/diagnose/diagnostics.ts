@@ -15,9 +15,9 @@ export class Diagnostics {
   constructor(private readonly withoutSecrets: (text: string) => string) {}
 
   /** Stores the result of `read`. A failure or timeout is recorded as missing, and never thrown. */
-  async collect(file: string, limitMs: number, read: () => Promise<string>): Promise<void> {
+  async collect(file: string, timeoutMs: number, read: () => Promise<string>): Promise<void> {
     try {
-      const text = await withTimeout(file, read(), limitMs);
+      const text = await withTimeout(file, read(), timeoutMs);
       this.texts.set(file, this.withoutSecrets(text.slice(-maxCharacters)));
     } catch (error) {
       this.addMissing(file, error as Error);

@@ -64,8 +64,8 @@ export async function collectFromMachine(
     const connection = await SshConnection.connect(target, connectTimeoutMs);
     const collect = async (commands: Readonly<Record<string, string>>) => {
       for (const [file, command] of Object.entries(commands)) {
-        const limitMs = Math.max(1, Math.min(commandTimeoutMs, deadline - Date.now()));
-        await diagnostics.collect(`${hostname}/${file}`, limitMs, () => connection.exec(command, limitMs));
+        const timeoutMs = Math.max(1, Math.min(commandTimeoutMs, deadline - Date.now()));
+        await diagnostics.collect(`${hostname}/${file}`, timeoutMs, () => connection.exec(command, timeoutMs));
       }
     };
     try {

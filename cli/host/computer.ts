@@ -34,7 +34,7 @@ export function engineProblem(info: EngineInfo, endpoint: string, chosen?: strin
 /** Throws when machines cannot run on the Docker engine in use. */
 export async function checkEngine(): Promise<void> {
   const inspect = ["context", "inspect", "--format", "{{.Endpoints.docker.Host}}"];
-  const endpoint = (await exec("docker", inspect, { limitMs: 30_000 })).trim();
+  const endpoint = (await exec("docker", inspect, { timeoutMs: 30_000 })).trim();
   const problem = engineProblem(await dockerInfo(), endpoint, process.env.DOCKER_HOST);
   if (problem) throw new Error(problem);
 }

@@ -16,7 +16,9 @@ let known: DockerInfo | undefined;
 /** Queries the Docker engine once per process. @throws Error when it does not answer */
 export async function dockerInfo(): Promise<DockerInfo> {
   if (known) return known;
-  const info = JSON.parse(await exec("docker", ["info", "--format", "{{json .}}"], { limitMs: 30_000 })) as DockerInfo;
+  const info = JSON.parse(
+    await exec("docker", ["info", "--format", "{{json .}}"], { timeoutMs: 30_000 }),
+  ) as DockerInfo;
   if (info.ServerErrors?.length) throw new Error(info.ServerErrors.join("\n"));
   known = info;
   return info;

@@ -5,7 +5,7 @@ import { basename } from "node:path";
 import { exec } from "./exec";
 
 /** A last resort. A slow download may continue as long as data arrives. */
-const limitMs = 12 * 3_600_000;
+const timeoutMs = 12 * 3_600_000;
 
 const progressSeconds = 10;
 
@@ -30,7 +30,8 @@ export async function download(
       note(`downloading ${basename(url)}: ${(statSync(partial).size / 1e6).toFixed(0)} MB so far`);
   }, progressSeconds * 1000);
   const timeouts = ["--connect-timeout", "5", "--speed-limit", "1", "--speed-time", String(stallSeconds)];
-  const fetch = () => exec("curl", ["-fsSL", ...timeouts, "--continue-at", "-", "--output", partial, url], { limitMs });
+  const fetch = () =>
+    exec("curl", ["-fsSL", ...timeouts, "--continue-at", "-", "--output", partial, url], { timeoutMs });
   try {
     // The alternative to a download is a slow build from source, so one failure is not enough to give up.
     await fetch().catch(fetch);

@@ -5,7 +5,7 @@ export interface ExecOptions {
   /** Added to this process's environment. */
   env?: Record<string, string>;
   /** The timeout, after which the command and its children are killed. */
-  limitMs: number;
+  timeoutMs: number;
   /** Called with every line the command prints, for progress. */
   onLine?: (line: string) => void;
   /** Text given to the command on standard input. */
@@ -56,7 +56,7 @@ export function exec(command: string, args: readonly string[], options: ExecOpti
     const timer = setTimeout(() => {
       timedOut = true;
       killGroup(child);
-    }, options.limitMs);
+    }, options.timeoutMs);
     const collect = (stdout: boolean) => {
       let rest = "";
       return (chunk: string) => {
@@ -76,7 +76,7 @@ export function exec(command: string, args: readonly string[], options: ExecOpti
     child.on("close", (code) => {
       clearTimeout(timer);
       if (code === 0) return resolve(out);
-      const why = timedOut ? `timed out after ${options.limitMs / 1000} s` : `exited with code ${code}`;
+      const why = timedOut ? `timed out after ${options.timeoutMs / 1000} s` : `exited with code ${code}`;
       reject(new ExecError(`\`${shown}\` ${why}:\n${tail(all)}`, code ?? undefined, all));
     });
     child.stdin?.on("error", () => {});
@@ -85,9 +85,13 @@ export function exec(command: string, args: readonly string[], options: ExecOpti
 }
 
 /** The command's standard output, or undefined when it cannot be run or fails. For probes. */
-export async function tryExec(command: string, args: readonly string[], limitMs = 10_000): Promise<string | undefined> {
+export async function tryExec(
+  command: string,
+  args: readonly string[],
+  timeoutMs = 10_000,
+): Promise<string | undefined> {
   try {
-    return await exec(command, args, { limitMs });
+    return await exec(command, args, { timeoutMs });
   } catch {
     return undefined;
   }

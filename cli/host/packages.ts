@@ -6,15 +6,15 @@ import { execAsRoot } from "./root";
 const minuteMs = 60_000;
 
 /** Runs apt-get, and retries while its lock is held. Hosts often run unattended upgrades after they boot. */
-async function aptGet(limitMs: number, command: string, args: readonly string[]): Promise<void> {
+async function aptGet(timeoutMs: number, command: string, args: readonly string[]): Promise<void> {
   const run = () =>
-    execAsRoot("env", ["DEBIAN_FRONTEND=noninteractive", "apt-get", command, "-q", ...args], { limitMs });
+    execAsRoot("env", ["DEBIAN_FRONTEND=noninteractive", "apt-get", command, "-q", ...args], { timeoutMs });
   const retryIf = ({ message }: Error) => {
     const isLocked = message.includes("Could not get lock");
     if (isLocked) say("waiting for another apt-get to finish");
     return isLocked;
   };
-  await retry(run, { timeoutMs: limitMs, intervalMs: 3_000, retryIf });
+  await retry(run, { timeoutMs, intervalMs: 3_000, retryIf });
 }
 
 /**

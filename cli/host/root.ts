@@ -19,7 +19,7 @@ const attached = { keepsTerminal: true };
 
 async function sudoIsFree(): Promise<boolean> {
   try {
-    await exec("sudo", ["-n", "true"], { limitMs: 10_000, ...attached });
+    await exec("sudo", ["-n", "true"], { timeoutMs: 10_000, ...attached });
     return true;
   } catch {
     return false;

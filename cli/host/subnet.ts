@@ -25,7 +25,7 @@ export function overlapping(subnet: Subnet, networks: readonly UsedNetwork[]): U
 
 /** @throws Error when another Docker network overlaps a stack's subnet */
 export async function checkSubnet(stack: string, subnet: Subnet): Promise<void> {
-  const docker = (...args: string[]) => exec("docker", ["network", ...args], { limitMs: 10_000 });
+  const docker = (...args: string[]) => exec("docker", ["network", ...args], { timeoutMs: 10_000 });
   const ids = (await docker("ls", "--quiet", "--filter", "driver=bridge")).trim().split("\n");
   const lines = await docker("inspect", "-f", "{{.Name}} {{range .IPAM.Config}}{{.Subnet}} {{end}}", ...ids);
   const networks = lines.split("\n").map((line) => {

@@ -33,7 +33,7 @@ async function bootstrap(archive: string, note: (text: string) => void): Promise
     ...['--aptopt=Acquire::Languages "none"', "--dpkgopt=force-unsafe-io"],
     ...["bookworm", partial],
   ];
-  await execAsRoot("mmdebstrap", args, { limitMs: 10 * 60_000 });
+  await execAsRoot("mmdebstrap", args, { timeoutMs: 10 * 60_000 });
   await rename(partial, archive);
 }
 
@@ -56,7 +56,7 @@ export function ensureBaseImage(note: (text: string) => void): Promise<void> {
       if (!isCached) note(`pulling ${baseImage}`);
       if (isCached || (await tryExec("docker", ["pull", "-q", baseImage], 10 * 60_000)) === undefined) {
         if (!isCached) await bootstrap(archive, note);
-        await exec("docker", ["import", "--change", 'CMD ["bash"]', archive, baseImage], { limitMs: 120_000 });
+        await exec("docker", ["import", "--change", 'CMD ["bash"]', archive, baseImage], { timeoutMs: 120_000 });
       }
       await writeFile(refreshed, "");
     },

@@ -6,7 +6,7 @@ import { compile } from "../compile/compile";
 import { type ExecOptions, exec, tryExec } from "../host/exec";
 import { exclusively } from "../host/mutex";
 import { ensureBaseImage } from "./base-image";
-import type { ImageRecipe } from "./catalogue";
+import type { ImageSpec } from "./catalogue";
 import { docFolder, renderParts } from "./part";
 import { contextFiles, referencesOf } from "./references";
 
@@ -19,9 +19,9 @@ const hostCertificates = "/etc/ssl/certs/ca-certificates.crt";
 const slowest = ["mesos", "machine", "zookeeper", "postgis"];
 
 /** Copies a recipe's files, its program and its download into a build context. */
-async function stage(recipe: ImageRecipe, context: string, note: Note): Promise<void> {
-  const { name, folder, program, fetched } = recipe;
-  for (const file of contextFiles(recipe)) await cp(file, join(context, relative(folder, file)));
+async function stage(spec: ImageSpec, context: string, note: Note): Promise<void> {
+  const { name, folder, program, fetched } = spec;
+  for (const file of contextFiles(spec)) await cp(file, join(context, relative(folder, file)));
   if (existsSync(hostCertificates)) await cp(hostCertificates, join(context, "ca.crt"));
   if (!program && !fetched) return;
 
@@ -59,7 +59,7 @@ export function builderSettings(hasBuildx: boolean): Record<string, string> {
 export async function buildFolder(
   folder: string,
   ref: string,
-  options: Pick<ExecOptions, "limitMs" | "onLine">,
+  options: Pick<ExecOptions, "timeoutMs" | "onLine">,
 ): Promise<void> {
   const hasBuildx = (await tryExec("docker", ["buildx", "version"])) !== undefined;
   const env = builderSettings(hasBuildx);
@@ -75,16 +75,16 @@ export async function hasImages(references: readonly string[]): Promise<boolean>
   return (await tryExec("docker", ["image", "inspect", "-f", "{{.Id}}", ...references], 60_000)) !== undefined;
 }
 
-function buildIfMissing(recipe: ImageRecipe, reference: string, note: Note): Promise<void> {
-  if (!existsSync(join(recipe.folder, "Dockerfile"))) throw new Error(`${recipe.folder} has no Dockerfile`);
+function buildIfMissing(spec: ImageSpec, reference: string, note: Note): Promise<void> {
+  if (!existsSync(join(spec.folder, "Dockerfile"))) throw new Error(`${spec.folder} has no Dockerfile`);
   return exclusively(reference, note, async () => {
     if (await hasImages([reference])) return;
     await ensureBaseImage(note);
-    note(`building ${recipe.name}`);
+    note(`building ${spec.name}`);
     const context = await mkdtemp(join(tmpdir(), "drover-image-"));
     try {
-      await stage(recipe, context, note);
-      await buildFolder(context, reference, { limitMs: 14 * 60_000 });
+      await stage(spec, context, note);
+      await buildFolder(context, reference, { timeoutMs: 14 * 60_000 });
     } finally {
       await rm(context, { recursive: true, force: true });
     }
@@ -92,23 +92,23 @@ function buildIfMissing(recipe: ImageRecipe, reference: string, note: Note): Pro
 }
 
 /** Groups recipes into sequences that can run in parallel. Images with the same download run in turn, to share its layer. */
-export function buildSequences(recipes: readonly ImageRecipe[]): ImageRecipe[][] {
-  const sequences = new Map<unknown, ImageRecipe[]>();
-  for (const recipe of recipes) {
-    const key = recipe.fetched ?? recipe;
-    sequences.set(key, [...(sequences.get(key) ?? []), recipe]);
+export function buildSequences(specs: readonly ImageSpec[]): ImageSpec[][] {
+  const sequences = new Map<unknown, ImageSpec[]>();
+  for (const spec of specs) {
+    const key = spec.fetched ?? spec;
+    sequences.set(key, [...(sequences.get(key) ?? []), spec]);
   }
-  const isSlow = (sequence: ImageRecipe[]) => sequence.length > 1 || slowest.includes(sequence[0]?.name ?? "");
+  const isSlow = (sequence: ImageSpec[]) => sequence.length > 1 || slowest.includes(sequence[0]?.name ?? "");
   return [...sequences.values()].sort((a, b) => Number(isSlow(b)) - Number(isSlow(a)));
 }
 
 /** Builds the images that the host lacks. @returns the reference of each image by name */
-export async function buildImages(recipes: readonly ImageRecipe[], note: Note): Promise<Record<string, string>> {
-  const references = await referencesOf(recipes);
-  const queue = buildSequences(recipes);
+export async function buildImages(specs: readonly ImageSpec[], note: Note): Promise<Record<string, string>> {
+  const references = await referencesOf(specs);
+  const queue = buildSequences(specs);
   const work = async () => {
     for (let sequence = queue.shift(); sequence; sequence = queue.shift()) {
-      for (const recipe of sequence) await buildIfMissing(recipe, references[recipe.name] ?? "", note);
+      for (const spec of sequence) await buildIfMissing(spec, references[spec.name] ?? "", note);
     }
   };
   const stopOnError = (error: Error) => {

@@ -9,7 +9,7 @@ import { mesosLibrary } from "./mesos-library";
 import { nodeBinary } from "./node-binary";
 
 /** An image that Drover builds. Its tag on the host is `drover/<name>:<digest of the recipe>`. */
-export interface ImageRecipe {
+export interface ImageSpec {
   /** The folder's name, and the key in images.json. */
   name: string;
   /** The build context, except for TypeScript, Markdown, tests and browser pages. */
@@ -25,23 +25,23 @@ export interface ImageRecipe {
 }
 
 /** An image of the package's own. */
-function own(parent: "images" | "services" | "apps", name: string): ImageRecipe {
+function own(parent: "images" | "services" | "apps", name: string): ImageSpec {
   const program = shipped(`image-${name}`, join(parent, name, "main.ts"), true);
   const hasProgram = existsSync(isCheckout ? program.entry : `${program.output}.cjs`);
   return { name, folder: join(packageRoot, parent, name), ...(hasProgram && { program }), stored: true };
 }
 
 /** The Mesos master and agent. */
-export const mesos: ImageRecipe = { ...own("services", "mesos"), fetched: mesosLibrary };
+export const mesos: ImageSpec = { ...own("services", "mesos"), fetched: mesosLibrary };
 
-function serviceImage(name: string): ImageRecipe {
+function serviceImage(name: string): ImageSpec {
   if (name === mesos.name) return mesos;
   const service = own("services", name);
   return service.program ? { ...service, fetched: nodeBinary } : own("images", name);
 }
 
 /** Every image that set-up can build. */
-export const catalogue: readonly ImageRecipe[] = [
+export const catalogue: readonly ImageSpec[] = [
   { ...own("images", "machine"), stored: false },
   ...imageNames.map(serviceImage),
   ...optionalImageNames.map((name) => ({ ...serviceImage(name), stored: false })),
@@ -50,7 +50,7 @@ export const catalogue: readonly ImageRecipe[] = [
 ];
 
 /** The image of an app: from the project's apps/, or else from the package's examples. */
-export function appImage(name: string): ImageRecipe {
+export function appImage(name: string): ImageSpec {
   const folder = appFolder(name) ?? join(root, "apps", name);
   if (folder === join(packageRoot, "apps", name)) return { ...own("apps", name), stored: false };
   const entry = join(folder, "main.ts");
@@ -59,7 +59,7 @@ export function appImage(name: string): ImageRecipe {
 }
 
 /** The catalogue and the images of all other apps. */
-export function allImages(): ImageRecipe[] {
+export function allImages(): ImageSpec[] {
   const folders = [packageRoot, root].map((base) => join(base, "apps")).filter((folder) => existsSync(folder));
   const apps = new Set(folders.flatMap((folder) => readdirSync(folder)).filter((name) => appFolder(name)));
   return [...catalogue, ...[...apps].filter((app) => !catalogue.some(({ name }) => name === app)).map(appImage)];

@@ -40,11 +40,11 @@ async function fetchInto(folder: string): Promise<void> {
   const pip = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-deps", "--target", folder];
   const requirements = join(folder, "requirements.txt");
   await writeFile(requirements, eggClient);
-  await exec("python3", [...pip, "--requirement", requirements], { limitMs: 180_000 });
+  await exec("python3", [...pip, "--requirement", requirements], { timeoutMs: 180_000 });
   const [index, certificates] = [await pipSetting("index-url"), await pipSetting("cert")];
   await exec("python3", ["-W", "ignore", script, requirement, sha256, folder, ...(index ? [index] : [])], {
     env: { PYTHONPATH: folder, ...(certificates && { SSL_CERT_FILE: certificates }) },
-    limitMs: 300_000,
+    timeoutMs: 300_000,
   });
 }
 

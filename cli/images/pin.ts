@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { isMap, isScalar, parseDocument } from "yaml";
 
 /** Timeout of one request to a registry, in milliseconds. */
-const answerLimitMs = 20_000;
+const answerTimeoutMs = 20_000;
 
 /** An index of platforms or a single image, in Docker's and in the OCI's format. */
 const manifestTypes = [
@@ -55,7 +55,7 @@ async function tokenFrom(header: string, repository: string): Promise<string> {
   const url = new URL(realm);
   url.searchParams.set("service", service);
   url.searchParams.set("scope", `repository:${repository}:pull`);
-  const answer = await fetch(url, { signal: AbortSignal.timeout(answerLimitMs) });
+  const answer = await fetch(url, { signal: AbortSignal.timeout(answerTimeoutMs) });
   if (!answer.ok) throw new Error(`${url.host} issued no token: status ${answer.status}`);
   const { token, access_token } = (await answer.json()) as { token?: string; access_token?: string };
   return token ?? access_token ?? "";
@@ -72,7 +72,7 @@ export async function pinned(text: string): Promise<string> {
     fetch(url, {
       method: "HEAD",
       headers: { accept: manifestTypes, ...headers },
-      signal: AbortSignal.timeout(answerLimitMs),
+      signal: AbortSignal.timeout(answerTimeoutMs),
     });
   try {
     let answer = await ask({});

@@ -13,14 +13,14 @@ async function tinyImage(name: string): Promise<StoredImage> {
   const reference = `drover-test/store-${name}:${process.pid}`;
   writeFileSync(join(folder, name), reference);
   writeFileSync(join(folder, "Dockerfile"), `FROM scratch\nCOPY ${name} /\n`);
-  await buildFolder(folder, reference, { limitMs: 120_000 }).finally(() => rmSync(folder, { recursive: true }));
+  await buildFolder(folder, reference, { timeoutMs: 120_000 }).finally(() => rmSync(folder, { recursive: true }));
   onTestFinished(async () => void (await docker("rmi", reference)));
   return { reference };
 }
 
 it("fills a store once for concurrent callers, and derives the next store from it", async () => {
-  const recipes = catalogue.filter(({ name }) => name === "machine");
-  const { machine = "" } = await buildImages(recipes, () => {});
+  const specs = catalogue.filter(({ name }) => name === "machine");
+  const { machine = "" } = await buildImages(specs, () => {});
   const [kept, removed, added] = [await tinyImage("kept"), await tinyImage("removed"), await tinyImage("added")];
   const first = [kept, { ...removed, tag: "app:1" }];
   const second = [kept, { ...added, tag: "app:1" }];

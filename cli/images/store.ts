@@ -33,7 +33,7 @@ export interface StoredImage {
   tag?: string | undefined;
 }
 
-const docker = (...args: string[]) => exec("docker", args, { limitMs: 120_000 });
+const docker = (...args: string[]) => exec("docker", args, { timeoutMs: 120_000 });
 const tryDocker = (...args: string[]) => tryExec("docker", args, 120_000);
 const words = (text = "") => text.split(/\s+/).filter(Boolean);
 
@@ -98,7 +98,7 @@ async function synchronize(container: string, images: readonly StoredImage[]): P
   const missing = images.map(({ reference }) => reference).filter((reference) => !present.includes(reference));
   if (missing.length > 0) {
     const load = `docker save ${missing.map(shellWord).join(" ")} | docker exec -i ${container} docker load -q`;
-    await exec("bash", ["-o", "pipefail", "-c", load], { limitMs: 600_000 });
+    await exec("bash", ["-o", "pipefail", "-c", load], { timeoutMs: 600_000 });
   }
   for (const { reference, tag } of images) if (tag) await inner("tag", reference, tag);
   const outdated = present.filter((name) => !images.some(({ reference, tag }) => name === reference || name === tag));

@@ -7,12 +7,12 @@ const timeoutMs = 30_000;
 
 /** Prints an app's output through the console, for users without SSH access. */
 export async function printFromConsole(
-  door: ClusterApi,
+  api: ClusterApi,
   id: string,
   { lines, follow, previous }: LogOptions,
   print: (text: string) => void,
 ) {
-  const answer = await door.open(
+  const answer = await api.open(
     "frontDoor",
     `/api/log${id}?lines=${lines}&follow=${follow}${previous ? "&previous=true" : ""}`,
     { timeoutMs },

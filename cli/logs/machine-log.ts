@@ -6,8 +6,8 @@ import type { Environment } from "../../stacks/environment";
 import { serviceNames } from "../../stacks/settings/services";
 
 /** Following uses the longest timeout that a timer supports. */
-const readLimitMs = 30_000;
-const followLimitMs = 2 ** 31 - 1;
+const readTimeoutMs = 30_000;
+const followTimeoutMs = 2 ** 31 - 1;
 
 /** The command that prints a service's log, and the machines to run it on. */
 export interface ServiceLog {
@@ -54,7 +54,7 @@ export async function printFromMachines(
       try {
         connection = await SshConnection.connect(machine);
         const lines = new NamedLines(machine.hostname, print);
-        await connection.exec(command, follow ? followLimitMs : readLimitMs, undefined, lines);
+        await connection.exec(command, follow ? followTimeoutMs : readTimeoutMs, undefined, lines);
         return true;
       } catch (error) {
         warn((error as Error).message);

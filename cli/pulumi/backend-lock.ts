@@ -63,7 +63,7 @@ export async function withBackendLock<T>(stack: string, work: () => Promise<T>):
     "--target=urn:pulumi:no-resource*",
     "--message=drover: hold the lock (aborted on purpose, changes nothing)",
   ];
-  const failure = await pulumi(args, { limitMs: timeoutMs }).catch((error: unknown) => error);
+  const failure = await pulumi(args, { timeoutMs }).catch((error: unknown) => error);
   server.forceShutdown();
   if (result) return result;
   const output = failure instanceof ExecError && failure.code !== undefined ? failure.output : undefined;

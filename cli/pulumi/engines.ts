@@ -25,7 +25,7 @@ function inputOf<T>(value: unknown): T | undefined {
 }
 
 function hostEngine(): Engine {
-  return { docker: (args) => exec("docker", args, { limitMs: localTimeoutMs }), known: new Map() };
+  return { docker: (args) => exec("docker", args, { timeoutMs: localTimeoutMs }), known: new Map() };
 }
 
 /** A machine's engine, reached with the SSH options of the stack's provider for it. */
@@ -34,7 +34,7 @@ function machineEngine(machine: string, host: string, sshOpts: readonly string[]
   const ssh = (command: string) => ["-F", "none", ...sshOpts, `${username}@${hostname}`, command];
   return {
     machine,
-    docker: (args) => exec("ssh", ssh(shellCommand(["docker", ...args])), { cwd: root, limitMs: machineTimeoutMs }),
+    docker: (args) => exec("ssh", ssh(shellCommand(["docker", ...args])), { cwd: root, timeoutMs: machineTimeoutMs }),
     known: new Map(),
   };
 }

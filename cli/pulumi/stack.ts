@@ -17,7 +17,7 @@ import { outputsIn } from "./state-outputs";
 
 const minuteMs = 60_000;
 
-export interface PulumiOptions extends Partial<Pick<ExecOptions, "input" | "limitMs" | "cwd" | "env">> {
+export interface PulumiOptions extends Partial<Pick<ExecOptions, "input" | "timeoutMs" | "cwd" | "env">> {
   /** Another backend than the project's. */
   backend?: string;
 }
@@ -26,7 +26,12 @@ export interface PulumiOptions extends Partial<Pick<ExecOptions, "input" | "limi
 export async function pulumi(args: readonly string[], { backend, ...options }: PulumiOptions = {}): Promise<string> {
   const env = { ...pulumiEnv(), PATH: toolPath(), ...(backend && { PULUMI_BACKEND_URL: backend }), ...options.env };
   try {
-    return await exec("pulumi", [...args, "--non-interactive"], { cwd: root, limitMs: 2 * minuteMs, ...options, env });
+    return await exec("pulumi", [...args, "--non-interactive"], {
+      cwd: root,
+      timeoutMs: 2 * minuteMs,
+      ...options,
+      env,
+    });
   } catch (error) {
     if (!(error instanceof ExecError && error.output.includes("incorrect passphrase"))) throw error;
     const message =

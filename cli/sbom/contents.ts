@@ -53,7 +53,7 @@ function debianPackages(status: string, copyrights: string): DebianPackage[] {
 
 /** Inspects the image itself, because its recipe does not determine the versions of Debian's packages. */
 export async function contentsOf(reference: string): Promise<Contents> {
-  const limit = { limitMs: 120_000 };
+  const limit = { timeoutMs: 120_000 };
   const id = (await exec("docker", ["image", "inspect", "-f", "{{.Id}}", reference], limit)).trim();
   const output = await exec("docker", ["run", "--rm", "--network=none", "--entrypoint=bash", id, "-ec", script], limit);
   const [release = "", status = "", parts = "", copyrights = ""] = output.split("\0");

@@ -39,7 +39,7 @@ RUN cd /usr/share/doc && rm -rf apt && mkdir rar /var/lib/dpkg/status.d && echo 
  && printf 'Package: rar\nStatus: install ok installed\nSection: non-free/utils\nVersion: 2:6+1\nArchitecture: all\n' > /var/lib/dpkg/status.d/rar \
  && echo 'pkg:npm/%40a/b@1.0.0 sha256:${"0".repeat(64)} MIT AND SSPL-1.0' > some.parts`,
   );
-  await buildFolder(folder, reference, { limitMs: 60_000 });
+  await buildFolder(folder, reference, { timeoutMs: 60_000 });
   onTestFinished(async () => void (await docker("rmi", reference)));
   const contents = await contentsOf(reference);
   const bill = cycloneDx(contents);

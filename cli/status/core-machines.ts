@@ -56,16 +56,16 @@ async function checkMachine(hostname: string, connecting: Promise<SshConnection>
 export async function checkCoreMachines(
   core: readonly SshTarget[],
   isReplicated: boolean,
-  limitMs: number,
+  timeoutMs: number,
 ): Promise<{ machines: CoreMachine[]; volume: BrickHeal[] | Error | undefined }> {
-  const until = Date.now() + limitMs;
-  const connections = core.map((target) => SshConnection.connect(target, limitMs));
+  const until = Date.now() + timeoutMs;
+  const connections = core.map((target) => SshConnection.connect(target, timeoutMs));
   const summary = `sudo gluster --mode=script volume heal ${sharedVolume.name} info summary`;
   const volume = isReplicated
     ? Promise.any(connections)
         .then((connection) => connection.exec(summary, until - Date.now()))
         .then(parseHeal)
-        .catch(() => new Error(`gluster did not report its state within ${limitMs / 1000} s`))
+        .catch(() => new Error(`gluster did not report its state within ${timeoutMs / 1000} s`))
     : undefined;
   try {
     const checks = core.map(({ hostname }, i) =>

@@ -20,8 +20,8 @@ export interface EdgeState {
 
 const maxShown = 5;
 
-export async function edgeState(dial: Dial, address: string, limitMs: number): Promise<EdgeState> {
-  const { body } = await get(dial, address, edgePort, "/health", limitMs);
+export async function edgeState(dial: Dial, address: string, timeoutMs: number): Promise<EdgeState> {
+  const { body } = await get(dial, address, edgePort, "/health", timeoutMs);
   return JSON.parse(body) as EdgeState;
 }
 

@@ -22,14 +22,14 @@ export interface LoadBalancerState {
 /** Checks that the load balancer responds and has healthy backends. */
 export async function checkLoadBalancer(
   { endpoints, caCertificate }: Outputs,
-  limitMs: number,
+  timeoutMs: number,
 ): Promise<LoadBalancerState> {
   const url = new URL(HEALTH_PATH, endpoints.frontDoor);
   // Not every resolver knows that .localhost is the loopback address.
   const lookup = url.hostname.endsWith(".localhost") ? fixedLookup("127.0.0.1") : undefined;
   try {
     // A resumed TLS session has no certificate.
-    const request = { method: "GET", timeoutMs: limitMs, agent: false } as const;
+    const request = { method: "GET", timeoutMs, agent: false } as const;
     const response = await open(url, { urls: [], ca: caCertificate, lookup }, request);
     const shown = new X509Certificate((response.socket as TLSSocket).getPeerCertificate().raw);
     const certificate = { ends: new Date(shown.validTo), due: dueAt(shown.toString(), caCertificate) };

@@ -48,7 +48,7 @@ export function cloudPlugin(environment: Environment): Step | undefined {
       note("downloading");
       await exec(join(binDir, "pulumi"), ["plugin", "install", "resource", name, version], {
         env: pulumiEnv(),
-        limitMs: limitMinutes * 60_000,
+        timeoutMs: limitMinutes * 60_000,
       });
     },
   };

@@ -27,12 +27,12 @@ async function probe(): Promise<EngineStatus> {
 async function start(): Promise<string> {
   // Not `systemctl is-system-running`, which fails if any unit has failed.
   if (existsSync("/run/systemd/system")) {
-    await execAsRoot("systemctl", ["start", "docker"], { limitMs: 60_000 });
+    await execAsRoot("systemctl", ["start", "docker"], { timeoutMs: 60_000 });
     return "journalctl -u docker";
   }
   mkdirSync(stateDir, { recursive: true });
   const log = join(stateDir, "dockerd.log");
-  await execAsRoot("sh", ["-c", 'setsid dockerd >>"$1" 2>&1 </dev/null &', "sh", log], { limitMs: 10_000 });
+  await execAsRoot("sh", ["-c", 'setsid dockerd >>"$1" 2>&1 </dev/null &', "sh", log], { timeoutMs: 10_000 });
   return log;
 }
 

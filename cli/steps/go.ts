@@ -47,12 +47,12 @@ export async function findGo(note: (text: string) => void): Promise<string> {
   }
   note(`fetching Go ${goVersion} from the module proxy`);
   await exec("go", ["mod", "download", `golang.org/toolchain@v0.0.1-go${goVersion}.linux-${goArch()}`], {
-    limitMs: 5 * minutesMs,
+    timeoutMs: 5 * minutesMs,
     env: { GOMODCACHE: modules, GOFLAGS: "-modcacherw", GO111MODULE: "on" },
     cwd: "/",
   });
   // Module archives do not preserve the executable bit.
-  await exec("chmod", ["-R", "u+x", join(toolchain, "bin"), join(toolchain, "pkg", "tool")], { limitMs: 60_000 });
+  await exec("chmod", ["-R", "u+x", join(toolchain, "bin"), join(toolchain, "pkg", "tool")], { timeoutMs: 60_000 });
   return binary;
 }
 
@@ -69,7 +69,7 @@ async function buildTool(go: string, module: string, output: string): Promise<vo
   // The linker strips debug information, so generating it would waste time.
   await exec(go, ["build", "-gcflags=all=-dwarf=false", "-ldflags", flags, "-o", output, tool], {
     cwd,
-    limitMs: 15 * minutesMs,
+    timeoutMs: 15 * minutesMs,
     env: { GOTOOLCHAIN: "local", CGO_ENABLED: "0", ...goCaches },
   });
 }

@@ -9,7 +9,7 @@ import { catalogue } from "../images/catalogue";
 import { stackEnvironment } from "../pulumi/stack";
 import { imagesUsedBy } from "./images";
 
-const names = (recipes: readonly { name: string }[]) => recipes.map(({ name }) => name);
+const names = (specs: readonly { name: string }[]) => specs.map(({ name }) => name);
 
 it("builds neither the machine, the example apps nor replaced images for a cloud", () => {
   const environment = { ...stackEnvironment("azure"), images: { zookeeper: "zookeeper:3.9" } };

@@ -11,7 +11,7 @@ import { writeAtomically } from "../compile/stamp";
 import { dockerInfo } from "../host/docker-info";
 import { imagesFile, stateDir } from "../host/paths";
 import { buildImages, hasImages } from "../images/build";
-import { appImage, catalogue, type ImageRecipe } from "../images/catalogue";
+import { appImage, catalogue, type ImageSpec } from "../images/catalogue";
 import { previousHostImages, resolveHostImages } from "../images/host-images";
 import { referencesOf } from "../images/references";
 import { ensureStore, type StoredImage, storeCreatedAt, storeName } from "../images/store";
@@ -30,7 +30,7 @@ const runsMachines = (environment?: Environment) => !environment || cloudFacts(e
  * The catalogue's images that an environment uses. On Docker that includes the whole image store, because apps that are
  * deployed later rely on it.
  */
-export function imagesUsedBy(environment?: Environment): ImageRecipe[] {
+export function imagesUsedBy(environment?: Environment): ImageSpec[] {
   if (!environment) return [...catalogue];
   const used: readonly string[] = imageNamesOf(environment).filter((name) => !environment.images[name]);
   const isAlwaysBuilt = (name: string) =>
@@ -38,7 +38,7 @@ export function imagesUsedBy(environment?: Environment): ImageRecipe[] {
   return catalogue.filter(({ name }) => used.includes(name) || isAlwaysBuilt(name));
 }
 
-function appImagesOf(environment?: Environment): ImageRecipe[] {
+function appImagesOf(environment?: Environment): ImageSpec[] {
   if (!environment || Object.keys(environment.apps).length === 0) return [];
   return imageFolders(declaredApps(environment)).map(appImage);
 }

@@ -15,7 +15,7 @@ export const kernelDevices: Step = {
   async apply(note) {
     for (const [module, device] of missing()) {
       note(`loading ${module}`);
-      await execAsRoot("modprobe", [module], { limitMs: 30_000 });
+      await execAsRoot("modprobe", [module], { timeoutMs: 30_000 });
       if (!existsSync(device)) throw new Error(`the kernel has no ${device}, not even with its module ${module}`);
     }
   },

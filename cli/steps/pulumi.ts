@@ -57,7 +57,7 @@ async function unpackRelease(folder: string, note: (text: string) => void): Prom
     note(`warning: ${error.message}`);
     return false;
   }
-  await exec("tar", ["-xzf", archive, "-C", folder, "--strip-components=1"], { limitMs: 180_000 });
+  await exec("tar", ["-xzf", archive, "-C", folder, "--strip-components=1"], { timeoutMs: 180_000 });
   await rm(archive);
   return true;
 }

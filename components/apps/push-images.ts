@@ -2,16 +2,16 @@ import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../plugins/drover/sdk/names";
 import { AppImage, type Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
-import type { FrontDoor } from "../cloud";
+import type { PublicEndpoint } from "../cloud";
 import type { LocalSetUp } from "../local-setup";
-import { frontDoorOf } from "../ready";
+import { endpointAccess } from "../ready";
 import { imageFolders, withImages } from "./app-images";
 import type { DeclaredApps } from "./declared-apps";
 
 export interface PushImagesArgs {
   environment: Environment;
   identity: Identity;
-  door: FrontDoor;
+  endpoint: PublicEndpoint;
   local: LocalSetUp;
   /** The cluster's registry app, if it has one. */
   registry: pulumi.Resource | undefined;
@@ -23,7 +23,7 @@ export interface PushImagesArgs {
  */
 export function pushImages(
   declared: DeclaredApps,
-  { environment, identity, door, local, registry }: PushImagesArgs,
+  { environment, identity, endpoint, local, registry }: PushImagesArgs,
   opts: pulumi.ComponentResourceOptions,
 ): { apps: DeclaredApps; pushed: pulumi.Resource | undefined } {
   const folders = imageFolders(declared);
@@ -31,7 +31,7 @@ export function pushImages(
   const imageOf = (folder: string) => local.appImages[folder] ?? "";
   const pushed = new pulumi.ComponentResource("drover:index:AppImages", childName(opts, "app-images"), {}, opts);
   const { username, password } = identity;
-  const frontDoor = frontDoorOf(environment, identity, door);
+  const frontDoor = endpointAccess(environment, identity, endpoint);
   for (const folder of folders) {
     const args = { image: imageOf(folder), frontDoor, username, password };
     new AppImage(`image-${folder}`, args, { parent: pushed, dependsOn: registry });

@@ -69,6 +69,6 @@ export function tagsOf(environment: Environment, part: string): Record<string, s
 }
 
 /** The ports that the load balancer forwards to the ingress proxies, by the name of their rule. */
-export function doorPorts({ frontDoor }: Environment): Readonly<Record<string, number>> {
+export function publicPorts({ frontDoor }: Environment): Readonly<Record<string, number>> {
   return { ...loadBalancerPolicy.ports, ...Object.fromEntries(frontDoor.ports.map((port) => [`port-${port}`, port])) };
 }

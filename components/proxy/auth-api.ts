@@ -20,7 +20,7 @@ export function authApiParts(
   environment: Environment,
   identity: Identity,
   { providerCa }: CertificateFiles,
-): CoreContext["door"] {
+): CoreContext["authApi"] {
   const { core, oidc } = environment;
   return ({ id }) => {
     const content = pulumi

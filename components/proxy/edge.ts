@@ -58,8 +58,11 @@ export function edgeEnv(address: string, role: "front" | "slave", environment: E
 }
 
 /** The route controller. It writes routes to healthy tasks, and validates them together with HAProxy's configuration. */
-export function edge(machine: PlannedCore, { environment, proxyConfig, certificates, door }: CoreContext): ServiceSpec {
-  const { env, files } = door(machine);
+export function edge(
+  machine: PlannedCore,
+  { environment, proxyConfig, certificates, authApi }: CoreContext,
+): ServiceSpec {
+  const { env, files } = authApi(machine);
   return {
     name: "edge",
     image: "edge",

@@ -6,8 +6,8 @@ export interface HttpServer {
   server: Server;
   /** The bound port, useful when 0 was requested. */
   port: number;
-  /** Stops listening, gives running requests `limitMs` (default 1000) to finish, then closes all connections. */
-  close(limitMs?: number): Promise<void>;
+  /** Stops listening, gives running requests `timeoutMs` (default 1000) to finish, then closes all connections. */
+  close(timeoutMs?: number): Promise<void>;
 }
 
 /** Listens and resolves when the port is bound. @throws the system's error, for instance EADDRINUSE */
@@ -23,9 +23,9 @@ export async function listen(handler: RequestListener, port: number, host?: stri
   return {
     server,
     port: (server.address() as AddressInfo).port,
-    close: (limitMs = 1000) =>
+    close: (timeoutMs = 1000) =>
       new Promise<void>((resolve) => {
-        const timer = setTimeout(() => server.closeAllConnections(), limitMs);
+        const timer = setTimeout(() => server.closeAllConnections(), timeoutMs);
         server.close(() => {
           clearTimeout(timer);
           resolve();

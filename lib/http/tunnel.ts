@@ -20,12 +20,18 @@ export interface TunnelRequest {
   path: string;
   /** JSON. */
   body?: string;
-  limitMs: number;
+  timeoutMs: number;
 }
 
 /** Sends a GET through a tunnel. Redirects are not followed, because callers need this particular server's response. */
-export function get(dial: Dial, address: string, port: number, path: string, limitMs: number): Promise<TunnelResponse> {
-  return tunnelRequest(dial, address, port, { method: "GET", path, limitMs });
+export function get(
+  dial: Dial,
+  address: string,
+  port: number,
+  path: string,
+  timeoutMs: number,
+): Promise<TunnelResponse> {
+  return tunnelRequest(dial, address, port, { method: "GET", path, timeoutMs });
 }
 
 /** Sends a request through a tunnel. */
@@ -35,14 +41,14 @@ export async function tunnelRequest(
   port: number,
   request: TunnelRequest,
 ): Promise<TunnelResponse> {
-  const { method, path, body, limitMs } = request;
+  const { method, path, body, timeoutMs } = request;
   const credentials = await dial.credentialsFor?.(port);
   const auth = credentials && formatCredentials(credentials);
   const socket = await dial(address, port);
   const agent = new Agent();
   agent.createConnection = () => socket;
   const headers = { connection: "close", ...(body !== undefined && { "content-type": "application/json" }) };
-  const options = { agent, method, path, headers, auth, body, timeoutMs: limitMs };
+  const options = { agent, method, path, headers, auth, body, timeoutMs };
   try {
     const response = await sendRequest(`http://${address}:${port}${path}`, options);
     return { status: response.status, body: response.body };

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { outputFiles, Sandboxes, type TaskLocation } from "../mesos/sandbox";
 import { NamedLines } from "../named-lines";
-import { isPassing } from "./error";
+import type { ClusterAccess } from "./cluster-access";
+import { isTransient } from "./error";
 import { appTrouble, troubleEmbeds } from "./trouble";
 import type { TaskFailure } from "./types";
 import { currentFailure } from "./why-waiting";
-import type { Workplace } from "./workplace";
 
 const pollMs = 500;
 
@@ -70,7 +70,7 @@ class TaskLog {
  * @returns whether there was any task
  */
 export async function printTaskLogs(
-  cluster: Pick<Workplace, "link" | "machineName">,
+  cluster: Pick<ClusterAccess, "link" | "machineName">,
   { frameworkId, findTasks }: { frameworkId: string; findTasks: () => Promise<TaskLocation[]> },
   { lines, follow, most, signal }: LogOptions,
   print: (text: string) => void,
@@ -82,7 +82,7 @@ export async function printTaskLogs(
   let tasks: TaskLocation[] = [];
   for (let isFirst = true; ; isFirst = false) {
     tasks = await findTasks().catch((error) => {
-      if (isFirst || !isPassing(error)) throw error;
+      if (isFirst || !isTransient(error)) throw error;
       return tasks;
     });
     for (const task of tasks.slice(0, most)) {
@@ -113,7 +113,7 @@ export async function printTaskLogs(
  * @returns whether there was any task
  */
 export async function printAppLog(
-  cluster: Workplace,
+  cluster: ClusterAccess,
   id: string,
   options: LogOptions,
   print: (text: string) => void,

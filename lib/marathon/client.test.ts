@@ -97,7 +97,7 @@ test("the event stream follows the redirect to the leader with its credentials a
   const breaks: string[] = [];
   const connected = vi.fn();
   const stream = new EventStream(
-    { urls: [standby], credentials: { user: "u", password: "p" }, silenceLimitMs: 100, retryDelayMs: 1 },
+    { urls: [standby], credentials: { user: "u", password: "p" }, silenceTimeoutMs: 100, retryDelayMs: 1 },
     {
       onConnected: connected,
       onEvent: (event) => events.push(event),

@@ -26,7 +26,7 @@ export class MarathonUnreachable extends Error {
 }
 
 /** Whether an error is transient, as during a leader election. */
-export function isPassing(error: unknown): error is Error {
+export function isTransient(error: unknown): error is Error {
   return error instanceof MarathonUnreachable || (error instanceof MarathonError && error.status >= 500);
 }
 

@@ -10,7 +10,7 @@ export interface EventStreamOptions extends ConnectionOptions {
   /** Omits the changed apps from deployment events, because there may be many. */
   isLight?: boolean;
   /** The idle timeout. Marathon sends a blank line every 10 s. Default: 60,000 ms. */
-  silenceLimitMs?: number;
+  silenceTimeoutMs?: number;
   /** Pause before a new attempt. Default 1,000 ms. */
   retryDelayMs?: number;
 }
@@ -70,7 +70,7 @@ export class EventStream {
     const response = await open(url, this.options, {
       method: "GET",
       accept: "text/event-stream",
-      timeoutMs: this.options.silenceLimitMs ?? 60_000,
+      timeoutMs: this.options.silenceTimeoutMs ?? 60_000,
       signal: this.closing.signal,
     });
     const { statusCode = 0, headers } = response;

@@ -34,7 +34,7 @@ export class Sandboxes {
   ): Promise<{ data: Buffer; size: number }> {
     const path = `/frameworks/${this.frameworkId}/executors/${taskId}/runs/latest/${file}`;
     const body = JSON.stringify({ type: "READ_FILE", read_file: { path, offset, length } });
-    const request = { method: "POST", path: "/api/v1", body, limitMs: timeoutMs };
+    const request = { method: "POST", path: "/api/v1", body, timeoutMs };
     const response = await tunnelRequest(this.dial, host, mesosAgentPort, request);
     if (response.status === 404) throw new Error(`the agent at ${host} has no ${file} of ${taskId}`);
     if (response.status !== 200) throw new Error(`the agent at ${host} returned ${response.status}: ${response.body}`);

@@ -38,8 +38,8 @@ export class MesosMasters {
     return [...this.members.values()].map(({ url }) => url);
   }
 
-  leader(limitMs?: number): Promise<MesosMaster> {
-    return leaderOf([...this.members.values()], limitMs);
+  leader(timeoutMs?: number): Promise<MesosMaster> {
+    return leaderOf([...this.members.values()], timeoutMs);
   }
 
   /** The output of all masters, to print when a test fails. */

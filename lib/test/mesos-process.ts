@@ -54,14 +54,14 @@ export class MesosMaster extends ServerProcess {
 }
 
 /** Waits for the leading master. */
-export function leaderOf(masters: MesosMaster[], limitMs = 15_000): Promise<MesosMaster> {
+export function leaderOf(masters: MesosMaster[], timeoutMs = 15_000): Promise<MesosMaster> {
   return waitFor(
     "a leading master",
     async () => {
       for (const master of masters) if (!master.hasEnded && (await master.isReady())) return master;
       return undefined;
     },
-    limitMs,
+    timeoutMs,
   );
 }
 

@@ -56,8 +56,8 @@ export class ServerProcess {
     await this.ended();
   }
 
-  async ended(limitMs = 30_000): Promise<void> {
-    await waitFor(`${this.name} on port ${this.port} to exit`, () => this.hasEnded, limitMs);
+  async ended(timeoutMs = 30_000): Promise<void> {
+    await waitFor(`${this.name} on port ${this.port} to exit`, () => this.hasEnded, timeoutMs);
   }
 
   /** Suspends the process to simulate a hung machine. */

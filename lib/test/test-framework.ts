@@ -34,11 +34,11 @@ export class TestFramework {
     type: Type,
     matches: (event: Extract<Event, { type: Type }>) => boolean = () => true,
     from = 0,
-    limitMs = 10_000,
+    timeoutMs = 10_000,
   ): Promise<Extract<Event, { type: Type }>> {
     const isWanted = (event: Event): event is Extract<Event, { type: Type }> =>
       event.type === type && matches(event as Extract<Event, { type: Type }>);
-    return waitFor(`the event ${type}`, () => this.events.slice(from).find(isWanted), limitMs);
+    return waitFor(`the event ${type}`, () => this.events.slice(from).find(isWanted), timeoutMs);
   }
 
   async offer(matches: (offer: Offer) => boolean = () => true, from = 0): Promise<Offer> {
@@ -50,10 +50,10 @@ export class TestFramework {
     return offer;
   }
 
-  async status(taskId: string, state: string, from = 0, limitMs = 10_000): Promise<TaskStatus> {
+  async status(taskId: string, state: string, from = 0, timeoutMs = 10_000): Promise<TaskStatus> {
     const matches = ({ update }: Extract<Event, { type: "UPDATE" }>) =>
       update.status.task_id.value === taskId && update.status.state === state;
-    return (await this.event("UPDATE", matches, from, limitMs)).update.status;
+    return (await this.event("UPDATE", matches, from, timeoutMs)).update.status;
   }
 
   async launch(offer: Offer, ...tasks: TaskInfo[]): Promise<void> {

@@ -63,9 +63,9 @@ export class Session {
 
   /**
    * Resolves when the session is connected.
-   * @throws ZookeeperError CONNECTION_LOSS after `limitMs`, SESSION_EXPIRED or AUTH_FAILED at once
+   * @throws ZookeeperError CONNECTION_LOSS after `waitMs`, SESSION_EXPIRED or AUTH_FAILED at once
    */
-  async connected(operation: string, path: string, limitMs: number): Promise<void> {
+  async connected(operation: string, path: string, waitMs: number): Promise<void> {
     if (this.current === "connected") {
       return;
     }
@@ -85,9 +85,9 @@ export class Session {
       const stop = this.onState(settle);
       const timer = setTimeout(() => {
         stop();
-        const detail = `no connection to ${this.servers.join(",")} within ${limitMs} ms`;
+        const detail = `no connection to ${this.servers.join(",")} within ${waitMs} ms`;
         reject(new ZookeeperError("CONNECTION_LOSS", path, operation, detail));
-      }, limitMs);
+      }, waitMs);
       settle();
     });
   }

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { isPassing } from "@drover/lib/marathon/error";
+import { isTransient } from "@drover/lib/marathon/error";
 import { retry } from "@drover/lib/poll";
 import { secretsKeyFile } from "@drover/lib/sealed-secret";
 import type { SshTarget } from "../ssh/connection";
@@ -43,7 +43,7 @@ async function readRootGroup(core: readonly SshTarget[]): Promise<unknown> {
   const query = { embed: ["group.groups", "group.apps", "group.pods"] };
   try {
     return await withMarathon(core, ({ marathon }) =>
-      retry(() => marathon.call("GET", "/v2/groups", { query }), { ...election, retryIf: isPassing }),
+      retry(() => marathon.call("GET", "/v2/groups", { query }), { ...election, retryIf: isTransient }),
     );
   } catch (error) {
     throw new Error(`cannot read the apps from Marathon: ${(error as Error).message}`);

@@ -135,8 +135,8 @@ it("a source that fails leaves no snapshot", async () => {
 it("a full disk fails clearly, is freed again, and keeps the earlier backup", async () => {
   const disk = join(root, "disk");
   mkdirSync(disk);
-  await execAsRoot("mount", ["-t", "tmpfs", "-o", "size=30m", "tmpfs", disk], { limitMs: 30_000 });
-  onTestFinished(async () => void (await execAsRoot("umount", [disk], { limitMs: 30_000 })));
+  await execAsRoot("mount", ["-t", "tmpfs", "-o", "size=30m", "tmpfs", disk], { timeoutMs: 30_000 });
+  onTestFinished(async () => void (await execAsRoot("umount", [disk], { timeoutMs: 30_000 })));
   const folder = copy("disk/repository");
   const before = filesIn(join(folder, "data"));
   const tooLarge = randomBytes(50 * megabyte);

@@ -48,20 +48,20 @@ async function dial(address: string, port: number) {
 
 const mesos = new MesosOperator(dial, core);
 
-function workplace() {
+function clusterAccess() {
   const client = new MarathonClient({ urls: [marathon.url] });
   return { marathon: client, link: { dial }, machineName: (address: string) => address };
 }
 
 async function volumesOn(slave: typeof one) {
-  return volumesOnSlave(await readVolumeInventory(mesos, workplace().marathon), slave);
+  return volumesOnSlave(await readVolumeInventory(mesos, clusterAccess().marathon), slave);
 }
 
 const dbVolume = { id: expect.stringMatching(/^db#data#/), app: "/db", path: "data" };
 
 async function drainSlave(slave: typeof one, timeoutSeconds: number, onLine = (_line: string) => {}) {
   const lines: string[] = [];
-  const drained = await drain({ cluster: workplace(), core, slave, timeoutSeconds }, (line) => {
+  const drained = await drain({ cluster: clusterAccess(), core, slave, timeoutSeconds }, (line) => {
     lines.push(line);
     onLine(line);
   });
@@ -93,7 +93,7 @@ test("an upgrade keeps and reactivates a slave whose app fails on the other slav
   await mesos.reactivate(await idOf(two));
   await assertNotLastActiveSlave(mesos, one, [two]);
 
-  const upgrade = drain({ cluster: workplace(), core, slave: one, timeoutSeconds: 4, isUpgrade: true }, () => {});
+  const upgrade = drain({ cluster: clusterAccess(), core, slave: one, timeoutSeconds: 4, isUpgrade: true }, () => {});
   await expect(upgrade).rejects.toThrow(/cannot replace slave-001.*: picky has failed on 127.0.0.2/);
   expect((await marathon.running("/picky")).map(({ id }) => id)).toContain(before[0]?.id);
   expect((await mesos.activeAgents()).size).toBe(2);
@@ -191,7 +191,7 @@ test("a dead slave is not waited for, and its volume is still listed", async () 
 }, 40_000);
 
 test("an unreachable agent that Mesos no longer lists can still be marked gone", async () => {
-  const { marathon: client } = workplace();
+  const { marathon: client } = clusterAccess();
   const states = async () => (await client.tasks("/db")).map(({ state }) => state);
   await expect.poll(states, { timeout: 60_000 }).toEqual(["TASK_UNREACHABLE"]);
   expect((await drainSlave(one, 600)).drained).toBeUndefined();

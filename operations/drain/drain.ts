@@ -1,4 +1,4 @@
-import type { Workplace } from "@drover/lib/marathon/workplace";
+import type { ClusterAccess } from "@drover/lib/marathon/cluster-access";
 import { poll } from "@drover/lib/poll";
 import type { Progress } from "../progress";
 import type { Member } from "../ready/checks";
@@ -7,7 +7,7 @@ import { MesosOperator } from "./mesos-operator";
 import { failingElsewhere, moveApps, withReasons } from "./tasks";
 
 export interface DrainArgs {
-  cluster: Workplace;
+  cluster: ClusterAccess;
   core: readonly Member[];
   slave: Member;
   /** How long tasks may take to become healthy elsewhere, or to finish. */

@@ -150,7 +150,7 @@ export class MesosOperator {
     const send = async () => {
       try {
         this.leader ??= await electedMaster(this.dial, this.core);
-        const request = { method: "POST", path: "/api/v1", body, limitMs: requestTimeoutMs };
+        const request = { method: "POST", path: "/api/v1", body, timeoutMs: requestTimeoutMs };
         const { status, body: text } = await tunnelRequest(this.dial, this.leader.address, mesosMasterPort, request);
         if (status === 200) return (text === "" ? undefined : JSON.parse(text)) as T;
         if (status >= 400 && status < 500) throw new MesosRejection(type, status, text);

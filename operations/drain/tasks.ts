@@ -1,6 +1,6 @@
 import { type Dial, tunnelRequest } from "@drover/lib/http/tunnel";
 import type { MarathonClient } from "@drover/lib/marathon/client";
-import { isPassing, MarathonError } from "@drover/lib/marathon/error";
+import { isTransient, MarathonError } from "@drover/lib/marathon/error";
 import type { Task } from "@drover/lib/marathon/types";
 import { whyWaiting } from "@drover/lib/marathon/why-waiting";
 import { mesosAgentPort } from "@drover/lib/ports";
@@ -21,7 +21,7 @@ const requestTimeoutMs = 3_000;
 
 /** An agent's running and pending tasks. @throws Error when it does not respond */
 export async function tasksOn(dial: Dial, { hostname, address }: Member): Promise<AgentTask[]> {
-  const request = { method: "POST", path: "/api/v1", body: '{"type":"GET_TASKS"}', limitMs: requestTimeoutMs };
+  const request = { method: "POST", path: "/api/v1", body: '{"type":"GET_TASKS"}', timeoutMs: requestTimeoutMs };
   const { status, body } = await withTimeout(hostname, tunnelRequest(dial, address, mesosAgentPort, request));
   if (status !== 200) throw new Error(`the agent on ${hostname} returned HTTP ${status}`);
   const { get_tasks } = JSON.parse(body) as { get_tasks: Record<string, MesosTask[] | undefined> };
@@ -41,7 +41,7 @@ export async function moveApps(marathon: MarathonClient, agentId: string): Promi
   } catch (error) {
     // Upstream Marathon lacks this route. It restarts tasks elsewhere after they are killed.
     if (error instanceof MarathonError && [404, 405].includes(error.status)) return [];
-    if (isPassing(error)) return undefined;
+    if (isTransient(error)) return undefined;
     throw error;
   }
 }

@@ -221,7 +221,7 @@ export async function checkDns(dial: Dial, core: readonly Member[], domain: stri
 }
 
 /** Checks that the load balancer presents the cluster's certificate, and that an ingress proxy behind it is healthy. */
-export async function checkLoadBalancer({ address, httpsPort, domain, caCertificate }: FrontDoor): Promise<void> {
+export async function checkLoadBalancer({ address, httpsPort, domain, caCertificate }: PublicEndpoint): Promise<void> {
   const notReady = (problem: string) =>
     new NotReadyError(`the load balancer at https://${address}:${httpsPort} ${problem}`, undefined, "haproxy");
   const { status } = await sendRequest(`https://marathon.${domain}:${httpsPort}${HEALTH_PATH}`, {
@@ -238,7 +238,7 @@ export async function checkLoadBalancer({ address, httpsPort, domain, caCertific
 }
 
 /** The load balancer's endpoint. */
-export interface FrontDoor {
+export interface PublicEndpoint {
   address: string;
   httpsPort: number;
   domain: string;

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { request } from "node:https";
 import type { AddressInfo } from "node:net";
 import { fixedLookup } from "@drover/lib/http/fixed-lookup";
-import type { FrontDoor } from "../ready/checks";
+import type { PublicEndpoint } from "../ready/checks";
 
 /** Docker retries a request that times out. */
 const idleTimeoutMs = 60_000;
@@ -20,7 +20,7 @@ export interface RegistryProxy {
  */
 export async function openRegistryProxy(
   url: string,
-  { caCertificate, address }: Pick<FrontDoor, "address" | "caCertificate">,
+  { caCertificate, address }: Pick<PublicEndpoint, "address" | "caCertificate">,
 ): Promise<RegistryProxy> {
   const { host } = new URL(url);
   const connection = { ca: caCertificate, servername: "", lookup: fixedLookup(address), timeout: idleTimeoutMs };

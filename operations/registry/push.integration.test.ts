@@ -22,7 +22,7 @@ beforeAll(async () => {
 afterAll(() => removeTestRegistry(registry));
 
 /** A mock load balancer that terminates TLS and forwards the registry's host name. */
-async function frontDoor(): Promise<{ url: string; door: Parameters<typeof openRegistryProxy>[1] }> {
+async function frontDoor(): Promise<{ url: string; proxy: Parameters<typeof openRegistryProxy>[1] }> {
   const authority = await createCertificateAuthority("test");
   const { serverCertificate, serverKey } = await issueServerCertificate(authority, "test.invalid");
   const server = createServer({ cert: serverCertificate, key: serverKey }, (asked, reply) => {
@@ -37,7 +37,7 @@ async function frontDoor(): Promise<{ url: string; door: Parameters<typeof openR
   await once(server, "listening");
   onTestFinished(() => void server.close());
   const url = `https://${host}:${(server.address() as AddressInfo).port}`;
-  return { url, door: { caCertificate: authority.caCertificate, address: "127.0.0.1" } };
+  return { url, proxy: { caCertificate: authority.caCertificate, address: "127.0.0.1" } };
 }
 
 it("pushes through the load balancer only with the password, and keeps the local tags", async () => {
@@ -49,11 +49,11 @@ it("pushes through the load balancer only with the password, and keeps the local
   onTestFinished(async () => void (await docker("rmi", image)));
   const names = () => docker("inspect", "--format", "{{.RepoTags}} {{.RepoDigests}}", image);
   const before = await names();
-  const { url, door: front } = await frontDoor();
-  const door = await openRegistryProxy(url, front);
-  onTestFinished(() => door.close());
+  const { url, proxy: front } = await frontDoor();
+  const proxy = await openRegistryProxy(url, front);
+  onTestFinished(() => proxy.close());
   const push = (what: string, password: string) =>
-    pushImage(what, { registry: door.address, username: "admin", password }, () => {});
+    pushImage(what, { registry: proxy.address, username: "admin", password }, () => {});
 
   await expect(push(image, "wrong")).rejects.toThrow(/was not pushed: .*(denied|unauthorized|no basic auth)/);
   const [name, digest] = (await push(image, "secret")).split("@");

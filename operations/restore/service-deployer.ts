@@ -1,6 +1,6 @@
 import { changeApp } from "@drover/lib/marathon/change-app";
 import type { MarathonClient } from "@drover/lib/marathon/client";
-import { isPassing } from "@drover/lib/marathon/error";
+import { isTransient } from "@drover/lib/marathon/error";
 import { appTrouble, stateOf } from "@drover/lib/marathon/trouble";
 import { poll, retry } from "@drover/lib/poll";
 import type { Plan } from "./plan";
@@ -17,7 +17,7 @@ const force = { force: "true" };
 
 /** Marathon answers 403 while it runs its maximum number of deployments. */
 const isTemporary = (error: Error): boolean =>
-  /Max number .* of running deployments/.test(error.message) || isPassing(error);
+  /Max number .* of running deployments/.test(error.message) || isTransient(error);
 
 /** The Marathon requests of a restore. All of them can be repeated. */
 export class ServiceDeployer {

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { isPassing } from "@drover/lib/marathon/error";
+import type { ClusterAccess } from "@drover/lib/marathon/cluster-access";
+import { isTransient } from "@drover/lib/marathon/error";
 import { appTrouble, isUp, stateOf, troubleEmbeds } from "@drover/lib/marathon/trouble";
 import type { App, TaskFailure } from "@drover/lib/marathon/types";
-import type { Workplace } from "@drover/lib/marathon/workplace";
 import { outputFiles, Sandboxes, type TaskLocation } from "@drover/lib/mesos/sandbox";
 
 const pollMs = 500;
@@ -14,7 +14,7 @@ const stableMs = 2_000;
 const shownLines = 10;
 
 /** The tail of a task's log, formatted for an error. Empty if there is no log. */
-async function logTail(cluster: Workplace, location: TaskLocation): Promise<string> {
+async function logTail(cluster: ClusterAccess, location: TaskLocation): Promise<string> {
   const { frameworkId = "" } = await cluster.marathon.info();
   const sandboxes = new Sandboxes(cluster.link.dial, frameworkId);
   const read = (file: string) => sandboxes.end(location, file, shownLines).catch(() => ({ data: "" }));
@@ -34,7 +34,7 @@ function unhealthyTask({ tasks = [] }: App): (TaskLocation & { cause: string }) 
 }
 
 /** The app's last failure or failing health check, with the tail of the task's log. */
-async function failureDetails(cluster: Workplace, app: App, failure: TaskFailure | undefined): Promise<string> {
+async function failureDetails(cluster: ClusterAccess, app: App, failure: TaskFailure | undefined): Promise<string> {
   if (failure) return `\nLast failure: ${failure.message}${await logTail(cluster, failure)}`;
   const unhealthy = unhealthyTask(app);
   return unhealthy ? `\nFailing health check: ${unhealthy.cause}${await logTail(cluster, unhealthy)}` : "";
@@ -47,7 +47,7 @@ async function failureDetails(cluster: Workplace, app: App, failure: TaskFailure
  * @throws Error with the reason, on timeout
  */
 export async function awaitApp(
-  cluster: Workplace,
+  cluster: ClusterAccess,
   id: string,
   { before, timeoutSeconds }: { before: TaskFailure | undefined; timeoutSeconds: number },
   progress: (line: string) => void,
@@ -61,7 +61,7 @@ export async function awaitApp(
     const embed = ["apps.tasks", ...troubleEmbeds] as const;
     const response = await Promise.all([cluster.marathon.tryFindApp(id, embed), cluster.marathon.queue()]).catch(
       (error) => {
-        if (!isPassing(error) || Date.now() > deadline) throw error;
+        if (!isTransient(error) || Date.now() > deadline) throw error;
         return undefined;
       },
     );

@@ -7,7 +7,7 @@ import { withMarathon } from "./marathon";
 /** Where Chronos runs: `drover:chronos.placement`. */
 export type ChronosPlacement = "core" | "marathon";
 
-const limitMs = 10_000;
+const timeoutMs = 10_000;
 
 export type AskChronos = (method: string, path: string, body?: object) => Promise<TunnelResponse>;
 
@@ -28,7 +28,7 @@ export async function withChronos<T>(
   const link = new ClusterLink(core);
   try {
     return await work(async (method, path, body) => {
-      const request = { method, path, limitMs, ...(body && { body: JSON.stringify(body) }) };
+      const request = { method, path, timeoutMs, ...(body && { body: JSON.stringify(body) }) };
       let lastError = new Error("no Chronos instance is running");
       for (const [address, instancePort] of addresses) {
         try {

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { tunnelRequest } from "@drover/lib/http/tunnel";
 import { MarathonClient } from "@drover/lib/marathon/client";
+import type { ClusterAccess } from "@drover/lib/marathon/cluster-access";
 import type { Answer } from "@drover/lib/marathon/connection";
-import type { Workplace } from "@drover/lib/marathon/workplace";
 import { marathonPort } from "@drover/lib/ports";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
@@ -24,7 +24,7 @@ async function retryDuringElection(send: () => Promise<Answer>): Promise<Answer>
 /** Connects to Marathon through an SSH tunnel. Every instance proxies to the leader. */
 export async function withMarathon<T>(
   core: readonly SshTarget[],
-  work: (workplace: Workplace) => Promise<T>,
+  work: (clusterAccess: ClusterAccess) => Promise<T>,
 ): Promise<T> {
   const link = new ClusterLink(core);
   const marathon = new MarathonClient({
@@ -35,7 +35,7 @@ export async function withMarathon<T>(
           method,
           path: pathname + search,
           body: body === undefined ? undefined : JSON.stringify(body),
-          limitMs: timeoutMs,
+          timeoutMs,
         }),
       ),
   });

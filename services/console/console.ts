@@ -6,7 +6,7 @@ import { Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
 import { AppIsLocked } from "@drover/lib/marathon/change-app";
 import { MarathonClient } from "@drover/lib/marathon/client";
-import { isPassing, MarathonError } from "@drover/lib/marathon/error";
+import { isTransient, MarathonError } from "@drover/lib/marathon/error";
 import type { ErrorBody } from "@drover/lib/marathon/types";
 import { addAppRoutes } from "./api/app-routes";
 import { addDefinitionRoutes } from "./api/definition-routes";
@@ -134,7 +134,7 @@ class MarathonRejection extends HttpError {
 }
 
 function translate(error: unknown): HttpError | undefined {
-  if (isPassing(error)) return new HttpError(502, error.message);
+  if (isTransient(error)) return new HttpError(502, error.message);
   if (error instanceof MarathonError) return new MarathonRejection(error);
   return error instanceof AppIsLocked ? new HttpError(409, error.message) : undefined;
 }

@@ -61,7 +61,7 @@ export class Edge {
         credentials: this.settings.marathonCredentials,
         types: EVENT_TYPES,
         isLight: true,
-        silenceLimitMs: IDLE_TIMEOUT_MS,
+        silenceTimeoutMs: IDLE_TIMEOUT_MS,
       },
       {
         onConnected: (url) => {

@@ -199,10 +199,10 @@ export class Driver {
   /**
    * Adopts the mounts of an earlier process. A mount is kept while containers use it and its lease can be acquired.
    * @param mounted the volumes that are mounted on this slave
-   * @param leaseLimitMs how long to wait for a lease before fencing its mount
+   * @param leaseTimeoutMs how long to wait for a lease before fencing its mount
    */
-  async recoverMounts(mounted: readonly string[], leaseLimitMs: number): Promise<void> {
-    await Promise.all(mounted.map((name) => this.queue.run(name, () => this.recoverMount(name, leaseLimitMs))));
+  async recoverMounts(mounted: readonly string[], leaseTimeoutMs: number): Promise<void> {
+    await Promise.all(mounted.map((name) => this.queue.run(name, () => this.recoverMount(name, leaseTimeoutMs))));
   }
 
   /** Detaches unused volumes that the cloud still has attached here. */
@@ -218,13 +218,13 @@ export class Driver {
     }
   }
 
-  private async recoverMount(name: string, leaseLimitMs: number): Promise<void> {
+  private async recoverMount(name: string, leaseTimeoutMs: number): Promise<void> {
     const { leases, local: open, log } = this.args;
     const local = open(name);
     await local.adopt();
     this.here.set(name, local);
     try {
-      await leases.acquire(name, leaseLimitMs);
+      await leases.acquire(name, leaseTimeoutMs);
     } catch (error) {
       log.error({ volume: name, error: (error as Error).message }, "mounted without a lease: fencing");
       await this.fence(name, performance.now() + recoveryCutMs);

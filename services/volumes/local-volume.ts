@@ -28,7 +28,7 @@ const dataName = "data";
 const pollMs = 20;
 
 /** How long unmounting a busy file system is retried after its users were stopped. */
-const leaveLimitMs = 10_000;
+const leaveTimeoutMs = 10_000;
 
 /** One volume on this slave: its device, its mount and its users. */
 export class LocalVolume {
@@ -182,7 +182,7 @@ export class LocalVolume {
 
   /** A process that was flushing during the shutdown keeps the file system busy for a moment. */
   private async unmountPatiently(): Promise<void> {
-    const end = performance.now() + leaveLimitMs;
+    const end = performance.now() + leaveTimeoutMs;
     for (;;) {
       try {
         return await this.unmount();

@@ -16,14 +16,14 @@ import { ensure, until } from "./support/until";
 const name = "of-console";
 
 it("the console creates, scales, rolls back and removes an app", async () => {
-  const { frontDoor: door, outputs } = await LocalCluster.running();
+  const { frontDoor: endpoint, outputs } = await LocalCluster.running();
   const browser = await startBrowser();
   onTestFinished(async () => {
     await browser.close();
-    await door.request("marathon", `/v2/apps/${name}?force=true`, { method: "DELETE", password: true });
+    await endpoint.request("marathon", `/v2/apps/${name}?force=true`, { method: "DELETE", password: true });
     await until(`the end of ${name}'s tasks`, 60, async () => {
-      const { tasks } = await door.marathon<{ tasks: { appId: string }[] }>("/v2/tasks");
-      const deployments = await door.marathon<unknown[]>("/v2/deployments");
+      const { tasks } = await endpoint.marathon<{ tasks: { appId: string }[] }>("/v2/tasks");
+      const deployments = await endpoint.marathon<unknown[]>("/v2/deployments");
       ensure(!JSON.stringify([tasks, deployments]).includes(name), deployments);
       return true;
     });
@@ -45,7 +45,7 @@ it("the console creates, scales, rolls back and removes an app", async () => {
   await scaleApp(page, 2, "healthy");
 
   await until(`${name} behind the load balancer`, 30, async () => {
-    const answer = await door.request(name, "/?for-the-log");
+    const answer = await endpoint.request(name, "/?for-the-log");
     ensure(answer.status === 200, answer);
     return true;
   });
@@ -58,7 +58,7 @@ it("the console creates, scales, rolls back and removes an app", async () => {
 
   await page.getByRole("link", { name: "Routes" }).click();
   const route = page.getByRole("table", { name: "routes" }).getByRole("row", { name });
-  expect(await route.textContent()).toContain(door.host(name));
+  expect(await route.textContent()).toContain(endpoint.host(name));
   await route.getByRole("link", { name, exact: true }).click();
   await removeApp(page);
 });

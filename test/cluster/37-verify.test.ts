@@ -38,7 +38,7 @@ it("`drover diagnose` collects every machine's logs and no secret", async () => 
   const { stdout, seconds } = await succeeded(run("./drover", ["diagnose"]));
   const archive = stdout.trim();
   onTestFinished(() => rmSync(archive));
-  const tar = (words: string) => exec("tar", [words, archive], { limitMs: 60_000 });
+  const tar = (words: string) => exec("tar", [words, archive], { timeoutMs: 60_000 });
   const names = await tar("-tzf");
   for (const name of ["ops120/marathon.log", "ops100/zookeeper.txt", "slave-001/mesos-agent.log", "mesos.json"]) {
     expect(names).toContain(`/${name}\n`);

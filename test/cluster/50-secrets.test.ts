@@ -59,7 +59,7 @@ it("no secret appears in a command line or the output of an update", async () =>
   });
   let samples = 0;
   while (running) {
-    expect(leaks(await exec("ps", ["-eww", "-o", "args"], { limitMs: 10_000 }))).toEqual([]);
+    expect(leaks(await exec("ps", ["-eww", "-o", "args"], { timeoutMs: 10_000 }))).toEqual([]);
     samples++;
     await delay(100);
   }

@@ -10,9 +10,9 @@ import { keyFile, knownHosts } from "../../components/machines/ssh-options";
 import { npm, pulumi, RunningCommand, succeeded } from "./support/cli";
 import { type ContainerStart, dockerObjectsOf, runningContainers } from "./support/engine";
 import { stack } from "./support/environment";
-import { FrontDoor } from "./support/front-door";
 import { Load } from "./support/load";
 import { demoNginxFile, LocalCluster } from "./support/local";
+import { PublicEndpoint } from "./support/public-endpoint";
 import { ensure, until } from "./support/until";
 import { updated } from "./support/update";
 
@@ -46,16 +46,16 @@ const app = {
 const job = { name: "kept", command: "true", schedule: "R/2035-01-01T00:00:00Z/P1D", cpus: 0.1, mem: 32, disk: 1 };
 
 /** Ids of the apps and names of the jobs in `ci`. The app's task must be healthy. */
-async function runs(door: FrontDoor) {
-  const { apps } = await door.marathon<{ apps: { id: string; tasksHealthy: number }[] }>("/v2/apps");
-  const { status, body } = await door.request("chronos", "/v1/scheduler/jobs", { password: true });
+async function runs(endpoint: PublicEndpoint) {
+  const { apps } = await endpoint.marathon<{ apps: { id: string; tasksHealthy: number }[] }>("/v2/apps");
+  const { status, body } = await endpoint.request("chronos", "/v1/scheduler/jobs", { password: true });
   ensure(status === 200 && apps.every(({ tasksHealthy }) => tasksHealthy === 1), { apps, status });
   return { apps: apps.map(({ id }) => id), jobs: (JSON.parse(body) as { name: string }[]).map(({ name }) => name) };
 }
 
 /** Processes that Pulumi starts for this checkout: language hosts, plugins and programs. */
 async function pulumiProcesses(): Promise<string[]> {
-  const lines = (await exec("ps", ["-eww", "-o", "pid,args"], { limitMs: 10_000 })).split("\n");
+  const lines = (await exec("ps", ["-eww", "-o", "pid,args"], { timeoutMs: 10_000 })).split("\n");
   const started = [`${binDir}/`, `${pulumiHome}/`, `-root=${root} `, `--pwd ${root} `];
   return lines.filter((line) => started.some((words) => line.includes(words)));
 }
@@ -112,13 +112,17 @@ it("another checkout can neither create a second `ci` nor destroy this one", asy
 });
 
 it("`backup` saves the app and the job, and rejects a non-empty folder", async () => {
-  const door = new FrontDoor(await outputs("ci"));
+  const endpoint = new PublicEndpoint(await outputs("ci"));
   const secret = { method: "POST", body: { value: "kept-secret" } };
-  const { source } = await door.marathon<{ source: string }>("/v2/secrets", secret);
-  await door.marathon("/v2/apps", { method: "POST", body: { ...app, env: { TOKEN: source } } });
-  const posted = await door.request("chronos", "/v1/scheduler/iso8601", { method: "POST", body: job, password: true });
+  const { source } = await endpoint.marathon<{ source: string }>("/v2/secrets", secret);
+  await endpoint.marathon("/v2/apps", { method: "POST", body: { ...app, env: { TOKEN: source } } });
+  const posted = await endpoint.request("chronos", "/v1/scheduler/iso8601", {
+    method: "POST",
+    body: job,
+    password: true,
+  });
   expect(posted.status, posted.body).toBe(204);
-  expect(await until("the app and the job", 90, () => runs(door))).toEqual({ apps: ["/kept"], jobs: ["kept"] });
+  expect(await until("the app and the job", 90, () => runs(endpoint))).toEqual({ apps: ["/kept"], jobs: ["kept"] });
   await succeeded(npm("backup", [saved, "ci"]));
   const again = await npm("backup", [saved, "ci"]);
   expect(again.code).toBe(1);
@@ -141,9 +145,9 @@ it("`down` leaves only the cache and the checkout's state directory", async () =
 
 it("a new `ci` restores the app and the job, and rejects an incomplete backup", async () => {
   await succeeded(npm("up", ["ci"]));
-  const door = new FrontDoor(await outputs("ci"));
+  const endpoint = new PublicEndpoint(await outputs("ci"));
   const nothing = { apps: [], jobs: [] };
-  expect(await until("Marathon and Chronos", 60, () => runs(door))).toEqual(nothing);
+  expect(await until("Marathon and Chronos", 60, () => runs(endpoint))).toEqual(nothing);
 
   const half = mkdtempSync(join(tmpdir(), "drover-half-"));
   for (const name of readdirSync(saved).filter((name) => name !== "manifest.json")) {
@@ -153,10 +157,10 @@ it("a new `ci` restores the app and the job, and rejects an incomplete backup", 
   expect(refused.code).toBe(1);
   expect(refused.output).toContain("is no complete backup: it has no manifest.json, which is written last");
   rmSync(half, { recursive: true });
-  expect(await runs(door)).toEqual(nothing);
+  expect(await runs(endpoint)).toEqual(nothing);
 
   await succeeded(npm("restore", [saved, "ci", "--yes"]));
-  expect(await until("the app and the job", 90, () => runs(door))).toEqual({ apps: ["/kept"], jobs: ["kept"] });
+  expect(await until("the app and the job", 90, () => runs(endpoint))).toEqual({ apps: ["/kept"], jobs: ["kept"] });
 });
 
 it("the first cluster kept its machines and served every request", async () => {

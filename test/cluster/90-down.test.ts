@@ -27,11 +27,11 @@ it("`npm run down` deletes the whole stack and is idempotent", async () => {
 });
 
 it("no machine's mount is left on the host", async () => {
-  const mounts = await exec("cat", ["/proc/self/mounts"], { limitMs: 10_000 });
+  const mounts = await exec("cat", ["/proc/self/mounts"], { timeoutMs: 10_000 });
   expect(mounts).not.toMatch(/drover-selftest-/);
 });
 
 it("no loop device of the database's volume is left on the host", async () => {
-  const devices = await exec("losetup", ["--list", "--noheadings", "--output", "BACK-FILE"], { limitMs: 10_000 });
+  const devices = await exec("losetup", ["--list", "--noheadings", "--output", "BACK-FILE"], { timeoutMs: 10_000 });
   expect(devices).not.toContain("/volumes/postgis/");
 });

@@ -32,7 +32,7 @@ function acceptsArguments(present: readonly string[], released: readonly string[
 
 const commands = presentCommands();
 const routes = await listRoutes((path) => import(join(root, path)), builders);
-const benchmarks = exec(process.execPath, ["--require", "tsx/cjs", "bench/main.ts"], { cwd: root, limitMs: 80_000 })
+const benchmarks = exec(process.execPath, ["--require", "tsx/cjs", "bench/main.ts"], { cwd: root, timeoutMs: 80_000 })
   .catch((error: ExecError) => error.output)
   .then(benchmarksIn);
 

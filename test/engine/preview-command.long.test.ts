@@ -22,7 +22,7 @@ vi.doMock("../../cli/setup");
 vi.doMock("../../cli/terminal/run", () => ({
   async runPulumi(args: string[]) {
     const { pulumi } = await import("../../cli/pulumi/stack");
-    const result = await pulumi(args, { limitMs: 200_000 }).catch((error: { output: string }) => error);
+    const result = await pulumi(args, { timeoutMs: 200_000 }).catch((error: { output: string }) => error);
     printed += typeof result === "string" ? result : result.output;
     return typeof result === "string" ? 0 : 1;
   },

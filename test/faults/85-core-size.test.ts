@@ -5,8 +5,8 @@ import { configFile, outputs } from "../../cli/pulumi/stack";
 import { brickFolder } from "../../components/storage/gluster-options";
 import { npm, succeeded } from "../cluster/support/cli";
 import { docker } from "../cluster/support/engine";
-import { FrontDoor } from "../cluster/support/front-door";
 import { fourLetterWord } from "../cluster/support/machine";
+import { PublicEndpoint } from "../cluster/support/public-endpoint";
 import { ensure, until } from "../cluster/support/until";
 import { killAt } from "./support/kill-at";
 import { Outages } from "./support/outages";
@@ -36,7 +36,7 @@ function configure(ids: number[], more: object = {}): void {
   writeFileSync(file, stringify({ ...(existsSync(file) && parse(readFileSync(file, "utf8"))), config }));
 }
 
-let frontDoor: FrontDoor;
+let frontDoor: PublicEndpoint;
 const markers: string[] = [];
 
 /** Writes a new marker to Marathon, Chronos, the masters' replicated log and the shared volume. */
@@ -85,7 +85,7 @@ async function resize(ids: number[], before?: () => Promise<void>): Promise<void
   const values = await outputs(stack);
   const proxies = values.machines
     .filter(({ role }) => role === "slave")
-    .map(({ address }) => new FrontDoor({ ...values, frontDoorAddress: address }));
+    .map(({ address }) => new PublicEndpoint({ ...values, frontDoorAddress: address }));
   const served = ({ status }: { status: number }) => ensure(status === 200, status);
   const outages = new Outages({
     app: () => Promise.any(proxies.map((proxy) => proxy.requestPlain("demo-nginx", "/", 80).then(served))),
@@ -107,7 +107,7 @@ async function resize(ids: number[], before?: () => Promise<void>): Promise<void
 beforeAll(async () => {
   configure([1]);
   await succeeded(up());
-  frontDoor = new FrontDoor(await outputs(stack));
+  frontDoor = new PublicEndpoint(await outputs(stack));
   await until("the app", 300, () => succeeded(npm("deploy", ["apps/demo-nginx/app.json", "-e", stack])));
 });
 

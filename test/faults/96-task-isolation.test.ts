@@ -4,8 +4,8 @@ import { outputs } from "../../cli/pulumi/stack";
 import { agentFolder } from "../../components/core/ports";
 import { type OpenPort, openPorts } from "../../templates/firewall/open-ports";
 import { run, succeeded } from "../cluster/support/cli";
-import { FrontDoor } from "../cluster/support/front-door";
 import { expectDocumentedPorts } from "../cluster/support/listening";
+import { PublicEndpoint } from "../cluster/support/public-endpoint";
 import { until } from "../cluster/support/until";
 import { core, on, slave, stack } from "./support/secure";
 
@@ -39,7 +39,7 @@ wait)`;
 
 const found = (line: string) => line.trim().split(" ").slice(1).sort();
 
-let frontDoor: FrontDoor;
+let frontDoor: PublicEndpoint;
 
 const post = (kind: string, body: object) => {
   const [service, path] = kind === "jobs" ? ["chronos", "/v1/scheduler/iso8601"] : ["marathon", `/v2/${kind}`];
@@ -48,7 +48,7 @@ const post = (kind: string, body: object) => {
 
 beforeAll(async () => {
   await drover("up", stack);
-  frontDoor = new FrontDoor(await outputs(stack));
+  frontDoor = new PublicEndpoint(await outputs(stack));
   expect(await on("slave-000", `cat ${firewall}`)).toContain("-A DROVER-TASKS -d 169.254.169.254 -j DROP");
   await on(
     "slave-000",

@@ -12,9 +12,9 @@ import type { Logins } from "../../components/auth/logins";
 import { ownFrameworks } from "../../stacks/internal-auth";
 import { pulumi, run, succeeded } from "../cluster/support/cli";
 import { docker } from "../cluster/support/engine";
-import { FrontDoor } from "../cluster/support/front-door";
 import { Load } from "../cluster/support/load";
 import { demoNginxFile } from "../cluster/support/local";
+import { PublicEndpoint } from "../cluster/support/public-endpoint";
 import { until } from "../cluster/support/until";
 import { Outages } from "./support/outages";
 import {
@@ -31,11 +31,11 @@ import {
 } from "./support/secure";
 
 const drover = (...words: string[]) => succeeded(run("./drover", words, { timeoutSeconds: 1100 }));
-const currentFrontDoor = async () => new FrontDoor(await outputs(stack));
+const currentEndpoint = async () => new PublicEndpoint(await outputs(stack));
 const committed = readFileSync(configFile(stack), "utf8");
 
 async function taskIds(): Promise<string[]> {
-  const { tasks } = await (await currentFrontDoor()).marathon<{ tasks: { id: string }[] }>("/v2/apps/demo-nginx/tasks");
+  const { tasks } = await (await currentEndpoint()).marathon<{ tasks: { id: string }[] }>("/v2/apps/demo-nginx/tasks");
   return tasks.map(({ id }) => id).sort();
 }
 
@@ -93,7 +93,7 @@ it("logs, DNS, pulls, pods and the console's shell work", async () => {
     "manifest unknown",
   );
 
-  const frontDoor = await currentFrontDoor();
+  const frontDoor = await currentEndpoint();
   const containers = [{ name: "one", resources: { cpus: 0.1, mem: 32 }, exec: { command: { shell: "sleep 1000" } } }];
   await frontDoor.marathon("/v2/pods", {
     method: "POST",
@@ -109,12 +109,12 @@ it("logs, DNS, pulls, pods and the console's shell work", async () => {
   const { endpoints, credentials, caCertificate, frontDoorAddress } = await outputs(stack);
   const [task] = await taskIds();
   const options = {
-    origin: endpoints.currentFrontDoor,
+    origin: endpoints.currentEndpoint,
     auth: `${credentials.username}:${credentials.password}`,
     ca: caCertificate,
     lookup: fixedLookup(frontDoorAddress),
   };
-  const shell = new WebSocket(`${endpoints.currentFrontDoor}/api/shell/demo-nginx?task=${task}`, options);
+  const shell = new WebSocket(`${endpoints.currentEndpoint}/api/shell/demo-nginx?task=${task}`, options);
   let output = "";
   shell
     .on("open", () => shell.send(Buffer.from("echo answer $((6 * 7)); exit\n")))
@@ -142,7 +142,7 @@ it("no password or key is in the state, user data, logs, process lists, `docker 
   for (const { hostname } of (await outputs(stack)).machines) {
     expectNone((await on(hostname, dumpScript)) + (await docker("inspect", `drover-${stack}-${hostname}`)), hostname);
   }
-  const frontDoor = await currentFrontDoor();
+  const frontDoor = await currentEndpoint();
   expectNone(
     JSON.stringify([await frontDoor.mesos("/state"), await frontDoor.marathon("/config")]),
     "the services' APIs",
@@ -167,7 +167,7 @@ it("a rotation fails no request and kills no task; afterwards the old passwords 
   const [old, tasks] = [await currentLogins(), await taskIds()];
   for (const step of [1, 2, 3]) {
     // During each step, clients trust only the CAs that existed before it.
-    const frontDoor = await currentFrontDoor();
+    const frontDoor = await currentEndpoint();
     const load = new Load(frontDoor, "demo-nginx", 1100);
     const failedWrites: string[] = [];
     const outages = new Outages({

@@ -36,7 +36,7 @@ async function makeServer(name: string, zone: string): Promise<string> {
 }
 
 async function driverOn(server: string, credential: { id: string; secret: string }): Promise<CinderBackend> {
-  const http = new CloudHttp("slave-000", { answerLimitMs: 30_000, changeLimitMs: 20_000, firstPauseMs: 200 });
+  const http = new CloudHttp("slave-000", { answerTimeoutMs: 30_000, changeTimeoutMs: 20_000, firstPauseMs: 200 });
   const login = { credentialId: credential.id, credentialSecret: credential.secret, region: account.OS_REGION_NAME };
   const keystone = new Keystone(http, { authUrl: account.OS_AUTH_URL, ...login });
   // These servers have no kernel, so no disk appears.

@@ -28,8 +28,8 @@ async function startCluster(project: UserProject, drover: (...args: string[]) =>
 
 async function expectNothingLeft(): Promise<void> {
   const filter = ["--quiet", "--filter", `label=drover.stack=${stack}`];
-  expect(await exec("docker", ["ps", "--all", ...filter], { limitMs: 60_000 })).toBe("");
-  expect(await exec("docker", ["volume", "ls", ...filter], { limitMs: 60_000 })).toBe("");
+  expect(await exec("docker", ["ps", "--all", ...filter], { timeoutMs: 60_000 })).toBe("");
+  expect(await exec("docker", ["volume", "ls", ...filter], { timeoutMs: 60_000 })).toBe("");
 }
 
 /** Makes a project's `docker` answer every query about the base image with another image. The host's tag is shared. */
@@ -38,7 +38,7 @@ async function useOtherBaseImage(project: UserProject): Promise<void> {
   const other = `drover-test/other-base:${process.pid}`;
   project.write(".base/Dockerfile", `FROM ${baseImage}\nLABEL drover.test=${stack}\n`);
   await project.run(docker, ["build", "--quiet", "--tag", other, ".base"]);
-  onTestFinished(async () => void (await exec(docker, ["rmi", other], { limitMs: 60_000 })));
+  onTestFinished(async () => void (await exec(docker, ["rmi", other], { timeoutMs: 60_000 })));
   const id = () => project.run("docker", ["image", "inspect", "--format", "{{.Id}}", baseImage]);
   const before = await id();
   project.write(".base/docker", `#!/bin/bash\nexec ${docker} "\${@/#${baseImage}/${other}}"\n`, 0o755);
@@ -74,7 +74,7 @@ it("a cluster moves from a checkout to a package from a git URL without changes"
   const [checkout, project] = [userProject(), userProject()];
   // The working tree is committed to a new repository, so that uncommitted changes are tested too.
   const list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
-  for (const file of (await exec("git", list, { cwd: packageRoot, limitMs: 60_000 })).split("\0")) {
+  for (const file of (await exec("git", list, { cwd: packageRoot, timeoutMs: 60_000 })).split("\0")) {
     const source = join(packageRoot, file);
     if (file !== "" && existsSync(source)) cpSync(source, checkout.path(file), { verbatimSymlinks: true });
   }

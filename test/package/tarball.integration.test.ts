@@ -78,7 +78,7 @@ it("`init` creates a project that holds only the user's files", () => {
 
 it("has the checkout's image tags, from any directory and without Docker", async () => {
   const env = { DOCKER_HOST: "unix:///nonexistent", DROVER_ENV: "local" };
-  const inCheckout = await exec(join(packageRoot, "drover"), ["images"], { cwd: "/", env, limitMs: 100_000 });
+  const inCheckout = await exec(join(packageRoot, "drover"), ["images"], { cwd: "/", env, timeoutMs: 100_000 });
   expect(inCheckout).toMatch(/^marathon +drover\/marathon:[0-9a-f]{12}$/m);
   const command = [`DOCKER_HOST=${env.DOCKER_HOST}`, project.path("node_modules/.bin/drover"), "images"];
   expect(await project.run("env", command, "stacks")).toBe(inCheckout);

@@ -74,11 +74,11 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
   });
 
   it("opens the service ports that the environment lists, from the balancer to the machines", async () => {
-    const door = await build(stack, { ...config, "drover:frontDoor": { ports: [10_001] } });
-    const ports = one(door, "network:LoadBalancer", "front-door").loadBalancingRules.map(
+    const withPort = await build(stack, { ...config, "drover:frontDoor": { ports: [10_001] } });
+    const ports = one(withPort, "network:LoadBalancer", "front-door").loadBalancingRules.map(
       (rule: Inputs) => rule.backendPort,
     );
-    const opened = all(door, "network:NetworkSecurityGroup").flatMap(({ securityRules }) => securityRules);
+    const opened = all(withPort, "network:NetworkSecurityGroup").flatMap(({ securityRules }) => securityRules);
     expect(ports).toEqual([80, 443, 10_001]);
     expect(opened.find(({ name }) => name === "front-door").destinationPortRanges).toEqual(["80", "443", "10001"]);
   });

@@ -114,11 +114,11 @@ describe("openstack", () => {
   });
 
   it("opens the service ports that the environment lists, from the balancer to the machines", async () => {
-    const door = await build("openstack", { ...config, "drover:frontDoor": { ports: [10_001] } });
-    expect(of(door, "loadbalancer/listener:Listener").get("front-door-port-10001").protocolPort).toBe(10_001);
-    const { members } = of(door, "loadbalancer/members:Members").get("front-door-port-10001");
+    const withPort = await build("openstack", { ...config, "drover:frontDoor": { ports: [10_001] } });
+    expect(of(withPort, "loadbalancer/listener:Listener").get("front-door-port-10001").protocolPort).toBe(10_001);
+    const { members } = of(withPort, "loadbalancer/members:Members").get("front-door-port-10001");
     expect(members[0]).toMatchObject({ protocolPort: 10_001, monitorPort: 80 });
-    const rules = [...of(door, "networking/secGroupRule:SecGroupRule").values()];
+    const rules = [...of(withPort, "networking/secGroupRule:SecGroupRule").values()];
     expect(rules.filter(({ portRangeMin }) => portRangeMin === 10_001).map((rule) => rule.remoteIpPrefix)).toEqual([
       "10.77.0.0/20",
       "0.0.0.0/0",

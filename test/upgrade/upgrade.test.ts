@@ -42,8 +42,8 @@ describe.each(releases)("a cluster created by $commit", (release) => {
     await cluster.checkout.pull();
     await cluster.checkout.npm("setup", [], { showsProgress: true });
     if (release.upgradesUnderLoad) {
-      loads.push(...["demo-nginx", "ledger"].map((app) => new Load(cluster.door, app, upgradeTimeoutSeconds)));
-      writer = new Writer(cluster.door);
+      loads.push(...["demo-nginx", "ledger"].map((app) => new Load(cluster.endpoint, app, upgradeTimeoutSeconds)));
+      writer = new Writer(cluster.endpoint);
     }
     try {
       await cluster.up();
@@ -117,7 +117,7 @@ describe.each(releases)("a cluster created by $commit", (release) => {
         const paths = mesosRoutes.map((route) => route.split(" ")[1] ?? "").filter((path) => !/:|\/agent/.test(path));
         const absent: string[] = [];
         for (const path of paths) {
-          if ((await cluster.door.request("mesos", path, { password: true })).status === 404) absent.push(path);
+          if ((await cluster.endpoint.request("mesos", path, { password: true })).status === 404) absent.push(path);
         }
         expect(absent).toEqual([]);
       });
@@ -133,7 +133,7 @@ describe.each(releases)("a cluster created by $commit", (release) => {
     it("restores the backup that the release made", async () => {
       // Unchanged jobs keep the results of runs that are newer than the backup.
       const { jobs } = await userDefinitions(cluster);
-      await cluster.door.marathon("/v2/apps/shop/idle?force=true", { method: "DELETE" });
+      await cluster.endpoint.marathon("/v2/apps/shop/idle?force=true", { method: "DELETE" });
       await chronos(cluster, "DELETE", "job/paused");
       await cluster.on("slave-000", `rm ${sharedFile.path}`);
 

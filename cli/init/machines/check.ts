@@ -12,7 +12,7 @@ const questions = [
   'if [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null; then echo root; else echo "no root"; fi',
 ];
 
-const limitMs = 15_000;
+const timeoutMs = 15_000;
 
 /** The operating systems that set-up is tested on. */
 const systems = ["debian 12"];
@@ -39,7 +39,7 @@ async function look(environment: Environment, machine: PlannedMachine): Promise<
   try {
     const connection = await SshConnection.connect(login);
     try {
-      const answers = (await connection.exec(questions.join("\n"), limitMs)).trim().split("\n");
+      const answers = (await connection.exec(questions.join("\n"), timeoutMs)).trim().split("\n");
       const problems = problemsOf(answers, machine, environment.sharedVolume.enabled);
       if (problems.length > 0) return { what, ok: false, text: problems.join("; ") };
       return { what, ok: true, text: `${answers[0]}, ${answers[1]} MB of memory` };

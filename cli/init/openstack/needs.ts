@@ -1,4 +1,4 @@
-import { doorPorts } from "../../../components/clouds/settings";
+import { publicPorts } from "../../../components/clouds/settings";
 import type { Environment } from "../../../stacks/environment";
 
 /** For the load balancer and the bastion. */
@@ -10,8 +10,8 @@ export const securityGroups = 3;
 /** Neutron's two egress rules per group, two ingress rules for the cluster, and those for SSH and the public ports. */
 export function securityRules(environment: Environment): number {
   const { access, subnet } = environment;
-  const toDoor = Object.keys(doorPorts(environment)).length * new Set([subnet.cidr, ...access.webFrom]).size;
-  return 2 * securityGroups + 2 + access.sshFrom.length + toDoor;
+  const publicRules = Object.keys(publicPorts(environment)).length * new Set([subnet.cidr, ...access.webFrom]).size;
+  return 2 * securityGroups + 2 + access.sshFrom.length + publicRules;
 }
 
 /** One per core machine and slave, plus the bastion, the load balancer, the router and DHCP. */

@@ -8,7 +8,7 @@ import { refused } from "../../../stacks/refused";
 import { registryLogin } from "../../../templates/azure/registry-login";
 import { terminationNotice } from "../../../templates/azure/termination-notice";
 import { proxyVariables } from "../../../templates/cloud-init/mirrors";
-import type { Cloud, FrontDoor, Slaves } from "../../cloud";
+import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import type { LocalSetUp } from "../../local-setup";
 import type { Bastion, CoreMachine } from "../../machines/machine";
 import { joinParts, type MachineParts } from "../../machines/parts";
@@ -20,7 +20,7 @@ import { keepsBlockVolumes, type PlannedVolume } from "../../storage/declared-vo
 import { publishImages } from "../publish";
 import { commonProblems, resourceName, sectionOf, tagsOf } from "../settings";
 import { allowVolumes, type Identities, identities, type OwnRegistry, ownRegistry, volumesRole } from "./access";
-import { type FrontDoorBalancer, frontDoorBalancer, slaveBalancer } from "./balancers";
+import { type PublicBalancer, publicBalancer, slaveBalancer } from "./balancers";
 import { managedDisk } from "./block-volume";
 import { azureResolver, bastionMachine, coreAvailabilitySet, coreMachine, guestAgent } from "./machines";
 import { type ClusterNetwork, clusterNetwork, longestPrefix, slaveRoom } from "./network";
@@ -44,7 +44,7 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
   /** The resource group that slaves may change. It holds the scale sets and block volumes. */
   private readonly slaveScope: Scope;
   private readonly network: ClusterNetwork;
-  private readonly door: FrontDoorBalancer;
+  private readonly endpoint: PublicBalancer;
   private readonly identities: Identities;
   private readonly volumesRole: RoleDefinition;
   private core: readonly CoreMachine[] = [];
@@ -70,7 +70,7 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
     this.scope = scopeOf("group", groups.main);
     this.slaveScope = scopeOf("slaves-group", groups.slaves);
     this.network = clusterNetwork(this.scope);
-    this.door = frontDoorBalancer(this.scope);
+    this.endpoint = publicBalancer(this.scope);
     this.identities = identities({ core: this.scope, slaves: this.slaveScope });
     this.volumesRole = volumesRole(this.scope, this.slaveScope);
     this.registry = environment.registry ? undefined : ownRegistry(this.scope, this.identities);
@@ -89,10 +89,10 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
   }
 
   coreMachines(userData: UserData): CoreMachine[] {
-    const { scope, network, door } = this;
+    const { scope, network, endpoint } = this;
     const base = {
       subnetId: network.core,
-      poolId: door.poolId,
+      poolId: endpoint.poolId,
       identity: this.identities.core.id,
       availabilitySet: scope.settings.zones.length > 0 ? undefined : coreAvailabilitySet(scope),
     };
@@ -101,9 +101,9 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
     return [...this.core];
   }
 
-  frontDoor(): FrontDoor {
-    const address = this.door.address.ipAddress.apply((text) => text ?? "");
-    return { address, httpPort: 80, httpsPort: 443, instance: this.door.balancer.id };
+  frontDoor(): PublicEndpoint {
+    const address = this.endpoint.address.ipAddress.apply((text) => text ?? "");
+    return { address, httpPort: 80, httpsPort: 443, instance: this.endpoint.balancer.id };
   }
 
   blockVolume(volume: PlannedVolume): void {

@@ -3,7 +3,7 @@ import * as network from "@pulumi/azure-native/network";
 import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
-import { doorPorts, resourceName } from "../settings";
+import { publicPorts, resourceName } from "../settings";
 import { allZones, idOf, placed, type Scope } from "./scope";
 
 const type = "Microsoft.Network/loadBalancers";
@@ -26,7 +26,7 @@ const probe = { name: "health", protocol: "Http", numberOfProbes: failures, prob
 /** Azure's maximum idle timeout, in minutes. */
 const longestIdle = 100;
 
-export interface FrontDoorBalancer {
+export interface PublicBalancer {
   balancer: network.LoadBalancer;
   address: network.PublicIPAddress;
   /** What the core machines' network interfaces join. */
@@ -34,7 +34,7 @@ export interface FrontDoorBalancer {
 }
 
 /** The public load balancer in front of the ingress proxies. */
-export function frontDoorBalancer(scope: Scope): FrontDoorBalancer {
+export function publicBalancer(scope: Scope): PublicBalancer {
   const { environment, settings, opts } = scope;
   const part = "front-door";
   const { frontend, pool, probe: health } = parts(scope, part);
@@ -58,7 +58,7 @@ export function frontDoorBalancer(scope: Scope): FrontDoorBalancer {
       frontendIPConfigurations: [{ name: "front", publicIPAddress: { id: address.id } }],
       backendAddressPools: [{ name: "members" }],
       probes: [{ ...probe, intervalInSeconds: probeSeconds.cloud, port: ports.http, requestPath: probePath }],
-      loadBalancingRules: Object.values(doorPorts(environment)).map((port) => ({
+      loadBalancingRules: Object.values(publicPorts(environment)).map((port) => ({
         name: `port-${port}`,
         protocol: "Tcp",
         frontendPort: port,

@@ -3,7 +3,7 @@ import * as privatedns from "@pulumi/azure-native/privatedns";
 import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { formatAddress, type Subnet } from "../../../stacks/addresses";
-import { doorPorts, resourceName } from "../settings";
+import { publicPorts, resourceName } from "../settings";
 import { allZones, placed, type Scope } from "./scope";
 
 /** Ids of the subnets. */
@@ -71,7 +71,7 @@ export function clusterNetwork(scope: Scope): ClusterNetwork {
   const { environment, settings, opts } = scope;
   const { access, subnet } = environment;
   const name = (part: string) => resourceName(environment, part);
-  const ports = Object.values(doorPorts(environment)).map(String);
+  const ports = Object.values(publicPorts(environment)).map(String);
   const front = securityGroup(scope, "core", [{ name: "front-door", ports, from: access.webFrom }]);
   const ssh = securityGroup(scope, "bastion", [{ name: "ssh", ports: ["22"], from: access.sshFrom }]);
   const closed = securityGroup(scope, "slaves", []);

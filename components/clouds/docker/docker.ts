@@ -10,7 +10,7 @@ import { refused } from "../../../stacks/refused";
 import { repositoryFolder } from "../../../stacks/settings/backup";
 import { renderMetaData } from "../../../templates/cloud-init/user-data";
 import { renderLoadBalancer } from "../../../templates/haproxy/load-balancer";
-import type { Cloud, FrontDoor, Slaves } from "../../cloud";
+import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import { engineLimits } from "../../confinement";
 import { imageOf } from "../../images";
 import { hostImage, type LocalSetUp } from "../../local-setup";
@@ -34,7 +34,7 @@ const machineCapabilities = ["CAP_SYS_ADMIN", "CAP_NET_ADMIN", "CAP_SYS_PTRACE"]
 /** Docker's embedded DNS server, which every container on a user-defined network has. */
 const embeddedResolver = "127.0.0.11";
 
-const frontDoorMemoryMb = 64;
+const loadBalancerMemoryMb = 64;
 
 /** Moving a checkout changes the labels, which must not replace machines and disks. */
 const ignoreLabels = ["labels"];
@@ -111,7 +111,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
     return { machines, number: machines.length, instances: machines.map(({ instance }) => instance) };
   }
 
-  frontDoor(core: readonly CoreMachine[]): FrontDoor {
+  frontDoor(core: readonly CoreMachine[]): PublicEndpoint {
     const { httpPort, httpsPort, ports } = this.environment.frontDoor;
     const config = renderLoadBalancer({
       ports,
@@ -129,7 +129,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         image: this.environment.images.haproxy ?? hostImage("haproxy", this.local),
         user: "root",
         restart: "always",
-        ...engineLimits(frontDoorMemoryMb, 1),
+        ...engineLimits(loadBalancerMemoryMb, 1),
         networksAdvanced: [{ name: this.network.name, ipv4Address: frontDoorAddress(this.environment.subnet) }],
         ports: [
           { ip: "127.0.0.1", external: httpPort, internal: 80 },

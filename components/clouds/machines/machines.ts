@@ -5,7 +5,7 @@ import type { Environment, PlannedMachine } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
 import { firewall } from "../../../templates/firewall/firewall";
 import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
-import type { Cloud, FrontDoor, Slaves } from "../../cloud";
+import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import { builtImages } from "../../images";
 import type { LocalSetUp } from "../../local-setup";
 import type { CoreMachine } from "../../machines/machine";
@@ -63,7 +63,7 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
   }
 
   /** There is no load balancer. DNS points at the core machines directly. */
-  frontDoor([first]: readonly CoreMachine[]): FrontDoor {
+  frontDoor([first]: readonly CoreMachine[]): PublicEndpoint {
     if (!first) throw new Error("there is no core machine");
     return { address: first.address, httpPort: ports.http, httpsPort: ports.https, instance: first.instance };
   }

@@ -2,7 +2,7 @@ import * as networking from "@pulumi/openstack/networking";
 import type * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { gatewayAddress, serviceAddresses } from "../../../stacks/addresses";
-import { doorPorts, resourceName } from "../settings";
+import { publicPorts, resourceName } from "../settings";
 import { type Scope, tagsOfStack } from "./scope";
 
 /** A cluster's network and security groups. */
@@ -90,7 +90,7 @@ function securityGroups(scope: Scope): Pick<ClusterNetwork, "cluster" | "front" 
     ingress(`ssh-${cidr.replace("/", "-")}`, bastion, { port: 22, remoteIpPrefix: cidr });
   }
   // Octavia connects from inside the subnet. With keepalived, clients keep their own addresses.
-  for (const port of Object.values(doorPorts(environment))) {
+  for (const port of Object.values(publicPorts(environment))) {
     for (const cidr of new Set([environment.subnet.cidr, ...environment.access.webFrom])) {
       ingress(`front-${port}-${cidr.replace("/", "-")}`, front, { port, remoteIpPrefix: cidr });
     }

@@ -11,7 +11,7 @@ import type { Environment } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
-import type { Cloud, FrontDoor, Slaves } from "../../cloud";
+import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import type { LocalSetUp } from "../../local-setup";
 import type { Bastion, CoreMachine } from "../../machines/machine";
 import type { MachineParts } from "../../machines/parts";
@@ -21,9 +21,9 @@ import type { PlannedVolume } from "../../storage/declared-volumes";
 import { publishImages } from "../publish";
 import { commonProblems, resourceName, sectionOf } from "../settings";
 import { cinderVolume } from "./block-volume";
-import { keepalivedFrontDoor, octaviaFrontDoor, virtualAddress } from "./front-door";
 import { bastionMachine, coreMachine, type MachineBase, slaveMachine } from "./machines";
 import { type ClusterNetwork, clusterNetwork } from "./network";
+import { keepalivedEndpoint, octaviaEndpoint, virtualAddress } from "./public-endpoint";
 import type { Scope } from "./scope";
 import { cinderEnv, keystoneUrl } from "./volume-access";
 import { volumeCredential } from "./volume-credential";
@@ -102,10 +102,10 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     return this.environment.core.map((planned) => coreMachine(this.scope, base, planned, userData, resolver));
   }
 
-  frontDoor(core: readonly CoreMachine[]): FrontDoor {
+  frontDoor(core: readonly CoreMachine[]): PublicEndpoint {
     return this.virtual
-      ? keepalivedFrontDoor(this.scope, this.network, this.virtual)
-      : octaviaFrontDoor(this.scope, this.network, core);
+      ? keepalivedEndpoint(this.scope, this.network, this.virtual)
+      : octaviaEndpoint(this.scope, this.network, core);
   }
 
   blockVolume(volume: PlannedVolume): void {

@@ -13,7 +13,7 @@ export interface LoopStore {
 }
 
 /** A thick volume is written out in full. */
-const limitMs = 300_000;
+const timeoutMs = 300_000;
 
 /** A volume as the driver reports it. */
 export interface Found {
@@ -41,7 +41,7 @@ export async function inBlockStore(
     `--device-cgroup-rule=${loopDeviceRule}`,
   ];
   try {
-    const { stdout } = await run("docker", ["run", ...options, image, "store", verb, ...args], { timeout: limitMs });
+    const { stdout } = await run("docker", ["run", ...options, image, "store", verb, ...args], { timeout: timeoutMs });
     return (JSON.parse(stdout) as Found | null) ?? undefined;
   } catch (error) {
     const { stderr, message } = error as Error & { stderr?: string };

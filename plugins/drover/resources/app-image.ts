@@ -3,14 +3,14 @@ import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { exchange } from "@drover/lib/marathon/connection";
 import { poll } from "@drover/lib/poll";
 import type { Progress } from "../../../operations/progress";
-import type { FrontDoor } from "../../../operations/ready/checks";
+import type { PublicEndpoint } from "../../../operations/ready/checks";
 import { openRegistryProxy } from "../../../operations/registry/local-proxy";
 import type { ResourceHandler } from "../server/resource";
 
 export interface AppImageInputs {
   /** A local image, tagged with its content's digest. It keeps its name in the registry. */
   image: string;
-  frontDoor: FrontDoor;
+  frontDoor: PublicEndpoint;
   username: string;
   /** Secret. */
   password: string;
@@ -21,7 +21,7 @@ const routeTimeoutMs = 30_000;
 const pollMs = 500;
 
 /** Waits until the registry asks for a password through the load balancer. */
-async function waitForRegistry(url: URL, { address, caCertificate }: FrontDoor): Promise<void> {
+async function waitForRegistry(url: URL, { address, caCertificate }: PublicEndpoint): Promise<void> {
   const connection = { urls: [], ca: caCertificate, lookup: fixedLookup(address) };
   let status: number | undefined;
   const asksForPassword = async () => {

@@ -8,10 +8,10 @@ import {
   checkSlaveProxies,
   chronosLeader,
   electedMaster,
-  type FrontDoor,
   type Member,
   marathonLeader,
   NotReadyError,
+  type PublicEndpoint,
   slavesRegistered,
   zooKeeperQuorum,
 } from "../../../operations/ready/checks";
@@ -31,7 +31,7 @@ export interface ClusterReadyInputs {
   slaveCount: number;
   /** Where the cloud upgrades slaves itself: the `drover_revision` attributes of upgraded agents. */
   revisions?: string[];
-  frontDoor: FrontDoor;
+  frontDoor: PublicEndpoint;
   /** The core machines' instance ids. */
   machineIds: string[];
   /** The ids of slaves and containers. Any change repeats the check. */

@@ -30,7 +30,7 @@ export interface GateInputs {
 }
 
 const pollMs = 500;
-const checkLimitMs = 15_000;
+const checkTimeoutMs = 15_000;
 
 /**
  * Runs the health check directly, because Docker's own interval is long. A lost connection says nothing about the
@@ -43,7 +43,7 @@ async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void
   let connection: SshConnection | undefined;
   const probe = async () => {
     if (connection === undefined || connection.isClosed) connection = await SshConnection.connect(machine);
-    await connection.exec(check, checkLimitMs);
+    await connection.exec(check, checkTimeoutMs);
     await inSync[container]?.(link.dial, machine);
   };
   const retryIf = ({ message }: Error) => {

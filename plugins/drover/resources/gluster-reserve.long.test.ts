@@ -10,7 +10,7 @@ import { type GlusterVolumeInputs, glusterVolume } from "./gluster-volume";
 
 vi.setConfig({ testTimeout: 300_000 });
 
-const limitMs = 120_000;
+const timeoutMs = 120_000;
 const { uid, gid } = diskReserve(environmentOf("test", {}));
 const progress = () => {};
 let machines: Machines;
@@ -41,7 +41,7 @@ async function emptyVolume(): Promise<void> {
   await waitFor(
     "the volume to accept writes",
     () => run("echo text > /mnt/client/small; sync /mnt/client/small"),
-    limitMs,
+    timeoutMs,
     500,
   );
 }
@@ -69,7 +69,7 @@ install -d -m 777 /small/quorum`);
   await glusterVolume.create(inputs, progress);
   await run("mount -t glusterfs localhost:/gv0 /mnt/client");
 }, 600_000);
-afterAll(() => machines.remove(), limitMs);
+afterAll(() => machines.remove(), timeoutMs);
 
 it("without a reserve, a client takes the quorum's space", async () => {
   expect(await isFull(fill)).toBe(true);
@@ -98,7 +98,7 @@ it.each([
 it("rejects writes before the disk is full, which also protects disks that Drover has not formatted", async () => {
   // Other data on the disk leaves less than the margin, but more than ext4's reserved blocks.
   await run("fallocate -l $(($(df -B1 --output=avail /small | tail -n 1) - 30000000)) /small/other");
-  await waitFor("writes to be rejected", () => isFull("touch /mnt/client/new-$RANDOM"), limitMs, 500);
+  await waitFor("writes to be rejected", () => isFull("touch /mnt/client/new-$RANDOM"), timeoutMs, 500);
   await expect(writeAs("1234:1234")).resolves.toBe("");
   await run("rm /small/other /small/quorum/log");
   await emptyVolume();
@@ -110,7 +110,7 @@ it("rejects new files while few inodes are free, until files are deleted", async
   await run(`mkdir /small/other; cd /small/other; seq ${(await freeInodes()) - 220} | xargs touch`);
   await failure("cd /mnt/client; seq 30 | xargs touch");
   const isBlocked = () => isFull("rm -f /mnt/client/probe; touch /mnt/client/probe");
-  await waitFor("new files to be rejected", isBlocked, limitMs, 2000);
+  await waitFor("new files to be rejected", isBlocked, timeoutMs, 2000);
   expect(await freeInodes()).toBeGreaterThan(0);
   await expectQuorumCanWrite();
   await run("rm -r /small/other");

@@ -18,7 +18,7 @@ export interface MachineTrustInputs {
   timeoutSeconds: number;
 }
 
-const commandLimitMs = 60_000;
+const commandTimeoutMs = 60_000;
 
 /** Replaces the files atomically, because a truncated authorized_keys would lock everyone out. */
 const script = ({ machine: { user }, authorizedKeys, authorities }: MachineTrustInputs) => `set -eu
@@ -38,7 +38,7 @@ async function installTrust(inputs: MachineTrustInputs, progress: Progress): Pro
   const probe = { command: "sudo -n true", label: "sudo" };
   const connection = await waitForSsh(machine, probe, bootLog, timeoutSeconds, progress);
   try {
-    await connection.exec("sudo sh", commandLimitMs, Readable.from([script(inputs)]));
+    await connection.exec("sudo sh", commandTimeoutMs, Readable.from([script(inputs)]));
   } finally {
     connection.close();
   }

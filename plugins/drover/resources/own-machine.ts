@@ -33,7 +33,7 @@ export interface OwnMachineOutputs {
 /** The server is already running, so it should respond at once. */
 const answerLimitSeconds = 30;
 
-const scriptLimitMs = 5 * 60_000;
+const scriptTimeoutMs = 5 * 60_000;
 
 /** The prefix of a command that needs root. */
 const asRoot = ({ user }: SshTarget) => (user === "root" ? "" : "sudo -n ");
@@ -42,7 +42,7 @@ const asRoot = ({ user }: SshTarget) => (user === "root" ? "" : "sudo -n ");
 async function runScript(connection: SshConnection, script: string): Promise<string> {
   const command = `f=$(mktemp) && trap 'rm -f $f' EXIT && cat >$f && ${asRoot(connection.target)}sh $f </dev/null`;
   try {
-    return await connection.exec(command, scriptLimitMs, Readable.from([script]));
+    return await connection.exec(command, scriptTimeoutMs, Readable.from([script]));
   } catch (error) {
     const said = /exited with code \d+: (.+)$/s.exec((error as Error).message)?.[1];
     throw said ? new Error(`${connection.target.hostname} cannot be set up: ${said}`) : error;

@@ -36,14 +36,14 @@ const startScript = `sudo sh -euc '
 systemctl start --no-block docker
 ${boundContainers} | xargs -r docker start
 ! systemctl is-enabled --quiet glusterd || systemctl start --no-block glusterd'`;
-const commandLimitMs = 10 * 60_000;
+const commandTimeoutMs = 10 * 60_000;
 
 async function onMachine({ core, hostname }: QuorumGuardInputs, script: string): Promise<void> {
   const machine = core.find((target) => target.hostname === hostname);
   if (!machine) return;
   const connection = await SshConnection.connect(machine);
   try {
-    await connection.exec(script, commandLimitMs);
+    await connection.exec(script, commandTimeoutMs);
   } finally {
     connection.close();
   }

@@ -21,7 +21,7 @@ async function pebbleProgram(): Promise<string> {
   if (!existsSync(program)) {
     const go = await findGo(() => {});
     const env = { ...goCaches, GOBIN: folder, CGO_ENABLED: "0" };
-    await exec(go, ["install", `github.com/letsencrypt/pebble/v2/cmd/pebble@${version}`], { limitMs: 600_000, env });
+    await exec(go, ["install", `github.com/letsencrypt/pebble/v2/cmd/pebble@${version}`], { timeoutMs: 600_000, env });
   }
   return program;
 }

@@ -4,14 +4,14 @@ import { CloudError } from "./cloud-error";
 /** Timeouts and intervals in milliseconds. The defaults suit real clouds. */
 export interface Pace {
   /** For one response. */
-  answerLimitMs: number;
+  answerTimeoutMs: number;
   /** For an operation to finish, such as creating, attaching or detaching. */
-  changeLimitMs: number;
+  changeTimeoutMs: number;
   /** Between polls or retries. It grows by a fifth each time, up to tenfold. */
   firstPauseMs: number;
 }
 
-export const usualPace: Pace = { answerLimitMs: 30_000, changeLimitMs: 100_000, firstPauseMs: 1_000 };
+export const usualPace: Pace = { answerTimeoutMs: 30_000, changeTimeoutMs: 100_000, firstPauseMs: 1_000 };
 
 const tries = 6;
 const growth = 1.2;
@@ -61,20 +61,20 @@ export class CloudHttp {
       }
       if (!again || left === 0) throw outcome instanceof CloudError ? outcome : this.refusal(call, outcome);
       const asked = outcome instanceof CloudError ? 0 : Number(outcome.headers.get("retry-after")) * 1000;
-      await delay(asked > 0 ? Math.min(asked, this.pace.changeLimitMs) : pauseMs);
+      await delay(asked > 0 ? Math.min(asked, this.pace.changeTimeoutMs) : pauseMs);
       pauseMs *= 2;
     }
   }
 
   /** Polls until there is a result. @throws CloudError with the last observed state */
   async until<T>(volume: string, what: string, look: () => Promise<T | undefined>, seen: () => string): Promise<T> {
-    const end = Date.now() + this.pace.changeLimitMs;
+    const end = Date.now() + this.pace.changeTimeoutMs;
     let pauseMs = this.pace.firstPauseMs;
     for (;;) {
       const found = await look();
       if (found !== undefined) return found;
       if (Date.now() + pauseMs > end) {
-        const detail = `not so after ${this.pace.changeLimitMs} ms; last seen: ${seen()}`;
+        const detail = `not so after ${this.pace.changeTimeoutMs} ms; last seen: ${seen()}`;
         throw new CloudError({ volume, slave: this.slave, call: `wait for ${what}` }, detail);
       }
       await delay(pauseMs);
@@ -96,7 +96,7 @@ export class CloudHttp {
           ...call.headers,
         },
         body: call.body === undefined ? undefined : JSON.stringify(call.body),
-        signal: AbortSignal.timeout(this.pace.answerLimitMs),
+        signal: AbortSignal.timeout(this.pace.answerTimeoutMs),
         redirect: "error",
       });
       const text = await response.text();

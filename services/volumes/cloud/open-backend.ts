@@ -13,7 +13,7 @@ import { LoopBackend } from "./loop/loop-backend";
 import { NoBackend } from "./no-backend";
 
 /** The metadata service is on the local network, so it answers quickly or not at all. */
-const nearbyLimitMs = 5_000;
+const nearbyTimeoutMs = 5_000;
 
 /** A setting that a backend requires. @throws Error that names the variable */
 function needed(value: string | undefined, variable: string): string {
@@ -45,7 +45,7 @@ export async function openBackend(settings: Settings): Promise<Backend> {
     credentialId: needed(cinder.credentialId, "VOLUMES_CINDER_CREDENTIAL_ID"),
     credentialSecret: needed(cinder.credentialSecret, "VOLUMES_CINDER_CREDENTIAL_SECRET"),
   });
-  const server = await ownServerId(new CloudHttp(slave, { ...usualPace, answerLimitMs: nearbyLimitMs }));
+  const server = await ownServerId(new CloudHttp(slave, { ...usualPace, answerTimeoutMs: nearbyTimeoutMs }));
   return new CinderBackend({
     http,
     keystone,

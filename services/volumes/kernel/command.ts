@@ -15,7 +15,7 @@ export class CommandError extends Error {
 
 export interface CommandOptions {
   /** Default 30 s. */
-  limitMs?: number;
+  timeoutMs?: number;
   /** Exit codes that count as success. Default: 0. */
   codes?: readonly number[];
   /** Kills the command with SIGKILL. */
@@ -36,11 +36,11 @@ const maxOutputBytes = 32 * 1024 ** 2;
 export function command(
   program: string,
   args: readonly string[],
-  { limitMs = 30_000, codes = [0], signal }: CommandOptions = {},
+  { timeoutMs = 30_000, codes = [0], signal }: CommandOptions = {},
 ): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
     const env = { ...process.env, LC_ALL: "C" };
-    const options = { timeout: limitMs, killSignal: "SIGKILL" as const, signal, env, maxBuffer: maxOutputBytes };
+    const options = { timeout: timeoutMs, killSignal: "SIGKILL" as const, signal, env, maxBuffer: maxOutputBytes };
     execFile(program, [...args], options, (error, stdout, stderr) => {
       const output = stdout + stderr;
       const code = error === null ? 0 : typeof error.code === "number" ? error.code : undefined;

@@ -5,7 +5,7 @@ import { BadRequest } from "../bad-request";
 import { type CommandOptions, command } from "./command";
 
 /** mkfs and fsck of a large disk may take minutes. */
-const longLimitMs = 600_000;
+const longTimeoutMs = 600_000;
 
 /** blkid(8): nothing recognised on the device. */
 const blkidNothing = 2;
@@ -40,7 +40,7 @@ export async function probe(device: string, options: CommandOptions = {}): Promi
 export async function format(device: string, fs: FileSystem, options: CommandOptions = {}): Promise<void> {
   const words =
     fs === "ext4" ? ["-q", "-F", "-E", "lazy_itable_init=1,lazy_journal_init=1", device] : ["-q", "-f", device];
-  await command(`mkfs.${fs}`, words, { ...options, limitMs: longLimitMs });
+  await command(`mkfs.${fs}`, words, { ...options, timeoutMs: longTimeoutMs });
 }
 
 /** e2fsck(8): 1 = errors were corrected. */
@@ -55,7 +55,7 @@ export async function check(device: string, fs: FileSystem, log: Logger, options
   if (fs === "ext4") {
     const { code, output } = await command("e2fsck", ["-p", device], {
       ...options,
-      limitMs: longLimitMs,
+      timeoutMs: longTimeoutMs,
       codes: [0, e2fsckCorrected],
     });
     if (/recovering journal/.test(output)) log.warn({ device }, "the journal was replayed");
@@ -67,14 +67,14 @@ export async function check(device: string, fs: FileSystem, log: Logger, options
 }
 
 /** A full repair of a large disk reads all its metadata. */
-const repairLimitMs = 6 * 3_600_000;
+const repairTimeoutMs = 6 * 3_600_000;
 
 /**
  * Checks an unmounted file system fully and repairs it. Both tools find a backup of a damaged superblock.
  * @returns the tool's report
  */
 export async function repair(device: string, fs: FileSystem, options: CommandOptions = {}): Promise<string> {
-  const limits = { ...options, limitMs: repairLimitMs };
+  const limits = { ...options, timeoutMs: repairTimeoutMs };
   if (fs === "xfs") return (await command("xfs_repair", [device], limits)).output;
   return (await command("e2fsck", ["-f", "-y", device], { ...limits, codes: [0, e2fsckCorrected] })).output;
 }
@@ -88,12 +88,12 @@ export async function mount(
 ): Promise<void> {
   await mkdir(mountPoint, { recursive: true });
   const words = ["-t", fs, "-o", fs === "xfs" ? "nouuid,nodev" : "nodev", device, mountPoint];
-  await command("mount", words, { ...options, limitMs: 110_000 });
+  await command("mount", words, { ...options, timeoutMs: 110_000 });
 }
 
 /** Unmounts, which flushes all data, and removes the mount point. */
 export async function unmount(mountPoint: string): Promise<void> {
-  await command("umount", [mountPoint], { limitMs: 120_000 });
+  await command("umount", [mountPoint], { timeoutMs: 120_000 });
   await rmdir(mountPoint);
 }
 
@@ -101,8 +101,8 @@ export async function unmount(mountPoint: string): Promise<void> {
 export async function fillUnmounted(device: string, fs: FileSystem, options: CommandOptions = {}): Promise<void> {
   if (fs !== "ext4" || !(await hasRoom(device, options))) return;
   // resize2fs requires a full check first.
-  await command("e2fsck", ["-f", "-p", device], { ...options, limitMs: longLimitMs, codes: [0, e2fsckCorrected] });
-  await command("resize2fs", [device], { ...options, limitMs: longLimitMs });
+  await command("e2fsck", ["-f", "-p", device], { ...options, timeoutMs: longTimeoutMs, codes: [0, e2fsckCorrected] });
+  await command("resize2fs", [device], { ...options, timeoutMs: longTimeoutMs });
 }
 
 async function hasRoom(device: string, options: CommandOptions): Promise<boolean> {
@@ -115,13 +115,13 @@ async function hasRoom(device: string, options: CommandOptions): Promise<boolean
 
 /** Grows a mounted file system to its device's size. For ext4 this needs CAP_SYS_RESOURCE. */
 export async function fillMounted(device: string, fs: FileSystem, mountPoint: string): Promise<void> {
-  if (fs === "ext4") await command("resize2fs", [device], { limitMs: longLimitMs });
-  else await command("xfs_growfs", [mountPoint], { limitMs: longLimitMs });
+  if (fs === "ext4") await command("resize2fs", [device], { timeoutMs: longTimeoutMs });
+  else await command("xfs_growfs", [mountPoint], { timeoutMs: longTimeoutMs });
 }
 
 /** Flushes a file system's cached writes. */
 export async function writeOut(mountPoint: string): Promise<void> {
-  await command("sync", ["--file-system", mountPoint], { limitMs: 120_000 });
+  await command("sync", ["--file-system", mountPoint], { timeoutMs: 120_000 });
 }
 
 /**
@@ -129,7 +129,7 @@ export async function writeOut(mountPoint: string): Promise<void> {
  * machine's own file system below it would be shut down instead.
  */
 export async function shutDown(mountPoint: string): Promise<void> {
-  await command("xfs_io", ["-x", "-c", "shutdown", mountPoint], { limitMs: 5_000 });
+  await command("xfs_io", ["-x", "-c", "shutdown", mountPoint], { timeoutMs: 5_000 });
 }
 
 /** Runs `work` while the file system is frozen: all data is on the device, and writers block. */

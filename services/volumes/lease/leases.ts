@@ -68,10 +68,10 @@ export class Leases {
   /**
    * Acquires a volume's lease, waiting while another slave holds it. A lease from an earlier process of this slave is
    * taken over at once.
-   * @throws Error after `limitMs`, which names the holder or ZooKeeper's last error
+   * @throws Error after `waitMs`, which names the holder or ZooKeeper's last error
    */
-  async acquire(name: string, limitMs: number): Promise<void> {
-    const end = performance.now() + limitMs;
+  async acquire(name: string, waitMs: number): Promise<void> {
+    const end = performance.now() + waitMs;
     let reason = "no session with ZooKeeper";
     for (;;) {
       while (this.losing.has(name)) await this.losing.get(name);
@@ -86,7 +86,7 @@ export class Leases {
         this.unreleased.add(name);
       }
       if (performance.now() > end) {
-        throw new Error(`cannot acquire the lease of volume ${name} within ${Math.round(limitMs)} ms: ${reason}`);
+        throw new Error(`cannot acquire the lease of volume ${name} within ${Math.round(waitMs)} ms: ${reason}`);
       }
       await delay(retryMs);
     }

@@ -8,7 +8,7 @@ export interface ContainerStart {
 
 /** Runs the Docker CLI against the host's engine. */
 export function docker(...args: string[]): Promise<string> {
-  return exec("docker", args, { limitMs: 60_000 });
+  return exec("docker", args, { timeoutMs: 60_000 });
 }
 
 const lines = (text: string) => text.split("\n").filter((line) => line !== "");

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { FrontDoor } from "./front-door";
+import type { PublicEndpoint } from "./public-endpoint";
 
 const pauseMs = 100;
 
@@ -14,16 +14,16 @@ export class Load {
   private stopped = false;
   private readonly running: Promise<void>;
 
-  constructor(door: Pick<FrontDoor, "request">, app: string, timeoutSeconds: number) {
-    this.running = this.run(door, app, Date.now() + timeoutSeconds * 1000);
+  constructor(endpoint: Pick<PublicEndpoint, "request">, app: string, timeoutSeconds: number) {
+    this.running = this.run(endpoint, app, Date.now() + timeoutSeconds * 1000);
   }
 
-  private async run(door: Pick<FrontDoor, "request">, app: string, end: number): Promise<void> {
+  private async run(endpoint: Pick<PublicEndpoint, "request">, app: string, end: number): Promise<void> {
     while (!this.stopped && Date.now() < end) {
       const started = Date.now();
       this.requests++;
       try {
-        const { status } = await door.request(app, "/", { timeoutSeconds: patienceSeconds });
+        const { status } = await endpoint.request(app, "/", { timeoutSeconds: patienceSeconds });
         if (status !== 200) this.failures.push(`${new Date(started).toISOString()} status ${status}`);
       } catch (error) {
         this.failures.push(`${new Date(started).toISOString()} ${(error as Error).message}`);

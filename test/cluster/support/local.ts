@@ -4,7 +4,7 @@ import { root } from "../../../cli/host/paths";
 import { type Outputs, outputs, stackExists } from "../../../cli/pulumi/stack";
 import { npm, succeeded } from "./cli";
 import { stack } from "./environment";
-import { FrontDoor } from "./front-door";
+import { PublicEndpoint } from "./public-endpoint";
 import { ensure, until } from "./until";
 
 /** The fields of a Marathon task that the tests read. */
@@ -20,10 +20,10 @@ const healthyTimeoutSeconds = 60;
 
 /** The cluster that the tests share. Each file finds it as the previous one left it, or creates it. */
 export class LocalCluster {
-  readonly frontDoor: FrontDoor;
+  readonly frontDoor: PublicEndpoint;
 
   private constructor(readonly outputs: Outputs) {
-    this.frontDoor = new FrontDoor(outputs);
+    this.frontDoor = new PublicEndpoint(outputs);
   }
 
   static async running(): Promise<LocalCluster> {

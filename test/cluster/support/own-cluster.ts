@@ -8,7 +8,7 @@ import { Machines } from "../../../plugins/drover/test/machines";
 import { slaveName } from "../../../stacks/addresses";
 import { npm } from "./cli";
 import { docker } from "./engine";
-import { FrontDoor } from "./front-door";
+import { PublicEndpoint } from "./public-endpoint";
 
 /** A cluster on servers that Drover did not create. */
 export class ExistingServersCluster {
@@ -64,8 +64,8 @@ export class ExistingServersCluster {
     );
   }
 
-  async frontDoor(): Promise<FrontDoor> {
-    return new FrontDoor(await outputs(this.stack));
+  async frontDoor(): Promise<PublicEndpoint> {
+    return new PublicEndpoint(await outputs(this.stack));
   }
 
   /** Removes the cluster and its machines, whatever their state. */

@@ -8,8 +8,8 @@ export function setSlaves(count: number): Promise<CommandResult> {
 }
 
 /** Addresses of the active agents. */
-export async function registeredSlaves({ frontDoor: door }: LocalCluster): Promise<string[]> {
-  const { slaves } = await door.mesos<{ slaves: { hostname: string; active: boolean }[] }>("/slaves");
+export async function registeredSlaves({ frontDoor: endpoint }: LocalCluster): Promise<string[]> {
+  const { slaves } = await endpoint.mesos<{ slaves: { hostname: string; active: boolean }[] }>("/slaves");
   return slaves
     .filter(({ active }) => active)
     .map(({ hostname }) => hostname)

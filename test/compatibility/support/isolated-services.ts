@@ -8,7 +8,7 @@ import { catalogue } from "../../../cli/images/catalogue";
 import type { Get } from "../../upgrade/support/snapshot";
 import { type SavedTree, writeTree } from "./zookeeper-trees";
 
-const startLimitMs = 120_000;
+const startTimeoutMs = 120_000;
 
 /**
  * This working tree's ZooKeeper, Marathon and Chronos, without Mesos. Their network has no route out, because Marathon
@@ -21,8 +21,8 @@ export class IsolatedServices {
   private zookeeper = "";
 
   async start(): Promise<void> {
-    const recipes = catalogue.filter(({ name }) => ["zookeeper", "marathon", "chronos"].includes(name));
-    this.images = await buildImages(recipes, () => {});
+    const specs = catalogue.filter(({ name }) => ["zookeeper", "marathon", "chronos"].includes(name));
+    this.images = await buildImages(specs, () => {});
     await docker("network", "create", "--internal", "--label", "drover.test=compatibility", this.network);
     const address = await this.run("zookeeper", { ZOO_ADMINSERVER_ENABLED: "false", ZK_SERVER_HEAP: "128" });
     this.zookeeper = `${address}:${zooKeeperPort}`;
@@ -33,7 +33,7 @@ export class IsolatedServices {
     const earlier = this.containers.splice(1);
     if (earlier.length > 0) await docker("rm", "--force", ...earlier);
     const connect = () => ZookeeperClient.connect({ servers: [this.zookeeper], sessionTimeoutMs: 20_000 });
-    const client = await waitFor("ZooKeeper", connect, startLimitMs, 200);
+    const client = await waitFor("ZooKeeper", connect, startTimeoutMs, 200);
     try {
       for (const { path, nodes } of trees) await writeTree(client, path, nodes);
     } finally {
@@ -59,7 +59,7 @@ export class IsolatedServices {
     const marathon = api(`http://${marathonAddress}:${marathonPort}`);
     const scheduler = api(`http://${chronosAddress}:${chronosPort}/v1/scheduler/`);
     const bothLead = () => Promise.all([marathon("/v2/apps"), scheduler("jobs")]);
-    await waitFor("Marathon and Chronos to lead", bothLead, startLimitMs, 200).catch(async (error: Error) => {
+    await waitFor("Marathon and Chronos to lead", bothLead, startTimeoutMs, 200).catch(async (error: Error) => {
       const logs = await Promise.all(this.containers.slice(1).map((id) => docker("logs", "--tail", "10", id)));
       throw new Error(`${error.message}\n${logs.join("\n")}`, { cause: error.cause });
     });

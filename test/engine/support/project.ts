@@ -122,7 +122,7 @@ export class Project {
     const named = words[0] === "stack" ? words : [...words, "--stack", this.stack];
     const result = (ok: boolean, output: string) => ({ ok, output, seconds: (performance.now() - started) / 1000 });
     try {
-      const options = { cwd: this.folder, env: this.env, limitMs: 10 * minuteMs };
+      const options = { cwd: this.folder, env: this.env, timeoutMs: 10 * minuteMs };
       return result(true, await exec("pulumi", [...named, "--non-interactive"], options));
     } catch (error) {
       if (error instanceof ExecError && error.code !== undefined) return result(false, error.output);

@@ -5,8 +5,8 @@ import { checkCluster } from "../../../cli/status/check-cluster";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
 import { stack as testStack } from "../../cluster/support/environment";
-import { FrontDoor } from "../../cluster/support/front-door";
 import { fourLetterWord } from "../../cluster/support/machine";
+import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { ensure, until } from "../../cluster/support/until";
 
 /** The environment to inject faults into: three core machines and at least two slaves, on Docker. */
@@ -33,13 +33,13 @@ export class Cluster {
   private constructor(
     readonly outputs: Outputs,
     /** Replaced when the password or the CA changes. */
-    public frontDoor: FrontDoor,
+    public frontDoor: PublicEndpoint,
   ) {}
 
   static async running(): Promise<Cluster> {
     if (!(await stackExists(stack))) await succeeded(npm("up", [stack], { timeoutSeconds: 900 }));
     const values = await outputs(stack);
-    return new Cluster(values, new FrontDoor(values));
+    return new Cluster(values, new PublicEndpoint(values));
   }
 
   names(role: "core" | "slave"): string[] {
@@ -64,7 +64,7 @@ export class Cluster {
   /** Runs a script in a machine's PID namespace, with tools that the machine lacks. */
   async withTools(hostname: string, script: string): Promise<string> {
     const image = "drover-test/fault-tools";
-    const limit = { limitMs: 300_000 };
+    const limit = { timeoutMs: 300_000 };
     await exec("docker", ["build", "--network", "host", "--tag", image, join(__dirname, "tools")], limit);
     const namespaces = [`--pid=container:${container(hostname)}`, "--cap-add=SYS_PTRACE", "--network=none"];
     return exec("docker", ["run", "--rm", ...namespaces, image, "bash", "-c", script], limit);

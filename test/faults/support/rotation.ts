@@ -5,7 +5,7 @@ import { type Outputs, outputs } from "../../../cli/pulumi/stack";
 import { SshConnection } from "../../../operations/ssh/connection";
 import { appRegistry } from "../../../templates/cloud-init/app-registry";
 import { npm, succeeded } from "../../cluster/support/cli";
-import { FrontDoor } from "../../cluster/support/front-door";
+import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { until } from "../../cluster/support/until";
 import { type Cluster, stack } from "./cluster";
 import { killAt } from "./kill-at";
@@ -17,7 +17,7 @@ const app = "/v2/apps/sealed-manually?force=true";
 async function tryCredentials({ credentials, ssh }: Outputs, now: Outputs) {
   const status = (name: string, path: string, login: Login) =>
     until(name, 60, async () => {
-      const frontDoor = new FrontDoor({ ...now, credentials: { ...credentials, ...login } });
+      const frontDoor = new PublicEndpoint({ ...now, credentials: { ...credentials, ...login } });
       const response = await frontDoor.request(name, path, { password: true });
       return [200, 401].includes(response.status) ? response.status : undefined;
     });
@@ -41,7 +41,7 @@ async function tryCredentials({ credentials, ssh }: Outputs, now: Outputs) {
 async function runStep(step: number, cluster: Cluster): Promise<Outputs> {
   expect((await succeeded(npm("rotate", [stack], limit))).output).toContain(`step ${step} of 3 is done`);
   const now = await outputs(stack);
-  cluster.frontDoor = new FrontDoor(now);
+  cluster.frontDoor = new PublicEndpoint(now);
   expect(now.machines).toEqual(cluster.outputs.machines);
   expect(await tryCredentials(now, now)).toEqual({ ssh: ["accepted"], frontDoor: 200, registry: 200 });
   // Only a slave that trusts the registry gets as far as "manifest unknown".
@@ -77,7 +77,7 @@ export async function rotateAll(cluster: Cluster): Promise<void> {
   const now = await runStep(3, cluster);
   expect(await tryCredentials(old, now)).toEqual({ ssh: ["rejected"], frontDoor: 401, registry: 401 });
   expect(now.caCertificate).not.toContain(old.caCertificate);
-  await expect(new FrontDoor(old).request("marathon", "/ping")).rejects.toThrow(/certificate/);
+  await expect(new PublicEndpoint(old).request("marathon", "/ping")).rejects.toThrow(/certificate/);
   await expect(deploy(oldSeal)).rejects.toThrow("answered 422");
   await cluster.frontDoor.marathon(app, { method: "DELETE" });
 }

@@ -38,7 +38,7 @@ export class UserProject {
   run(command: string, args: readonly string[], subfolder = ""): Promise<string> {
     const unset = Object.keys(process.env).flatMap((name) => (inherited.test(name) ? ["-u", name] : []));
     const variables = Object.entries(this.env).map(([name, value]) => `${name}=${value}`);
-    return exec("env", [...unset, ...variables, command, ...args], { cwd: this.path(subfolder), limitMs: timeoutMs });
+    return exec("env", [...unset, ...variables, command, ...args], { cwd: this.path(subfolder), timeoutMs });
   }
 
   /** `npm install`. Without a package.json, npm would look for one in the parent folders. */
@@ -65,5 +65,5 @@ export class UserProject {
 /** Runs `npm pack` in the checkout. @returns the tarball's path */
 export async function pack(destination: string): Promise<string> {
   const args = ["pack", "--silent", "--pack-destination", destination];
-  return join(destination, (await exec("npm", args, { cwd: packageRoot, limitMs: timeoutMs })).trim());
+  return join(destination, (await exec("npm", args, { cwd: packageRoot, timeoutMs })).trim());
 }

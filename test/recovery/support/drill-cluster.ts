@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { stateDir } from "../../../cli/host/paths";
 import { configFile, type Outputs } from "../../../cli/pulumi/stack";
 import { type CommandResult, RunningCommand, succeeded } from "../../cluster/support/cli";
-import { FrontDoor } from "../../cluster/support/front-door";
+import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { ensure, until } from "../../cluster/support/until";
 
 export const stack = "drill";
@@ -23,9 +23,9 @@ export interface Repository {
 
 /** A small cluster with internal authentication, which is operated through the command only. */
 export class DrillCluster {
-  private current: FrontDoor | undefined;
+  private current: PublicEndpoint | undefined;
 
-  get frontDoor(): FrontDoor {
+  get frontDoor(): PublicEndpoint {
     if (!this.current) throw new Error("the drill's cluster is not up");
     return this.current;
   }
@@ -62,7 +62,7 @@ export class DrillCluster {
     await this.drover("up", stack);
     const args = ["stack", "output", "--json", "--show-secrets", "-s", stack];
     const { stdout } = await succeeded(this.command(join(drillState, "bin", "pulumi"), args).ended);
-    this.current = new FrontDoor(JSON.parse(stdout) as Outputs);
+    this.current = new PublicEndpoint(JSON.parse(stdout) as Outputs);
   }
 
   /** What a lost laptop or `git clean -xdf` takes. */

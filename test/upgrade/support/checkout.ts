@@ -70,7 +70,7 @@ export class Checkout {
     await this.removeCode("");
     const listed = await exec("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
       cwd: root,
-      limitMs: minuteMs,
+      timeoutMs: minuteMs,
     });
     for (const file of listed.split("\0")) {
       if (file === "" || this.userFiles.has(file) || !existsSync(join(root, file))) continue;
@@ -83,7 +83,7 @@ export class Checkout {
   private async copyNodeModules(from: string): Promise<void> {
     const copy = async (flags: string) => {
       await rm(this.path("node_modules"), { recursive: true, force: true });
-      await exec("cp", [flags, join(from, "node_modules"), this.folder], { limitMs: 10 * minuteMs });
+      await exec("cp", [flags, join(from, "node_modules"), this.folder], { timeoutMs: 10 * minuteMs });
     };
     // Hard links work only within one file system.
     await copy("-al").catch(() => copy("-a"));
@@ -112,7 +112,7 @@ export class Checkout {
     const unset = Object.keys(process.env).flatMap((name) => (inherited.test(name) ? ["-u", name] : []));
     return exec("env", [...unset, command, ...args], {
       cwd: this.folder,
-      limitMs: 40 * minuteMs,
+      timeoutMs: 40 * minuteMs,
       onLine: (line) => showsProgress && process.stderr.write(`${basename(this.folder)}: ${line}\n`),
     });
   }
@@ -121,8 +121,8 @@ export class Checkout {
   async remove(): Promise<void> {
     const filters = ["label=drover.cache", `label=drover.clone=${this.path(".drover")}`];
     const list = ["volume", "ls", "--quiet", ...filters.flatMap((filter) => ["--filter", filter])];
-    const stores = (await exec("docker", list, { limitMs: minuteMs })).split("\n").filter(Boolean);
-    if (stores.length > 0) await exec("docker", ["volume", "rm", ...stores], { limitMs: 5 * minuteMs });
+    const stores = (await exec("docker", list, { timeoutMs: minuteMs })).split("\n").filter(Boolean);
+    if (stores.length > 0) await exec("docker", ["volume", "rm", ...stores], { timeoutMs: 5 * minuteMs });
     await rm(this.folder, { recursive: true, force: true });
   }
 }
@@ -135,13 +135,13 @@ interface RunOptions {
 async function exportCommit(commit: string, folder: string): Promise<void> {
   await mkdir(folder, { recursive: true });
   const archive = join(folder, "source.tar");
-  await exec("git", ["archive", "--output", archive, commit], { cwd: root, limitMs: minuteMs }).catch(
+  await exec("git", ["archive", "--output", archive, commit], { cwd: root, timeoutMs: minuteMs }).catch(
     (error: Error) => {
       throw new Error(
         `cannot export release ${commit}: ${error.message}\nIn a shallow clone, run: git fetch --unshallow`,
       );
     },
   );
-  await exec("tar", ["-xf", archive, "-C", folder], { limitMs: minuteMs });
+  await exec("tar", ["-xf", archive, "-C", folder], { timeoutMs: minuteMs });
   await rm(archive);
 }

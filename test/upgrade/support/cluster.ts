@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { exec } from "../../../cli/host/exec";
 import type { Outputs } from "../../../cli/pulumi/stack";
 import { docker, dockerObjectsOf } from "../../cluster/support/engine";
-import { FrontDoor } from "../../cluster/support/front-door";
+import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { Checkout } from "./checkout";
 import type { Release } from "./releases";
 
@@ -71,8 +71,8 @@ export class UpgradeCluster {
     return this.checkout.path(".drover", "backup");
   }
 
-  get door(): FrontDoor {
-    return new FrontDoor(this.outputs);
+  get endpoint(): PublicEndpoint {
+    return new PublicEndpoint(this.outputs);
   }
 
   /** Runs a shell script as root on a machine, given by name or address. */
@@ -86,7 +86,7 @@ export class UpgradeCluster {
     const objects = await dockerObjectsOf(stack);
     const removeAll = async (kind: string, ...command: string[]) => {
       const names = objects.filter((line) => line.startsWith(`${kind} `)).map((line) => line.slice(kind.length + 1));
-      if (names.length > 0) await exec("docker", [...command, ...names], { limitMs: 600_000 });
+      if (names.length > 0) await exec("docker", [...command, ...names], { timeoutMs: 600_000 });
     };
     // A clean shutdown detaches the loop devices of block volumes.
     await removeAll("container", "stop", "--time", "60");

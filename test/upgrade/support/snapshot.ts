@@ -39,7 +39,7 @@ export async function readDefinitions(marathon: Get, scheduler: Get): Promise<De
 
 export function definitionsOf(cluster: UpgradeCluster): Promise<Definitions> {
   return readDefinitions(
-    (path) => cluster.door.marathon(path),
+    (path) => cluster.endpoint.marathon(path),
     (path) => chronos(cluster, "GET", path),
   );
 }

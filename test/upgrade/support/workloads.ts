@@ -53,8 +53,9 @@ async function declareApps(cluster: UpgradeCluster): Promise<void> {
   await checkout.pulumi("config", "set", "--secret", "--path", key, declaredSecret, "--stack", stack);
 }
 
-async function deployApps({ door, checkout, release }: UpgradeCluster): Promise<void> {
-  const post = <T>(path: string, body: unknown) => door.marathon<T>(path, { method: "POST", body, timeoutSeconds: 60 });
+async function deployApps({ endpoint, checkout, release }: UpgradeCluster): Promise<void> {
+  const post = <T>(path: string, body: unknown) =>
+    endpoint.marathon<T>(path, { method: "POST", body, timeoutSeconds: 60 });
   const example = async (name: string) => JSON.parse(await readFile(checkout.path("apps", name, "app.json"), "utf8"));
   const password = release.hasDeclaredApps
     ? (await post<{ source: string }>("/v2/secrets", { value: databasePassword })).source
@@ -82,7 +83,10 @@ async function deployApps({ door, checkout, release }: UpgradeCluster): Promise<
   // Definitions without tasks, for the other kinds of stored data: a group, a version history and a pod.
   const idle = { cmd: "sleep 1000", cpus: 0.1, mem: 32, instances: 0 };
   await post("/v2/groups", { id: "/shop", apps: [{ ...idle, id: "/shop/idle" }] });
-  await door.marathon("/v2/apps/shop/idle?force=true", { method: "PUT", body: { ...idle, labels: { edition: "2" } } });
+  await endpoint.marathon("/v2/apps/shop/idle?force=true", {
+    method: "PUT",
+    body: { ...idle, labels: { edition: "2" } },
+  });
   await post("/v2/pods", {
     id: "/idle-pod",
     containers: [{ name: "web", resources: { cpus: 0.1, mem: 32 }, image: { kind: "DOCKER", id: "nginx:latest" } }],
@@ -98,8 +102,13 @@ async function addJobs(cluster: UpgradeCluster): Promise<void> {
 }
 
 /** Calls Chronos below `/v1/scheduler`. @throws Error for a status of 300 or more */
-export async function chronos<T>({ door }: UpgradeCluster, method: string, path: string, body?: unknown): Promise<T> {
-  const answer = await door.request("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
+export async function chronos<T>(
+  { endpoint }: UpgradeCluster,
+  method: string,
+  path: string,
+  body?: unknown,
+): Promise<T> {
+  const answer = await endpoint.request("chronos", `/v1/scheduler/${path}`, { method, body, password: true });
   if (answer.status >= 300) throw new Error(`Chronos answered ${answer.status} to ${method} ${path}: ${answer.body}`);
   return (answer.body === "" ? undefined : JSON.parse(answer.body)) as T;
 }
@@ -116,17 +125,17 @@ export async function runJob(cluster: UpgradeCluster): Promise<void> {
 }
 
 /** Waits until no deployment runs and every app is healthy behind the load balancer. */
-export async function waitForApps({ door }: UpgradeCluster): Promise<void> {
+export async function waitForApps({ endpoint }: UpgradeCluster): Promise<void> {
   await until("healthy apps", 400, async () => {
-    const { apps } = await door.marathon<{ apps: App[] }>("/v2/apps?embed=apps.counts");
+    const { apps } = await endpoint.marathon<{ apps: App[] }>("/v2/apps?embed=apps.counts");
     for (const [id, instances] of Object.entries(runningApps)) {
       const healthy = apps.find((app) => app.id === id)?.tasksHealthy;
       ensure(healthy === instances, `${id} has ${healthy} healthy tasks, not ${instances}`);
     }
-    const deployments = await door.marathon<unknown[]>("/v2/deployments");
+    const deployments = await endpoint.marathon<unknown[]>("/v2/deployments");
     ensure(deployments.length === 0, deployments);
     for (const name of ["demo-nginx", "ledger"]) {
-      const { status } = await door.request(name, "/");
+      const { status } = await endpoint.request(name, "/");
       ensure(status === 200, `${name} answers ${status}`);
     }
     return true;
@@ -134,9 +143,9 @@ export async function waitForApps({ door }: UpgradeCluster): Promise<void> {
 }
 
 /** Inserts a row through the load balancer, the ledger app and the database's service port. */
-export async function writeRow({ door }: UpgradeCluster, id: string): Promise<void> {
+export async function writeRow({ endpoint }: UpgradeCluster, id: string): Promise<void> {
   await until(`the row ${id} to be accepted`, 120, async () => {
-    const { status } = await door.request("ledger", `/rows/${id}`);
+    const { status } = await endpoint.request("ledger", `/rows/${id}`);
     ensure(status === 200, `status ${status}`);
     return true;
   });
@@ -144,7 +153,7 @@ export async function writeRow({ door }: UpgradeCluster, id: string): Promise<vo
 
 /** Runs a shell command in the container of an app's first running task. */
 export async function inTask(cluster: UpgradeCluster, app: string, user: string, command: string): Promise<string> {
-  const { tasks } = await cluster.door.marathon<{ tasks: { id: string; host: string; state: string }[] }>(
+  const { tasks } = await cluster.endpoint.marathon<{ tasks: { id: string; host: string; state: string }[] }>(
     `/v2/apps/${app}/tasks`,
   );
   const task = tasks.find(({ state }) => state === "TASK_RUNNING");

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { FrontDoor } from "../../cluster/support/front-door";
+import type { PublicEndpoint } from "../../cluster/support/public-endpoint";
 
 const pauseMs = 250;
 
@@ -11,14 +11,14 @@ export class Writer {
   private isStopped = false;
   private readonly running: Promise<void>;
 
-  constructor(door: FrontDoor) {
-    this.running = this.run(door);
+  constructor(endpoint: PublicEndpoint) {
+    this.running = this.run(endpoint);
   }
 
-  private async run(door: FrontDoor): Promise<void> {
+  private async run(endpoint: PublicEndpoint): Promise<void> {
     for (let number = 0; !this.isStopped; number++) {
       const id = `row-${number}`;
-      const answer = await door.request("ledger", `/rows/${id}`).catch(() => undefined);
+      const answer = await endpoint.request("ledger", `/rows/${id}`).catch(() => undefined);
       if (answer?.status === 200) this.acknowledged.push(id);
       else this.rejected++;
       await delay(pauseMs);

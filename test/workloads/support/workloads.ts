@@ -1,7 +1,7 @@
 import { initStack, type Outputs, outputs } from "../../../cli/pulumi/stack";
 import { pulumi, run, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
-import { FrontDoor } from "../../cluster/support/front-door";
+import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { ensure, until } from "../../cluster/support/until";
 
 /** The environment that runs every app of apps/. */
@@ -41,10 +41,10 @@ const nightlyScript = "mkdir -p /mnt/gv0/nightly-script && printf '#!/bin/sh\\n'
 
 /** The cluster with every app of apps/ on it. */
 export class Workloads {
-  readonly frontDoor: FrontDoor;
+  readonly frontDoor: PublicEndpoint;
 
   private constructor(readonly outputs: Outputs) {
-    this.frontDoor = new FrontDoor(outputs);
+    this.frontDoor = new PublicEndpoint(outputs);
   }
 
   /** Creates the cluster, or updates an existing one. */

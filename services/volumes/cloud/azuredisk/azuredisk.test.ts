@@ -20,7 +20,7 @@ let sizesGb: number[] = [];
 
 function on(id: string, cluster = "test", zone = "2"): AzureDiskBackend {
   cloud.machines.set(id.toLowerCase(), new Map());
-  const http = new CloudHttp("slave-000", { answerLimitMs: 3_000, changeLimitMs: 5_000, firstPauseMs: 5 });
+  const http = new CloudHttp("slave-000", { answerTimeoutMs: 3_000, changeTimeoutMs: 5_000, firstPauseMs: 5 });
   const management = new Management(http, { url: cloud.http.url, metadata: cloud.http.url, clientId: "me" });
   const machine = { id, location: "westeurope", zone, group };
   const deviceOf = async (lun: number) => `/dev/lun${lun}`;

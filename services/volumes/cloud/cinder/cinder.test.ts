@@ -17,7 +17,7 @@ const spec: VolumeSpec = { name: "pgdata", sizeGb: 5, fs: "xfs", encrypted: fals
 beforeEach(async () => {
   cloud = await MockOpenStack.open();
   cloud.servers.set("server-a", true).set("server-b", true);
-  const http = new CloudHttp("slave-000", { answerLimitMs: 3_000, changeLimitMs: 5_000, firstPauseMs: 5 });
+  const http = new CloudHttp("slave-000", { answerTimeoutMs: 3_000, changeTimeoutMs: 5_000, firstPauseMs: 5 });
   const credential = { credentialId: "id", credentialSecret: "hush", region: "one" };
   const keystone = new Keystone(http, { authUrl: `${cloud.http.url}/v3`, ...credential });
   const deviceOf = async (id: string) => `/dev/disk/by-id/virtio-${id.slice(0, 20)}`;
@@ -193,7 +193,7 @@ test("finds a disk by its serial number, in udev's links or in sysfs", async () 
 
 test("reads the server id from the firmware when there is no metadata service", async () => {
   const root = mkdtempSync(join(tmpdir(), "firmware-"));
-  const http = new CloudHttp("slave-000", { answerLimitMs: 3_000, changeLimitMs: 5_000, firstPauseMs: 1 });
+  const http = new CloudHttp("slave-000", { answerTimeoutMs: 3_000, changeTimeoutMs: 5_000, firstPauseMs: 1 });
   const ask = () => ownServerId(http, `${cloud.http.url}/v3/auth/tokens`, root);
   try {
     cloud.http.fault(/^GET/, { status: 200, body: { uuid: "from-metadata" } });

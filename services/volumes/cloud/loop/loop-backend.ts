@@ -11,7 +11,7 @@ import { bind, devicesOf, refreshSize, unbind } from "./loop-devices";
 import { VolumeFolder } from "./volume-folder";
 
 /** How long the kernel may take to release an unused loop device. A killed machine's mounts disappear with a delay. */
-const unbindLimitMs = 3_000;
+const unbindTimeoutMs = 3_000;
 
 const pollMs = 50;
 
@@ -128,7 +128,7 @@ export class LoopBackend implements Backend {
   /** Unbinds all loop devices of a volume. @returns those that are in use and stay bound */
   private async unbindAll(name: string): Promise<string[]> {
     const image = this.folder.image(name);
-    const end = Date.now() + unbindLimitMs;
+    const end = Date.now() + unbindTimeoutMs;
     for (;;) {
       const bound = await devicesOf(image);
       if (bound.length === 0 || Date.now() > end) return bound;

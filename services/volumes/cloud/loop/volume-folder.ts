@@ -63,7 +63,8 @@ export class VolumeFolder {
       const file = await open(image, "a", 0o600);
       await file.truncate(sizeGb * gb);
       await file.close();
-      if (type === "thick") await command("fallocate", ["--length", String(sizeGb * gb), image], { limitMs: 300_000 });
+      if (type === "thick")
+        await command("fallocate", ["--length", String(sizeGb * gb), image], { timeoutMs: 300_000 });
       await writeFile(join(aside, "volume.json"), JSON.stringify({ fs, type, createdAt: new Date().toISOString() }));
       await rename(aside, join(this.root, "volumes", name));
     } catch (error) {
@@ -186,6 +187,6 @@ export class VolumeFolder {
 }
 
 async function copySparse(from: string, to: string): Promise<void> {
-  await command("cp", ["--sparse=always", "--reflink=auto", from, to], { limitMs: 600_000 });
-  await command("sync", [to], { limitMs: 600_000 });
+  await command("cp", ["--sparse=always", "--reflink=auto", from, to], { timeoutMs: 600_000 });
+  await command("sync", [to], { timeoutMs: 600_000 });
 }

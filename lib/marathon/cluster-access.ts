@@ -2,7 +2,7 @@ import type { Dial } from "../http/tunnel";
 import type { MarathonClient } from "./client";
 
 /** The access to a cluster that operations on apps need. */
-export interface Workplace {
+export interface ClusterAccess {
   marathon: MarathonClient;
   /** Opens connections into the cluster's network. */
   link: { dial: Dial };

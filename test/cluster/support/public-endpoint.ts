@@ -12,7 +12,7 @@ export interface HttpRequest {
 }
 
 /** An HTTPS client for the cluster's load balancer that verifies the cluster's certificate. */
-export class FrontDoor {
+export class PublicEndpoint {
   readonly domain: string;
   readonly httpsPort: number;
 

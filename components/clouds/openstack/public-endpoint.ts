@@ -4,9 +4,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { frontDoorAddress } from "../../../stacks/addresses";
 import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
-import type { FrontDoor } from "../../cloud";
+import type { PublicEndpoint } from "../../cloud";
 import type { CoreMachine } from "../../machines/machine";
-import { doorPorts, resourceName } from "../settings";
+import { publicPorts, resourceName } from "../settings";
 import type { ClusterNetwork } from "./network";
 import { type Scope, tagsOfStack } from "./scope";
 
@@ -33,12 +33,12 @@ function publicAddress(
   );
 }
 
-function doorAt(address: networking.FloatingIp, instance: pulumi.Output<string>): FrontDoor {
+function endpointAt(address: networking.FloatingIp, instance: pulumi.Output<string>): PublicEndpoint {
   return { address: address.address, httpPort: ports.http, httpsPort: ports.https, instance };
 }
 
 /** An Octavia load balancer in TCP mode. All its pools check the ingress proxies' health on the HTTP port. */
-export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: readonly CoreMachine[]): FrontDoor {
+export function octaviaEndpoint(scope: Scope, network: ClusterNetwork, core: readonly CoreMachine[]): PublicEndpoint {
   const { environment, settings, opts } = scope;
   const tags = tagsOfStack(environment, "front-door");
   const balancer = new loadbalancer.LoadBalancer(
@@ -53,7 +53,7 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
     // Its address is fixed.
     { ...opts, deleteBeforeReplace: true },
   );
-  for (const [protocol, port] of Object.entries(doorPorts(environment))) {
+  for (const [protocol, port] of Object.entries(publicPorts(environment))) {
     const name = resourceName(environment, protocol);
     const listener = new loadbalancer.Listener(
       childName(opts, `front-door-${protocol}`),
@@ -98,7 +98,7 @@ export function octaviaFrontDoor(scope: Scope, network: ClusterNetwork, core: re
       opts,
     );
   }
-  return doorAt(publicAddress(scope, network, balancer.vipPortId), balancer.id);
+  return endpointAt(publicAddress(scope, network, balancer.vipPortId), balancer.id);
 }
 
 /** An unbound port that reserves the address that keepalived moves between the core machines. */
@@ -117,6 +117,6 @@ export function virtualAddress(scope: Scope, network: ClusterNetwork): networkin
   );
 }
 
-export function keepalivedFrontDoor(scope: Scope, network: ClusterNetwork, port: networking.Port): FrontDoor {
-  return doorAt(publicAddress(scope, network, port.id), port.id);
+export function keepalivedEndpoint(scope: Scope, network: ClusterNetwork, port: networking.Port): PublicEndpoint {
+  return endpointAt(publicAddress(scope, network, port.id), port.id);
 }
