@@ -3,6 +3,7 @@ import { cloudNames, sections } from "./clouds";
 import { policy } from "./policy-schema";
 import { backupSettings } from "./settings/backup";
 import { machineSettings } from "./settings/machines";
+import { monitoringSettings } from "./settings/monitoring";
 import { networkSettings } from "./settings/network";
 import { securitySettings } from "./settings/security";
 import { serviceSettings } from "./settings/services";
@@ -18,6 +19,7 @@ export const configuration = z.strictObject({
   ...networkSettings,
   ...storageSettings,
   ...backupSettings,
+  ...monitoringSettings,
   ...serviceSettings,
   ...securitySettings,
   ...sections,
