@@ -11,3 +11,12 @@ export const edgePort = 8091;
 export const consolePort = 8092;
 /** The volume driver's report API, on slaves. */
 export const volumesPort = 8093;
+
+// Not the usual ports of Prometheus and its exporters, which an existing server or a task may already use.
+export const prometheusPort = 8095;
+export const alertmanagerPort = 8096;
+/** Alertmanagers share their silences and sent notifications here, over TCP and UDP. */
+export const alertmanagerGossipPort = 8097;
+export const nodeExporterPort = 8098;
+export const haproxyMetricsPort = 8099;
+export const zooKeeperMetricsPort = 8100;

@@ -17,6 +17,7 @@ import {
 import { refused } from "./refused";
 import { type Configuration, configuration } from "./schema";
 import { backupProblems } from "./settings/backup";
+import { alertProblems, alertWarnings } from "./settings/monitoring";
 import { convertSpellings, valueAt } from "./spellings";
 import { crowdedZones, roundRobinZone, unknownZones } from "./zones";
 
@@ -182,9 +183,11 @@ export function environmentOf(
     ...appRegistryProblems(rest),
     ...dhcpProblems(rest),
     ...backupProblems(rest.backup, cloud),
+    ...alertProblems(rest.alerts),
     ...(cloud.zones && rest.zones.length > 0 ? [refused("zones", rest.zones, `use drover:${rest.cloud}.zones`)] : []),
   ];
   if (problems.length > 0) throw rejected(problems);
+  warnOf(alertWarnings(rest.monitoring, rest.alerts));
   const zones = [...(cloud.zones ?? rest.zones)];
   const pools = plannedPools(parsed.data, { ...cloud, zones }, subnet);
   const machines = Object.entries(core)
