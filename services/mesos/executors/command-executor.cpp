@@ -13,8 +13,8 @@ int main() {
     child.environment = ownEnvironment();
     Variables variables = child.environment;
     for (auto& entry : task.command().environment().variables()) variables[entry.name()] = entry.value();
-    static SandboxLog output(1, sandbox + "/stdout", maxLogBytes(variables, "STDOUT"));
-    static SandboxLog errors(2, sandbox + "/stderr", maxLogBytes(variables, "STDERR"));
+    static SandboxLog output(1, sandbox, "stdout", variables, task.task_id().value());
+    static SandboxLog errors(2, sandbox, "stderr", variables, task.task_id().value());
     return std::make_unique<ProcessContainer>(task, child, output, errors);
   });
 }

@@ -85,6 +85,8 @@ void DockerContainer::followOutput() {
   std::shared_ptr<http::Connection> stream = engine.attach(id);
   copying = inBackground([this, stream] {
     if (stream) copy(*stream);
+    output.finish();
+    errors.finish();
   });
 }
 

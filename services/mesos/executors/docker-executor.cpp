@@ -22,8 +22,8 @@ int main(int argc, char** argv) {
   runSingleTask([&](const mesos::Task& task) -> std::unique_ptr<Runnable> {
     Variables variables = settings.environment;
     for (auto& entry : task.command().environment().variables()) variables[entry.name()] = entry.value();
-    static SandboxLog output(1, settings.sandbox + "/stdout", maxLogBytes(variables, "STDOUT"));
-    static SandboxLog errors(2, settings.sandbox + "/stderr", maxLogBytes(variables, "STDERR"));
+    static SandboxLog output(1, settings.sandbox, "stdout", variables, task.task_id().value());
+    static SandboxLog errors(2, settings.sandbox, "stderr", variables, task.task_id().value());
     return std::make_unique<DockerContainer>(task, settings, output, errors);
   });
 }

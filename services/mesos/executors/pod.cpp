@@ -26,9 +26,9 @@ void Pod::launch(const mesos::Event::TaskGroup& group) {
   for (auto& task : group.tasks()) launch(task, groups);
 }
 
-static std::unique_ptr<SandboxLog> openLog(const std::string& path, uint64_t maxBytes) {
-  int file = open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  return std::make_unique<SandboxLog>(file, path, maxBytes);
+static std::unique_ptr<SandboxLog> openLog(const std::string& folder, const char* stream, const mesos::Task& task) {
+  int file = open((folder + "/" + stream).c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  return std::make_unique<SandboxLog>(file, folder, stream, variablesOf(task.command()), task.task_id().value());
 }
 
 void Pod::launch(const mesos::Task& task, int group) {
@@ -38,9 +38,8 @@ void Pod::launch(const mesos::Task& task, int group) {
                                 options.name,     options.name + "-" + std::to_string(members.size()),
                                 options.programs, network.get()};
     std::filesystem::create_directories(context.folder);
-    auto variables = variablesOf(task.command());
-    auto output = openLog(context.folder + "/stdout", maxLogBytes(variables, "STDOUT"));
-    auto errors = openLog(context.folder + "/stderr", maxLogBytes(variables, "STDERR"));
+    auto output = openLog(context.folder, "stdout", task);
+    auto errors = openLog(context.folder, "stderr", task);
     auto runnable = std::make_unique<PodTask>(task, context, *output, *errors);
     TaskRun::Options runOptions = {options.announceKilling, options.grace, report};
     auto run = std::make_unique<TaskRun>(loop, task, std::move(runnable), runOptions);

@@ -39,6 +39,7 @@ static std::future<void> copy(int from, SandboxLog& to) {
     Socket pipe(from);
     char chunk[16384];
     while (size_t got = pipe.read(chunk, sizeof chunk)) to.write(chunk, got);
+    to.finish();
   });
 }
 

@@ -11,8 +11,9 @@
 static constexpr uint64_t DEFAULT_BYTES = 10 << 20;
 static constexpr uint64_t MIN_BYTES = 4 << 10;
 
-uint64_t maxLogBytes(const Variables& environment, const std::string& stream) {
-  auto found = environment.find("CONTAINER_LOGGER_MAX_" + stream + "_SIZE");
+static uint64_t maxLogBytes(const Variables& environment, const std::string& stream) {
+  auto found =
+      environment.find(stream == "stdout" ? "CONTAINER_LOGGER_MAX_STDOUT_SIZE" : "CONTAINER_LOGGER_MAX_STDERR_SIZE");
   if (found == environment.end()) return DEFAULT_BYTES;
   static const std::map<std::string, double> units = {
       {"B", 1}, {"KB", 1 << 10}, {"MB", 1 << 20}, {"GB", 1 << 30}, {"TB", 1ull << 40}};
@@ -23,12 +24,16 @@ uint64_t maxLogBytes(const Variables& environment, const std::string& stream) {
   return std::max(MIN_BYTES, uint64_t(amount * unit->second));
 }
 
-SandboxLog::SandboxLog(int file, std::string path, uint64_t maxBytes)
-    : file(file), path(std::move(path)), maxBytes(maxBytes) {
+SandboxLog::SandboxLog(int file, const std::string& folder, const std::string& stream, const Variables& environment,
+                       const std::string& taskId)
+    : file(file),
+      path(folder + "/" + stream),
+      maxBytes(maxLogBytes(environment, stream)),
+      forwarder(environment, taskId, stream) {
   struct stat info = {};
   fstat(file, &info);
   size = uint64_t(info.st_size);
-  if (!S_ISREG(info.st_mode)) this->maxBytes = UINT64_MAX;
+  if (!S_ISREG(info.st_mode)) maxBytes = UINT64_MAX;
 }
 
 void SandboxLog::rotate() {
@@ -45,6 +50,7 @@ void SandboxLog::rotate() {
 }
 
 void SandboxLog::write(const char* text, size_t length) {
+  forwarder.write({text, length});
   if (size > 0 && length > maxBytes - std::min(maxBytes, size)) rotate();
   while (length > 0) {
     ssize_t written = ::write(file, text, length);

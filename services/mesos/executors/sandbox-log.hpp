@@ -4,18 +4,25 @@
 #include <string>
 
 #include "child.hpp"
+#include "log-forwarder.hpp"
 
 /** A sandbox's `stdout` or `stderr`. A full file is rotated to `<name>.1`, replacing the previous one. */
 class SandboxLog {
  public:
   /**
-   * @param file a descriptor that is open at `path` for this object's lifetime. Rotation redirects it to the new file, so
+   * @param file a descriptor that is open at the log for this object's lifetime. Rotation redirects it to the new file, so
    * other writers follow. Only regular files are rotated: anything else leads to the agent's own logger.
-   * @param maxBytes the limit of each of the two files
+   * @param stream "stdout" or "stderr", the file's name in `folder`
+   * @param environment the task's. Upstream's CONTAINER_LOGGER_MAX_STDOUT_SIZE or CONTAINER_LOGGER_MAX_STDERR_SIZE, such
+   * as "10MB", limits each of the two files.
    */
-  SandboxLog(int file, std::string path, uint64_t maxBytes);
+  SandboxLog(int file, const std::string& folder, const std::string& stream, const Variables& environment,
+             const std::string& taskId);
 
   void write(const char* text, size_t size);
+
+  /** Call this at the end of the stream, to forward a last line without a newline. */
+  void finish() { forwarder.flush(); }
 
  private:
   void rotate();
@@ -23,7 +30,5 @@ class SandboxLog {
   const int file;
   const std::string path;
   uint64_t maxBytes, size;
+  LogForwarder forwarder;
 };
-
-/** Reads upstream's CONTAINER_LOGGER_MAX_STDOUT_SIZE or CONTAINER_LOGGER_MAX_STDERR_SIZE, such as "10MB". */
-uint64_t maxLogBytes(const Variables& environment, const std::string& stream);
