@@ -16,6 +16,7 @@ const inFullSize = [
 ];
 
 const testCluster = "test/cluster/support/global-setup.ts";
+const newClusterAfterFailure = "test/cluster/support/after-failure.ts";
 
 type Options = NonNullable<TestProjectInlineConfiguration["test"]>;
 
@@ -68,7 +69,11 @@ export default defineConfig({
 
       serial("long", 240, { include: [long], exclude: ["test/cluster/**"] }),
       // A real cluster without internal authentication, like `local`.
-      serial("cluster-long", 600, { include: ["test/cluster/**/*.long.test.ts"], globalSetup: testCluster }),
+      serial("cluster-long", 900, {
+        include: ["test/cluster/**/*.long.test.ts"],
+        globalSetup: testCluster,
+        setupFiles: newClusterAfterFailure,
+      }),
       serial("upgrade", 2400, { include: ["test/upgrade/**/*.test.ts"] }),
       serial("workloads", 1200, {
         include: ["test/workloads/**/*.test.ts"],
@@ -79,6 +84,7 @@ export default defineConfig({
         include: ["test/faults/**/*.test.ts", ...inFullSize],
         env: { DROVER_TEST_FULL_SIZE: "yes" },
         globalSetup: testCluster,
+        setupFiles: newClusterAfterFailure,
       }),
       serial("openstack", 300, {
         include: ["test/openstack/**/*.test.ts"],

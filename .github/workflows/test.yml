@@ -31,6 +31,8 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 350
+    env:
+      DROVER_TEST_SOAK: "1"
     strategy:
       fail-fast: false
       matrix:

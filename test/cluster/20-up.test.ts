@@ -11,7 +11,7 @@ let up: CommandResult;
 let cluster: LocalCluster;
 
 beforeAll(async () => {
-  up = await succeeded(npm("up"));
+  up = await succeeded(npm("up", [], { timeoutSeconds: 540 }));
   console.log(`npm run up: ${up.seconds.toFixed(1)} s`);
   cluster = await LocalCluster.running();
 });

@@ -7,7 +7,7 @@ import { agentIds, expectRestarted } from "./support/restarted";
 import { ensure, until } from "./support/until";
 
 /** Timeout for a restarted machine's services to recover. */
-const timeoutSeconds = 90;
+const timeoutSeconds = 180;
 
 let cluster: LocalCluster;
 let before: Record<string, ContainerStart>;

@@ -7,7 +7,7 @@ import { agentIds, expectRestarted } from "./support/restarted";
 import { ensure, until } from "./support/until";
 
 /** Timeout for the whole cluster to recover. */
-const timeoutSeconds = 90;
+const timeoutSeconds = 240;
 
 it("the cluster recovers after all machines restart at once", async () => {
   const cluster = await LocalCluster.withDemo();

@@ -5,9 +5,9 @@ import { ensure, until } from "../cluster/support/until";
 import { BusyDatabase, type Deployment, databaseName, type Placement } from "./support/busy-database";
 import { Cluster, stack } from "./support/cluster";
 import { ContainerHistory } from "./support/container-history";
+import { isSoak } from "./support/soak";
 
 const seed = Number(process.env.DROVER_TEST_SEED ?? 1);
-const operationsPerMode = 15;
 
 let cluster: Cluster;
 let database: BusyDatabase;
@@ -45,6 +45,8 @@ const operations = {
 } satisfies Record<string, (before: Placement) => Promise<unknown>>;
 
 type Kind = keyof typeof operations;
+
+const operationsPerMode = Object.keys(operations).length + (isSoak ? 5 : 0);
 
 /** Every kind once, padded with random ones, in random order. */
 function plan(planSeed: number): Kind[] {

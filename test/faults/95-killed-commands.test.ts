@@ -3,8 +3,9 @@ import { afterAll, expect, it } from "vitest";
 import { stackExists } from "../../cli/pulumi/stack";
 import { npm, RunningCommand, run, succeeded } from "../cluster/support/cli";
 import { dockerObjectsOf, runningContainers } from "../cluster/support/engine";
+import { isSoak } from "./support/soak";
 
-const kills = 50;
+const kills = isSoak ? 50 : 10;
 
 afterAll(() => npm("down", ["ci", "--yes"]));
 
@@ -24,7 +25,7 @@ async function killAndRerun(command: string, args: string[], seconds: number): P
 }
 
 it(`${kills} times \`up\` or \`down\` is killed at a random moment and run again`, {
-  timeout: kills * 150_000,
+  timeout: (kills + 4) * 240_000,
 }, async () => {
   const up = await succeeded(npm("up", ["ci"]));
   const down = await succeeded(npm("down", ["ci", "--yes"]));

@@ -109,12 +109,12 @@ it("logs, DNS, pulls, pods and the console's shell work", async () => {
   const { endpoints, credentials, caCertificate, frontDoorAddress } = await outputs(stack);
   const [task] = await taskIds();
   const options = {
-    origin: endpoints.currentEndpoint,
+    origin: endpoints.frontDoor,
     auth: `${credentials.username}:${credentials.password}`,
     ca: caCertificate,
     lookup: fixedLookup(frontDoorAddress),
   };
-  const shell = new WebSocket(`${endpoints.currentEndpoint}/api/shell/demo-nginx?task=${task}`, options);
+  const shell = new WebSocket(`${endpoints.frontDoor}/api/shell/demo-nginx?task=${task}`, options);
   let output = "";
   shell
     .on("open", () => shell.send(Buffer.from("echo answer $((6 * 7)); exit\n")))

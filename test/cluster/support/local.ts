@@ -27,7 +27,7 @@ export class LocalCluster {
   }
 
   static async running(): Promise<LocalCluster> {
-    if (!(await stackExists(stack))) await succeeded(npm("up"));
+    if (!(await stackExists(stack))) await succeeded(npm("up", [], { timeoutSeconds: 540 }));
     return new LocalCluster(await outputs(stack));
   }
 

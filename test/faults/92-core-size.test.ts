@@ -7,6 +7,7 @@ import { npm, succeeded } from "../cluster/support/cli";
 import { docker } from "../cluster/support/engine";
 import { fourLetterWord } from "../cluster/support/machine";
 import { PublicEndpoint } from "../cluster/support/public-endpoint";
+import { resetCluster } from "../cluster/support/shared-cluster";
 import { ensure, until } from "../cluster/support/until";
 import { killAt } from "./support/kill-at";
 import { Outages } from "./support/outages";
@@ -105,6 +106,8 @@ async function resize(ids: number[], before?: () => Promise<void>): Promise<void
 }
 
 beforeAll(async () => {
+  // From here on, files have clusters of their own. The shared one would only take CPU and memory.
+  await resetCluster();
   configure([1]);
   await succeeded(up());
   frontDoor = new PublicEndpoint(await outputs(stack));
