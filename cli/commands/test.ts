@@ -57,6 +57,23 @@ async function vitest(projects: readonly string[], args: readonly string[]): Pro
   return { passed: report.numPassedTests, failures };
 }
 
+/** Lints and type-checks. The commands run at once, because the compiler uses only one core. */
+async function checks(): Promise<Result> {
+  const commands = {
+    "format and lint": ["biome", "check", "--error-on-warnings", "."],
+    types: ["tsc", "--noEmit"],
+    "types of the console's page": ["tsc", "--noEmit", "-p", "services/console/page"],
+  };
+  const running = Object.entries(commands).map(async ([name, [command = "", ...args]]) => {
+    say(`check: ${name}`);
+    return (await runInTerminal(join(binaries, command), args)) === 0 ? [] : [`check: ${name}`];
+  });
+  const failures = (await Promise.all(running)).flat();
+  return { passed: running.length - failures.length, failures };
+}
+
+type Phase = [name: string, run: () => Promise<Result>];
+
 /** The projects of each tier. Those joined by "+" share a worker pool, so that no core idles behind one slow file. */
 const standardTier = ["unit", "engine+integration", "browser", "cluster"];
 const longFiles = ["long", "cluster-long"];
@@ -96,18 +113,19 @@ async function test(options: readonly string[], selection: TestOptions): Promise
   // Unit tests need neither Docker nor Pulumi.
   if (only === "unit") mkdirSync(stateDir, { recursive: true });
   else await setUp();
+  const phases = projectsOf(selection).map((name): Phase => [name, () => vitest(name.split("+"), options)]);
+  if (!only && !long) phases.unshift(["checks", checks]);
   const results: Result[] = [];
-  const check = async (name: string, command: string, args: readonly string[]) => {
-    say(`check: ${name}`);
-    const isPassed = (await runInTerminal(join(binaries, command), args)) === 0;
-    results.push(isPassed ? { passed: 1, failures: [] } : { passed: 0, failures: [`check: ${name}`] });
-  };
-  if (!only && !long) {
-    await check("format and lint", "biome", ["check", "--error-on-warnings", "."]);
-    await check("types", "tsc", ["--noEmit"]);
-    await check("types of the console's page", "tsc", ["--noEmit", "-p", "services/console/page"]);
+  const rows: string[] = [];
+  for (const [name, run] of phases) {
+    const startedMs = Date.now();
+    // No failure keeps the later phases from running.
+    const result = await run().catch((error: Error) => ({ passed: 0, failures: [`${name}: ${error.message}`] }));
+    const minutes = ((Date.now() - startedMs) / 60_000).toFixed(1);
+    rows.push(`${name}: ${result.passed} passed, ${result.failures.length} failed, in ${minutes} min\n`);
+    results.push(result);
   }
-  for (const project of projectsOf(selection)) results.push(await vitest(project.split("+"), options));
+  if (rows.length > 1) process.stdout.write(`\n${rows.join("")}`);
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failures = results.flatMap((result) => result.failures);
   process.stdout.write(
