@@ -1,0 +1,14 @@
+# Alertmanager from Debian. It takes the same flags as the official image.
+#
+# Run contract
+#   command  Alertmanager's flags
+#   mounts   the configuration, and the folder of --storage.path
+#   user     any
+FROM debian:trixie-slim
+
+RUN apt-get update -qq \
+ && apt-get install -y -qq --no-install-recommends ca-certificates prometheus-alertmanager \
+ && apt-get clean && rm -rf /var/lib/apt/lists/*
+
+USER nobody
+ENTRYPOINT ["prometheus-alertmanager"]
