@@ -93,8 +93,16 @@ function adviceFor({ workload, action, differences }: Step): string {
   return `Deploy a corrected definition, or run: drover rollback ${name}`;
 }
 
-/** Waits until a plan's apps and pods are healthy, and prints the apps' addresses in the order of the files. */
-export async function awaitPlan(cluster: ClusterApi, { steps }: Plan, timeoutSeconds: number): Promise<void> {
+/**
+ * Waits until a plan's apps and pods are healthy.
+ * @param onAddress receives the apps' addresses in the order of the files
+ */
+export async function awaitPlan(
+  cluster: ClusterApi,
+  { steps }: Plan,
+  timeoutSeconds: number,
+  onAddress: (address: string) => void = (address) => process.stdout.write(`${address}\n`),
+): Promise<void> {
   const running = steps.filter(({ workload }) => workload.kind === "app" || workload.kind === "pod");
   for (let start = 0; start < running.length; start += batchSize) {
     const waits = running.slice(start, start + batchSize).map((step) => {
@@ -105,7 +113,7 @@ export async function awaitPlan(cluster: ClusterApi, { steps }: Plan, timeoutSec
     const errors: Error[] = [];
     for (const result of await Promise.allSettled(waits)) {
       if (result.status === "rejected") errors.push(result.reason);
-      else if (result.value) process.stdout.write(`${result.value}\n`);
+      else if (result.value) onAddress(result.value);
     }
     if (errors.length === 1) throw errors[0];
     if (errors.length > 1) throw new Error(errors.map(({ message }) => message).join("\n\n"));

@@ -7,6 +7,7 @@ import { assertValid, awaitPlan, sendPlan } from "../apps/deploy-plan";
 import { planDeployment, renderPlan, summarizeStep } from "../apps/plan";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
+import { installHints } from "../install/hints";
 import { say } from "../terminal/progress";
 
 export function addDeploy(drover: Command): void {
@@ -48,6 +49,7 @@ function readWorkloads(paths: readonly string[], strict: boolean): Workload[] {
 
 function deploy(paths: string[], { environment, timeout, dryRun, strict = false }: DeployOptions): Promise<number> {
   const workloads = readWorkloads(paths, strict);
+  for (const hint of installHints(paths, environment)) process.stderr.write(`warning: ${hint}\n`);
   return withClusterApi(environment, async (cluster) => {
     const plan = await planDeployment(cluster, workloads);
     if (dryRun) {

@@ -1,10 +1,7 @@
 import type { Environment } from "../../stacks/environment";
-import { appRegistry } from "../../templates/cloud-init/app-registry";
 import type { LocalSetUp } from "../local-setup";
-import { appFolder } from "./app-folder";
+import { appFolder, inRegistry } from "./app-folder";
 import type { DeclaredApps } from "./declared-apps";
-
-const inRegistry = `${appRegistry.host}:${appRegistry.port}/`;
 
 /** The folder in apps/ that builds an image: `docker.marathon.mesos:5000/kafka` comes from apps/kafka. */
 function folderOf(text: unknown): string | undefined {
@@ -23,8 +20,13 @@ export function withImages<T>(definition: T, nameOf: (folder: string) => string)
 
 /** The folders of apps/ whose images an environment's apps and jobs run. */
 export function imageFolders({ apps, groups, jobs }: DeclaredApps): string[] {
+  return foldersIn([...apps, ...groups, ...jobs.flat()]);
+}
+
+/** The folders of apps/ whose images these definitions run. */
+export function foldersIn(definitions: readonly unknown[]): string[] {
   const folders = new Set<string>();
-  withImages([...apps, ...groups, ...jobs.flat()], (folder) => {
+  withImages(definitions, (folder) => {
     folders.add(folder);
     return folder;
   });

@@ -1,9 +1,16 @@
+import { dirname, join } from "node:path";
+import type { Kind } from "@drover/lib/definitions/exported";
+import type { Fields } from "@drover/lib/definitions/problem";
+import { projectRoot } from "@drover/lib/roots";
 import { type Definition, withVariables } from "../../operations/workloads/definition";
 import { type JobDefinition, withJobVariables } from "../../operations/workloads/job-definition";
 import { appsIn } from "../../operations/workloads/members";
+import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { refused } from "../../stacks/refused";
+import { assertValidSettings, settingsSchema, withSettings } from "./app-settings";
 import { readDefinition } from "./definition-file";
+import { readInstallFile, withRegistryImages } from "./install-file";
 import { afterParents } from "./job-order";
 
 /** An entry of `drover:apps`. */
@@ -27,12 +34,12 @@ export interface DeclaredApps {
  * @param warn receives warnings, such as unknown fields
  * @throws Error that names the key and the file
  */
-export function declaredApps({ apps }: Environment, warn: (line: string) => void = () => {}): DeclaredApps {
-  const entries = Object.entries(apps).map(([name, settings]) => ({
-    name,
-    settings,
-    ...readDefinition(name, settings.definition, warn),
-  }));
+export function declaredApps(environment: Environment, warn: (line: string) => void = () => {}): DeclaredApps {
+  const entries = Object.entries(environment.apps).map(([name, settings]) => {
+    const { kind, value } = readDefinition(name, settings.definition, warn);
+    const runnable = withPullableImages(value, settings.definition, environment);
+    return { name, settings, kind, value: configured(name, kind, runnable, settings.settings) };
+  });
   const onMarathon = (...kinds: string[]): Declared<Definition>[] =>
     entries
       .filter(({ kind }) => kinds.includes(kind))
@@ -48,6 +55,23 @@ export function declaredApps({ apps }: Environment, warn: (line: string) => void
   assertDeclaredOnce(jobs, ({ name }) => [`the job ${name}`]);
   // The provider rejects a pod, and says what to do instead.
   return { apps: onMarathon("app", "pod"), groups: onMarathon("group"), jobs: afterParents(jobs) };
+}
+
+/** Machines on Docker start with the examples' images. Other machines pull them from the cluster's registry. */
+function withPullableImages(value: Fields, file: string, environment: Environment): Fields {
+  if (cloudFacts(environment).isSingleHost || !environment.appRegistry) return value;
+  return withRegistryImages(value, readInstallFile(dirname(join(projectRoot, file))));
+}
+
+function configured(name: string, kind: Kind, value: Fields, given: Record<string, string | number> = {}): Fields {
+  const settings = settingsSchema.parse(given);
+  if (Object.keys(settings).length === 0) return value;
+  try {
+    assertValidSettings(settings, kind === "app" || kind === "group" ? (appsIn(value) as unknown as Fields[]) : []);
+  } catch (error) {
+    throw new Error(`drover:apps.${name}.settings: ${(error as Error).message}`);
+  }
+  return withSettings(value, settings);
 }
 
 /** Two entries for one app or job would overwrite each other in every update. */

@@ -1,0 +1,1 @@
+description: A web farm with its sites on the shared volume

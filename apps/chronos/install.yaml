@@ -1,0 +1,1 @@
+refusal: To run Chronos on Marathon, set drover:chronos.placement to marathon.

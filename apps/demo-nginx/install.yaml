@@ -1,0 +1,3 @@
+description: One page served by two tasks
+images:
+  nginx:latest: demo-nginx

@@ -1,0 +1,1 @@
+refusal: It is the cluster's registry, which drover:appRegistry enables.

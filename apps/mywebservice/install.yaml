@@ -1,0 +1,3 @@
+description: A REST service that counts words
+# Most slaves do not offer app.json's host port.
+definitions: [multi-threaded.json]

@@ -1,0 +1,1 @@
+description: A Ruby web app from a git repository

@@ -1,0 +1,257 @@
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { packageRoot, projectRoot } from "@drover/lib/roots";
+import { unseal } from "@drover/lib/sealed-secret";
+import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { imageFolders } from "../../components/apps/app-images";
+import { declaredApps } from "../../components/apps/declared-apps";
+import { addDeploy } from "../commands/deploy";
+import { addInstall } from "../commands/install";
+import { addUninstall } from "../commands/uninstall";
+import { configFile, stackEnvironment } from "../pulumi/stack";
+import { SimulatedCluster, secretsKey } from "../test/simulated-cluster";
+import { variablesOf } from "./secrets";
+import { serviceFolders } from "./service";
+
+let cluster: SimulatedCluster;
+let pushed: string[];
+let deleted: string[];
+let build: number;
+
+vi.mock("@drover/lib/roots", async (original) => {
+  const [{ mkdtempSync }, { tmpdir }] = await Promise.all([import("node:fs"), import("node:os")]);
+  return { ...(await original<object>()), projectRoot: mkdtempSync(`${tmpdir()}/drover-install-`) };
+});
+vi.mock("@drover/lib/mesos/scheduler", () => import("../../services/marathon/test/simulated-mesos"));
+vi.mock("../cluster/cluster", () => {
+  const open = (_: string, work: (api: unknown) => unknown) => work(cluster.api);
+  return { withCluster: open, withClusterApi: open };
+});
+vi.mock("../apps/push", () => ({
+  async pushToRegistry(_: unknown, folder: string) {
+    pushed.push(basename(folder));
+    return imageOf(basename(folder));
+  },
+}));
+vi.mock("./delete-volumes", () => ({ deleteBlockVolume: async (_: unknown, name: string) => deleted.push(name) }));
+// The simulated agents would not pass the examples' health checks.
+vi.mock("../../operations/workloads/await-app", () => ({
+  awaitApp: ({ marathon }: SimulatedCluster["api"], id: string) => marathon.tryFindApp(id, ["apps.counts"]),
+}));
+vi.mock("node:timers/promises", () => ({ setTimeout: () => tick() }));
+
+async function tick(): Promise<void> {
+  const { mesos } = cluster.marathon;
+  for (const task of mesos.inState("TASK_KILLING")) mesos.update(task, "TASK_KILLED");
+  await cluster.marathon.advance(1);
+}
+
+const imageOf = (name: string) => `docker.marathon.mesos:5000/${name}@sha256:${String(build).repeat(64)}`;
+
+function write(path: string, content: unknown): void {
+  mkdirSync(dirname(join(projectRoot, path)), { recursive: true });
+  writeFileSync(join(projectRoot, path), typeof content === "string" ? content : JSON.stringify(content));
+}
+
+const local = "config:\n  drover:cloud: docker # a comment\n  drover:slaves: '2'\n  drover:zones: [a, b, c]\n";
+const useAzure = () => write("stacks/Pulumi.local.yaml", readFileSync("stacks/Pulumi.azure.yaml", "utf8"));
+
+/** The project's own service `shop`: two replicas on block volumes, and a web app. */
+function writeShop(install = "spread: db\nsecrets: { TOKEN: generate }\nconnect: At the counter\n", web = {}): void {
+  const docker = { image: "docker.marathon.mesos:5000/shop" };
+  const db = (id: string, name: string) => ({
+    id,
+    container: {
+      type: "DOCKER",
+      docker,
+      volumes: [
+        {
+          containerPath: "/data",
+          mode: "RW",
+          external: { name, provider: "dvdi", options: { "dvdi/driver": "rexray" } },
+        },
+      ],
+    },
+    upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
+  });
+  const apps = [
+    db("db-1", "pgdata"),
+    db("db-2", "shop_2"),
+    { id: "web", container: { type: "DOCKER", docker }, ...web },
+  ];
+  write("apps/shop/group.json", { id: "shop", apps });
+  write("apps/shop/Dockerfile", "FROM scratch");
+  write("apps/shop/install.yaml", install);
+}
+
+beforeEach(async () => {
+  [pushed, deleted, build] = [[], [], 1];
+  vi.stubEnv("DROVER_ENV", "local");
+  rmSync(join(projectRoot, "apps"), { recursive: true, force: true });
+  write("stacks/Pulumi.local.yaml", local);
+  writeShop();
+  cluster = await SimulatedCluster.start();
+});
+afterAll(() => rmSync(projectRoot, { recursive: true }));
+
+const install = (...args: string[]) => cluster.run(addInstall, ...args, "-e", "local");
+const uninstall = (...args: string[]) => cluster.run(addUninstall, ...args, "--yes", "-e", "local");
+const ids = (): string[] => [...cluster.marathon.leader.state.root.specs.keys()].sort();
+const app = async (id: string) => (await cluster.api.marathon.tryFindApp(id)) ?? expect.unreachable(`no app ${id}`);
+
+describe("install", () => {
+  it("lists the package's services and the project's", async () => {
+    const { stdout } = await install();
+    expect(stdout).toMatch(/^kafka +Kafka, three brokers/m);
+    expect(stdout).toMatch(/^shop$/m);
+    expect(stdout).not.toMatch(/^docker/m);
+  });
+
+  const examples = [...serviceFolders().keys()].filter((name) => !["docker", "chronos"].includes(name));
+  it.each(examples)("deploys the example %s with images from the registry only", async (name) => {
+    expect(await install(name)).toMatchObject({ code: 0, stderr: expect.not.stringContaining("warning") });
+    const jobs = await cluster.api.request<{ container: { image: string } }[]>("chronos", "/v1/scheduler/jobs");
+    const apps = await cluster.api.marathon.apps();
+    const images = [
+      ...apps.map(({ container }) => container?.docker?.image),
+      ...jobs.map((job) => job.container.image),
+    ];
+    expect(new Set(images)).toEqual(new Set(pushed.map(imageOf)));
+    expect(images).not.toEqual([]);
+  });
+
+  it("generates a sealed secret, spreads replicas over the zones with slaves, and prints how to connect", async () => {
+    expect(await install("shop")).toMatchObject({ code: 0, stdout: "At the counter\n" });
+    const apps = await Promise.all(["shop/db-1", "shop/db-2", "shop/web"].map(app));
+    expect(apps.map(({ constraints }) => constraints)).toEqual([[["@zone", "IS", "a"]], [["@zone", "IS", "b"]], []]);
+    const [token = "", ...others] = new Set(apps.map(({ env }) => String(env.TOKEN)));
+    expect(others).toEqual([]);
+    expect(unseal(secretsKey, token)).toMatch(/^[\da-f]{48}$/);
+  });
+
+  it("rolls out a new image, and keeps secrets, settings, zones and instances", async () => {
+    await install("shop", "--set", "mem=300", "--set", "db.mem=200", "--set", "web.MOTTO=a&b=$(c) d");
+    await cluster.api.marathon.putApp("/shop/web", { instances: 3 }, { replace: false, force: true });
+    const { env } = await app("shop/web");
+    expect((await install("shop")).stderr).toContain("app shop/web: unchanged");
+    write("stacks/Pulumi.local.yaml", local.replace("[a, b, c]", "[c, d]"));
+    build = 2;
+    expect(await install("shop")).toMatchObject({ code: 0 });
+    const container = { docker: { image: imageOf("shop") } };
+    expect(env.MOTTO).toBe("a&b=$(c) d");
+    expect(await app("shop/web")).toMatchObject({ container, env, mem: 300, instances: 3 });
+    expect(await app("shop/db-2")).toMatchObject({ container, mem: 200, constraints: [["@zone", "IS", "b"]] });
+    await install("shop", "--set", "mem=", "--set", "db-2.zone=any");
+    expect(await app("shop/db-2")).toMatchObject({ mem: 128, constraints: [] });
+  });
+
+  it("sizes a new volume", async () => {
+    await install("shop", "--set", "db-2.volumeGb=50");
+    expect((await app("shop/db-2")).container?.volumes).toMatchObject([{ external: { name: "shop_2", size: 50 } }]);
+  });
+
+  it("installs what a service requires, and copies its secret", async () => {
+    await install("chronos-jobs");
+    const { PGPASSWORD } = variablesOf({ ...cluster.chronos.job("postgis-backup") });
+    expect(PGPASSWORD).toMatch(/^sealed:/);
+    expect((await app("postgis")).env.POSTGRES_PASSWORD).toBe(PGPASSWORD);
+  });
+
+  it("does not invent a password for an app that was deployed without one", async () => {
+    await cluster.run(addDeploy, "apps/postgis/app.json", "-e", "local");
+    expect((await install("postgis")).stderr).toContain("postgis already runs without POSTGRES_PASSWORD");
+    const { source } = await cluster.api.marathon.call<{ source: string }>("POST", "/v2/secrets", {
+      body: { value: "x" },
+    });
+    await install("postgis", "--set", `POSTGRES_PASSWORD=${source}`);
+    expect((await app("postgis")).env).toEqual({ POSTGRES_PASSWORD: source });
+  });
+
+  it.each([
+    ["shopp", "there is no service shopp, did you mean shop?"],
+    ["docker", "It is the cluster's registry"],
+    ["shop --set memory=1", "the setting memory is invalid: choose from cpus, mem"],
+    ["shop --set mem=1GB", '"1GB" is not a number of MB'],
+    ["shop --set d.mem=100", "the apps are db-1, db-2, web"],
+    ["shop --set web.volumeGb=1", "there is no block volume"],
+    ["shop --set volumeGb=9", "pgdata exists with 2 GB"],
+    ["shop --set TOKEN=plain", "drover secrets seal"],
+    ["shop --set db.instances=2", "must be less than or equal to 1"],
+  ])("rejects %s before it builds or changes anything", async (line, message) => {
+    expect(await install(...line.split(" "))).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
+    expect([pushed, ids()]).toEqual([[], []]);
+  });
+
+  it.each([
+    ["description: x\nsecret: {}", "install.yaml:2: secret: "],
+    ["requires: [shop]", "services require each other: shop -> shop"],
+    ["definitions: [other.json]", "other.json: there is no such file"],
+  ])("rejects the install file %j", async (content, message) => {
+    writeShop(content);
+    expect(await install("shop")).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
+  });
+});
+
+describe("uninstall", () => {
+  it("removes the apps and their group, and keeps volumes until it is asked to delete them", async () => {
+    await install("shop");
+    expect(await uninstall("shop")).toMatchObject({ code: 0, stderr: expect.stringContaining("Kept pgdata") });
+    expect([ids(), deleted]).toEqual([[], []]);
+    expect(cluster.marathon.leader.state.root.groups.has("/shop")).toBe(false);
+    await uninstall("shop", "--delete-data");
+    expect(deleted).toEqual(["pgdata"]);
+  });
+
+  it("keeps other apps in the group", async () => {
+    await install("shop");
+    await cluster.run(addDeploy, cluster.file({ id: "shop/mine", cmd: "serve", instances: 0 }));
+    await uninstall("shop");
+    expect(ids()).toEqual(["/shop/mine"]);
+  });
+
+  it("removes nothing if that would destroy a persistent volume unasked, or a declared volume", async () => {
+    const volumes = [{ containerPath: "state", mode: "RW", persistent: { size: 10 } }];
+    writeShop("", { cmd: "serve", role: "shop", instances: 0, container: { type: "MESOS", volumes } });
+    expect(await install("shop")).toMatchObject({ code: 0 });
+    expect((await uninstall("shop")).stderr).toContain("removing shop/web destroys its persistent volumes");
+    write("stacks/Pulumi.local.yaml", `${local}  drover:blockVolumes: { pgdata: { sizeGb: 2 } }\n`);
+    expect((await uninstall("shop", "--delete-data")).stderr).toContain("pgdata is declared in drover:blockVolumes");
+    expect([ids().length, deleted]).toEqual([3, []]);
+  });
+});
+
+describe("declared services", () => {
+  it("--declare writes the entry with its settings and zones, and leaves the service to `up`", async () => {
+    expect(await install("kafka", "--declare", "--set", "mem=700")).toMatchObject({ code: 0 });
+    await install("kafka", "--declare", "--set", "broker-3.cpus=2");
+    expect(declaredApps(stackEnvironment("local")).groups[0]?.definition.apps).toMatchObject([
+      { mem: 700, cpus: 0.3, constraints: [["@zone", "IS", "a"]] },
+      { mem: 700, cpus: 0.3, constraints: [["@zone", "IS", "b"]] },
+      { mem: 700, cpus: 2, constraints: [["@zone", "IS", "a"]] },
+    ]);
+    expect(readFileSync(configFile("local"), "utf8")).toContain("# a comment");
+    for (const run of [install, uninstall])
+      expect((await run("kafka")).stderr).toContain("declared in drover:apps.kafka");
+    expect([pushed, ids()]).toEqual([[], []]);
+  });
+
+  it("--declare leaves the file unchanged if the result is invalid", async () => {
+    expect(await install("kafka", "--declare", "--set", "instances=2")).toMatchObject({ code: 1 });
+    expect(readFileSync(configFile("local"), "utf8")).toBe(local);
+  });
+
+  it("an example that is preloaded on Docker comes from the registry on a cloud", async () => {
+    await install("demo-nginx", "--declare");
+    expect(imageFolders(declaredApps(stackEnvironment("local")))).toEqual([]);
+    useAzure();
+    await install("demo-nginx", "--declare");
+    expect(imageFolders(declaredApps(stackEnvironment("local")))).toEqual(["demo-nginx"]);
+  });
+});
+
+it("deploy suggests install for an image that only the machines on Docker have", async () => {
+  const deploy = () => cluster.run(addDeploy, join(packageRoot, "apps/postgis/app.json"), "--dry-run", "-e", "local");
+  expect((await deploy()).stderr).toBe("");
+  useAzure();
+  expect(await deploy()).toMatchObject({ code: 0, stderr: expect.stringContaining("drover install postgis -e local") });
+});

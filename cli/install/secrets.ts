@@ -1,0 +1,74 @@
+import { randomBytes } from "node:crypto";
+import type { Fields } from "@drover/lib/definitions/problem";
+import { nameOf, type Workload } from "@drover/lib/definitions/workloads";
+import { resolveSecretRefs } from "@drover/lib/marathon/model/secrets";
+import type { Secrets, Variables } from "@drover/lib/marathon/types";
+import type { Settings } from "../../components/apps/app-settings";
+import { withVariables } from "../../operations/workloads/definition";
+import { type JobDefinition, type Variable, withJobVariables } from "../../operations/workloads/job-definition";
+import { tryGet } from "../apps/find";
+import type { ClusterApi } from "../cluster/api";
+import { say } from "../terminal/progress";
+import { installedBy } from "./installed";
+import { readService, type Service } from "./service";
+
+export const generateSecret = (): string => randomBytes(24).toString("hex");
+
+/** The variables of an app, pod or job. Secrets are sealed. */
+export function variablesOf({ env, environment, environmentVariables, secrets }: Fields): Record<string, string> {
+  if (!environmentVariables) return resolveSecretRefs((env ?? environment ?? {}) as Variables, secrets as Secrets);
+  return Object.fromEntries((environmentVariables as Variable[]).map(({ name, value }) => [name, value]));
+}
+
+export function withSecrets({ kind, value }: Workload, secrets: Settings): Fields {
+  if (kind === "group" || Object.keys(secrets).length === 0) return value;
+  if (kind === "job") return withJobVariables(value as JobDefinition, secrets);
+  if (kind === "pod") return { ...value, environment: { ...(value.environment as Fields), ...secrets } };
+  return withVariables(value, secrets);
+}
+
+/** The service's apps, pods and jobs as the cluster has them. */
+async function running(cluster: ClusterApi, { workloads }: Service): Promise<Workload[]> {
+  const members = workloads.filter(({ kind }) => kind !== "group");
+  const values = await Promise.all(members.map(({ kind, id }) => tryGet(cluster, kind, id)));
+  return members.flatMap((member, i) => (values[i] ? { ...member, value: values[i] } : []));
+}
+
+const valueIn = (workloads: readonly Workload[], variable: string): string | undefined =>
+  workloads.map(({ value }) => variablesOf(value)[variable]).find((value) => value !== undefined);
+
+const howToPass = (variable: string): string =>
+  `Seal the value with \`drover secrets seal\`, and add --set ${variable}=<the result>. Nothing was changed`;
+
+async function copied(cluster: ClusterApi, variable: string, from: { service: string; variable: string }) {
+  const value = valueIn(await running(cluster, readService(from.service)), from.variable);
+  if (value !== undefined) return value;
+  throw new Error(`${from.service} runs without ${from.variable}, so ${variable} is unknown. ${howToPass(variable)}`);
+}
+
+async function keptOrGenerated(cluster: ClusterApi, service: Service, variable: string): Promise<string> {
+  const current = await running(cluster, service);
+  const value = valueIn([...service.workloads, ...current], variable);
+  if (value !== undefined) return value;
+  // Such an app may have chosen its own password, which its clients use.
+  const foreign = current.find(({ kind, value }) => kind === "app" && installedBy(value) !== service.name);
+  if (foreign) {
+    throw new Error(
+      `${nameOf(foreign)} already runs without ${variable}, and a new value could lock out its clients. ${howToPass(variable)}`,
+    );
+  }
+  say(`${service.name}: generating ${variable}`);
+  const body = { value: generateSecret() };
+  return (await cluster.marathon.call<{ source: string }>("POST", "/v2/secrets", { body })).source;
+}
+
+/** The service's secrets, sealed. Only a value that is neither given nor in use is generated. */
+export async function secretsOf(cluster: ClusterApi, service: Service, given: Settings): Promise<Settings> {
+  const secrets: Record<string, string> = {};
+  for (const [variable, source] of Object.entries(service.secrets)) {
+    secrets[variable] =
+      given[variable] ??
+      (await (source === "generate" ? keptOrGenerated(cluster, service, variable) : copied(cluster, variable, source)));
+  }
+  return secrets;
+}
