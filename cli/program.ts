@@ -18,6 +18,7 @@ import { addExec } from "./commands/exec";
 import { addImages } from "./commands/images";
 import { addImport } from "./commands/import";
 import { addInit } from "./commands/init";
+import { addInstall } from "./commands/install";
 import { addJobs } from "./commands/jobs";
 import { addLogin, addLogout } from "./commands/login";
 import { addLogs } from "./commands/logs";
@@ -41,6 +42,7 @@ import { addSsh } from "./commands/ssh";
 import { addState, addUnlock } from "./commands/state";
 import { addStatus } from "./commands/status";
 import { addTest } from "./commands/test";
+import { addUninstall } from "./commands/uninstall";
 import { addUp } from "./commands/up";
 import { addVerify } from "./commands/verify";
 import { addVolumes } from "./commands/volumes";
@@ -66,6 +68,8 @@ const groups: Record<string, Record<string, Entry>> = {
   },
   "Apps and jobs": {
     apps: ["List apps", () => addApps],
+    install: ["Build and deploy a service from apps/", () => addInstall],
+    uninstall: ["Remove a service and keep its data", () => addUninstall],
     deploy: ["Deploy apps, groups, pods or jobs", () => addDeploy],
     show: ["Print a definition or an app's versions", () => addShow],
     rollback: ["Return an app to an earlier version", () => addRollback],

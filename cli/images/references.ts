@@ -6,7 +6,9 @@ import { digestOf, filesBelow } from "./digest";
 
 /** The files that a recipe's Dockerfile may copy. */
 export function contextFiles({ folder }: ImageSpec): string[] {
-  return filesBelow(folder).filter((file) => !/\.(ts|md)$|\/(test|page)\//.test(file.slice(folder.length)));
+  return filesBelow(folder).filter(
+    (file) => !/\.(ts|md)$|^\/install\.yaml$|\/(test|page)\//.test(file.slice(folder.length)),
+  );
 }
 
 /** The tag is a digest of the recipe and the patch date. It must not depend on the host, its Docker engine or any path. */

@@ -18,6 +18,8 @@ import { SimulatedChronos } from "../../services/chronos/test/simulated-chronos"
 import { SimulatedMarathon } from "../../services/marathon/test/simulated-marathon";
 import { ClusterApi } from "../cluster/api";
 
+export const secretsKey = "a key that only this test knows, and long enough";
+
 export interface CommandResult {
   code: number;
   stdout: string;
@@ -44,7 +46,7 @@ export class SimulatedCluster {
   static async start(): Promise<SimulatedCluster> {
     const marathon = await SimulatedMarathon.start({
       MARATHON_ENABLE_FEATURES: "external_volumes,task_killing,secrets",
-      MARATHON_SECRETS_KEY: "a key that only this test knows, and long enough",
+      MARATHON_SECRETS_KEY: secretsKey,
     });
     const cluster = new SimulatedCluster(marathon, await SimulatedChronos.start());
     const router = cluster.routes();
@@ -72,7 +74,7 @@ export class SimulatedCluster {
   private routes(): Router {
     const router = new Router({ onError: errorReply, onUnexpectedError: () => {} });
     const leader = { registry: this.chronos.registry, statistics: new Statistics(), kill() {} } as unknown as Leader;
-    const options = { leaderOf: () => leader, defaults: jobDefaults, secretsKey: undefined, historyLimit: 5 };
+    const options = { leaderOf: () => leader, defaults: jobDefaults, secretsKey, historyLimit: 5 };
     addJobRoutes(router, "/v1/scheduler", false, options);
     const volumes = [{ name: "pgdata", sizeGb: 2, holder: { slave: "slave-001" } }];
     return router
