@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { backupAddress } from "@drover/lib/backup/status";
+import { metricsHandler } from "@drover/lib/http/metrics";
 import { HttpError, json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import { listen } from "@drover/lib/http/server";
@@ -8,6 +9,7 @@ import { poll } from "@drover/lib/poll";
 import { backupTimeoutMs } from "../../operations/backup/backup-id";
 import { displayLocation } from "../../operations/backup/restic";
 import { backupJob } from "./job";
+import { backupMetrics } from "./metrics";
 import { Scheduler } from "./scheduler";
 import { readSettings } from "./settings";
 import { BackupStore } from "./store";
@@ -37,7 +39,12 @@ function serve(): Promise<void> {
       };
       const router = new Router()
         .on("GET", "/health", () => json({}))
-        .on("GET", "/status", async () => json(await scheduler.status().catch(unavailable)));
+        .on("GET", "/status", async () => json(await scheduler.status().catch(unavailable)))
+        .on(
+          "GET",
+          "/metrics",
+          metricsHandler(() => scheduler.status().then(backupMetrics, unavailable)),
+        );
       await listen(router.handle, backupAddress.port, backupAddress.host);
       log.info("started");
       while (!stopping.signal.aborted) {

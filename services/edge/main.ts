@@ -34,7 +34,7 @@ async function main(): Promise<void> {
     const cache = new RouteCache(files, master, check, log);
     await cache.prepare();
     const oldWorkers = new OldWorkers(master, log);
-    const status = new Status(settings.pollSeconds * STALE_POLLS, () => certificates?.state() ?? [], oldWorkers);
+    const status = new Status(settings.pollSeconds * STALE_POLLS, certificates, oldWorkers);
     const pages = withBasicAuth(addTraffic(status.router(), master).handle, settings.httpCredentials, "/ping");
     const server = await listen(auditCopies?.before(pages) ?? pages, settings.listen.port, settings.listen.host);
     const edge: Edge = new Edge(settings, proxy, cache, oldWorkers, status, log, await files.servedTasks());

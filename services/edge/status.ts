@@ -1,6 +1,7 @@
+import { counter, gauge, type Metric, metricsHandler, type Sample } from "@drover/lib/http/metrics";
 import { json, type Reply, text } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
-import type { CertificateState } from "./certificates/certificates";
+import type { Certificates } from "./certificates/certificates";
 import type { OldWorkers } from "./haproxy/old-workers";
 import type { Problem } from "./routes/types";
 
@@ -16,8 +17,8 @@ export class Status {
 
   constructor(
     private readonly staleAfterSeconds: number,
-    private readonly certificates: () => readonly CertificateState[],
-    private readonly oldWorkers: OldWorkers,
+    private readonly certificates: Pick<Certificates, "state" | "expiries"> | undefined,
+    private readonly oldWorkers: Pick<OldWorkers, "summary">,
   ) {}
 
   synced(by: "nothing" | "runtime" | "reload", apps: number, servers: number, problems: Problem[]): void {
@@ -46,7 +47,11 @@ export class Status {
     return new Router()
       .on("GET", "/ping", () => text("", this.health().status))
       .on("GET", "/health", () => this.health())
-      .on("GET", "/metrics", () => text(this.metrics()));
+      .on(
+        "GET",
+        "/metrics",
+        metricsHandler(() => this.metrics()),
+      );
   }
 
   /** Seconds since the last successful sync; undefined before the first. */
@@ -58,31 +63,29 @@ export class Status {
     const staleness = this.staleness();
     const isHealthy = staleness !== undefined && staleness <= this.staleAfterSeconds;
     const problems = this.problems;
-    const certificates = this.certificates();
+    const certificates = this.certificates?.state() ?? [];
     return json({ stalenessSeconds: staleness, error: this.lastError, problems, certificates }, isHealthy ? 200 : 503);
   }
 
-  private metrics(): string {
-    const metric = (name: string, type: "gauge" | "counter", help: string, value: number | undefined) =>
-      value === undefined
-        ? ""
-        : `# HELP drover_edge_${name} ${help}\n# TYPE drover_edge_${name} ${type}\ndrover_edge_${name} ${value}\n`;
+  private metrics(): Metric[] {
     const { syncs, failures, reloads, runtimeChanges, streamLosses } = this.counts;
     const old = this.oldWorkers.summary();
+    const expiries = [...(this.certificates?.expiries() ?? [])].map(([name, ms]): Sample => [{ name }, ms / 1000]);
     return [
-      metric("staleness_seconds", "gauge", "Time since the proxy last matched Marathon.", this.staleness()),
-      metric("event_stream_up", "gauge", "Whether Marathon's event stream is connected.", Number(this.streamUp)),
-      metric("apps", "gauge", "Apps with routes.", this.apps),
-      metric("servers", "gauge", "Servers in all backends.", this.servers),
-      metric("problems", "gauge", "Apps, or parts of them, not served as configured.", this.problems.length),
-      metric("old_workers", "gauge", "Replaced HAProxy workers that still serve connections.", old.count),
-      metric("old_workers_memory_bytes", "gauge", "Memory of the old workers.", old.memoryBytes),
-      metric("old_workers_stopped_total", "counter", "Old workers stopped to bound their memory.", old.stopped),
-      metric("syncs_total", "counter", "Successful syncs with Marathon.", syncs),
-      metric("sync_failures_total", "counter", "Failed syncs with Marathon.", failures),
-      metric("reloads_total", "counter", "Reloads of HAProxy.", reloads),
-      metric("runtime_changes_total", "counter", "Changes made without a reload.", runtimeChanges),
-      metric("event_stream_losses_total", "counter", "Event stream disconnects.", streamLosses),
-    ].join("");
+      gauge("drover_edge_staleness_seconds", "Time since the proxy last matched Marathon.", this.staleness()),
+      gauge("drover_edge_event_stream_up", "Whether Marathon's event stream is connected.", this.streamUp),
+      gauge("drover_edge_apps", "Apps with routes.", this.apps),
+      gauge("drover_edge_servers", "Servers in all backends.", this.servers),
+      gauge("drover_edge_problems", "Apps, or parts of them, not served as configured.", this.problems.length),
+      gauge("drover_edge_old_workers", "Replaced HAProxy workers that still serve connections.", old.count),
+      gauge("drover_edge_old_workers_memory_bytes", "Memory of the old workers.", old.memoryBytes),
+      gauge("drover_edge_certificate_expiry_timestamp_seconds", "When a served certificate expires.", expiries),
+      counter("drover_edge_old_workers_stopped_total", "Old workers stopped to bound their memory.", old.stopped),
+      counter("drover_edge_syncs_total", "Successful syncs with Marathon.", syncs),
+      counter("drover_edge_sync_failures_total", "Failed syncs with Marathon.", failures),
+      counter("drover_edge_reloads_total", "Reloads of HAProxy.", reloads),
+      counter("drover_edge_runtime_changes_total", "Changes made without a reload.", runtimeChanges),
+      counter("drover_edge_event_stream_losses_total", "Event stream disconnects.", streamLosses),
+    ];
   }
 }

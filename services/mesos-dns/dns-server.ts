@@ -10,12 +10,15 @@ import { encodeWithin, MAX_TCP_BYTES, udpLimit } from "./truncate";
 
 const HEADER_BYTES = 12;
 const RESPONSE_BIT = 0x80;
+const RCODE_AT = 3;
 const QUESTIONS_AT = 4;
 /** Further queries get REFUSED while this many are being forwarded, so that a flood cannot exhaust the sockets. */
 const MAX_FORWARDED = 500;
 
 /** Serves DNS over UDP and TCP on one address and port. */
 export class DnsServer {
+  /** The number of responses, by response code. */
+  readonly responses = new Map<number, number>();
   private udp: UdpSocket | undefined;
   private tcp: Server | undefined;
   /** The client address of each query that is being forwarded. */
@@ -60,11 +63,17 @@ export class DnsServer {
   }
 
   /** Never rejects, so that one query cannot crash the process. */
-  private reply(message: Buffer, transport: Transport, client: string): Promise<Buffer | undefined> {
-    return this.answer(message, transport, client).catch((error: Error) => {
-      this.log.error({ transport, error: error.message }, "could not answer a query");
+  private async reply(message: Buffer, transport: Transport, client: string): Promise<Buffer | undefined> {
+    try {
+      const answer = await this.answer(message, transport, client);
+      if (answer === undefined) return undefined;
+      const rcode = (answer[RCODE_AT] ?? 0) & 0x0f;
+      this.responses.set(rcode, (this.responses.get(rcode) ?? 0) + 1);
+      return answer;
+    } catch (error) {
+      this.log.error({ transport, error: (error as Error).message }, "could not answer a query");
       return undefined;
-    });
+    }
   }
 
   /** A client may hold no more forwarding slots than remain free. */

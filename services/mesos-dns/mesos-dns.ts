@@ -1,4 +1,5 @@
 import { networkInterfaces } from "node:os";
+import { metricsHandler } from "@drover/lib/http/metrics";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import type { Logger } from "@drover/lib/log";
 import { ChangeStream } from "./change-stream";
@@ -7,6 +8,7 @@ import { DnsServer } from "./dns-server";
 import { generate } from "./generate";
 import { httpApi, type Served } from "./http-api";
 import { Masters } from "./masters";
+import { dnsMetrics } from "./metrics";
 import { isRecovering, withRecovered } from "./recovered";
 import type { State } from "./state";
 import { readState } from "./state-reader";
@@ -50,7 +52,9 @@ export class MesosDns {
   async start(): Promise<void> {
     const { dns, http, zk } = this.config;
     if (dns) await this.dns.listen(dns.host, dns.port);
-    if (http) this.http = await listen(httpApi(this.config, () => this.served).handle, http.port, http.host);
+    const metrics = metricsHandler(() => dnsMetrics(this.served, this.dns.responses));
+    const api = httpApi(this.config, () => this.served).on("GET", "/metrics", metrics);
+    if (http) this.http = await listen(api.handle, http.port, http.host);
     if (zk) {
       this.expectMaster();
       this.detector = new Masters(zk, (masters) => this.onMasters(masters), this.log);

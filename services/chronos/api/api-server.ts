@@ -2,6 +2,7 @@ import type { IncomingMessage, RequestListener, ServerResponse } from "node:http
 import { LeaderProxy } from "@drover/lib/framework/leader-proxy";
 import { type Leadership, leadershipSettled } from "@drover/lib/framework/leadership";
 import { isAuthenticated, sendUnauthorized } from "@drover/lib/http/basic-auth";
+import { metricsHandler } from "@drover/lib/http/metrics";
 import { HttpError, json, text } from "@drover/lib/http/reply";
 import { originForm, Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
@@ -13,6 +14,7 @@ import { currentState } from "../model/run";
 import type { Settings } from "../settings";
 import { addJobRoutes, jsonBody } from "./job-routes";
 import { metrics } from "./metrics";
+import { prometheusMetrics } from "./prometheus";
 import { done, errorReply } from "./replies";
 import { allStatistics } from "./statistics-view";
 import { uiPage } from "./ui";
@@ -27,10 +29,11 @@ export interface ApiOptions {
 
 /** The Chronos release whose API Drover reports. */
 const chronosVersion = "3.0.2";
+const prometheusPath = "/metrics/prometheus";
 const realm = "Mesosphere";
 const proxyLimits = { connectMs: 5_000, readMs: 10_000 };
 
-/** Serves the API on the leader once it has loaded its state. A standby proxies every request, including `/ping`. */
+/** Serves the API on the leader once it has loaded its state. A standby proxies everything except its Prometheus metrics. */
 export function apiListener(options: ApiOptions): RequestListener {
   const { settings, address, leadership, log } = options;
   const router = leaderRouter(options);
@@ -46,6 +49,7 @@ export function apiListener(options: ApiOptions): RequestListener {
     request.url = withoutTrailingSlash(originForm(request.url));
     const isPing = request.url === "/ping";
     if (!isPing && !isAuthenticated(request, settings.http_credentials)) sendUnauthorized(response, realm);
+    else if (request.url.split("?")[0] === prometheusPath) void router.handle(request, response);
     else void dispatch(request, response);
   };
 }
@@ -86,6 +90,11 @@ function leaderRouter({ settings, address, leadership, log }: ApiOptions): Route
   router
     .on("GET", "/ping", () => text("pong\n"))
     .on("GET", "/metrics", () => json(metrics(leadership.leader)))
+    .on(
+      "GET",
+      prometheusPath,
+      metricsHandler(() => prometheusMetrics(leadership.leader)),
+    )
     .on("GET", "/", () => ({ status: 200, headers: { "Content-Type": "text/html; charset=utf-8" }, body: uiPage }))
     .on("GET", "/leader", () => json({ leader: address }));
   for (const base of ["/v1/scheduler", "/scheduler"]) {

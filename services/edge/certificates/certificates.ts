@@ -88,7 +88,7 @@ export class Certificates {
   /** Omits the cluster's default certificate, which clients can check at the public endpoint. */
   state(): CertificateState[] {
     const given = this.wanted.given.slice(1).map((pem) => ({
-      name: new X509Certificate(pem).subjectAltName?.replaceAll("DNS:", "") ?? "given",
+      name: nameOf(pem),
       ends: expiryOf(pem),
       ...(isOld(pem, Date.now()) && { problem: "drover:certificate.file must be replaced with a renewed certificate" }),
     }));
@@ -102,6 +102,13 @@ export class Certificates {
       };
     });
     return [...given, ...ordered];
+  }
+
+  /** The expiry of each certificate in use, in Unix milliseconds. A removed app's certificate is left to expire. */
+  expiries(): Map<string, number> {
+    const given = this.wanted.given.map((pem, index) => [index === 0 ? "default" : nameOf(pem), pem] as const);
+    const ordered = this.hosts().map((host) => [host, this.ordered.get(host)?.pem] as const);
+    return new Map([...given, ...ordered].flatMap(([name, pem]) => (pem ? [[name, validityOf(pem).to] as const] : [])));
   }
 
   /** The host names that no configured certificate covers. */
@@ -158,6 +165,10 @@ export class Certificates {
     const ordered = [...this.ordered].flatMap(([host, { pem }]) => (pem ? [[host, pem] as const] : []));
     return new Map([...given, ...ordered]);
   }
+}
+
+function nameOf(pem: string): string {
+  return new X509Certificate(pem).subjectAltName?.replaceAll("DNS:", "") ?? "given";
 }
 
 function expiryOf(pem: string): string {

@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type Leadership, leadershipSettled } from "@drover/lib/framework/leadership";
 import { isAuthenticated, sendUnauthorized } from "@drover/lib/http/basic-auth";
+import { metricsHandler } from "@drover/lib/http/metrics";
 import { type HttpError, json, type Reply, text } from "@drover/lib/http/reply";
 import { originForm, Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
@@ -17,6 +18,7 @@ import { addLeavingAgentRoutes } from "./leaving-agent-routes";
 import { metrics } from "./metrics";
 import { addPersistentVolumeRoutes } from "./persistent-volume-routes";
 import { addPodRoutes } from "./pod-routes";
+import { prometheusMetrics } from "./prometheus";
 import { addQueueRoutes } from "./queue-routes";
 import { addSecretRoutes } from "./secret-routes";
 import { Standby } from "./standby";
@@ -74,6 +76,11 @@ function localRouter({ leadership, log, settings }: ApiOptions, api: Router): Ro
   return local
     .on("GET", "/ping", ({ request }) => (request.headers.accept === "application/json" ? json("pong") : text("pong")))
     .on("GET", "/metrics", () => json(metrics(leadership.leader)))
+    .on(
+      "GET",
+      "/metrics/prometheus",
+      metricsHandler(() => prometheusMetrics(leadership.leader)),
+    )
     .on("GET", "/help", () => text(`${[...local.list(), ...api.list()].join("\n")}\n`))
     .on("GET", "/logging", () => json({ level: log.level }))
     .on("GET", "/config", () => json(configView(settings)));

@@ -181,6 +181,7 @@ export class AppController {
     this.context.queue.forget(id);
     this.context.tracker.failures.delete(id);
     this.context.tracker.histories.delete(id);
+    this.context.tracker.restarts.delete(id);
     this.context.events.publish("remove_health_check_event", { appId: id });
     this.context.events.publish("app_terminated_event", { appId: id });
   }

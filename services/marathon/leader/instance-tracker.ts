@@ -25,6 +25,8 @@ const drainMs = 1_000;
 export class InstanceTracker {
   readonly failures = new Map<string, TaskFailure>();
   readonly histories = new Map<string, FailureHistory>();
+  /** By app: the unrequested exits since this instance became leader. */
+  readonly restarts = new Map<string, number>();
 
   constructor(private readonly context: LeaderContext) {}
 
@@ -181,6 +183,7 @@ export class InstanceTracker {
   private async record(instance: Instance, exit: TaskFailure, isFailed: boolean, isRestart: boolean): Promise<void> {
     const { appId } = instance;
     if (isRestart) {
+      this.restarts.set(appId, (this.restarts.get(appId) ?? 0) + 1);
       const backoff = this.context.definitions.of(instance)?.maxLaunchDelaySeconds ?? 0;
       this.histories.set(appId, withFailure(this.histories.get(appId), exit, instance.configVersion, backoff));
     }

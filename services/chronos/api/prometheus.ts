@@ -1,0 +1,56 @@
+import { counter, gauge, type Metric, type Sample } from "@drover/lib/http/metrics";
+import type { Leader } from "../leader/leader";
+import { isScheduled, lastState } from "../model/job";
+import type { JobRecord } from "../model/run";
+import { nextRunMs } from "../model/timetable";
+
+/** `GET /metrics/prometheus`. Only the leader reports jobs. The label is `job_name`, because Prometheus reserves `job`. */
+export function prometheusMetrics(leader: Pick<Leader, "registry"> | undefined): Metric[] {
+  return [
+    gauge("drover_chronos_leader", "Whether this instance is the leader.", leader !== undefined),
+    ...(leader ? jobMetrics(leader.registry.all(), Date.now()) : []),
+  ];
+}
+
+function jobMetrics(all: readonly JobRecord[], nowMs: number): Metric[] {
+  const enabled = all.filter(({ job }) => !job.disabled);
+  const byJob = (records: readonly JobRecord[], of: (record: JobRecord) => Sample[1]) =>
+    records.map((record): Sample => [{ job_name: record.job.name }, of(record)]);
+  return [
+    gauge(
+      "drover_chronos_job_failed",
+      "Whether an enabled job's last run failed, after its retries.",
+      byJob(enabled, ({ job }) => lastState(job) === "failure"),
+    ),
+    gauge(
+      "drover_chronos_job_overdue_seconds",
+      "How long an enabled job's due run has waited to start.",
+      byJob(enabled, (record) => Math.max(0, nowMs - waitingSinceMs(record, nowMs)) / 1000),
+    ),
+    gauge(
+      "drover_chronos_job_running",
+      "Active runs.",
+      byJob(all, ({ activity }) => activity.active.length),
+    ),
+    counter(
+      "drover_chronos_job_successes_total",
+      "Successful runs.",
+      byJob(all, ({ job }) => Math.max(0, job.successCount)),
+    ),
+    counter(
+      "drover_chronos_job_failures_total",
+      "Runs that failed, after their retries.",
+      byJob(all, ({ job }) => Math.max(0, job.errorCount)),
+    ),
+  ];
+}
+
+/** A run waits for an offer or a volume once it is queued, and before that for the job's previous run to end. */
+function waitingSinceMs({ job, activity: { queued, active, delayed } }: JobRecord, nowMs: number): number {
+  if (queued) return queued.queuedAtMs;
+  if (active.length === 0) return nowMs;
+  const scheduledMs = (isScheduled(job) ? nextRunMs(job, nowMs) : undefined) ?? nowMs;
+  const dueMs = Math.min(scheduledMs, ...delayed.map(({ notBeforeMs }) => notBeforeMs));
+  // A posted schedule may start years ago.
+  return Math.max(dueMs, ...active.map(({ launchedAtMs }) => launchedAtMs));
+}
