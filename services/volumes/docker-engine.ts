@@ -29,23 +29,26 @@ const listed = z.array(
 
 const inspected = z.object({ State: z.object({ Running: z.boolean() }) });
 
+/** Sends a GET to Docker's API. @returns undefined for 404 */
+export function readDocker(socketPath: string | undefined, path: string, signal: AbortSignal): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    if (!socketPath) throw new Error("VOLUMES_DOCKER_SOCKET is not set");
+    get({ socketPath, path, signal, agent: false }, (response) => {
+      const { statusCode } = response;
+      if (statusCode === 200) return json(response).then(resolve, reject);
+      response.resume();
+      return statusCode === 404 ? resolve(undefined) : reject(new Error(`GET ${path} returned ${statusCode}`));
+    }).on("error", reject);
+  });
+}
+
 /**
  * Queries this slave's Docker engine, read-only. Docker has no "starting" state, but it holds a container's lock from
  * before the first Mount call until the process runs. Inspecting a container waits for that lock; listing does not.
  * @param socketPath without it every query fails
  */
 export function dockerEngine(socketPath: string | undefined): ActiveContainers {
-  /** @returns undefined for 404 */
-  const read = (path: string, signal: AbortSignal) =>
-    new Promise<unknown>((resolve, reject) => {
-      if (!socketPath) throw new Error("VOLUMES_DOCKER_SOCKET is not set");
-      get({ socketPath, path, signal, agent: false }, (response) => {
-        const { statusCode } = response;
-        if (statusCode === 200) return json(response).then(resolve, reject);
-        response.resume();
-        return statusCode === 404 ? resolve(undefined) : reject(new Error(`GET ${path} returned ${statusCode}`));
-      }).on("error", reject);
-    });
+  const read = (path: string, signal: AbortSignal) => readDocker(socketPath, path, signal);
 
   async function inspect({ Id, Names, State }: z.infer<typeof listed>[number]): Promise<ActiveContainer> {
     const name = Names?.[0]?.slice(1) ?? Id;

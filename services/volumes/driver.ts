@@ -85,6 +85,11 @@ export class Driver {
     });
   }
 
+  /** The number of volumes that are attached here. */
+  get attachedCount(): number {
+    return this.here.size;
+  }
+
   /** The data folder of a volume that is mounted here. */
   path(name: string): string | undefined {
     return this.here.get(name)?.dataFolder;

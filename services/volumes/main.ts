@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { blockStoreFolder } from "@drover/lib/block-volume";
 import { withBasicAuth } from "@drover/lib/http/basic-auth";
+import { metricsHandler } from "@drover/lib/http/metrics";
 import { listen } from "@drover/lib/http/server";
 import { createLogger, type Logger } from "@drover/lib/log";
 import { LoopBackend } from "./cloud/loop/loop-backend";
@@ -15,11 +16,15 @@ import { ownMounts } from "./kernel/mount-table";
 import { Leases } from "./lease/leases";
 import { fenceAfter } from "./lease/timing";
 import { LocalVolume } from "./local-volume";
+import { containerUsage } from "./metrics/container-usage";
+import { processUsage } from "./metrics/process-usage";
+import { slaveMetrics } from "./metrics/slave-metrics";
 import { pluginApi } from "./plugin/api";
 import { pluginNames, VolumeOwners } from "./plugin/names";
 import { listenOnSocket } from "./plugin/socket";
 import { reportApi } from "./report";
 import { readSettings, type Settings } from "./settings";
+import { lookAtSharedVolume } from "./shared-volume";
 
 const retryMs = 5_000;
 
@@ -46,7 +51,14 @@ async function serve(settings: Settings, log: Logger): Promise<void> {
     await listenOnSocket(plugin.handle, join(settings.pluginFolder, `${name}.sock`));
   }
   await listenOnSocket(controlApi(driver).handle, settings.controlSocket);
-  const report = withBasicAuth(reportApi(backend, leases).handle, settings.httpCredentials);
+  const metrics = slaveMetrics({
+    attachedCount: () => driver.attachedCount,
+    sharedVolume: lookAtSharedVolume,
+    containers: () => containerUsage(settings.dockerSocket),
+    processes: () => processUsage("/proc"),
+  });
+  const api = reportApi(backend, leases).on("GET", "/metrics", metricsHandler(metrics));
+  const report = withBasicAuth(api.handle, settings.httpCredentials);
   await listen(report, settings.listen.port, settings.listen.host);
   log.info({ backend: settings.backend, server: backend.server, slave }, "started");
   for (;;) {

@@ -1,3 +1,4 @@
+import { taskOwner } from "@drover/lib/mesos/task-owner";
 import { hasEnded } from "../live/task-states";
 import type { TaskRow } from "./task-row";
 
@@ -58,7 +59,8 @@ export function fromMaster(task: MasterTask): TaskRow {
   return {
     id,
     name,
-    ...ownerOf(id),
+    // Pods have no page to link to.
+    ...(id.includes("._app.") ? taskOwner(id) : { job: taskOwner(id).job }),
     agentId: slave_id,
     state,
     reason: last && reasonOf(last, memMb),
@@ -81,10 +83,4 @@ function reasonOf({ message = "", reason, healthy }: TaskStatus, memMb: number):
   }
   if (healthy === false) return `Failed its health check${message && `. ${message}`}`;
   return message || undefined;
-}
-
-/** Marathon's task ids are `shop_web.instance-<uuid>._app.<n>`, and Chronos' are `ct:<time>:<attempt>:<job>:…`. */
-function ownerOf(taskId: string): Pick<TaskRow, "app" | "job"> {
-  const app = /^(.+)\.instance-[^.]+\._app\.\d+$/.exec(taskId)?.[1];
-  return app ? { app: `/${app.replaceAll("_", "/")}` } : { job: /^ct:\d+:\d+:([\w.-]+)/.exec(taskId)?.[1] };
 }

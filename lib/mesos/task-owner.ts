@@ -1,0 +1,16 @@
+/** The Marathon app or pod, or the Chronos job, that a task belongs to. Both are absent for other frameworks. */
+export interface TaskOwner {
+  app?: string;
+  job?: string;
+}
+
+/**
+ * Marathon's task ids are `shop_web.instance-<uuid>.<container>.<n>`, and a pod's executor id is
+ * `instance-shop_web.<uuid>`. Chronos' task ids are `ct:<time>:<attempt>:<job>:…`.
+ */
+export function taskOwner(id: string): TaskOwner {
+  const job = /^ct:\d+:\d+:([\w.-]+)/.exec(id)?.[1];
+  if (job) return { job };
+  const app = (/^(.+)\.instance-[^.]+\.[^.]+\.\d+$/.exec(id) ?? /^instance-(.+)\.[\da-f-]{36}$/.exec(id))?.[1];
+  return app ? { app: `/${app.replaceAll("_", "/")}` } : {};
+}
