@@ -6,7 +6,10 @@ let own: { core?: Credentials; visitor?: Credentials; coreHosts: string[] } = { 
 /** Sets the credentials for outgoing requests. Call it once, before the first request. */
 export function setCredentials(settings: Settings): void {
   const { core_credentials, visitor_credentials, mesos_urls, marathon_urls, chronos_urls = [] } = settings;
-  const coreHosts = [...mesos_urls, ...marathon_urls, ...chronos_urls].map((url) => new URL(url).host);
+  const { prometheus_urls = [], alertmanager_urls = [] } = settings;
+  const coreHosts = [...mesos_urls, ...marathon_urls, ...chronos_urls, ...prometheus_urls, ...alertmanager_urls].map(
+    (url) => new URL(url).host,
+  );
   own = { core: core_credentials?.[0], visitor: visitor_credentials?.[0], coreHosts };
 }
 

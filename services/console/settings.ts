@@ -15,11 +15,14 @@ const table = {
   chronos_urls: optionalFlag(parseUrls),
   /** This machine's backup service. Absent unless backups are scheduled. */
   backup_url: optionalFlag((text) => new URL(text)),
+  /** Absent unless monitoring is on. This machine's instance comes first. */
+  prometheus_urls: optionalFlag(parseUrls),
+  alertmanager_urls: optionalFlag(parseUrls),
   /** The public URL, `https://<domain>[:port]`. Apps are served on its subdomains. */
   front_door: requiredFlag(parsePublicUrl),
   /** The environment's name. */
   cluster: requiredFlag((text) => text),
-  /** Required from the ingress proxies, and sent to the Mesos masters, Marathon and Chronos. */
+  /** Required from the ingress proxies, and sent to the Mesos masters, Marathon, Chronos and monitoring. */
   core_credentials: optionalFlag(parseCredentials),
   /** Sent to agents, route controllers and volume drivers. */
   visitor_credentials: optionalFlag(parseCredentials),

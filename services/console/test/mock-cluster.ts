@@ -32,6 +32,8 @@ export class MockCluster {
   /** Newest first. */
   oldVersions: App[] = [];
   queue: QueueEntry[] = [];
+  /** Whether the Mesos master leads. */
+  isElected = true;
   agents: Agent[] = [];
   tasks: MockTask[] = [];
   registry: Registry = {};
@@ -135,6 +137,9 @@ export class MockCluster {
       .on("GET", "/status", () => json(this.backups ?? {}, this.backups ? 200 : 503))
       .on("GET", "/ping", () => text("pong"))
       .on("GET", "/weights", () => json([]))
+      .on("GET", "/metrics/snapshot", () =>
+        json({ "master/elected": Number(this.isElected), "master/tasks_running": 3 }),
+      )
       .on("GET", "/state-summary", () => json({ slaves: this.agents }))
       .on("GET", "/tasks", () => json({ tasks: this.tasks.map(masterView) }))
       .on("GET", "/registrar(1)/registry", () => json(this.registry))
