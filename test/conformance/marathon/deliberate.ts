@@ -55,7 +55,8 @@ export const deliberate: readonly Deliberate[] = [
   { where: /^http\/info \/marathon_config\/maintenance_mode: /, why: "Off unless it is in `--enable_features`" },
   { where: /^http\/info \/marathon_config\/mesos_bridge_name: /, why: "Docker's `bridge`" },
   { where: /^http\/help status: 302/, why: "A list of the routes" },
-  { where: /^http\/(raml|metrics-prometheus) status: \d+ \| "404/, why: "404: not served" },
+  { where: /^http\/raml status: \d+ \| "404/, why: "404: not served" },
+  { where: /^http\/metrics-prometheus status: 406 \| "200/, why: "Served whatever `Accept` says" },
   // Definitions.
   { where: /^definitions\/052-/, why: "Reported once" },
   { where: /^definitions\/062-.* status: 422/, why: "Accepted" },
