@@ -26,6 +26,9 @@ test.each([
   [[...minimal, "--slack_url", "http://x"], /slack_url: not supported/],
   [[...minimal, "--mesos_task_cpu", "0"], /greater than 0/],
   [[...minimal, "--falure_retry", "5"], /did you mean CHRONOS_FAILURE_RETRY/],
+  [[...minimal, "--mail_server", "smtp.example.com:587"], /mail_server needs mail_from/],
+  [[...minimal, "--mail_server", "smtp://u:secret@h"], /must be host:port/],
+  [[...minimal, "--http_notification_url", "u:secret@h/hook"], /must be an http/],
   [[...minimal, "x"], /use --flag value/],
   [[], /CHRONOS_MASTER is required/],
 ])("rejects %j without revealing credentials", (args, message) => {

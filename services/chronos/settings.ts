@@ -21,16 +21,9 @@ const week = 7 * 24 * 3600;
 
 /** Upstream flags that Drover does not implement. They are rejected, because ignoring them would be unsafe. */
 const unsupported = [
-  "mail_server",
-  "mail_user",
-  "mail_password",
-  "mail_from",
-  "mail_ssl",
   "raven_dsn",
   "slack_url",
   "mattermost_url",
-  "http_notification_url",
-  "http_notification_credentials",
   "cassandra_contact_points",
   "cassandra_keyspace",
   "graphite_host_port",
@@ -39,13 +32,10 @@ const unsupported = [
   "ssl_keystore_password",
 ];
 
-/**
- * Accepted without effect: `task_epsilon` does nothing in 3.x, `cluster_name` is only for Cassandra, and queued runs
- * always revive offers.
- */
-const ignored = ["task_epsilon", "cluster_name", "revive_offers_for_new_jobs"];
+/** Accepted without effect: `task_epsilon` does nothing in 3.x, and queued runs always revive offers. */
+const ignored = ["task_epsilon", "revive_offers_for_new_jobs"];
 
-/** The supported upstream flags with upstream's defaults. Drover adds `secrets_key`. */
+/** The supported upstream flags with upstream's defaults. Drover adds `secrets_key` and `mail_require_tls`. */
 const table = {
   master: requiredFlag((text) => text),
   zk_hosts: { parse: parseHosts, initial: "localhost:2181" },
@@ -76,9 +66,30 @@ const table = {
   decline_offer_duration: optionalFlag((text) => parseInteger(text, 0, Number.MAX_SAFE_INTEGER)),
   job_history_limit: integerFlag(5, 0, 100),
   secrets_key: optionalFlag((text) => text),
+  cluster_name: textFlag(),
+  mail_server: optionalFlag(parseMailServer),
+  mail_from: textFlag(),
+  mail_user: textFlag(),
+  mail_password: textFlag(),
+  /** TLS from the first byte, which port 465 implies. */
+  mail_ssl: booleanFlag(false),
+  /** Whether STARTTLS with a valid certificate is required. Default: only with `mail_user`. */
+  mail_require_tls: optionalFlag(booleanFlag(true).parse),
+  http_notification_url: optionalFlag(parseNotificationUrl),
+  /** `user:password` */
+  http_notification_credentials: textFlag(),
 } satisfies Record<string, Flag<unknown>>;
 
 export type Settings = FlagValues<typeof table>;
+
+/** Each flag with another one that it needs. */
+const dependencies: [keyof Settings, keyof Settings][] = [
+  ["mail_server", "mail_from"],
+  ["mail_from", "mail_server"],
+  ["mail_user", "mail_password"],
+  ["mail_password", "mail_user"],
+  ["http_notification_credentials", "http_notification_url"],
+];
 
 /**
  * Reads flags from arguments (`--zk_hosts h:2181`), as upstream's image does, or from variables (`CHRONOS_ZK_HOSTS`), as
@@ -93,6 +104,9 @@ export function readSettings(args: readonly string[], environment: Record<string
   if (rejected.length > 0) throw new Error(`${rejected.join(", ")}: not supported by this Chronos, remove it`);
   if (environment.PORT0 !== undefined) given[variableOf("http_port")] = environment.PORT0;
   const { values } = parseFlags(table, given, { prefix, others: ignored.map(variableOf) });
+  for (const [flag, needed] of dependencies) {
+    if (values[flag] !== undefined && values[needed] === undefined) throw new Error(`${flag} needs ${needed}, too`);
+  }
   return values;
 }
 
@@ -140,6 +154,18 @@ function variableOf(name: string): string {
 function parseHosts(text: string): string[] {
   if (/@/.test(text)) throw new Error("must not contain a password: set zk_auth instead");
   return parseZookeeperUrl(text.startsWith("zk://") ? text : `zk://${text}`).servers;
+}
+
+/** Parses `host` or `host:port`. The value is not quoted in the error, because it may contain a password. */
+function parseMailServer(text: string): { host: string; port: number } {
+  const [, ipv6, host = ipv6, port = "25"] = /^(?:\[([\da-f:]+)\]|([\w.-]+))(?::(\d+))?$/i.exec(text) ?? [];
+  if (host === undefined) throw new Error("must be host:port, such as smtp.example.com:587");
+  return { host, port: parseInteger(port, 1, 65_535) };
+}
+
+function parseNotificationUrl(text: string): URL {
+  if (!/^https?:\/\//.test(text) || !URL.canParse(text)) throw new Error("must be an http:// or https:// URL");
+  return new URL(text);
 }
 
 function parsePath(text: string): string {

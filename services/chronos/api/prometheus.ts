@@ -5,9 +5,13 @@ import type { JobRecord } from "../model/run";
 import { nextRunMs } from "../model/timetable";
 
 /** `GET /metrics/prometheus`. Only the leader reports jobs. The label is `job_name`, because Prometheus reserves `job`. */
-export function prometheusMetrics(leader: Pick<Leader, "registry"> | undefined): Metric[] {
+export function prometheusMetrics(
+  leader: (Pick<Leader, "registry"> & Partial<Pick<Leader, "notifier">>) | undefined,
+): Metric[] {
+  const dropped = leader?.notifier?.dropped().map(({ channel, count }): Sample => [{ channel }, count]);
   return [
     gauge("drover_chronos_leader", "Whether this instance is the leader.", leader !== undefined),
+    counter("drover_chronos_dropped_notifications_total", "Failure notifications that were not delivered.", dropped),
     ...(leader ? jobMetrics(leader.registry.all(), Date.now()) : []),
   ];
 }

@@ -5,6 +5,8 @@ import { encodeJob, type RecordChange, type Store } from "../state/store";
 
 /** The jobs as seen and modified by one change. */
 export class Draft {
+  /** Called once the change is stored. A new leader repeats a change that was not, so its effects must wait. */
+  readonly afterCommit: (() => void)[] = [];
   private readonly changed = new Map<string, JobRecord | undefined>();
 
   constructor(
@@ -96,19 +98,23 @@ export class JobRegistry {
    * @throws the error from `edit`, with nothing changed; HttpError 400 for a job that is too large
    */
   async change(edit: (draft: Draft) => void): Promise<void> {
-    const { changes, detached } = this.apply(edit);
+    const draft = new Draft(this.records, this.detached);
+    const { changes, detached } = this.apply(draft, edit);
     if (changes.length > 0 || detached) await this.store.commit(changes, detached);
+    for (const effect of draft.afterCommit) effect();
   }
 
   /** Like {@link change} for any number of independent jobs, but not atomic: a new leader may see only a prefix. */
   async changeEach(edit: (draft: Pick<Draft, "get" | "put">) => void): Promise<void> {
-    const { changes } = this.apply(edit);
+    const { changes } = this.apply(new Draft(this.records, this.detached), edit);
     if (changes.length > 0) await this.store.commitEach(changes);
   }
 
   /** @returns `detached` only if it changed */
-  private apply(edit: (draft: Draft) => void): { changes: RecordChange[]; detached?: readonly DetachedTask[] } {
-    const draft = new Draft(this.records, this.detached);
+  private apply(
+    draft: Draft,
+    edit: (draft: Draft) => void,
+  ): { changes: RecordChange[]; detached?: readonly DetachedTask[] } {
     edit(draft);
     const changes = draft.changes();
     const detached = draft.detached === this.detached ? undefined : draft.detached;

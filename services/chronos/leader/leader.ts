@@ -5,6 +5,7 @@ import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import { type Event, isTerminal, type TaskStatus } from "@drover/lib/mesos/types";
 import { needsAny } from "../model/block-volumes";
 import type { ActiveRun } from "../model/run";
+import { Notifier } from "../notifications/notifier";
 import type { Settings } from "../settings";
 import type { Store } from "../state/store";
 import { Clock } from "./clock";
@@ -28,6 +29,7 @@ export interface LeaderOptions {
 export class Leader {
   readonly registry: JobRegistry;
   readonly statistics = new Statistics();
+  readonly notifier: Notifier;
   readonly tracker: TaskTracker;
   private readonly driver: SchedulerDriver;
   private readonly clock: Clock;
@@ -67,6 +69,7 @@ export class Leader {
     });
     const { registry, driver, statistics } = this;
     this.reconciler = new Reconciler(registry, driver, settings.reconciliation_interval * 1000, log);
+    this.notifier = new Notifier(settings, log);
     this.tracker = new TaskTracker({
       ...{ registry, statistics, log },
       rules: {
@@ -75,6 +78,7 @@ export class Leader {
         historyLimit: settings.job_history_limit,
       },
       kill: (taskId, agentId) => this.reconciler.kill(taskId, agentId),
+      onFailure: (failure) => void this.notifier.notify(failure),
     });
     this.clock = new Clock(registry, settings.leader_max_idle_time, watch);
     this.interest = new OfferInterest(driver, settings.min_revive_offers_interval);

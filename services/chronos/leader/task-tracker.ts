@@ -3,6 +3,7 @@ import { isKilledByDrain, isTerminal, type TaskStatus } from "@drover/lib/mesos/
 import { blockVolumesOf, volumesHeldBy } from "../model/block-volumes";
 import type { ActiveRun, JobRecord } from "../model/run";
 import { parseTaskId } from "../model/task-id";
+import type { JobFailure } from "../notifications/notification";
 import type { Draft, JobRegistry } from "./job-registry";
 import { failed, killed, type RetryRules, reported, reportOf, requeued, succeeded, withActive } from "./run-rules";
 import type { Statistics } from "./statistics";
@@ -15,6 +16,8 @@ export interface TrackerOptions {
   log: Logger;
   /** Kills a task that belongs to no run. */
   kill: (taskId: string, agentId: string) => void;
+  /** Called for a run that failed after its last retry, once that is stored. */
+  onFailure: (failure: JobFailure) => void;
 }
 
 /** Tracks every run from launch to termination. */
@@ -113,6 +116,10 @@ export class TaskTracker {
     draft.put(outcome.record);
     if (!outcome.isFinal) return;
     statistics.failed(name);
+    const { job } = outcome.record;
+    const reason = isKilled(run) ? "its slave was drained" : message;
+    const isDisabledNow = job.disabled && !record.job.disabled;
+    draft.afterCommit.push(() => this.options.onFailure({ job, run, reason, isDisabledNow }));
     if (record.job.softError && !isKilled(run)) triggerChildren(draft, name, nowMs);
   }
 

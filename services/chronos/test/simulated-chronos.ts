@@ -10,6 +10,7 @@ import { Statistics } from "../leader/statistics";
 import { TaskTracker } from "../leader/task-tracker";
 import { readDependentJob, readScheduledJob } from "../model/job-request";
 import { jobView } from "../model/job-view";
+import type { JobFailure } from "../notifications/notification";
 import { Store } from "../state/store";
 import { MemoryZookeeper } from "./memory-zookeeper";
 
@@ -34,13 +35,22 @@ const offer: Offer = {
 export class SimulatedChronos {
   readonly actions: JobActions;
   readonly tracker: TaskTracker;
+  /** What the owners would be notified of. */
+  readonly failures: JobFailure[] = [];
 
   private constructor(
     readonly zookeeper: MemoryZookeeper,
     readonly registry: JobRegistry,
   ) {
     const statistics = new Statistics();
-    this.tracker = new TaskTracker({ registry, statistics, rules, log, kill: () => {} });
+    this.tracker = new TaskTracker({
+      registry,
+      statistics,
+      rules,
+      log,
+      kill: () => {},
+      onFailure: (failure) => this.failures.push(failure),
+    });
     this.actions = jobActions({ registry, statistics, kill: () => {} } as unknown as Leader, rules.historyLimit);
   }
 
