@@ -5,12 +5,15 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { accessibilityViolations, visit } from "./test/browser";
 import { type ConsoleFixture, startConsoleFixture } from "./test/console-process";
 import { startDemoCluster } from "./test/demo-cluster";
+import { firingAlert } from "./test/mock-monitoring";
 import { fillIn, newVisitor } from "./test/steps";
 
 let fixture: ConsoleFixture;
 
 beforeAll(async () => {
-  fixture = await startConsoleFixture(await startDemoCluster());
+  const cluster = await startDemoCluster();
+  cluster.monitoring = { alerts: [firingAlert("DiskFilling", "/ on slave-002 is 87% full", { machine: "slave-002" })] };
+  fixture = await startConsoleFixture(cluster);
 });
 
 afterAll(() => fixture?.stop());
@@ -33,7 +36,7 @@ const emitEvents = async () => {
 };
 
 const views: View[] = [
-  { name: "home", path: "#/", text: "2 problems", picture: "console-home.png" },
+  { name: "home", path: "#/", text: "Tasks and slaves", picture: "console-home.png" },
   { name: "apps", path: "#/apps", text: "postgres:17" },
   {
     name: "failing-app",
@@ -55,6 +58,9 @@ const views: View[] = [
   { name: "events", path: "#/events", text: "Exit status 137", prepare: emitEvents },
   { name: "machines", path: "#/machines", text: "slave-002" },
   { name: "slave", path: "#/machines/slave-001", text: "Running tasks", picture: "console-slave.png" },
+  { name: "core-machine", path: "#/machines/ops100", text: "Disk used" },
+  { name: "alerts", path: "#/alerts", text: "87% full" },
+  { name: "runbook", path: "runbook", text: "SlaveMissing" },
   { name: "login", path: "_drover/login", text: "Password" },
 ];
 

@@ -25,6 +25,7 @@ import { EventLog } from "./live/event-log";
 import { RouteProblems } from "./live/route-problems";
 import type { Change } from "./live/rows";
 import { watchedServices } from "./live/watched-services";
+import { addMonitoringRoutes } from "./monitoring/routes";
 import { addPrometheusRoutes } from "./prometheus/routes";
 import { ServiceClient } from "./service-client";
 import type { Settings } from "./settings";
@@ -73,6 +74,7 @@ export class Console {
     addDefinitionRoutes(this.router, marathon);
     addTrafficRoutes(this.router, settings.edge_urls);
     addPrometheusRoutes(this.router, settings, marathon, log);
+    addMonitoringRoutes(this.router, settings);
     addProblemRoutes(this.router, this.problems);
     addOutputRoutes(this.router, mesos);
     addVolumeRoutes(this.router, marathon, mesos);

@@ -2,6 +2,7 @@ import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { Console } from "./console";
+import { runbookPage } from "./monitoring/runbook-page";
 
 import icon from "./page/icon.svg";
 import html from "./page/index.html";
@@ -11,6 +12,7 @@ import script from "./page/main?browser";
 import baseStyle from "./page/styles/base.css";
 import codeStyle from "./page/styles/code.css";
 import componentStyle from "./page/styles/components.css";
+import monitoringStyle from "./page/styles/monitoring.css";
 import terminalScript from "./page/terminal/main?browser";
 import { readSettings } from "./settings";
 
@@ -21,7 +23,8 @@ async function main(): Promise<void> {
     const files = {
       "index.html": html,
       "console.js": script,
-      "console.css": baseStyle + componentStyle + codeStyle,
+      "console.css": baseStyle + componentStyle + codeStyle + monitoringStyle,
+      "runbook.html": runbookPage(),
       "icon.svg": icon,
       "login.html": loginPage,
       "login.js": loginScript,

@@ -4,14 +4,17 @@ import { version } from "../../package.json";
 import { visit } from "./test/browser";
 import { type ConsoleFixture, startConsoleFixture } from "./test/console-process";
 import { startDemoCluster } from "./test/demo-cluster";
+import { firingAlert, type MockMonitoring } from "./test/mock-monitoring";
 import { fillIn, newVisitor } from "./test/steps";
 
 let fixture: ConsoleFixture;
 let page: Page;
+const monitoring: MockMonitoring = { alerts: [] };
 
 beforeAll(async () => {
   const cluster = await startDemoCluster();
   if (cluster.backups) cluster.backups.overdue = true;
+  cluster.monitoring = monitoring;
   fixture = await startConsoleFixture(cluster);
   page = await newVisitor(fixture.browser, fixture.console.url);
 });
@@ -95,4 +98,38 @@ it("validates a new app while it is typed, in the form and as YAML", async () =>
   await page.getByRole("alert").getByText("Nothing was changed").waitFor();
   await page.getByRole("button", { name: "Line 2" }).waitFor();
   expect(fixture.cluster.requests).not.toContain("POST /v2/apps");
+});
+
+it("shows a firing alert as text, and links to its runbook entry", async () => {
+  const alert = firingAlert("SlaveMissing", "<b>slave-007</b> is missing", { machine: "slave-007" });
+  alert.annotations.runbook_url = `${fixture.console.url}/runbook#slavemissing`;
+  monitoring.alerts = [alert];
+  await open("");
+  await page.getByRole("heading", { name: "3 problems, 1 alert" }).waitFor();
+  await page.getByRole("list", { name: "Firing alerts" }).getByText("<b>slave-007</b> is missing").waitFor();
+  await page.getByRole("link", { name: "Runbook: SlaveMissing" }).click();
+  await page.locator("#slavemissing").getByText("drover replace <machine>").waitFor();
+});
+
+it("charts a core machine, and reads out the values at any time by keyboard", async () => {
+  await open("machines");
+  await page.getByRole("link", { name: "ops100" }).click();
+  const disk = page.getByRole("figure", { name: "Disk used" });
+  await disk.getByRole("listitem").getByText("/ 40%").waitFor();
+  await disk.getByRole("slider").fill("45");
+  await disk.getByRole("slider").press("ArrowLeft");
+  await disk.locator('[aria-valuetext$="/ no data"]').waitFor();
+  await page.getByRole("button", { name: "7d" }).click();
+  await disk
+    .getByText(/^\d+ \w+,/)
+    .first()
+    .waitFor();
+});
+
+it("says that monitoring is down instead of showing stale alerts", async () => {
+  monitoring.isDown = true;
+  await open("");
+  await page.getByText("Cannot read the history: Prometheus is unavailable").waitFor();
+  await page.getByText("Cannot read the alerts: Alertmanager is unavailable").waitFor();
+  expect(await page.getByRole("list", { name: "Firing alerts" }).count()).toBe(0);
 });

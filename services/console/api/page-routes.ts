@@ -21,8 +21,10 @@ const policy = [
   ...["base-uri", "form-action", "frame-ancestors"].map((what) => `${what} 'none'`),
 ].join("; ");
 
+const pagePaths: Record<string, string> = { "index.html": "/", "runbook.html": "/runbook" };
+
 /** The ingress proxy serves `/_drover/` without a login, which the login page needs. These files hold no secrets. */
-const pathOf = (name: string) => (name === "index.html" ? "/" : `/_drover/${name.replace(".html", "")}`);
+const pathOf = (name: string) => pagePaths[name] ?? `/_drover/${name.replace(".html", "")}`;
 
 /** Serves the static files, precompressed and with ETags. */
 export function addPageRoutes(router: Router, files: PageFiles): void {

@@ -12,8 +12,9 @@ import { JobPage } from "./jobs/job-page";
 import { JobsPage } from "./jobs/jobs-page";
 import { NewJobPage } from "./jobs/new-job-page";
 import { useCluster, useTable } from "./live";
+import { MachinePage } from "./machines/machine-page";
 import { MachinesPage } from "./machines/machines-page";
-import { SlavePage } from "./machines/slave-page";
+import { AlertsPage } from "./monitoring/alerts";
 import { type Route, useRoute } from "./route";
 import { VolumesPage } from "./volumes/volumes-page";
 
@@ -33,7 +34,8 @@ const pages = new Map<string, Page>([
   ["routes", { label: "Routes", Index: RoutesPage }],
   ["volumes", { label: "Volumes", Index: VolumesPage }],
   ["events", { label: "Events", Index: EventsPage }],
-  ["machines", { label: "Machines", Index: MachinesPage, Detail: SlavePage }],
+  ["machines", { label: "Machines", Index: MachinesPage, Detail: MachinePage }],
+  ["alerts", { label: "Alerts", Index: AlertsPage }],
 ]);
 
 const belongsTo = ({ page }: Route, section: string) => page === section || `${page}s` === `new-${section}`;
@@ -43,7 +45,7 @@ export function Layout() {
   const route = useRoute();
   const cluster = useCluster();
   const hasJobs = useTable("services")?.has("chronos");
-  const sections = ["", "apps", ...(hasJobs ? ["jobs"] : []), "routes", "volumes", "events", "machines"];
+  const sections = ["", "apps", ...(hasJobs ? ["jobs"] : []), "routes", "volumes", "events", "machines", "alerts"];
   return (
     <>
       <button type="button" class="skip" onClick={() => document.querySelector("main")?.focus()}>

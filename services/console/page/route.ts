@@ -32,4 +32,4 @@ export function useRoute(): Route {
 
 export const linkToApp = (id: string): string => `#/apps/${idPath(id)}`;
 export const linkToJob = (name: string): string => `#/jobs/${encodeURIComponent(name)}`;
-export const linkToSlave = (name: string): string => `#/machines/${encodeURIComponent(name)}`;
+export const linkToMachine = (name: string): string => `#/machines/${encodeURIComponent(name)}`;

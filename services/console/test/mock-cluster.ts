@@ -13,6 +13,7 @@ import type { Registry } from "../live/lost-slaves";
 import type { Agent } from "../live/slaves-watch";
 import type { JobRun } from "../tasks/task-row";
 import { agentApi, frameworkId, type MockTask, masterView } from "./mock-agent";
+import { addMonitoring, type MockMonitoring } from "./mock-monitoring";
 
 export interface MockJob extends ChronosJob {
   command: string;
@@ -42,6 +43,8 @@ export class MockCluster {
   persistentVolumes: InstanceVolumes[] = [];
   /** Set it before reading `settings` to schedule backups. Unsetting it later makes the service unavailable. */
   backups: BackupStatus | undefined;
+  /** Set it before reading `settings` to turn monitoring on. */
+  monitoring: MockMonitoring | undefined;
   /** Each request so far, such as `GET /v2/apps`. */
   readonly requests: string[] = [];
   url = "";
@@ -68,6 +71,7 @@ export class MockCluster {
       CONSOLE_CHRONOS_URLS: this.url,
       CONSOLE_EDGE_URLS: this.url,
       ...(this.backups && { CONSOLE_BACKUP_URL: this.url }),
+      ...(this.monitoring && { CONSOLE_PROMETHEUS_URLS: this.url, CONSOLE_ALERTMANAGER_URLS: this.url }),
       CONSOLE_CLUSTER: "demo",
       CONSOLE_FRONT_DOOR: "https://cluster.example",
       CONSOLE_MACHINES: "ops100=127.0.0.1",
@@ -131,7 +135,7 @@ export class MockCluster {
     const versionsOf = (id = "") => [...this.apps.values(), ...this.oldVersions].filter((app) => app.id === `/${id}`);
     const jobOf = ({ params }: Context) => this.jobs.find(({ name }) => name === params.name);
     const definitionOf = ({ state: _, runs: __, ...definition }: MockJob) => definition;
-    return new Router()
+    return addMonitoring(new Router(), () => this.monitoring)
       .on("GET", "/health", () => json({ problems: this.routeProblems }))
       .on("GET", "/traffic/*app", () => json(this.traffic))
       .on("GET", "/status", () => json(this.backups ?? {}, this.backups ? 200 : 503))

@@ -10,6 +10,7 @@ import { IfCanWrite } from "../components/if-can-write";
 import { Empty, PageHeader } from "../components/page-parts";
 import { useTable } from "../live";
 import { AppLog } from "../logs/app-log";
+import { History } from "../monitoring/history";
 import { AppControls } from "./app-controls";
 import { AppDefinition } from "./app-definition";
 import { AppFacts } from "./app-facts";
@@ -55,6 +56,7 @@ function AppDetails({ row }: { row: AppRow }) {
           <AppFacts app={app} row={row} />
           <Instances app={app} />
           <EndedTasks row={row} />
+          <History of={`app/${idPath(row.id)}`} />
           <AppLog id={row.id} />
           <Routes row={row} />
           <Versions app={app} />

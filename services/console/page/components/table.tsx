@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 interface TableProps {
   /** The accessible name. */
   label: string;
-  headings: readonly string[];
+  headings: readonly ComponentChildren[];
   /** The rows. */
   children: ComponentChildren;
 }
@@ -13,8 +13,8 @@ export function Table({ label, headings, children }: TableProps) {
     <table aria-label={label}>
       <thead>
         <tr>
-          {headings.map((heading) => (
-            <th key={heading} scope="col">
+          {headings.map((heading, column) => (
+            <th key={column} scope="col">
               {heading}
             </th>
           ))}

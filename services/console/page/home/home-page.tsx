@@ -9,6 +9,8 @@ import { lastRun } from "../jobs/job-status";
 import { useCluster, useRows, useTable } from "../live";
 import { serviceName, serviceStatus } from "../machines/status";
 import { Zones } from "../machines/zones";
+import { AlertList, AlertsError, useAlerts } from "../monitoring/alerts";
+import { History } from "../monitoring/history";
 import { backupStatus } from "../volumes/backups";
 import { type ClusterState, findProblems, type Problem } from "./problems";
 
@@ -28,13 +30,17 @@ export function HomePage() {
   };
   const hasApps = useTable("apps") !== undefined;
   const problems = findProblems(state);
+  const alerts = useAlerts();
   // Without problems, the cluster is called healthy only once its main services have responded.
-  const isKnown = state.services.length > 0 && (problems.length > 0 || (slaves && hasApps));
+  const isKnown =
+    state.services.length > 0 && (problems.length > 0 || (slaves && hasApps && (alerts.state || alerts.error)));
   if (!isKnown) return <Empty>Waiting for the cluster…</Empty>;
   return (
     <>
-      <PageHeader title={problems.length === 0 ? "Cluster is healthy" : count(problems.length, "problem")} />
+      <PageHeader title={headline(problems.length, alerts.firing.length)} />
       <Problems problems={problems} />
+      <AlertsError error={alerts.error} />
+      <AlertList label="Firing alerts" alerts={alerts.firing.slice(0, maxProblems)} />
       <Summary {...state} />
       <div class="columns">
         <Section title="Core services">
@@ -44,8 +50,14 @@ export function HomePage() {
           <Zones slaves={state.slaves ?? []} />
         </Section>
       </div>
+      <History of="cluster" />
     </>
   );
+}
+
+function headline(problems: number, alerts: number): string {
+  const parts = [problems > 0 && count(problems, "problem"), alerts > 0 && count(alerts, "alert")];
+  return parts.filter(Boolean).join(", ") || "Cluster is healthy";
 }
 
 function Problems({ problems }: { problems: readonly Problem[] }) {

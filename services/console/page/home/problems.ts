@@ -4,7 +4,7 @@ import { appStatus } from "../apps/app-status";
 import { capitalize } from "../components/format";
 import { lastRun } from "../jobs/job-status";
 import { serviceName, serviceStatus, slaveStatuses } from "../machines/status";
-import { linkToApp, linkToJob, linkToSlave } from "../route";
+import { linkToApp, linkToJob, linkToMachine } from "../route";
 
 /** Something that needs an operator's attention. */
 export interface Problem {
@@ -64,7 +64,7 @@ function ofSlaves(slaves: readonly SlaveRow[], lost: readonly LostSlaveRow[]): P
         ? []
         : {
             subject: name,
-            link: linkToSlave(name),
+            link: linkToMachine(name),
             since,
             text: slaveProblems[state],
             tone: slaveStatuses[state].tone,

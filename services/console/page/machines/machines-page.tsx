@@ -1,5 +1,4 @@
 import type { ServiceRow } from "../../live/rows";
-import type { Status } from "../../live/task-states";
 import { Badge } from "../components/badge";
 import { inGb, LoadBar } from "../components/load";
 import { PageHeader, Section } from "../components/page-parts";
@@ -7,7 +6,8 @@ import { SearchableTable } from "../components/searchable-table";
 import { SlaveLink } from "../components/slave-link";
 import { Table } from "../components/table";
 import { useRows } from "../live";
-import { serviceName, slaveStatuses } from "./status";
+import { linkToMachine } from "../route";
+import { memberStatus, serviceName, slaveStatuses } from "./status";
 
 /** The core machines with their services, and the slaves with their allocations. */
 export function MachinesPage() {
@@ -54,16 +54,20 @@ export function MachinesPage() {
   );
 }
 
-function memberStatus({ elects, members, leader }: ServiceRow, name: string): Status {
-  if (!members.find(({ machine }) => machine === name)?.answers) return { label: "down", tone: "bad" };
-  if (!elects) return { label: "up", tone: "good" };
-  return leader === name ? { label: "leader", tone: "good" } : { label: "standby", tone: "neutral" };
-}
-
 function CoreMachines({ services }: { services: readonly ServiceRow[] }) {
   const machines = [...new Set(services.flatMap(({ members }) => members.map(({ machine }) => machine)))];
   return (
-    <Table label="core machines" headings={["Service", ...machines]}>
+    <Table
+      label="core machines"
+      headings={[
+        "Service",
+        ...machines.map((name) => (
+          <a key={name} href={linkToMachine(name)}>
+            {name}
+          </a>
+        )),
+      ]}
+    >
       {services.map((service) => (
         <tr key={service.name}>
           <th scope="row">{serviceName(service.name)}</th>

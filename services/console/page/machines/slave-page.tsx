@@ -11,6 +11,7 @@ import { SearchableTable } from "../components/searchable-table";
 import { slaveProblems } from "../home/problems";
 import { useTable } from "../live";
 import { OutputRow } from "../logs/output-row";
+import { History } from "../monitoring/history";
 import { linkToApp, linkToJob } from "../route";
 import { slaveStatuses } from "./status";
 
@@ -28,7 +29,10 @@ export function SlavePage({ name }: { name: string }) {
       {id && slave ? (
         <SlaveDetails key={id} id={id} slave={slave} />
       ) : (
-        <Empty>{slaves ? "No slave with this name is registered with Mesos." : "Waiting for Mesos…"}</Empty>
+        <>
+          <Empty>{slaves ? "No slave with this name is registered with Mesos." : "Waiting for Mesos…"}</Empty>
+          {slaves && <History of={`machine/${encodeURIComponent(name)}`} />}
+        </>
       )}
     </>
   );
@@ -63,6 +67,7 @@ function SlaveDetails({ id, slave }: { id: string; slave: SlaveRow }) {
             )),
         }}
       />
+      <History of={`machine/${encodeURIComponent(slave.name)}`} />
       {error && <p class="notice tone-bad">{error.message}</p>}
       {tasks && (
         <>

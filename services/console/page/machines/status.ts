@@ -26,3 +26,10 @@ export const slaveStatuses: Record<SlaveRow["state"], Status> = {
   drained: { label: "drained", tone: "warn" },
   silent: { label: "disconnected", tone: "bad" },
 };
+
+/** The status of a service on one core machine. */
+export function memberStatus({ elects, members, leader }: ServiceRow, name: string): Status {
+  if (!members.find(({ machine }) => machine === name)?.answers) return { label: "down", tone: "bad" };
+  if (!elects) return { label: "up", tone: "good" };
+  return leader === name ? { label: "leader", tone: "good" } : { label: "standby", tone: "neutral" };
+}

@@ -7,7 +7,7 @@ import { LoadBar } from "../components/load";
 import { Empty, Facts, Links, PageHeader, Section } from "../components/page-parts";
 import { SearchableTable } from "../components/searchable-table";
 import { useRows } from "../live";
-import { linkToApp, linkToSlave } from "../route";
+import { linkToApp, linkToMachine } from "../route";
 import { Backups } from "./backups";
 import { PersistentVolumes } from "./persistent-volumes";
 
@@ -88,7 +88,7 @@ function BlockVolumes({ volumes }: { volumes: readonly ReportedVolume[] }) {
           <td>
             {holder ? (
               <>
-                <a href={linkToSlave(holder.slave)}>{holder.slave}</a> <Since time={holder.since} />
+                <a href={linkToMachine(holder.slave)}>{holder.slave}</a> <Since time={holder.since} />
               </>
             ) : (
               <span class="hint">not attached</span>
