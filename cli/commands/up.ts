@@ -20,7 +20,7 @@ import { removeStaleLocks } from "../pulumi/file-backend";
 import { createStack, loadStack } from "../pulumi/load-stack";
 import { withStackLock } from "../pulumi/lock";
 import { readProgramSettings } from "../pulumi/preview";
-import { isProvisioned, repairBeforeUpdate } from "../pulumi/recovery";
+import { isProvisioned, machineIn, repairBeforeUpdate } from "../pulumi/recovery";
 import { forgetReplacement, machineToReplace, replaceArgs } from "../pulumi/replacement";
 import { configFile, outputs, stackEnvironment } from "../pulumi/stack";
 import { runUpdate } from "../pulumi/update";
@@ -63,6 +63,8 @@ export interface UpOptions {
   deleteData?: readonly DataName[];
   /** Refuse to delete other data, instead of asking. */
   neverAsk?: boolean;
+  /** On Docker, replace the load balancer, which otherwise keeps its image. */
+  replacesLoadBalancer?: boolean;
   /** Runs last before the update; an error stops it. */
   beforeUpdate?: () => Promise<void>;
 }
@@ -79,7 +81,8 @@ function checkedEnvironment(stack: string): Environment {
   return environment;
 }
 
-async function update(stack: string, { check, deleteData = [], neverAsk, beforeUpdate }: UpOptions): Promise<number> {
+async function update(stack: string, options: UpOptions): Promise<number> {
+  const { check, deleteData = [], neverAsk, replacesLoadBalancer, beforeUpdate } = options;
   // An invalid file is reported before anything is installed.
   checkedEnvironment(stack);
   checkFreeDisk(root);
@@ -112,14 +115,16 @@ async function update(stack: string, { check, deleteData = [], neverAsk, beforeU
 
   if (!exists) await createStack(stack);
   // A machine that was lost is no longer in the repaired state, and is recreated for that reason.
-  const replaced = machineToReplace(stack, await repairBeforeUpdate(stack, state));
+  const repaired = await repairBeforeUpdate(stack, state);
+  const replaced = machineToReplace(stack, repaired);
+  const loadBalancer = replacesLoadBalancer ? machineIn(repaired, "front-door") : undefined;
   await beforeUpdate?.();
   await createRepositoryFolder(environment);
 
   say(`${stack}: pulumi up`);
   if (replaced) say(`${stack}: ${nameOf(replaced)} is recreated, as \`drover replace\` requested`);
   const code = await withDeleteData(configFile(stack), [...named, ...decision.names], (more) =>
-    runUpdate(stack, [...updateArgs(environment), ...replaceArgs(replaced), ...more]),
+    runUpdate(stack, [...updateArgs(environment), ...replaceArgs(replaced), ...replaceArgs(loadBalancer), ...more]),
   );
   await handOverState(environment);
   if (code !== 0) {

@@ -1,13 +1,25 @@
+import { cloudFacts } from "../../stacks/clouds";
 import { Cluster } from "../cluster/cluster";
-import { coreTargets } from "../cluster/ssh-targets";
+import { allSlaves } from "../cluster/slave";
+import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { type Outputs, stackEnvironment } from "../pulumi/stack";
 import type { Finding } from "../terminal/format";
 import { backupFinding } from "./backups";
 import { checkCoreMachines, coreFindings, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";
 import { checkLoadBalancer, loadBalancerFindings } from "./load-balancer";
+import { checkPatchStates, patchFindings } from "./patches";
 import { serviceFindings } from "./services";
 import { vitalsFindings } from "./vitals";
+
+/** The patch state of the bastion and the slaves. */
+async function checkOtherMachines(cluster: Cluster, timeoutMs: number) {
+  const until = Date.now() + timeoutMs;
+  const { name, outputs } = cluster;
+  const slaves = (await allSlaves(cluster).catch(() => [])).map((slave) => sshTarget(name, outputs, slave));
+  const bastion = coreTargets(name, outputs)[0]?.bastion;
+  return checkPatchStates(bastion ? [bastion, ...slaves] : slaves, until);
+}
 
 /**
  * Runs all checks concurrently, so that unresponsive parts cost one timeout in total.
@@ -19,11 +31,13 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
   const environment = stackEnvironment(stack);
   // Gluster has no heal status for a single replica.
   const isReplicated = environment.sharedVolume.enabled && core.length > 1;
-  const [loadBalancer, services, { machines, volume }, backup] = await Promise.all([
+  const [loadBalancer, services, { machines, volume }, backup, others] = await Promise.all([
     checkLoadBalancer(outputs, timeoutMs),
     serviceFindings(cluster),
     checkCoreMachines(core, isReplicated, timeoutMs),
     environment.backup && backupFinding(core, timeoutMs),
+    // Containers have no kernel of their own.
+    cloudFacts(environment).isSingleHost ? [] : checkOtherMachines(cluster, timeoutMs),
   ]);
   return [
     ...loadBalancerFindings(stack, loadBalancer, new Date()),
@@ -35,5 +49,6 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     ...routeFindings(machines.flatMap(({ edge }) => edge?.problems ?? [])),
     ...(volume ? [volumeFinding(volume, (address) => cluster.machineName(address))] : []),
     ...(backup ? [backup] : []),
+    ...patchFindings(stack, [...machines, ...others], new Date()),
   ];
 }

@@ -6,6 +6,7 @@ import { credentialsAt, readKeyring } from "../../operations/ready/keyring";
 import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
 import type { Finding } from "../terminal/format";
 import { type EdgeState, edgeState } from "./edge";
+import { type PatchState, parsePatchState, patchStateCommand } from "./patches";
 import { parseVitals, type Vitals, vitalsCommand } from "./vitals";
 
 /** A core machine's state. An unreachable one has only `hostname` and `problem`. */
@@ -20,6 +21,7 @@ export interface CoreMachine {
   /** The route controller's state; undefined if it does not respond. */
   edge?: EdgeState;
   vitals?: Vitals;
+  patches?: PatchState;
 }
 
 const listContainers = "docker ps --all --format '{{.Names}}\t{{.State}}\t{{.Status}}'";
@@ -40,13 +42,14 @@ async function checkMachine(hostname: string, connecting: Promise<SshConnection>
     const dial: Dial = (...to) => connection.dial(...to);
     dial.credentialsFor = async (port) => credentialsAt(port, await readKeyring(connection));
     const startedAt = Date.now();
-    const [zooKeeper, edge, list, vitals] = await Promise.all([
+    const [zooKeeper, edge, list, vitals, patches] = await Promise.all([
       zooKeeperMode(dial, { hostname, address }).catch(() => undefined),
       edgeState(dial, address, until - Date.now()).catch(() => undefined),
       connection.exec(listContainers, until - Date.now()),
       connection.exec(vitalsCommand, until - startedAt).then((printed) => parseVitals(printed, startedAt, Date.now())),
+      connection.exec(patchStateCommand, until - startedAt).then(parsePatchState, () => undefined),
     ]);
-    return { hostname, zooKeeper, edge, vitals, failing: failingContainers(list) };
+    return { hostname, zooKeeper, edge, vitals, patches, failing: failingContainers(list) };
   } catch (error) {
     return { hostname, problem: (error as Error).message };
   }

@@ -1,13 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { dockerObjectsOf, runningContainers } from "../cluster/support/engine";
-import { Load } from "../cluster/support/load";
+import { patchDate } from "../../cli/host/versions";
+import { docker, dockerObjectsOf, runningContainers } from "../cluster/support/engine";
 import { until } from "../cluster/support/until";
 import { missing } from "../compatibility/support/fields";
 import { fixtureJson } from "../compatibility/support/fixture";
 import type { Interface } from "../compatibility/support/interface";
 import { stack, UpgradeCluster } from "./support/cluster";
+import { installedVersion, offerUpgrade } from "./support/pending-upgrade";
 import { releases } from "./support/releases";
 import { type Definitions, expectedToday, fieldsOfCluster, restorable, userDefinitions } from "./support/snapshot";
+import { expectNoLoss, type Traffic, underLoad } from "./support/under-load";
 import {
   chronos,
   createWithData,
@@ -19,16 +21,12 @@ import {
   waitForApps,
   writeRow,
 } from "./support/workloads";
-import { Writer } from "./support/writer";
-
-const upgradeTimeoutSeconds = 2_400;
 
 describe.each(releases)("a cluster created by $commit", (release) => {
   let cluster: UpgradeCluster;
   let before: Definitions;
   let isUpgraded = false;
-  const loads: Load[] = [];
-  let writer: Writer | undefined;
+  let traffic: Traffic;
 
   beforeAll(async () => {
     cluster = await UpgradeCluster.prepare(release);
@@ -41,16 +39,8 @@ describe.each(releases)("a cluster created by $commit", (release) => {
     const { credentials, caCertificate, endpoints } = cluster.outputs;
     await cluster.checkout.pull();
     await cluster.checkout.npm("setup", [], { showsProgress: true });
-    if (release.upgradesUnderLoad) {
-      loads.push(...["demo-nginx", "ledger"].map((app) => new Load(cluster.endpoint, app, upgradeTimeoutSeconds)));
-      writer = new Writer(cluster.endpoint);
-    }
-    try {
-      await cluster.up();
-      await waitForApps(cluster);
-    } finally {
-      await Promise.all([...loads.map((load) => load.stop()), writer?.stop()]);
-    }
+    if (release.upgradesUnderLoad) traffic = await underLoad(cluster, "upgrade", () => cluster.up());
+    else await cluster.up().then(() => waitForApps(cluster));
     isUpgraded = true;
     expect(cluster.outputs).toMatchObject({ credentials, caCertificate, endpoints });
   });
@@ -61,18 +51,7 @@ describe.each(releases)("a cluster created by $commit", (release) => {
     });
 
     if (release.upgradesUnderLoad) {
-      it("has failed no request", () => {
-        console.log(`${loads.map(({ requests }) => requests).join(" + ")} requests during the upgrade`);
-        expect(loads.flatMap(({ failures }) => failures)).toEqual([]);
-        for (const { requests } of loads) expect(requests).toBeGreaterThan(0);
-      });
-
-      it("has every row that was acknowledged during the upgrade", async () => {
-        const { acknowledged = [], rejected = 0 } = writer ?? {};
-        console.log(`${acknowledged.length} rows acknowledged, ${rejected} rejected while the database moved`);
-        expect(acknowledged).not.toEqual([]);
-        expect(missing(acknowledged, (await sql(cluster, "SELECT id FROM rows")).split("\n"))).toEqual([]);
-      });
+      it("has failed no request and lost no row", () => expectNoLoss(cluster, traffic));
     }
 
     it("has the same apps, pods, groups, versions and jobs", async () => {
@@ -129,6 +108,39 @@ describe.each(releases)("a cluster created by $commit", (release) => {
       expect(printed).toMatch(/Resources:\s+\d+ unchanged\s+Duration/);
       expect(await runningContainers(stack)).toEqual(containers);
     });
+
+    if (release.upgradesUnderLoad) {
+      const drover = (...args: string[]) => cluster.checkout.run("./drover", args, { showsProgress: true });
+      const patch = () => drover("patch", stack, "--keep-level");
+
+      it("gets new images and machines from `patch` without a failed request or a lost row", async () => {
+        // The host's base images satisfy this level, so the build reuses its layers. All tags and image ids still change.
+        const level = `${patchDate}T00:00:01Z`;
+        await cluster.checkout.write("stacks/patch-level", `${level}\n`);
+        await expectNoLoss(cluster, await underLoad(cluster, "patch", patch));
+        await cluster.readOutputs();
+        const label = '{{.Label "drover.patch-level"}}';
+        for (const { hostname } of cluster.outputs.machines) {
+          const machine = await docker("ps", "--filter", `name=drover-${stack}-${hostname}$`, "--format", label);
+          const containers = await cluster.on(hostname, `docker ps --format '${label}'`);
+          expect(new Set([machine, ...containers.split("\n")]), hostname).toEqual(new Set([level]));
+        }
+      });
+
+      it("has packages upgraded and machines rebooted by `patch` without a failed request or a lost row", async () => {
+        const outdated = ["ops110", "slave-001"];
+        for (const machine of outdated) await cluster.on(machine, `${offerUpgrade}\ntouch /run/reboot-required`);
+        const status = () => until("a healthy status", 120, () => drover("status", stack, "--timeout", "30"));
+        expect(await status()).toContain("reboot pending on ops110");
+
+        await expectNoLoss(cluster, await underLoad(cluster, "reboots", patch));
+
+        for (const machine of outdated) {
+          expect(await cluster.on(machine, `[ ! -e /run/reboot-required ]; ${installedVersion}`)).toBe("2");
+        }
+        expect(await status()).toMatch(new RegExp(`patch level +${patchDate}, \\d+ days? old(?!;)`));
+      });
+    }
 
     it("restores the backup that the release made", async () => {
       // Unchanged jobs keep the results of runs that are newer than the backup.

@@ -112,7 +112,7 @@ export class Checkout {
     const unset = Object.keys(process.env).flatMap((name) => (inherited.test(name) ? ["-u", name] : []));
     return exec("env", [...unset, command, ...args], {
       cwd: this.folder,
-      timeoutMs: 40 * minuteMs,
+      timeoutMs: 60 * minuteMs,
       onLine: (line) => showsProgress && process.stderr.write(`${basename(this.folder)}: ${line}\n`),
     });
   }

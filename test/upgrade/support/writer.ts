@@ -11,13 +11,14 @@ export class Writer {
   private isStopped = false;
   private readonly running: Promise<void>;
 
-  constructor(endpoint: PublicEndpoint) {
-    this.running = this.run(endpoint);
+  /** @param prefix of the rows' ids, unique for each writer */
+  constructor(endpoint: PublicEndpoint, prefix = "row") {
+    this.running = this.run(endpoint, prefix);
   }
 
-  private async run(endpoint: PublicEndpoint): Promise<void> {
+  private async run(endpoint: PublicEndpoint, prefix: string): Promise<void> {
     for (let number = 0; !this.isStopped; number++) {
-      const id = `row-${number}`;
+      const id = `${prefix}-${number}`;
       const answer = await endpoint.request("ledger", `/rows/${id}`).catch(() => undefined);
       if (answer?.status === 200) this.acknowledged.push(id);
       else this.rejected++;

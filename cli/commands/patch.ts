@@ -1,0 +1,93 @@
+import { relative } from "node:path";
+import { type Command, Option } from "commander";
+import { replicatedVolume } from "../../components/storage/gluster-options";
+import { type Maintenance, patchMachine, rootShell } from "../../operations/patch/machine";
+import { bastionMaintenance, coreMaintenance, slaveMaintenance } from "../../operations/patch/roles";
+import type { SshTarget } from "../../operations/ssh/connection";
+import { cloudFacts } from "../../stacks/clouds";
+import { type Cluster, withCluster } from "../cluster/cluster";
+import { runningOutputs } from "../cluster/outputs";
+import { allSlaves } from "../cluster/slave";
+import { coreTargets, sshTarget } from "../cluster/ssh-targets";
+import { environmentArgument, examples, exitsWith } from "../command-line";
+import { root } from "../host/paths";
+import { patchLevel, patchLevelFile, raisePatchLevel } from "../images/patch-level";
+import { withStackLock } from "../pulumi/lock";
+import { stackEnvironment } from "../pulumi/stack";
+import { say } from "../terminal/progress";
+import { deleteDataOption, type UpOptions, up } from "./up";
+
+export function addPatch(drover: Command): void {
+  drover
+    .command("patch")
+    .description(
+      "Install Debian's current packages. Raises the project's patch level, rebuilds the images and rolls them out as `drover up` does. Then upgrades and reboots the machines that need it, one at a time.",
+    )
+    .addArgument(environmentArgument())
+    .option("--keep-level", "apply the project's patch level without raising it")
+    .addOption(new Option("--force", "raise the patch level even if it is less than a day old").conflicts("keepLevel"))
+    .option("--load-balancer", "on Docker, also replace the load balancer, which drops requests for a few seconds")
+    .addOption(deleteDataOption())
+    .addHelpText("after", examples("patch staging", "patch prod --keep-level"))
+    .action(exitsWith((stack: string, options: PatchOptions) => withStackLock(stack, () => patch(stack, options))));
+}
+
+interface PatchOptions extends Pick<UpOptions, "deleteData"> {
+  keepLevel?: boolean;
+  force?: boolean;
+  loadBalancer?: boolean;
+}
+
+const dayMs = 24 * 3600 * 1000;
+
+/** A recent level is kept, so that repeating an interrupted command resumes it. */
+export function shouldRaise(level: string, now: Date, { keepLevel, force }: PatchOptions): boolean {
+  return !keepLevel && (force === true || now.getTime() - new Date(level).getTime() >= dayMs);
+}
+
+async function patch(stack: string, options: PatchOptions): Promise<number> {
+  await runningOutputs(stack);
+  if (options.loadBalancer && !cloudFacts(stackEnvironment(stack)).isSingleHost) {
+    throw new Error(`${stack} has no load balancer container. Omit --load-balancer. Nothing was changed.`);
+  }
+  const now = new Date();
+  if (shouldRaise(patchLevel(), now, options)) {
+    say(`raised the patch level to ${raisePatchLevel(now)}; commit ${relative(root, patchLevelFile)}`);
+  } else say(`keeping the patch level ${patchLevel()}${options.keepLevel ? "" : "; --force raises it"}`);
+  const code = await up(stack, {
+    check: false,
+    deleteData: options.deleteData,
+    replacesLoadBalancer: options.loadBalancer,
+  });
+  if (code !== 0) {
+    process.stderr.write(`To finish patching, run: drover patch ${stack} --keep-level\n`);
+    return code;
+  }
+  await withCluster(stack, patchMachines);
+  process.stdout.write(`${stack} is at patch level ${patchLevel()}\n`);
+  return 0;
+}
+
+async function patchMachines(cluster: Cluster): Promise<void> {
+  const { name, outputs } = cluster;
+  const environment = stackEnvironment(name);
+  const { readyTimeoutSeconds, drainTimeoutSeconds } = environment;
+  const core = coreTargets(name, outputs);
+  const volume = replicatedVolume(environment);
+  const context = { cluster, core, volume, readyTimeoutSeconds, drainTimeoutSeconds, progress: say };
+  const patchOne = async (machine: SshTarget, maintenance: Maintenance) => {
+    const progress = (text: string) => say(`${machine.hostname}: ${text}`);
+    await patchMachine(rootShell(machine), maintenance, readyTimeoutSeconds, progress).catch(({ message }: Error) => {
+      throw new Error(
+        `cannot patch ${machine.hostname}: ${message}\nThe remaining machines were not changed. Fix the cause, then resume with: drover patch ${name} --keep-level`,
+      );
+    });
+  };
+  for (const machine of core) await patchOne(machine, coreMaintenance(context, machine));
+  for (const login of await allSlaves(cluster)) {
+    const slave = sshTarget(name, outputs, login);
+    await patchOne(slave, slaveMaintenance(context, slave));
+  }
+  const bastion = core[0]?.bastion;
+  if (bastion) await patchOne(bastion, bastionMaintenance);
+}
