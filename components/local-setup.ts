@@ -2,17 +2,6 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { version } from "../package.json";
 
-/** The images of the containers that `cloud: docker` runs directly on the host. */
-export const hostImageNames = ["machine", "haproxy"] as const;
-export type HostImageName = (typeof hostImageNames)[number];
-
-export interface HostImage {
-  /** The tag that the containers use. */
-  tag: string;
-  /** The newer tag that was found to name the same image. */
-  sameAs?: string;
-}
-
 /** The facts about images and the host that set-up records for the program. cli/steps/images.ts writes them. */
 export interface LocalSetUp {
   /** The release of Drover that wrote the file. Releases up to 0.2.0 omit it. */
@@ -27,14 +16,6 @@ export interface LocalSetUp {
   images: Readonly<Record<string, string>>;
   /** The reference of each declared app's image, by its folder in apps/. */
   appImages: Readonly<Record<string, string>>;
-  hostImages?: Readonly<Partial<Record<HostImageName, HostImage>>>;
-}
-
-/** The tag for a container on the host. It changes only when the image does. */
-export function hostImage(name: HostImageName, { images, hostImages }: LocalSetUp): string {
-  const [current, known] = [images[name], hostImages?.[name]];
-  if (!current) throw new Error(`the image ${name} is missing. Run: drover setup`);
-  return known?.sameAs === current ? known.tag : current;
 }
 
 /** The project's state folder. It is relative, so that no path of the host gets into the Pulumi state. */

@@ -1,13 +1,15 @@
 import { existsSync } from "node:fs";
-import { appendFile, chmod, cp, link, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { appendFile, chmod, cp, link, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { compile } from "../compile/compile";
-import { type ExecOptions, exec, tryExec } from "../host/exec";
+import { tryExec } from "../host/exec";
 import { exclusively } from "../host/mutex";
-import { ensureBaseImage } from "./base-image";
+import { baseImagesOf, ensureBaseImage } from "./base-image";
+import { buildFolder } from "./build-folder";
 import type { ImageSpec } from "./catalogue";
 import { docFolder, renderParts } from "./part";
+import { patchLevel, patchLevelLabel } from "./patch-level";
 import { contextFiles, referencesOf } from "./references";
 
 type Note = (text: string) => void;
@@ -46,29 +48,6 @@ async function stage(spec: ImageSpec, context: string, note: Note): Promise<void
   }
 }
 
-/**
- * The environment of `docker build`. Newer engines have only BuildKit, and older distributions lack its client.
- * The default builder is the engine itself, which has the base image.
- */
-export function builderSettings(hasBuildx: boolean): Record<string, string> {
-  if (!hasBuildx) return { DOCKER_BUILDKIT: "0" };
-  return { DOCKER_BUILDKIT: "1", BUILDX_BUILDER: "default", BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
-}
-
-/** Builds a folder with a Dockerfile on the host's engine. */
-export async function buildFolder(
-  folder: string,
-  ref: string,
-  options: Pick<ExecOptions, "timeoutMs" | "onLine">,
-): Promise<void> {
-  const hasBuildx = (await tryExec("docker", ["buildx", "version"])) !== undefined;
-  const env = builderSettings(hasBuildx);
-  await exec("docker", ["build", "--network", "host", "-t", ref, folder], { ...options, env }).catch((error: Error) => {
-    if (hasBuildx || !/buildx|legacy builder/i.test(error.message)) throw error;
-    throw new Error(`${error.message}\nThis Docker engine has no legacy builder. Install the package docker-buildx.`);
-  });
-}
-
 /** Whether the host's engine has all of these images. */
 export async function hasImages(references: readonly string[]): Promise<boolean> {
   if (references.length === 0) return true;
@@ -79,11 +58,12 @@ function buildIfMissing(spec: ImageSpec, reference: string, note: Note): Promise
   if (!existsSync(join(spec.folder, "Dockerfile"))) throw new Error(`${spec.folder} has no Dockerfile`);
   return exclusively(reference, note, async () => {
     if (await hasImages([reference])) return;
-    await ensureBaseImage(note);
+    await ensureBaseImage(note, baseImagesOf(await readFile(join(spec.folder, "Dockerfile"), "utf8")));
     note(`building ${spec.name}`);
     const context = await mkdtemp(join(tmpdir(), "drover-image-"));
     try {
       await stage(spec, context, note);
+      await appendFile(join(context, "Dockerfile"), `\nLABEL ${patchLevelLabel}=${patchLevel()}\n`);
       await buildFolder(context, reference, { timeoutMs: 14 * 60_000 });
     } finally {
       await rm(context, { recursive: true, force: true });

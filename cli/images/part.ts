@@ -2,7 +2,7 @@
 export interface Part {
   /** Its package URL: `pkg:npm/ws@8.18.0`. */
   purl: string;
-  /** The published package's checksum in hexadecimal: `sha256:…` or `sha512:…`. */
+  /** The published package's checksum in hexadecimal: `sha256:…` or `sha512:…`. It is `-` for code linked into another part. */
   hash: string;
   /** An SPDX expression. */
   licence: string;
@@ -22,7 +22,7 @@ export function parseParts(text: string): Part[] {
     .split("\n")
     .filter(Boolean)
     .map((line) => {
-      const [, purl, hash, licence] = /^(pkg:\S+@\S+) (sha(?:256|512):[0-9a-f]+) (.+)$/.exec(line) ?? [];
+      const [, purl, hash, licence] = /^(pkg:\S+@\S+) (sha(?:256|512):[0-9a-f]+|-) (.+)$/.exec(line) ?? [];
       if (purl && hash && licence) return { purl, hash, licence };
       throw new Error(
         `invalid line in a *.parts file: "${line}". Expected a package URL with a version, a hash and a licence.`,

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { compile } from "../compile/compile";
-import { patchDate } from "../host/versions";
 import type { ImageSpec } from "./catalogue";
 import { digestOf, filesBelow } from "./digest";
+import { patchLevel } from "./patch-level";
 
 /** The files that a recipe's Dockerfile may copy. */
 export function contextFiles({ folder }: ImageSpec): string[] {
@@ -11,11 +11,11 @@ export function contextFiles({ folder }: ImageSpec): string[] {
   );
 }
 
-/** The tag is a digest of the recipe and the patch date. It must not depend on the host, its Docker engine or any path. */
+/** The tag is a digest of the recipe and the patch level. It must not depend on the host, its Docker engine or any path. */
 async function referenceOf(spec: ImageSpec): Promise<string> {
   const compiled = spec.program && (await compile(spec.program));
   const program = compiled ? [compiled.code, compiled.parts].map((file) => readFileSync(file)) : [];
-  const facts = [...program, spec.fetched?.part.hash ?? "", patchDate];
+  const facts = [...program, spec.fetched?.part.hash ?? "", patchLevel()];
   return `drover/${spec.name}:${digestOf(spec.folder, contextFiles(spec), facts)}`;
 }
 

@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { docker } from "@drover/lib/test/image";
 import { expect, it, onTestFinished } from "vitest";
-import { buildFolder, buildImages } from "./build";
+import { buildImages } from "./build";
+import { buildFolder } from "./build-folder";
 import { catalogue } from "./catalogue";
 import { ensureStore, type StoredImage, storeName } from "./store";
 

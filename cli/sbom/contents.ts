@@ -5,6 +5,8 @@ export interface DebianPackage {
   name: string;
   version: string;
   architecture: string;
+  /** Set if it was copied from another Debian release than the image's. */
+  release?: string;
   /** The source package, which Debian's security advisories name. */
   source: string;
   /** For example `libs`, or `non-free/libs` outside Debian's main archive. */
@@ -18,7 +20,7 @@ export interface Contents {
   reference: string;
   /** `sha256:…`. Unlike the tag, it changes with Debian's packages. */
   id: string;
-  /** The Debian release, such as "12". */
+  /** The Debian release, such as "13". */
   release: string;
   packages: DebianPackage[];
   parts: Part[];
@@ -44,6 +46,7 @@ function debianPackages(status: string, copyrights: string): DebianPackage[] {
       name,
       version: field("Version"),
       architecture: field("Architecture"),
+      ...(field("Debian-Release") && { release: field("Debian-Release") }),
       source: field("Source") || name,
       section: field("Section"),
       licences: named.length > 0 ? [...new Set(named)].filter(Boolean).sort() : undefined,

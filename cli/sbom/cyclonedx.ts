@@ -2,6 +2,7 @@ import type { Part } from "../images/part";
 import type { Contents, DebianPackage } from "./contents";
 
 function hashes(hash: string) {
+  if (hash === "-") return undefined;
   const [algorithm = "", content] = hash.split(":");
   return [{ alg: algorithm.replace("sha", "SHA-"), content }];
 }
@@ -21,7 +22,7 @@ function ofPackage({ name, version, architecture, source, licences = [] }: Debia
 /** An image's bill of materials in CycloneDX 1.6. It has no timestamp, so equal images have equal bills. */
 export function cycloneDx({ reference, id, release, packages, parts }: Contents): string {
   const [name, version] = reference.split(":");
-  const all = [...packages.map((one) => ofPackage(one, release)), ...parts.map(ofPart)];
+  const all = [...packages.map((one) => ofPackage(one, one.release ?? release)), ...parts.map(ofPart)];
   const once = new Map(all.map((component) => [component.purl, { "bom-ref": component.purl, ...component }]));
   const bill = {
     bomFormat: "CycloneDX",

@@ -8,18 +8,22 @@ const allowed = new Set([
   "Apache-2.0",
   "BSD-2-Clause",
   "BSD-3-Clause",
+  "BSL-1.0",
   "CC0-1.0 OR BSD-2-Clause",
   "ISC",
   "MIT",
   "Unlicense",
 ]);
 
+/** Upstream links it into libmesos.so, whose complete source is public. services/mesos/NOTICE credits it. */
+const exceptions = new Set(["pkg:generic/libseccomp@2.3.3"]);
+
 /** The licence problems of redistributing an image. Packages from Debian's main archive are trusted. */
 export function licenceProblems({ packages, parts }: Pick<Contents, "packages" | "parts">): string[] {
   const bare = [...new Set(packages.filter(({ licences }) => !licences).map(({ name }) => name))];
   return [
     ...parts
-      .filter(({ licence }) => !allowed.has(licence))
+      .filter(({ purl, licence }) => !allowed.has(licence) && !exceptions.has(purl))
       .map(
         ({ purl, licence }) => `${purl} is under ${licence}. Remove it, or allow the licence in cli/sbom/licences.ts`,
       ),
@@ -28,7 +32,7 @@ export function licenceProblems({ packages, parts }: Pick<Contents, "packages" |
       .map(({ name, section }) => `${name} is from ${section}, not from Debian's main archive. Remove it.`),
     ...(bare.length > 0
       ? [
-          `${docFolder} lacks the licences of ${summarize(bare)}. Remove this image and debian:bookworm-slim with \`docker rmi\`, then run \`drover sbom\` to rebuild them.`,
+          `${docFolder} lacks the licences of ${summarize(bare)}. Remove this image and its Debian base image with \`docker rmi\`, then run \`drover sbom\` to rebuild them.`,
         ]
       : []),
   ];

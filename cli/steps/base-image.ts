@@ -1,4 +1,4 @@
-import { ensureBaseImage, hasBaseImage } from "../images/base-image";
+import { baseImages, ensureBaseImage, isCurrent } from "../images/base-image";
 import type { Step } from "./step";
 
 export { baseImage } from "../images/base-image";
@@ -6,6 +6,6 @@ export { baseImage } from "../images/base-image";
 export const baseImageStep: Step = {
   name: "base image",
   limitMinutes: 12,
-  check: hasBaseImage,
+  check: async () => (await Promise.all(baseImages.map((image) => isCurrent(image)))).every(Boolean),
   apply: ensureBaseImage,
 };

@@ -12,7 +12,6 @@ import { dockerInfo } from "../host/docker-info";
 import { imagesFile, stateDir } from "../host/paths";
 import { buildImages, hasImages } from "../images/build";
 import { appImage, catalogue, type ImageSpec } from "../images/catalogue";
-import { previousHostImages, resolveHostImages } from "../images/host-images";
 import { referencesOf } from "../images/references";
 import { ensureStore, type StoredImage, storeCreatedAt, storeName } from "../images/store";
 import { claimStore, releaseOtherStores } from "../images/store-claims";
@@ -59,7 +58,6 @@ async function describe(environment?: Environment): Promise<LocalSetUp> {
     cgroupVersion: runsMachines(environment) ? await cgroupVersion() : (previous.cgroupVersion ?? 2),
     images,
     appImages: { ...previous.appImages, ...(await referencesOf(appImagesOf(environment))) },
-    hostImages: previousHostImages(previous),
   };
 }
 
@@ -88,7 +86,7 @@ export async function imagesStep(environment?: Environment): Promise<Step> {
     limitMinutes: 15,
     async check() {
       const isReady = (await Promise.all([hasImages(references), hasStore()])).every(Boolean);
-      if (isReady) record(runsMachines(environment) ? { ...setUp, hostImages: await resolveHostImages(setUp) } : setUp);
+      if (isReady) record(setUp);
       return isReady;
     },
     async apply(note) {

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { cp, mkdir, mkdtemp, rename, rm, symlink } from "node:fs/promises";
 import { delimiter, join } from "node:path";
+import { buildPulumi } from "../../offline/go";
 import { shellWord } from "../../operations/ssh/shell";
 import { writeAtomically } from "../compile/stamp";
 import { ChecksumError, download } from "../host/download";
@@ -8,7 +9,7 @@ import { exec, tryExec } from "../host/exec";
 import { exclusively } from "../host/mutex";
 import { binDir, cacheDir, packageRoot, root, shellDir } from "../host/paths";
 import { pulumiSha256, pulumiVersion } from "../host/versions";
-import { buildPulumi } from "./go";
+import { buildHost } from "./build-host";
 import { pulumiLauncher } from "./pulumi-launcher";
 import type { Step } from "./step";
 
@@ -67,7 +68,7 @@ async function fillCache(note: (text: string) => void): Promise<void> {
   await mkdir(cacheDir, { recursive: true });
   const folder = await mkdtemp(`${cached}-`);
   try {
-    if (!(await unpackRelease(folder, note))) await buildPulumi(folder, note);
+    if (!(await unpackRelease(folder, note))) await buildPulumi(buildHost(note), pulumiVersion, folder);
     await rm(cached, { recursive: true, force: true });
     await rename(folder, cached);
   } finally {

@@ -157,7 +157,7 @@ export function slaveUserData(slave: PlannedSlave, args: SlaveArgs): string {
       ...agent.units,
       "edge.service": renderContainerUnit({
         name: "edge",
-        description: "Routes of Marathon's tasks for this slave's HAProxy",
+        description: "Route controller for this slave's HAProxy",
         image: imageOf("edge"),
         options: [
           "--network=host",

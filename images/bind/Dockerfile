@@ -1,4 +1,4 @@
-# BIND 9.18, or Kea 2.2 for DHCP. Pulls its configuration from the config servers and reloads when it changes.
+# BIND 9.20, or Kea 2.6 for DHCP. Pulls its configuration from the config servers and reloads when it changes.
 #
 # Run contract
 #   command  named (default) or kea
@@ -8,7 +8,7 @@
 #   user     root with capabilities CHOWN, KILL, NET_BIND_SERVICE, SETGID, SETUID; named itself runs as bind.
 #            Kea needs NET_BIND_SERVICE and NET_RAW only
 #   health   rndc status; of Kea: kill -0 $(cat /run/kea/*.pid)
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends bind9 bind9-utils ca-certificates curl kea-dhcp4-server \
@@ -17,6 +17,6 @@ RUN apt-get update -qq \
 
 ENV KEA_LOCKFILE_DIR=none KEA_PIDFILE_DIR=/run/kea
 
-COPY follow-config /usr/local/bin/follow-config
+COPY follow-config number-subnets /usr/local/bin/
 ENTRYPOINT ["follow-config"]
 CMD ["named"]

@@ -27,7 +27,7 @@ async function publish(text: string): Promise<void> {
   archive = stdout;
 }
 
-/** Reserves an address for the test machine. Requests arrive through a relay, which selects the subnet. */
+/** Reserves an address for the test machine. The relay selects the subnet, which has no id, as Kea 2.2 allowed. */
 const reserving = (reserved: string) =>
   JSON.stringify({
     Dhcp4: {

@@ -12,7 +12,7 @@
 #   ports    CONFIG_LISTEN; host network
 #   user     www-data (the image's own); no capability
 #   health   GET /_health: 200
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends ca-certificates git nginx-light \

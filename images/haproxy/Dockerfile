@@ -1,4 +1,4 @@
-# HAProxy 2.6 from Debian, with the paths, user and signals of the official image.
+# HAProxy 3.0 from Debian, with the paths, user and signals of the official image.
 #
 # Run contract
 #   command  haproxy -W -db -f /usr/local/etc/haproxy/haproxy.cfg (default). With services/edge, which reloads it:
@@ -10,7 +10,7 @@
 #            Set the user explicitly if the official image may be used instead: that image starts as haproxy
 #   stop     SIGUSR1: graceful stop, for at most `hard-stop-after`
 #   health   defined by the configuration: GET /_drover/health on the ingress proxy's HTTP port
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends haproxy \

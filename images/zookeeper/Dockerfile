@@ -1,4 +1,4 @@
-# ZooKeeper 3.8 from Debian, on a Java runtime with only the modules that it uses. Accepts the official image's
+# ZooKeeper 3.9 from Debian, on a Java runtime with only the modules that it uses. Accepts the official image's
 # environment variables, so the two are interchangeable.
 #
 # Run contract
@@ -12,13 +12,13 @@
 #   user     starts as root, chowns its volumes to uid 1000, then runs as zookeeper (capabilities CHOWN, FOWNER, SETUID, SETGID)
 #   health   bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; timeout 3 grep -q ^Mode: <&3' (works in the official
 #            image too; a member without a quorum reports no mode; needs srvr in the whitelist)
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 
 # Debian's `zookeeper` package depends on a desktop Java. The server is in libzookeeper-java, and loads only the
 # dependencies in its manifest's class path. A single layer keeps the JDK out of the image.
 # Java's package links its manual pages into a folder that slim images lack.
 RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
- && apt-get install -y -qq --no-install-recommends libzookeeper-java openjdk-17-jdk-headless \
+ && apt-get install -y -qq --no-install-recommends libzookeeper-java openjdk-21-jdk-headless \
  && jlink --output /opt/java --strip-java-debug-attributes --no-header-files --no-man-pages --add-modules \
       java.management,java.naming,java.security.jgss,java.security.sasl,java.xml,jdk.crypto.ec,jdk.management,jdk.security.jgss,jdk.unsupported \
  && /opt/java/bin/java -Xshare:dump >/dev/null \
@@ -29,11 +29,11 @@ RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
       netty-transport.jar servlet-api.jar slf4j-api.jar slf4j-simple.jar snappy-java.jar /opt/jars \
 # The packages are purged but some of their files remain, so keep their versions and licences.
  && mkdir /var/lib/dpkg/status.d /opt/doc \
- && for package in openjdk-17-jre-headless $(ls /opt/jars | xargs realpath | xargs dpkg-query --search | cut -d: -f1 | sort -u); do \
+ && for package in openjdk-21-jre-headless $(ls /opt/jars | xargs realpath | xargs dpkg-query --search | cut -d: -f1 | sort -u); do \
       dpkg-query --status $package > /var/lib/dpkg/status.d/$package; licence=/usr/share/doc/$package/copyright; \
       [ ! -e $licence ] || install -D -m 644 $licence /opt/doc/$package/copyright; \
     done \
- && apt-get purge -y -qq --auto-remove libzookeeper-java openjdk-17-jdk-headless >/dev/null \
+ && apt-get purge -y -qq --auto-remove libzookeeper-java openjdk-21-jdk-headless >/dev/null \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /var/log/* /usr/share/java \
  && cp -R /opt/doc /usr/share && rm -r /opt/doc \
  && mv /opt/jars /usr/share/java && ln -s /opt/java/bin/java /usr/bin/java \

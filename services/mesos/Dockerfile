@@ -8,6 +8,8 @@
 #   health   GET /health
 # Run the agent directly on the slave: stopping a container would kill its tasks. /usr/local/lib/mesos runs unchanged on
 # Debian 12, Ubuntu 22.04 and later. Tasks with an image need the Docker CLI.
+
+# Programs that are built on Debian 13 would need a newer glibc than Debian 12 slaves have.
 FROM debian:bookworm-slim AS build
 
 RUN apt-get update -qq \
@@ -27,10 +29,12 @@ RUN cp /usr/share/common-licenses/Apache-2.0 /usr/local/lib/mesos/LICENSE
 COPY copy-licenses.sh ./
 RUN ./copy-licenses.sh /usr/local/lib/mesos /credits
 
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 
 COPY --from=build /usr/local/lib/mesos /usr/local/lib/mesos
 COPY --from=build /credits /
+# The libraries that are statically linked into libmesos.so, for `drover sbom`.
+COPY linked.parts /usr/share/doc/
 COPY webui /usr/local/lib/mesos/webui
 # Slaves may have no libraries beyond those in this image.
 RUN ! ldd /usr/local/lib/mesos/mesos-* /usr/local/lib/mesos/libexec/mesos-* | grep "not found"

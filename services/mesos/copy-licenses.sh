@@ -5,11 +5,13 @@ set -euo pipefail
 
 bundled=$(find "$1" -type f -name 'lib*.so*' ! -name libmesos.so ! -name libshim.so -printf '*/%f\n')
 linked=$(grep -o 'lib[a-z0-9-]*\.a\b' "$(dirname "$0")/executors/build.sh" | sed 's#^#*/#')
+. /etc/os-release
 set -f
 packages=$(dpkg-query --search $bundled $linked '*/libstdc++.a' '*/nlohmann/json.hpp' | cut -d: -f1 | sort -u)
 mkdir -p "$2/var/lib/dpkg/status.d"
 for package in $packages; do
-  dpkg-query --status "$package" > "$2/var/lib/dpkg/status.d/$package"
+  # The final image is of another Debian release.
+  { dpkg-query --status "$package"; echo "Debian-Release: $VERSION_ID"; } > "$2/var/lib/dpkg/status.d/$package"
   # `drover sbom` reports missing licences.
   licence=/usr/share/doc/$package/copyright
   [ ! -e "$licence" ] || install -D -m 644 "$licence" "$2$licence"

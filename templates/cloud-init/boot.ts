@@ -39,14 +39,14 @@ export interface BootArgs {
 /** How long to wait for a disk that the cloud attaches after boot. */
 const diskTimeoutSeconds = 300;
 
-/** Enables memory and swap accounting, and cgroups v1, which Mesos up to 1.11 requires. */
+/** Enables memory and swap accounting, and cgroup v1, the only version on which Mesos reports containers' usage. */
 const kernelParameters = "cgroup_enable=memory swapaccount=1 systemd.unified_cgroup_hierarchy=0";
 
 /**
- * Sets the kernel parameters on a stock cloud image and reboots once. Does nothing without a boot loader, as in a
- * container or an image built for Drover.
+ * Sets the kernel parameters on Debian 12 and reboots once. Debian 13 has only cgroup v2, and a container has no boot
+ * loader.
  */
-const kernelLines = `if command -v update-grub >/dev/null && [ ! -e /var/lib/drover/kernel ]; then
+const kernelLines = `if grep -qs '^12' /etc/debian_version && command -v update-grub >/dev/null && [ ! -e /var/lib/drover/kernel ]; then
   mkdir -p /etc/default/grub.d /var/lib/drover
   echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX ${kernelParameters}"' > /etc/default/grub.d/90-drover.cfg
   update-grub
@@ -96,10 +96,13 @@ function unitLines({ engine, units }: BootArgs): string {
   ].join("");
 }
 
-const engineLines = `# A cloud's plain image has no Docker engine yet; an image made for Drover has.
-command -v dockerd >/dev/null || {
+/** Waits for the lock, which unattended upgrades may hold after a first boot. */
+const aptInstall = "DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=300";
+
+const engineLines = `# Install Docker if the image lacks it. From Debian 13 on, the client is a separate package.
+command -v dockerd >/dev/null && command -v docker >/dev/null || {
   apt-get update -q
-  DEBIAN_FRONTEND=noninteractive apt-get install -qy docker.io
+  ${aptInstall} docker.io $(grep -qs '^12' /etc/debian_version || echo docker-cli)
 }
 `;
 
@@ -107,7 +110,7 @@ function packageLines(packages: readonly string[]): string {
   const names = packages.join(" ");
   return `dpkg -s ${names} >/dev/null 2>&1 || {
   apt-get update -q
-  DEBIAN_FRONTEND=noninteractive apt-get install -qy ${names}
+  ${aptInstall} ${names}
 }
 `;
 }

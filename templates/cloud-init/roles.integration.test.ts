@@ -117,7 +117,7 @@ describe("mirror and proxy settings", () => {
 
 it("a scale set member replaces the address, host name and interface placeholders", () => {
   const boot = filesOf(roles["slave of a scale set"]).find(({ path }) => path.endsWith("drover-boot"))?.content ?? "";
-  const lines = boot.slice(boot.indexOf("route="), boot.indexOf("# A cloud's plain image"));
+  const lines = boot.slice(boot.indexOf("route="), boot.indexOf("# Install Docker"));
   // There is no metadata service in this test.
   const known = lines.replace(/zone=\$\(.*?'\)/s, "zone=2");
   const files = filesOf(roles["slave of a scale set"]);

@@ -35,7 +35,7 @@ export function renderContainerUnit(args: ContainerUnitArgs): string {
 Description=${args.description}
 After=${after}
 Requires=docker.service
-# What it needs may come minutes later: it is tried until it runs.
+# Retry without limit: its dependencies may start minutes later.
 StartLimitIntervalSec=0
 
 [Service]

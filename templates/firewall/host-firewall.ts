@@ -74,7 +74,7 @@ function incoming(args: HostFirewallArgs): string[] {
 }
 
 /** The cluster does not use IPv6, but some services listen on all addresses. */
-function incomingBySix(args: HostFirewallArgs): string[] {
+function incomingIpv6(args: HostFirewallArgs): string[] {
   const rows = portsOf(args.role, "core", ...machinesOnly(args)).filter(({ service }) => service !== "sshd");
   return chain("DROVER-IN", ["INPUT"], ["-i lo -j RETURN", ...drop(rows)]);
 }
@@ -120,7 +120,7 @@ function renderScript(args: HostFirewallArgs): string {
 set -eu
 action=$1
 group() { systemctl show --property=ControlGroup --value "$1"; }
-# Takes away the rules that are there and, for "up", puts those of its input in their place, in one step.
+# Atomically deletes the existing rules and, for "up", loads those on standard input.
 load() {
   {
     echo '*mangle'
@@ -134,13 +134,13 @@ load iptables <<END
 ${[...incoming(args), ...fromTasks(args, 4)].join("\n")}
 END
 [ ! -d /proc/sys/net/ipv6 ] || load ip6tables <<END
-${[...incomingBySix(args), ...fromTasks(args, 6)].join("\n")}
+${[...incomingIpv6(args), ...fromTasks(args, 6)].join("\n")}
 END
 `;
 }
 
 const unit = `[Unit]
-Description=Keep each port to those who need it
+Description=Host firewall
 Wants=user.slice tasks.slice
 After=user.slice tasks.slice
 Before=docker.service glusterd.service mesos-agent.service

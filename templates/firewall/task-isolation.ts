@@ -7,10 +7,10 @@ const runtime = "/usr/local/sbin/drover-runc";
 
 /** Docker has no setting for the capabilities that containers get by default. */
 const runtimeScript = `#!/bin/sh
-# runc without raw sockets, which pass by the firewall and hear what others send.
+# runc without CAP_NET_RAW: raw sockets bypass the firewall and can capture traffic.
 set -eu
 without() { sed -i 's/"CAP_NET_RAW",//g; s/,\\?"CAP_NET_RAW"//g' "$1"; }
-# A machine that is a container has its system.slice further down.
+# In a container, system.slice is not at the root of the hierarchy.
 place() {
   before='"cgroupsPath":"'
   grep -q "$before"system.slice/ "$1" || return 0
@@ -33,14 +33,14 @@ exec runc "$@"
 const agentSettings = `[Service]
 Slice=tasks.slice
 ExecStartPre=/bin/systemctl is-active ${hostFirewallUnit}
-# The other driver would put containers among the machine's own services.
+# The systemd cgroup driver would put containers in system.slice, which the firewall trusts.
 ExecStartPre=/bin/sh -c "docker info --format {{.CgroupDriver}},{{.DefaultRuntime}} | grep cgroupfs,walled"
 `;
 
 /** Members of a folder's group get only the group's permissions, even if others have more. */
 function hidingUnit(folders: string): string {
   return `[Unit]
-Description=Keep tasks without a container from the volumes of others
+Description=Hide volume mounts from tasks without a container
 Before=mesos-agent.service
 
 [Service]
@@ -61,6 +61,8 @@ WantedBy=multi-user.target
 export function taskIsolation(volumeFolders: readonly string[]) {
   return {
     daemon: {
+      // On cgroup v2 the default is systemd.
+      "exec-opts": ["native.cgroupdriver=cgroupfs"],
       runtimes: { walled: { path: runtime } },
       "default-runtime": "walled",
     },

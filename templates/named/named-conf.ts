@@ -52,7 +52,7 @@ options {
   recursion yes;${forwarders}
   dnssec-validation ${validation};
   max-cache-size ${wholeNumber(options.cacheMb, "cacheMb", 8, 65_536)}m;
-  // Names of tasks last a second, and all who ask meanwhile wait for one answer: by default all but ten are dropped.
+  // Task records expire every second, so many clients wait for one answer. The default would drop all but ten.
   clients-per-query 0;
   udp-receive-buffer 4194304;
   minimal-responses yes;

@@ -14,17 +14,19 @@ export const waitForSharedVolume = `${script} wait`;
 const guardScript = `#!/bin/sh
 set -eu
 at=${sharedVolume.mountPoint}
+# The type's name differs between versions of coreutils; its number does not.
+fuse=65735546
 mounted() { grep -q " $at fuse.glusterfs " /proc/mounts; }
 case "$1" in
 guard)
-  # Mounts below /mnt reach containers that were started before.
+  # Propagate mounts below /mnt to running containers.
   mount --make-rshared /
   while mounted; do umount -l "$at"; done
   mkdir -p "$at"
   grep -q " $at tmpfs ro" /proc/mounts || mount -t tmpfs -o ro,size=4k,mode=0555 no-shared-volume "$at"
   ;;
 wait)
-  until [ "$(timeout 10 stat -f -c %T "$at" 2>/dev/null)" = fuseblk ]; do sleep 0.5; done
+  until [ "$(timeout 10 stat -f -c %t "$at" 2>/dev/null)" = $fuse ]; do sleep 0.5; done
   ;;
 esac
 `;

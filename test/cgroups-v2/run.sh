@@ -29,7 +29,7 @@ echo "copying the images"
 store=$(node -p 'require("./.drover/images.json").store')
 docker start $name
 timeout 120 sh -c "until docker exec $name docker volume create $store 2>/dev/null; do sleep 1; done"
-node -p 'Object.values(require("./.drover/images.json").images).join(" ")' | xargs docker save debian:bookworm-slim |
+node -p 'Object.values(require("./.drover/images.json").images).join(" ")' | xargs docker save debian:{trixie,bookworm}-slim |
   docker exec -i $name docker load -q >/dev/null
 cp -a "$(docker volume inspect -f '{{.Mountpoint}}' "$store")" "$disk/var/lib/docker/volumes/$store/"
 docker stop $name

@@ -13,7 +13,7 @@ import { renderLoadBalancer } from "../../../templates/haproxy/load-balancer";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import { engineLimits } from "../../confinement";
 import { imageOf } from "../../images";
-import { hostImage, type LocalSetUp } from "../../local-setup";
+import type { LocalSetUp } from "../../local-setup";
 import type { CoreMachine } from "../../machines/machine";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
@@ -126,7 +126,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       {
         name: this.nameOf("front-door"),
         hostname: "front-door",
-        image: this.environment.images.haproxy ?? hostImage("haproxy", this.local),
+        image: imageOf("haproxy", this.environment, this.local),
         user: "root",
         restart: "always",
         ...engineLimits(loadBalancerMemoryMb, 1),
@@ -144,7 +144,8 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         parent: this,
         // Otherwise it would be deleted before an unsafe change of the core is rejected.
         dependsOn: core.map(({ resource }) => resource),
-        ignoreChanges: ignoreLabels,
+        // It owns the host's ports, so replacing it drops requests. A new build of Drover's image must not cause that.
+        ignoreChanges: this.environment.images.haproxy ? ignoreLabels : [...ignoreLabels, "image"],
         deleteBeforeReplace: true,
       },
     );
@@ -174,7 +175,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       {
         name: this.nameOf(hostname),
         hostname,
-        image: hostImage("machine", this.local),
+        image: this.machineImage(),
         capabilities: { adds: machineCapabilities },
         securityOpts: ["seccomp=unconfined", "apparmor=unconfined"],
         cgroupnsMode: this.local.cgroupVersion === 1 ? "host" : "private",
@@ -233,7 +234,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       childName({ parent: this }, `${hostname}-${diskName}-seed`),
       {
         name: this.nameOf(`${hostname}-${diskName}-seed`),
-        image: hostImage("machine", this.local),
+        image: this.machineImage(),
         command: ["sh", "-c", seedScript, "seed", this.local.store, disk.name],
         networkMode: "none",
         volumes: [{ hostPath: volumes, containerPath: "/volumes" }],
@@ -245,6 +246,12 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       },
       { parent: this, deleteBeforeReplace: true, ignoreChanges: [...ignoreLabels, "image", "command"] },
     );
+  }
+
+  private machineImage(): string {
+    const image = this.local.images.machine;
+    if (!image) throw new Error("the image machine is missing. Run: drover setup");
+    return image;
   }
 
   private nameOf(part: string): string {

@@ -105,13 +105,13 @@ function renderLeaveScript(user: string, paths: readonly string[]): string {
     .filter((path) => dirname(path) === dirname(`${unitFolder}x`))
     .map((path) => path.slice(unitFolder.length));
   return `#!/bin/sh
-# Takes Drover's cluster off this machine. With --keep-data, what is in /disk/ssd/data stays.
+# Removes the Drover cluster from this machine. --keep-data keeps /disk/ssd/data.
 at=${stateFolder}
 [ -e ${instanceFile} ] || exit 0
-# Some services leave processes behind when they are only stopped.
+# Stopping some services leaves their processes running.
 systemctl kill --signal=KILL ${words(units)} 2>/dev/null
 systemctl stop ${words(units)} 2>/dev/null
-# So does one that systemd has started again in between.
+# systemd may have restarted one meanwhile.
 systemctl kill --signal=KILL ${words(units)} 2>/dev/null
 systemctl disable ${words(units)} 2>/dev/null
 systemctl start docker
@@ -125,9 +125,9 @@ ${removeInodeGuard}
 rm -f ${words(paths)}
 [ ! -s $at/folders ] || xargs rm -rf <$at/folders
 if [ -L /var/lib/glusterd ]; then
-  # Its peers' addresses were made their own names. Written in place, since the file may be a mount.
+  # Delete the peers' entries. Write in place, because the file may be a mount.
   awk '!(NF == 2 && $1 == $2 && $1 ~ /^[0-9.]+$/)' /etc/hosts >$at/hosts && cat $at/hosts >/etc/hosts
-  # What Debian's package has brought stays with it.
+  # Keep the files of Debian's package.
   rm /var/lib/glusterd
   mkdir /var/lib/glusterd
   cp -a /disk/ssd/data/glusterd/groups /disk/ssd/data/glusterd/hooks /var/lib/glusterd

@@ -210,7 +210,7 @@ write_files:
     content: |
       #!/bin/sh
       set -eu
-      if command -v update-grub >/dev/null && [ ! -e /var/lib/drover/kernel ]; then
+      if grep -qs '^12' /etc/debian_version && command -v update-grub >/dev/null && [ ! -e /var/lib/drover/kernel ]; then
         mkdir -p /etc/default/grub.d /var/lib/drover
         echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX cgroup_enable=memory swapaccount=1 systemd.unified_cgroup_hierarchy=0"' > /etc/default/grub.d/90-drover.cfg
         update-grub
@@ -242,14 +242,14 @@ write_files:
       q = r.Request("http://169.254.169.254/metadata/instance/compute/zone?api-version=2021-02-01&format=text", headers={"Metadata": "true"})
       print(r.build_opener(r.ProxyHandler({})).open(q, timeout=5).read().decode() or "none")'); fi
       sed -i "s/@HOSTNAME@/$(hostname)/g; s/@ADDRESS@/$address/g; s/@ZONE@/$zone/g; s/@INTERFACE@/$interface/g" /etc/keepalived/keepalived.conf
-      # A cloud's plain image has no Docker engine yet; an image made for Drover has.
-      command -v dockerd >/dev/null || {
+      # Install Docker if the image lacks it. From Debian 13 on, the client is a separate package.
+      command -v dockerd >/dev/null && command -v docker >/dev/null || {
         apt-get update -q
-        DEBIAN_FRONTEND=noninteractive apt-get install -qy docker.io
+        DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=300 docker.io $(grep -qs '^12' /etc/debian_version || echo docker-cli)
       }
       dpkg -s keepalived >/dev/null 2>&1 || {
         apt-get update -q
-        DEBIAN_FRONTEND=noninteractive apt-get install -qy keepalived
+        DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=300 keepalived
       }
       systemctl enable drover-resolver.service docker.service drover-grow-data-disk.timer
       systemctl start drover-resolver.service docker.service

@@ -111,7 +111,7 @@ write_files:
   - path: /etc/systemd/system/drover-host-firewall.service
     content: |
       [Unit]
-      Description=Keep each port to those who need it
+      Description=Host firewall
       Wants=user.slice tasks.slice
       After=user.slice tasks.slice
       Before=docker.service glusterd.service mesos-agent.service
@@ -180,7 +180,7 @@ write_files:
       Description=Docker volume driver for block volumes
       After=docker.service drover-resolver.service
       Requires=docker.service
-      # What it needs may come minutes later: it is tried until it runs.
+      # Retry without limit: its dependencies may start minutes later.
       StartLimitIntervalSec=0
 
       [Service]
@@ -226,10 +226,10 @@ write_files:
   - path: /etc/systemd/system/edge.service
     content: |
       [Unit]
-      Description=Routes of Marathon's tasks for this slave's HAProxy
+      Description=Route controller for this slave's HAProxy
       After=docker.service
       Requires=docker.service
-      # What it needs may come minutes later: it is tried until it runs.
+      # Retry without limit: its dependencies may start minutes later.
       StartLimitIntervalSec=0
 
       [Service]
@@ -251,7 +251,7 @@ write_files:
       Description=Service ports of Marathon's apps
       After=docker.service edge.service
       Requires=docker.service
-      # What it needs may come minutes later: it is tried until it runs.
+      # Retry without limit: its dependencies may start minutes later.
       StartLimitIntervalSec=0
 
       [Service]
@@ -274,7 +274,7 @@ write_files:
       set -eu
       action=$1
       group() { systemctl show --property=ControlGroup --value "$1"; }
-      # Takes away the rules that are there and, for "up", puts those of its input in their place, in one step.
+      # Atomically deletes the existing rules and, for "up", loads those on standard input.
       load() {
         {
           echo '*mangle'
@@ -453,17 +453,19 @@ write_files:
       #!/bin/sh
       set -eu
       at=/mnt/gv0
+      # The type's name differs between versions of coreutils; its number does not.
+      fuse=65735546
       mounted() { grep -q " $at fuse.glusterfs " /proc/mounts; }
       case "$1" in
       guard)
-        # Mounts below /mnt reach containers that were started before.
+        # Propagate mounts below /mnt to running containers.
         mount --make-rshared /
         while mounted; do umount -l "$at"; done
         mkdir -p "$at"
         grep -q " $at tmpfs ro" /proc/mounts || mount -t tmpfs -o ro,size=4k,mode=0555 no-shared-volume "$at"
         ;;
       wait)
-        until [ "$(timeout 10 stat -f -c %T "$at" 2>/dev/null)" = fuseblk ]; do sleep 0.5; done
+        until [ "$(timeout 10 stat -f -c %t "$at" 2>/dev/null)" = $fuse ]; do sleep 0.5; done
         ;;
       esac
     permissions: "0755"
@@ -585,7 +587,7 @@ write_files:
     content: |
       #!/bin/sh
       set -eu
-      if command -v update-grub >/dev/null && [ ! -e /var/lib/drover/kernel ]; then
+      if grep -qs '^12' /etc/debian_version && command -v update-grub >/dev/null && [ ! -e /var/lib/drover/kernel ]; then
         mkdir -p /etc/default/grub.d /var/lib/drover
         echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX cgroup_enable=memory swapaccount=1 systemd.unified_cgroup_hierarchy=0"' > /etc/default/grub.d/90-drover.cfg
         update-grub
@@ -602,14 +604,14 @@ write_files:
       q = r.Request("http://169.254.169.254/metadata/instance/compute/zone?api-version=2021-02-01&format=text", headers={"Metadata": "true"})
       print(r.build_opener(r.ProxyHandler({})).open(q, timeout=5).read().decode() or "none")'); fi
       sed -i "s/@HOSTNAME@/$(hostname)/g; s/@ADDRESS@/$address/g; s/@ZONE@/$zone/g; s/@INTERFACE@/$interface/g" /etc/drover/mesos-agent.env /etc/drover/edge.env /etc/drover/volumes.env
-      # A cloud's plain image has no Docker engine yet; an image made for Drover has.
-      command -v dockerd >/dev/null || {
+      # Install Docker if the image lacks it. From Debian 13 on, the client is a separate package.
+      command -v dockerd >/dev/null && command -v docker >/dev/null || {
         apt-get update -q
-        DEBIAN_FRONTEND=noninteractive apt-get install -qy docker.io
+        DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=300 docker.io $(grep -qs '^12' /etc/debian_version || echo docker-cli)
       }
       dpkg -s glusterfs-client >/dev/null 2>&1 || {
         apt-get update -q
-        DEBIAN_FRONTEND=noninteractive apt-get install -qy glusterfs-client
+        DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=300 glusterfs-client
       }
       systemctl enable drover-resolver.service docker.service drover-host-firewall.service drover-registry-login.timer drover-leave.service drover-shared-volume.service volumes.service mesos-agent.service edge.service haproxy.service
       systemctl start drover-resolver.service docker.service

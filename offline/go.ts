@@ -1,19 +1,22 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { exec, tryExec } from "../host/exec";
-import { installPackages } from "../host/packages";
-import { cacheDir, packageRoot } from "../host/paths";
-import { goVersion, pulumiVersion } from "../host/versions";
+import { packageRoot } from "@drover/lib/roots";
+import type { BuildHost } from "./host";
+
+/** The Go release that is downloaded if PATH has none that is as new. It must satisfy the go.mod files. */
+const goVersion = "1.26.8";
 
 const minutesMs = 60_000;
 
 /** Keeps Go's caches inside Drover's, and writable, so that deleting that folder removes everything. */
-export const goCaches = {
-  GOFLAGS: "-buildvcs=false -modcacherw",
-  GOMODCACHE: join(cacheDir, "go", "mod"),
-  GOCACHE: join(cacheDir, "go", "build"),
-};
+export function goCaches(cacheDir: string): Record<string, string> {
+  return {
+    GOFLAGS: "-buildvcs=false -modcacherw",
+    GOMODCACHE: join(cacheDir, "go", "mod"),
+    GOCACHE: join(cacheDir, "go", "build"),
+  };
+}
 
 /** "go version go1.24.3 linux/amd64" -> [1, 24]; undefined for anything else. */
 export function parseGoVersion(text: string): [number, number] | undefined {
@@ -32,7 +35,7 @@ function isNewEnough(text: string): boolean {
  * Finds a Go compiler that can build Pulumi. If the one on PATH is too old, the distribution's Go downloads a newer
  * release from the module proxy.
  */
-export async function findGo(note: (text: string) => void): Promise<string> {
+export async function findGo({ cacheDir, exec, tryExec, installPackages, note }: BuildHost): Promise<string> {
   const onPath = await tryExec("go", ["version"]);
   if (onPath && isNewEnough(onPath)) return "go";
 
@@ -61,24 +64,24 @@ function goArch(): string {
 }
 
 /** Builds the tool that a module in offline/ names. Go verifies every download against the module's go.sum. */
-async function buildTool(go: string, module: string, output: string): Promise<void> {
+async function buildTool(host: BuildHost, go: string, module: string, output: string, version: string): Promise<void> {
   const cwd = join(packageRoot, "offline", module);
   const tool = (await readFile(join(cwd, "go.mod"), "utf8")).match(/^tool (\S+)/m)?.[1];
   if (!tool) throw new Error(`offline/${module}/go.mod has no tool line`);
-  const flags = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${pulumiVersion}`;
+  const flags = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${version}`;
   // The linker strips debug information, so generating it would waste time.
-  await exec(go, ["build", "-gcflags=all=-dwarf=false", "-ldflags", flags, "-o", output, tool], {
+  await host.exec(go, ["build", "-gcflags=all=-dwarf=false", "-ldflags", flags, "-o", output, tool], {
     cwd,
     timeoutMs: 15 * minutesMs,
-    env: { GOTOOLCHAIN: "local", CGO_ENABLED: "0", ...goCaches },
+    env: { GOTOOLCHAIN: "local", CGO_ENABLED: "0", ...goCaches(host.cacheDir) },
   });
 }
 
 /** Builds the Pulumi CLI and its Node.js language host into a folder, for hosts that cannot download the release. */
-export async function buildPulumi(folder: string, note: (text: string) => void): Promise<void> {
-  const go = await findGo(note);
-  note("building the CLI from Go modules (2 to 4 min on 2 cores)");
-  await buildTool(go, "pulumi", join(folder, "pulumi"));
-  note("building the Node.js language host from Go modules");
-  await buildTool(go, "language-nodejs", join(folder, "pulumi-language-nodejs"));
+export async function buildPulumi(host: BuildHost, version: string, folder: string): Promise<void> {
+  const go = await findGo(host);
+  host.note("building the CLI from Go modules (2 to 4 min on 2 cores)");
+  await buildTool(host, go, "pulumi", join(folder, "pulumi"), version);
+  host.note("building the Node.js language host from Go modules");
+  await buildTool(host, go, "language-nodejs", join(folder, "pulumi-language-nodejs"), version);
 }
