@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { exec, tryExec } from "../cli/host/exec";
 import { root } from "../cli/host/paths";
+import { baseImages } from "../cli/images/base-image";
 import { catalogue } from "../cli/images/catalogue";
 import { storeLabel } from "../cli/images/store";
 import { say } from "../cli/terminal/progress";
@@ -12,15 +13,13 @@ import { type Measured, missesTarget, renderTable } from "./table";
 /** Targets in seconds, for a fresh clone with cold caches on 2 cores. */
 const limits = { ready: 9 * 60, toolchain: 7 * 60 };
 
-const baseImage = "debian:bookworm-slim";
-
 /** A progress line: seconds since the process started, then the message. */
 const progressLine = /^\[\s*([\d.]+)s\] (.*)$/;
 
 /** Removes the images and image stores that set-up built. Fails while a cluster uses them. */
 export async function forgetImages(): Promise<void> {
   const listed = await exec("docker", ["image", "ls", "--format", "{{.Repository}}:{{.Tag}}"], { timeoutMs: 30_000 });
-  const tags = [baseImage, ...catalogue.map(({ tag }) => tag)];
+  const tags = [...baseImages, ...catalogue.map(({ tag }) => tag)];
   const ours = listed.split("\n").filter((ref) => ref.startsWith("drover/") || tags.includes(ref));
   if (ours.length > 0) await exec("docker", ["image", "rm", "-f", ...ours], { timeoutMs: 300_000 });
   await exec("docker", ["image", "prune", "-f"], { timeoutMs: 300_000 });

@@ -23,6 +23,7 @@ import { addJobs } from "./commands/jobs";
 import { addLogin, addLogout } from "./commands/login";
 import { addLogs } from "./commands/logs";
 import { addOpen } from "./commands/open";
+import { addPatch } from "./commands/patch";
 import { addPreview } from "./commands/preview";
 import { addPush } from "./commands/push";
 import { addRecover } from "./commands/recover";
@@ -63,6 +64,7 @@ const groups: Record<string, Record<string, Entry>> = {
     preview: ["Show pending changes, policy results and cost", () => addPreview],
     up: ["Create or update a cluster", () => addUp],
     status: ["Show a cluster's health and endpoints", () => addStatus],
+    patch: ["Install security updates", () => addPatch],
     verify: ["Run a smoke test on a cluster", () => addVerify],
     down: ["Destroy a cluster", () => addDown],
   },

@@ -1,6 +1,6 @@
 # The demo app's nginx, with the official image's port, paths and stop signal.
 # Its page shows the container's host name, to distinguish the tasks.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends nginx-light \

@@ -2,6 +2,8 @@
 #
 #   POSTGRES_PASSWORD   the network password of the user postgres; a change applies at the next start. Default: a random
 #                       one. Root can read the current password in /var/lib/postgresql/data/password
+#
+# Debian 13 has PostgreSQL 17, which cannot open the data of version 15.
 FROM debian:bookworm-slim
 # The package links its manual pages into folders that slim images lack.
 RUN mkdir -p /usr/share/man/man1 /usr/share/man/man7 && apt-get update \

@@ -2,11 +2,16 @@ import type { SshTarget } from "../../operations/ssh/connection";
 import type { Cluster } from "./cluster";
 import { type Login, sshTarget } from "./ssh-targets";
 
+/** The slaves in the outputs, or else the registered members of scale sets. */
+export async function allSlaves(cluster: Cluster): Promise<Login[]> {
+  const planned = cluster.outputs.machines.filter(({ role }) => role === "slave");
+  return planned.length > 0 ? planned : slaveLogins(cluster);
+}
+
 /** Finds a slave by name. @throws Error that lists the slaves */
 export async function findSlave(cluster: Cluster, hostname: string): Promise<SshTarget> {
   const { name, outputs } = cluster;
-  const planned = outputs.machines.filter(({ role }) => role === "slave");
-  const slaves: Login[] = planned.length > 0 ? planned : await slaveLogins(cluster);
+  const slaves = await allSlaves(cluster);
   const slave = slaves.find((machine) => machine.hostname === hostname);
   if (slave) return sshTarget(name, outputs, slave);
   const known = slaves.map((machine) => machine.hostname).join(", ");

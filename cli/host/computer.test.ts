@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { builderSettings } from "../images/build";
+import { builderSettings } from "../images/build-folder";
 import { appArmorHint, engineProblem, platformProblem } from "./computer";
 import { rootAccess } from "./root";
 

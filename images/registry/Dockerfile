@@ -8,7 +8,7 @@
 #   ports    5000: HTTPS, read-only; PORT0: HTTP, for writes, behind a proxy that terminates TLS
 #   user     root, so that no other user can change its files on a shared volume; no capabilities
 #   health   GET / on both: 200
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends docker-registry \

@@ -1,5 +1,5 @@
 # The backup scheduler, with restic and the SSH client that restic uses for SFTP.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 COPY node /usr/local/bin/node
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends ca-certificates openssh-client restic \

@@ -6,7 +6,7 @@
 #   ports    PORT0: HTTP, overrides --http_port; PORT1 (libmesos) is unused; host network
 #   user     any
 #   health   GET /ping: 200 if this instance is the leader or can proxy to it
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 COPY node /usr/local/bin/node
 COPY start.sh /chronos/bin/start.sh
 COPY chronos.cjs /usr/local/lib/drover/chronos.cjs

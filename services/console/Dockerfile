@@ -1,5 +1,5 @@
 # The web console. A small young generation keeps it within 64 MB while it parses large responses.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 COPY node /usr/local/bin/node
 COPY console.cjs /usr/local/lib/drover/console.cjs
 ENTRYPOINT ["/usr/local/bin/node", "--max-semi-space-size=1", "--max-old-space-size=32", "/usr/local/lib/drover/console.cjs"]

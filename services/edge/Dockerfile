@@ -13,7 +13,7 @@
 #   ports    EDGE_LISTEN: /health (503 when stale), /metrics; host network, like HAProxy's
 #   user     root, which owns the sockets; needs only the CHOWN capability, and only with EDGE_DOOR
 #   health   bash -c 'exec 3<>/dev/tcp/127.0.0.1/9091; printf "GET /health HTTP/1.0\r\n\r\n" >&3; timeout 3 grep -q "^HTTP/1.1 200" <&3'
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 COPY node /usr/local/bin/node
 
 RUN apt-get update -qq \

@@ -6,7 +6,7 @@
 #   ports    as configured: DNS over UDP and TCP (53), HTTP (8123); host network
 #   user     any; capability NET_BIND_SERVICE only for a port below 1024
 #   health   GET /v1/hosts/leader.<domain> on the HTTP port: 503 until the Mesos state has been read, then 200
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 COPY node /usr/local/bin/node
 COPY start.sh /usr/bin/mesos-dns
 COPY mesos-dns.cjs /usr/local/lib/drover/mesos-dns.cjs

@@ -1,5 +1,5 @@
 # The Docker volume driver with the file system tools it runs.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 COPY node /usr/local/bin/node
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends ca-certificates e2fsprogs mount util-linux xfsprogs \

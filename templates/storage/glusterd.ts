@@ -7,13 +7,15 @@ export interface StorageTls {
   authority: string;
 }
 
-/** These paths are compiled into GlusterFS, under Debian's OpenSSL directory (tested with 10.3). */
+/** The folder is compiled into GlusterFS: /usr/lib/ssl on Debian 12, and /etc/ssl on Debian 13. */
 export function tlsFiles({ certificate, key, authority }: StorageTls): Record<string, string> {
-  return {
-    "/usr/lib/ssl/glusterfs.pem": certificate,
-    "/usr/lib/ssl/glusterfs.key": key,
-    "/usr/lib/ssl/glusterfs.ca": authority,
-  };
+  return Object.fromEntries(
+    ["/usr/lib/ssl", "/etc/ssl"].flatMap((folder) => [
+      [`${folder}/glusterfs.pem`, certificate],
+      [`${folder}/glusterfs.key`, key],
+      [`${folder}/glusterfs.ca`, authority],
+    ]),
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 # An unmodified client from PyPI, pinned by requirements.txt, and a test program for it.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends python3-pip >/dev/null \
  && rm -rf /var/lib/apt/lists/*

@@ -18,7 +18,7 @@ afterAll(() => cluster?.remove());
 it("`drover up` creates a cluster on five existing servers, and an app responds", async () => {
   const { output, seconds } = await succeeded(npm("up", [cluster.stack], { timeoutSeconds: 550 }));
   console.log(`npm run up on own machines: ${seconds.toFixed(1)} s`);
-  expect(output).toMatch(/ok {2}ops100 \S+ +debian 12, \d+ MB of memory/);
+  expect(output).toMatch(/ok {2}ops100 \S+ +debian 13, \d+ MB of memory/);
   expect(output).toContain("✅ drover@v");
   await succeeded(run("./drover", ["deploy", demoNginxFile, "-e", cluster.stack]));
   expect((await (await cluster.frontDoor()).request("demo-nginx", "/")).status).toBe(200);

@@ -10,7 +10,7 @@ import { adminUser, renderMetaData, renderUserData, type UserDataArgs } from "..
 const room = "drover.test=gluster";
 
 /** The network of each test file, and of the bench, by the third octet of its addresses. */
-const thirdOctets = { volume: 7, tls: 8, bench: 9, secrets: 10, own: 11, cluster: 12, reserve: 13 } as const;
+const thirdOctets = { volume: 7, tls: 8, bench: 9, secrets: 10, own: 11, cluster: 12, reserve: 13, mixed: 14 } as const;
 
 /** A test machine's user data, except its name and key. */
 export type Role = Pick<UserDataArgs, "packages" | "files" | "units">;
@@ -27,7 +27,8 @@ export class Machines {
   private readonly key = generateKeyPair();
 
   private constructor(
-    private readonly image: string,
+    /** The image of the machines that boot next. */
+    public image: string,
     private readonly third: number,
     name: string,
   ) {

@@ -9,7 +9,8 @@ import { waitFor } from "@drover/lib/test/wait";
 import { decode, encode } from "dns-packet";
 import { exec } from "../../../cli/host/exec";
 import { cacheDir } from "../../../cli/host/paths";
-import { findGo, goCaches } from "../../../cli/steps/go";
+import { buildHost } from "../../../cli/steps/build-host";
+import { findGo, goCaches } from "../../../offline/go";
 import { testCertificate } from "../../../templates/haproxy/test/certificate";
 
 const version = "v2.8.0";
@@ -19,8 +20,8 @@ const folder = join(cacheDir, `pebble-${version}`);
 async function pebbleProgram(): Promise<string> {
   const program = join(folder, "pebble");
   if (!existsSync(program)) {
-    const go = await findGo(() => {});
-    const env = { ...goCaches, GOBIN: folder, CGO_ENABLED: "0" };
+    const go = await findGo(buildHost(() => {}));
+    const env = { ...goCaches(cacheDir), GOBIN: folder, CGO_ENABLED: "0" };
     await exec(go, ["install", `github.com/letsencrypt/pebble/v2/cmd/pebble@${version}`], { timeoutMs: 600_000, env });
   }
   return program;

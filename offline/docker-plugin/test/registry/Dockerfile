@@ -1,5 +1,5 @@
 # An image registry on port 5000.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN apt-get update \
   && apt-get install -y --no-install-recommends docker-registry \
   && rm -rf /var/lib/apt/lists/*

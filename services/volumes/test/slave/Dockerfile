@@ -1,7 +1,7 @@
 # A slave for tests: the driver's tools with a Docker engine, and busybox to make a small image from.
 FROM drover-test/volumes-tools
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends busybox-static docker.io iptables \
+ && apt-get install --yes --no-install-recommends busybox-static docker.io docker-cli iptables \
  && rm -rf /var/lib/apt/lists/*
 COPY start-engine /usr/local/sbin/start-engine
 # Last, so that a change of the driver does not install Docker again.

@@ -1,5 +1,5 @@
 # The unmodified go-marathon client, and a test program for it.
-FROM debian:bookworm-slim AS build
+FROM debian:trixie-slim AS build
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends golang-go >/dev/null \
  && rm -rf /var/lib/apt/lists/*
@@ -10,6 +10,6 @@ RUN go mod download
 COPY main.go ./
 RUN CGO_ENABLED=0 go build -o /lifecycle .
 
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 COPY --from=build /lifecycle /lifecycle
 ENTRYPOINT ["/lifecycle"]

@@ -1,7 +1,7 @@
 # The unmodified scheduler library from Maven Central, and a test program for it.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
- && apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless ivy >/dev/null \
+ && apt-get install -y -qq --no-install-recommends openjdk-21-jdk-headless ivy >/dev/null \
  && rm -rf /var/lib/apt/lists/*
 COPY ca.crt /tmp/ca.crt
 # Java has its own trust store, which Debian builds from one file per certificate.
