@@ -3,6 +3,7 @@ import { up } from "../commands/up";
 import { createStack } from "../pulumi/load-stack";
 import { setUpImages } from "../setup";
 import { publicAzure } from "./azure/credentials";
+import { azureAt, login, principal } from "./test/azure";
 import { testServer } from "./test/server";
 
 vi.mock("../setup");
@@ -10,11 +11,11 @@ vi.mock("../pulumi/load-stack");
 
 it("`up` checks the account of an environment that `init` did not create", async () => {
   const { url } = await testServer({
-    "POST /x/oauth2/v2.0/token": { body: { access_token: "token" } },
-    "GET /subscriptions/x": { body: { displayName: "Trial", state: "Disabled" } },
+    ...login,
+    "GET /subscriptions/s1": { body: { displayName: "Trial", state: "Disabled" } },
   });
-  Object.assign(publicAzure, { login: url, management: url });
-  for (const name of ["SUBSCRIPTION_ID", "TENANT_ID", "CLIENT_ID", "CLIENT_SECRET"]) vi.stubEnv(`ARM_${name}`, "x");
+  Object.assign(publicAzure, azureAt(url));
+  for (const [name, value] of Object.entries(principal)) vi.stubEnv(name, value);
   const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
 
   await expect(up("azure-test", { check: true })).rejects.toThrow(

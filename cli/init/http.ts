@@ -18,7 +18,7 @@ export interface HttpAnswer {
 const timeoutMs = 30_000;
 
 /** Error pages are often not JSON, and stay text. */
-function parseBody(text: string): unknown {
+export function parseBody(text: string): unknown {
   try {
     return text === "" ? undefined : JSON.parse(text);
   } catch {
@@ -37,9 +37,13 @@ export async function call(url: string, { method = "GET", headers, body, ca }: H
 }
 
 /** The body of a successful response. @throws Error that quotes any other response */
-export async function get<Body>(url: string, options: HttpRequest, what: string): Promise<Body> {
-  const { status, body } = await call(url, options);
+export function bodyOf<Body>({ status, body }: HttpAnswer, url: string, what: string): Body {
   if (status >= 200 && status < 300) return body as Body;
   const excerpt = typeof body === "string" ? body.slice(0, 200) : JSON.stringify(body ?? "").slice(0, 300);
-  throw new Error(`${what}: ${url} answers ${status}: ${excerpt}`);
+  throw new Error(`${what}: ${url} returned ${status}: ${excerpt}`);
+}
+
+/** Sends a request that must succeed. @throws Error that starts with `what` and quotes the response */
+export async function get<Body>(url: string, options: HttpRequest, what: string): Promise<Body> {
+  return bodyOf(await call(url, options), url, what);
 }

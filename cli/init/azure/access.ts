@@ -2,10 +2,7 @@ import { registryName } from "../../../components/clouds/azure/registry-name";
 import { resourceGroups } from "../../../stacks/clouds/azure";
 import type { Environment } from "../../../stacks/environment";
 import type { Finding } from "../../terminal/format";
-import type { Subscription } from "./subscription";
-
-/** The API versions of the response types below. */
-const versions = { authorization: "2022-04-01", resources: "2021-04-01", registry: "2023-07-01" };
+import { type Subscription, versions } from "./subscription";
 
 /** One action that Contributor grants, and two that it does not. */
 const neededActions = [
@@ -24,13 +21,13 @@ function covers(patterns: readonly string[], action: string): boolean {
 
 export async function permissionFindings(subscription: Subscription): Promise<Finding[]> {
   const path = "/providers/Microsoft.Authorization/permissions";
-  const { value } = await subscription.get<{ value: { actions: string[]; notActions: string[] }[] }>(
+  const permissions = await subscription.list<{ actions: string[]; notActions: string[] }>(
     path,
     versions.authorization,
     "permissions of the account",
   );
   const missing = neededActions.filter(
-    (action) => !value.some(({ actions, notActions }) => covers(actions, action) && !covers(notActions, action)),
+    (action) => !permissions.some(({ actions, notActions }) => covers(actions, action) && !covers(notActions, action)),
   );
   const what = "roles";
   if (missing.length === 0) return [{ what, ok: true, text: "can create machines and assign roles" }];
@@ -41,14 +38,15 @@ export async function permissionFindings(subscription: Subscription): Promise<Fi
 /** A subscription must register a resource provider before its first use. */
 export async function providerFindings(subscription: Subscription, environment: Environment): Promise<Finding[]> {
   const needed = ["Compute", "Network", "ManagedIdentity", ...(environment.registry ? [] : ["ContainerRegistry"])];
-  const { value } = await subscription.get<{ value: { namespace: string; registrationState: string }[] }>(
+  const providers = await subscription.list<{ namespace: string; registrationState: string }>(
     "/providers",
     versions.resources,
     "resource providers",
   );
-  const missing = needed
-    .map((name) => `Microsoft.${name}`)
-    .filter((name) => !value.some((one) => one.namespace === name && one.registrationState === "Registered"));
+  const registered = providers
+    .filter(({ registrationState }) => registrationState === "Registered")
+    .map(({ namespace }) => namespace.toLowerCase());
+  const missing = needed.map((name) => `Microsoft.${name}`).filter((name) => !registered.includes(name.toLowerCase()));
   const what = "resource providers";
   if (missing.length === 0) return [{ what, ok: true, text: "registered" }];
   const commands = missing.map((name) => `az provider register --namespace ${name}`);

@@ -3,14 +3,14 @@ import { diskPriceName } from "../../../policy/cost/prices";
 import type { Environment } from "../../../stacks/environment";
 import { at, type CloudAccount } from "../account";
 import { checkAzure } from "./check";
-import { findAzureCredentials } from "./credentials";
+import { openSubscription } from "./credentials";
 import { machineNeeds, publicAddresses } from "./needs";
 
 export const azureAccount: CloudAccount = {
   credentialVariables: ["ARM_SUBSCRIPTION_ID", "ARM_TENANT_ID", "ARM_CLIENT_ID", "ARM_CLIENT_SECRET"],
   questions: [
     { flag: "location", text: "Azure region", path: at("azure", "location") },
-    { flag: "image-version", text: "Exact version of Debian 12", path: at("azure", "image", "version") },
+    { flag: "image-version", text: "Exact version of the Debian image", path: at("azure", "image", "version") },
   ],
   billed(environment: Environment) {
     const { core, machines, registry } = environment;
@@ -28,5 +28,5 @@ export const azureAccount: CloudAccount = {
     const stay = keepsBlockVolumes(environment);
     return { stay, text: `block volumes that tasks made ${stay ? "stay," : "go"} with the resource group` };
   },
-  check: async (environment) => checkAzure(environment, await findAzureCredentials()),
+  check: async (environment) => checkAzure(environment, await openSubscription()),
 };

@@ -3,10 +3,7 @@ import type { Environment } from "../../../stacks/environment";
 import type { Finding } from "../../terminal/format";
 import { quota } from "../quota";
 import { type MachineNeed, machineNeeds, publicAddresses } from "./needs";
-import type { Subscription } from "./subscription";
-
-/** The API versions of the response types below. */
-const versions = { compute: "2023-07-01", skus: "2021-07-01", network: "2023-09-01" };
+import { type Subscription, versions } from "./subscription";
 
 /** A quota and its current use. */
 interface Usage {
@@ -57,19 +54,22 @@ function availabilityProblem(
   return restricted.length > 0 ? `not for this subscription in zone ${restricted.join(", ")}` : undefined;
 }
 
-function hardwareProblem({ role, size }: MachineNeed, sku: Sku, slaveDiskGb: number): string | undefined {
+function hardwareProblem({ role, size }: MachineNeed, sku: Sku, { azure, machines }: Environment): string | undefined {
   if (capability(sku, "EncryptionAtHostSupported") === "False") return "it lacks encryption at host; choose another";
   if (role === "bastion") return undefined;
   // Data disks are found by their LUN, and Debian 12 has the udev rules for that only for SCSI.
-  if (capability(sku, "DiskControllerTypes")?.includes("SCSI") === false) {
-    return "it has only NVMe disks, which Drover cannot find on Debian 12; choose a size with SCSI, such as v5";
+  if (
+    azure?.image.offer.startsWith("debian-12") &&
+    capability(sku, "DiskControllerTypes")?.includes("SCSI") === false
+  ) {
+    return "it has only NVMe disks, which Drover cannot find on Debian 12; use Debian 13, or a size with SCSI such as v5";
   }
   const placement = role === "slave" && ephemeralPlacement(size);
   if (!placement) return undefined;
   const [name, unitsPerGb] = localStorage[placement];
   const localGb = Math.floor(Number(capability(sku, name) ?? Number.POSITIVE_INFINITY) / unitsPerGb);
-  if (slaveDiskGb <= localGb) return undefined;
-  return `its local disk has ${localGb} GB, but machines.slave.diskGb is ${slaveDiskGb}; lower that or choose another size`;
+  if (machines.slave.diskGb <= localGb) return undefined;
+  return `its local disk has ${localGb} GB, but machines.slave.diskGb is ${machines.slave.diskGb}; lower that or choose another size`;
 }
 
 function quotaFinding(what: string, needed: number, usage: Usage | undefined): Finding {
@@ -82,20 +82,16 @@ export async function sizeFindings(environment: Environment, subscription: Subsc
   const location = environment.azure?.location ?? "";
   const compute = "/providers/Microsoft.Compute";
   const filter = `&$filter=${encodeURIComponent(`location eq '${location}'`)}`;
-  const [{ value: skus }, { value: usages }] = await Promise.all([
-    subscription.get<{ value: Sku[] }>(`${compute}/skus`, versions.skus, "sizes", filter),
-    subscription.get<{ value: Usage[] }>(
-      `${compute}/locations/${location}/usages`,
-      versions.compute,
-      `usage in ${location}`,
-    ),
+  const [skus, usages] = await Promise.all([
+    subscription.list<Sku>(`${compute}/skus`, versions.skus, "sizes", filter),
+    subscription.list<Usage>(`${compute}/locations/${location}/usages`, versions.compute, `usage in ${location}`),
   ]);
   const findings: Finding[] = [];
   const cores = new Map<string, { steady: number; surge: number }>();
   for (const need of machineNeeds(environment)) {
     const sku = skus.find(({ name, resourceType }) => name === need.size && resourceType === "virtualMachines");
     const problem = sku
-      ? (availabilityProblem(need, sku) ?? hardwareProblem(need, sku, environment.machines.slave.diskGb))
+      ? (availabilityProblem(need, sku) ?? hardwareProblem(need, sku, environment))
       : "not in this region";
     if (problem) {
       const text = `${problem}: \`az vm list-skus --zone --location ${location}\``;
@@ -117,9 +113,9 @@ export async function sizeFindings(environment: Environment, subscription: Subsc
 
 export async function addressFindings(environment: Environment, subscription: Subscription): Promise<Finding[]> {
   const path = `/providers/Microsoft.Network/locations/${environment.azure?.location}/usages`;
-  const { value } = await subscription.get<{ value: Usage[] }>(path, versions.network, "network usage");
+  const usages = await subscription.list<Usage>(path, versions.network, "network usage");
   const usage =
-    value.find(({ name }) => name.value === "StandardSkuPublicIpAddresses") ??
-    value.find(({ name }) => name.value === "PublicIPAddresses");
+    usages.find(({ name }) => name.value === "StandardSkuPublicIpAddresses") ??
+    usages.find(({ name }) => name.value === "PublicIPAddresses");
   return [quotaFinding("public addresses", publicAddresses, usage)];
 }

@@ -1,10 +1,13 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { environmentIn } from "../../host/preflight";
+import { azureAt, login, principal } from "../test/azure";
+import { initApi } from "../test/azure-api";
 import { type Answer, testServer } from "../test/server";
 import { checkAzure } from "./check";
-import { azureHelp, findAzureCredentials } from "./credentials";
+import { openSubscription } from "./credentials";
 
+const api = await initApi();
 const environment = environmentIn("azure", readFileSync("stacks/Pulumi.azure.yaml", "utf8"));
 
 const compute = "/subscriptions/s1/providers/Microsoft.Compute";
@@ -12,7 +15,7 @@ const network = "/subscriptions/s1/providers/Microsoft.Network/locations/westeur
 const feature = "/subscriptions/s1/providers/Microsoft.Features/providers/Microsoft.Compute/features/EncryptionAtHost";
 const validate = "POST /subscriptions/s1/providers/Microsoft.Resources/deployments/drover-check-westeurope/validate";
 
-const images = `${compute}/locations/westeurope/publishers/Debian/artifacttypes/vmimage/offers/debian-12/skus/12-gen2/versions`;
+const images = `${compute}/locations/westeurope/publishers/Debian/artifacttypes/vmimage/offers/debian-13/skus/13-gen2/versions`;
 
 const size = (name: string, family: string, vcpus: number, more: object = {}) => ({
   name,
@@ -22,7 +25,15 @@ const size = (name: string, family: string, vcpus: number, more: object = {}) =>
   locationInfo: [{ location: "westeurope", zones: ["2", "3", "1"] }],
   ...more,
 });
-const usage = (value: string, currentValue: number, limit: number) => ({ name: { value }, currentValue, limit });
+const usage = (value: string, currentValue: number, limit: number) => ({
+  name: { value },
+  unit: "Count",
+  currentValue,
+  limit,
+});
+const imageVersions = (...names: string[]): Answer => ({
+  body: names.map((name) => ({ name, location: "westeurope" })),
+});
 const sizes = [
   size("Standard_D4s_v5", "standardDSv5Family", 4),
   size("Standard_D4ds_v5", "standardDDSv5Family", 4),
@@ -40,7 +51,7 @@ const azure: Record<string, Answer> = {
   [permissions]: { body: { value: [{ actions: ["*"], notActions: [] }] } },
   "GET /subscriptions/s1/providers": { body: providers("Compute", "Network", "ManagedIdentity", "ContainerRegistry") },
   [registryName]: { body: { nameAvailable: true } },
-  "POST /t1/oauth2/v2.0/token": { body: { access_token: "token-1" } },
+  ...login,
   "GET /subscriptions/s1": { body: { displayName: "Pay as you go", state: "Enabled" } },
   [`GET ${compute}/skus`]: { body: { value: sizes } },
   [`GET ${compute}/locations/westeurope/usages`]: {
@@ -57,16 +68,19 @@ const azure: Record<string, Answer> = {
     body: { value: [usage("PublicIPAddresses", 0, 1), usage("StandardSkuPublicIpAddresses", 1, 20)] },
   },
   [`GET ${feature}`]: { body: { properties: { state: "Registered" } } },
-  [`GET ${images}`]: { body: [{ name: "0.20230531.1397" }, { name: environment.azure?.image.version }] },
+  [`GET ${images}`]: imageVersions("0.20250811.2201", environment.azure?.image.version ?? ""),
 };
 
-const principal = { ARM_SUBSCRIPTION_ID: "s1", ARM_TENANT_ID: "t1", ARM_CLIENT_ID: "c1", ARM_CLIENT_SECRET: "x&y" };
-
+/** Runs the checks, and validates every request and response against Microsoft's API models. */
 async function checked(answers: Record<string, Answer>, wanted = environment) {
-  const { url, asked } = await testServer(answers);
-  const endpoints = { login: url, management: url };
-  const credentials = await findAzureCredentials(endpoints, principal);
-  return { findings: await checkAzure(wanted, credentials, endpoints), asked };
+  const server = await testServer(answers);
+  const findings = await checkAzure(wanted, await openSubscription(azureAt(server.url), principal));
+  const asked = server.asked.filter(({ path }) => !path.startsWith("/t1/"));
+  const exchanges = asked.map(({ method, path, body, answer }) => {
+    return { method, url: path, body: body ? JSON.parse(body) : undefined, response: { status: 200, ...answer } };
+  });
+  expect(api.problems(exchanges)).toEqual([]);
+  return { findings, asked };
 }
 
 async function failures(answers: Record<string, Answer>, wanted = environment): Promise<string[]> {
@@ -101,18 +115,40 @@ it("does not fail when the region cannot be checked", async () => {
 });
 
 it.each([
-  ["DiskControllerTypes", "NVMe", ["D4s", "D4ds"].map((name) => `${name}_v5: it has only NVMe disks`)],
-  ["DiskControllerTypes", "SCSI, NVMe", []],
-  ["MaxResourceVolumeMB", "32768", ["D4ds_v5: its local disk has 32 GB, but machines.slave.diskGb is 64"]],
-  ["MaxResourceVolumeMB", "65536", []],
-])("checks sizes whose %s is %s", async (name, value, expected) => {
+  ["DiskControllerTypes", "NVMe", 12, ["D4s", "D4ds"].map((name) => `${name}_v5: it has only NVMe disks`)],
+  ["DiskControllerTypes", "NVMe", 13, []],
+  ["DiskControllerTypes", "SCSI, NVMe", 12, []],
+  ["MaxResourceVolumeMB", "32768", 13, ["D4ds_v5: its local disk has 32 GB, but machines.slave.diskGb is 64"]],
+  ["MaxResourceVolumeMB", "65536", 13, []],
+])("checks sizes whose %s is %s on Debian %i", async (name, value, release, expected) => {
+  const shipped = readFileSync("stacks/Pulumi.azure.yaml", "utf8");
+  const wanted = environmentIn("azure", shipped.replaceAll("debian-13", `debian-${release}`));
   const skus = sizes.map((sku) => ({
     ...sku,
     capabilities: [...sku.capabilities, ...(sku.name.includes("_D4") ? [{ name, value }] : [])],
   }));
-  expect(await failures({ [`GET ${compute}/skus`]: { body: { value: skus } } })).toEqual(
-    expected.map((text) => expect.stringContaining(text)),
-  );
+  const answers = {
+    [`GET ${compute}/skus`]: { body: { value: skus } },
+    [`GET ${images.replace("debian-13", `debian-${release}`)}`]: imageVersions(wanted.azure?.image.version ?? ""),
+  };
+  expect(await failures(answers, wanted)).toEqual(expected.map((text) => expect.stringContaining(text)));
+});
+
+it("reads every page of a list", async () => {
+  const nextLink = "https://management.invalid/pages/2";
+  const answers = {
+    [`GET ${compute}/skus`]: { body: { value: sizes.slice(0, 1), nextLink } },
+    "GET /pages/2": { body: { value: sizes.slice(1) } },
+  };
+  expect(await failures(answers)).toEqual([]);
+});
+
+it("validates a deployment whose public address fits Microsoft's model", async () => {
+  const { asked } = await checked(azure);
+  const { properties } = JSON.parse(asked.find(({ path }) => path.includes("/validate"))?.body ?? "");
+  const { type, name, apiVersion, ...body } = properties.template.resources[1].properties.template.resources[0];
+  const url = `/subscriptions/s1/resourceGroups/g/providers/${type}/${name}?api-version=${apiVersion}`;
+  expect(api.problems([{ method: "PUT", url, body, response: { status: 202 } }])).toEqual([]);
 });
 
 it("requires spare quota for one batch of a rolling upgrade", async () => {
@@ -139,17 +175,11 @@ it("passes with a service principal and enough quota", async () => {
     { what: "premium disks", ok: true, text: "3 needed, 49993 of 50000 free" },
     { what: "public addresses", ok: true, text: "3 needed, 19 of 20 free" },
     { what: "encryption at host", ok: true, text: "enabled" },
-    { what: "image", ok: true, text: `debian-12 ${environment.azure?.image.version}` },
+    { what: "image", ok: true, text: `debian-13 ${environment.azure?.image.version}` },
   ]);
-  const [login, ...rest] = asked;
-  expect(Object.fromEntries(new URLSearchParams(login?.body))).toMatchObject({
-    grant_type: "client_credentials",
-    client_id: "c1",
-    client_secret: "x&y",
-  });
   // Neither POST request changes anything.
-  for (const { headers } of rest) expect(headers.authorization).toBe("Bearer token-1");
-  const others = rest
+  for (const { headers } of asked) expect(headers.authorization).toBe("Bearer token-1");
+  const others = asked
     .filter(({ method }) => method !== "GET")
     .map(({ method, path }) => `${method} ${path.split("?")[0]}`);
   expect(others.sort()).toEqual([registryName, validate]);
@@ -185,9 +215,9 @@ it("reports missing permissions, unregistered providers and name conflicts", asy
     ...azure,
     [permissions]: { body: { value: [contributor] } },
     "GET /subscriptions/s1/providers": { body: providers("Compute", "Network") },
-    "GET /subscriptions/s1/resourcegroups/drover-azure": { body: {} },
+    "GET /subscriptions/s1/resourcegroups/drover-azure": { body: { location: "westeurope" } },
     [registryName]: { body: { nameAvailable: false, message: "The registry is already in use." } },
-    [`GET ${images}`]: { status: 500, body: "down" },
+    [`GET ${images}`]: { status: 500, body: { error: { code: "InternalServerError", message: "down" } } },
   });
   expect(findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`)).toEqual([
     expect.stringMatching(
@@ -196,19 +226,19 @@ it("reports missing permissions, unregistered providers and name conflicts", asy
     "resource providers: not registered; run: az provider register --namespace Microsoft.ManagedIdentity; az provider register --namespace Microsoft.ContainerRegistry",
     expect.stringMatching(/^resource group: drover-azure already exists: .* az group delete --name drover-azure$/),
     expect.stringMatching(/^registry: droverazure.*: The registry is already in use\.; choose another/),
-    expect.stringMatching(/^image: versions of the image: .* answers 500: down$/),
+    expect.stringMatching(/^image: versions of the image: .* returned 500: .*down/),
   ]);
 });
 
 it("reports a size restricted in a zone, a spot quota and a withdrawn image", async () => {
-  const closed = { restrictions: [{ type: "Zone", reasonCode: "x", restrictionInfo: { zones: ["3"] } }] };
+  const closed = { restrictions: [{ type: "Zone", reasonCode: "QuotaId", restrictionInfo: { zones: ["3"] } }] };
   const pools = environment.pools.map((pool) => ({ ...pool, spot: true }));
   const { findings } = await checked(
     {
       ...azure,
       [`GET ${compute}/skus`]: { body: { value: [...sizes.slice(0, 1), size("Standard_D4ds_v5", "f", 4, closed)] } },
       [`GET ${compute}/locations/westeurope/usages`]: { body: { value: [usage("lowPriorityCores", 0, 3)] } },
-      [`GET ${images}`]: { body: [{ name: "0.20990201.10" }, { name: "0.20990201.9" }] },
+      [`GET ${images}`]: imageVersions("0.20990201.10", "0.20990201.9"),
     },
     { ...environment, pools },
   );
@@ -219,7 +249,7 @@ it("reports a size restricted in a zone, a spot quota and a withdrawn image", as
   expect(told).toContain(
     `cores of spot machines (4 for upgrades): 16 needed, 3 of 3 free: choose less, or request 16 on the portal's Quotas page`,
   );
-  expect(told.at(-1)).toMatch(/^image: debian-12 has no version .*; the newest is 0\.20990201\.10$/);
+  expect(told.at(-1)).toMatch(/^image: debian-13 has no version .*; the newest is 0\.20990201\.10$/);
 });
 
 it("reports a size that is offered in only some zones", async () => {
@@ -229,11 +259,4 @@ it("reports a size that is offered in only some zones", async () => {
     expect.stringContaining("size Standard_D4s_v5: not in zone 2, 3 of this region"),
     expect.stringContaining("size Standard_D4ds_v5: not in zone 2, 3 of this region"),
   ]);
-});
-
-it("explains missing credentials, and quotes Azure's error for invalid ones", async () => {
-  await expect(findAzureCredentials(undefined, { PATH: "/nowhere" })).rejects.toThrow(azureHelp);
-  await expect(
-    checked({ "POST /t1/oauth2/v2.0/token": { status: 401, body: { error: "invalid_client" } } }),
-  ).rejects.toThrow(/^Azure rejected the service principal: .* answers 401: \{"error":"invalid_client"\}$/);
 });

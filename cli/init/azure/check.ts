@@ -3,12 +3,8 @@ import type { Finding } from "../../terminal/format";
 import { gather } from "../gather";
 import { nameFindings, permissionFindings, providerFindings } from "./access";
 import { addressFindings, sizeFindings } from "./capacity";
-import { type AzureCredentials, type AzureEndpoints, publicAzure } from "./credentials";
 import { regionFindings } from "./region";
-import { Subscription } from "./subscription";
-
-/** The API versions of the response types below. */
-const versions = { subscriptions: "2022-12-01", compute: "2023-07-01", features: "2021-07-01" };
+import { type Subscription, versions } from "./subscription";
 
 /** Publishers withdraw old versions of their images. */
 async function imageFindings({ azure }: Environment, subscription: Subscription): Promise<Finding[]> {
@@ -43,12 +39,7 @@ async function featureFindings(subscription: Subscription): Promise<Finding[]> {
  * Checks a subscription's credentials, permissions, region, names, sizes, quotas and image.
  * @throws Error when Azure rejects the credentials or does not respond
  */
-export async function checkAzure(
-  environment: Environment,
-  credentials: AzureCredentials,
-  endpoints: AzureEndpoints = publicAzure,
-): Promise<Finding[]> {
-  const subscription = new Subscription(credentials, endpoints);
+export async function checkAzure(environment: Environment, subscription: Subscription): Promise<Finding[]> {
   const { displayName, state } = await subscription.get<{ displayName: string; state: string }>(
     "",
     versions.subscriptions,

@@ -1,9 +1,9 @@
 import { tagsOf } from "../../../components/clouds/settings";
 import type { Environment } from "../../../stacks/environment";
 import type { Finding } from "../../terminal/format";
-import type { Subscription } from "./subscription";
+import { type Subscription, versions } from "./subscription";
 
-const apiVersion = "2021-04-01";
+const apiVersion = versions.resources;
 const schemas = "https://schema.management.azure.com/schemas";
 
 interface ArmError {
@@ -24,7 +24,7 @@ function trialDeployment(name: string, location: string, tags: object): object {
   });
   const address = {
     type: "Microsoft.Network/publicIPAddresses",
-    apiVersion: "2023-09-01",
+    apiVersion: versions.network,
     name,
     location,
     tags,

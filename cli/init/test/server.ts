@@ -15,7 +15,10 @@ export interface Question {
   path: string;
   headers: Record<string, string | string[] | undefined>;
   body: string;
+  answer: Answer;
 }
+
+const notFound: Answer = { status: 404, body: { error: { code: "NotFound", message: "no such path" } } };
 
 /**
  * Mocks a cloud's HTTP API for one test. `{url}` in a response becomes the server's own URL.
@@ -32,8 +35,8 @@ export async function testServer(
     });
     request.on("end", () => {
       const { method = "", url: path = "", headers } = request;
-      asked.push({ method, path, headers, body });
-      const answer = answers[`${method} ${path.split("?")[0]}`] ?? { status: 404, body: { error: "no such path" } };
+      const answer = answers[`${method} ${path.split("?")[0]}`] ?? notFound;
+      asked.push({ method, path, headers, body, answer });
       response.writeHead(answer.status ?? 200, { "content-type": "application/json", ...answer.headers });
       response.end(JSON.stringify(answer.body ?? {}).replaceAll("{url}", url));
     });

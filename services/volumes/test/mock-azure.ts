@@ -3,14 +3,16 @@ import { MockHttpServer, type MockRequest, type MockResponse } from "./mock-http
 interface Disk {
   id: string;
   name: string;
+  location: string;
   managedBy?: string;
   tags: Record<string, string>;
   sku: { name: string };
-  properties: { diskSizeGB: number; diskState: string };
+  properties: { diskSizeGB: number; diskState: string; creationData: object };
 }
 
 interface Snapshot {
   name: string;
+  location: string;
   tags: Record<string, string>;
   properties: { diskSizeGB: number; creationData: { sourceResourceId: string } };
 }
@@ -19,7 +21,7 @@ export const group = "/subscriptions/s/resourceGroups/g";
 const compute = `${group}/providers/Microsoft.Compute`;
 
 /**
- * Azure's metadata service and disk API, following the public REST reference. Changes start an operation that completes
+ * Azure's metadata service and disk API, whose responses the tests validate against `@azure/arm-compute`. Changes start an operation that completes
  * after some polls, and a disk cannot be attached to two machines.
  */
 export class MockAzure {
@@ -50,11 +52,19 @@ export class MockAzure {
 
   private answer(request: MockRequest): MockResponse {
     const { path, headers, query, method } = request;
-    if (path === "/identity/oauth2/token") {
+    if (/^\/metadata\/identity\/oauth2\/token\/?$/.test(path)) {
       const expires_on = String(Math.floor(Date.now() / 1000) + 3600);
       return headers.metadata === "true"
-        ? { status: 200, body: { access_token: `for ${query.get("client_id")}`, expires_on } }
+        ? {
+            status: 200,
+            body: { access_token: `for ${query.get("client_id")}`, expires_on, resource: query.get("resource") },
+          }
         : refusal(400, "BadRequest", "no Metadata header");
+    }
+    if (path === "/metadata/instance/compute") {
+      const resourceId = `${compute}/virtualMachineScaleSets/my_pool/virtualMachines/4`;
+      const body = { resourceId, location: "westeurope", zone: "2", subscriptionId: "s", resourceGroupName: "g" };
+      return headers.metadata === "true" ? { status: 200, body } : refusal(400, "BadRequest", "no Metadata header");
     }
     if (headers.authorization !== "Bearer for me") return refusal(401, "AuthenticationFailed", "no token");
     if (path.startsWith("/operations/")) return this.poll(path);
@@ -69,8 +79,10 @@ export class MockAzure {
     if (name === undefined) return { status: 200, body: { value: [...this.snapshots.values()] } };
     const snapshot = this.snapshots.get(name);
     if (method === "PUT") {
-      const { tags, properties } = body as Snapshot;
-      return this.accept(() => this.snapshots.set(name, { name, tags, properties: { ...properties, diskSizeGB: 1 } }));
+      const { location, tags, properties } = body as Snapshot;
+      return this.accept(() =>
+        this.snapshots.set(name, { name, location, tags, properties: { ...properties, diskSizeGB: 1 } }),
+      );
     }
     if (!snapshot) return refusal(404, "ResourceNotFound", `snapshot ${name} was not found`);
     return method === "GET" ? { status: 200, body: snapshot } : this.accept(() => this.snapshots.delete(name));
@@ -91,10 +103,10 @@ export class MockAzure {
     if (method === "PUT") {
       const asked = body as Disk;
       return this.accept(() => {
-        const properties = { diskSizeGB: asked.properties.diskSizeGB, diskState: "Unattached" };
+        const properties = { ...asked.properties, diskState: "Unattached" };
         // Azure does not preserve the case of ids.
         const id = `${compute.replace("/g/", "/G/")}/disks/${name}`;
-        this.disks.set(name, { id, name, tags: asked.tags, sku: asked.sku, properties });
+        this.disks.set(name, { ...asked, id, name, properties });
       });
     }
     if (!disk) return refusal(404, "ResourceNotFound", `disk ${name} was not found`);
@@ -118,8 +130,12 @@ export class MockAzure {
     const luns = this.machines.get(id);
     if (!luns) return refusal(404, "ResourceNotFound", `${id} was not found`);
     if (method === "GET") {
-      const dataDisks = [...luns].map(([name, lun]) => ({ lun, managedDisk: { id: this.disks.get(name)?.id } }));
-      return { status: 200, body: { properties: { storageProfile: { dataDisks } } } };
+      const dataDisks = [...luns].map(([name, lun]) => ({
+        lun,
+        createOption: "Attach",
+        managedDisk: { id: this.disks.get(name)?.id },
+      }));
+      return { status: 200, body: { location: "westeurope", properties: { storageProfile: { dataDisks } } } };
     }
     const { dataDisksToAttach = [], dataDisksToDetach = [] } = body as Record<
       string,

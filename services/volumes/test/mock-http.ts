@@ -11,11 +11,15 @@ export interface MockRequest {
   method: string;
   path: string;
   query: URLSearchParams;
+  /** The query as it was sent. */
+  search: string;
   headers: Record<string, string | string[] | undefined>;
   body: unknown;
+  /** Undefined when the request was left hanging. */
+  response?: MockResponse;
 }
 
-/** A cloud's HTTP side for tests: answers come from a function, faults can be put in before them. */
+/** A mock HTTP server. A function computes its responses, unless a fault has been injected. */
 export class MockHttpServer {
   readonly requests: MockRequest[] = [];
   private readonly faults: { matches: RegExp; answer: MockResponse | "hang" }[] = [];
@@ -24,35 +28,37 @@ export class MockHttpServer {
 
   static async open(answer: (request: MockRequest) => MockResponse): Promise<MockHttpServer> {
     const server = createServer();
-    const double = new MockHttpServer(server);
+    const mock = new MockHttpServer(server);
     server.on("request", async (request, response) => {
       let text = "";
       for await (const chunk of request) text += chunk;
-      const url = new URL(request.url ?? "/", "http://double");
+      const url = new URL(request.url ?? "/", "http://mock.invalid");
       const seen: MockRequest = {
         method: request.method ?? "",
         path: url.pathname,
         query: url.searchParams,
+        search: url.search,
         headers: request.headers,
         body: text === "" ? undefined : JSON.parse(text),
       };
-      double.requests.push(seen);
-      const index = double.faults.findIndex(({ matches }) => matches.test(`${seen.method} ${seen.path}`));
-      const fault = index < 0 ? undefined : double.faults.splice(index, 1)[0]?.answer;
+      mock.requests.push(seen);
+      const index = mock.faults.findIndex(({ matches }) => matches.test(`${seen.method} ${seen.path}`));
+      const fault = index < 0 ? undefined : mock.faults.splice(index, 1)[0]?.answer;
       if (fault === "hang") return;
-      const { status, body, headers } = fault ?? answer(seen);
+      seen.response = structuredClone(fault ?? answer(seen));
+      const { status, body, headers } = seen.response;
       response.writeHead(status, { "Content-Type": "application/json", ...headers });
       response.end(body === undefined ? undefined : JSON.stringify(body));
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-    return double;
+    return mock;
   }
 
   get url(): string {
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  /** The next request that matches `METHOD /path` is answered with this instead. */
+  /** Overrides the response to the next request that matches `METHOD /path`. */
   fault(matches: RegExp, answer: MockResponse | "hang"): void {
     this.faults.push({ matches, answer });
   }

@@ -14,9 +14,9 @@ import {
 import type { CloudHttp } from "../http-call";
 import type { Management, OwnMachine } from "./management";
 
-/** The API versions of the requests and responses below. */
-const diskApi = "api-version=2023-10-02";
-const machineApi = "api-version=2024-07-01";
+/** The API versions of `@azure/arm-compute`, which the tests validate requests and responses with. */
+const diskApi = "api-version=2024-03-02";
+const machineApi = "api-version=2024-11-01";
 
 /** In a region with zones, a task's volume must be able to follow it to any zone. */
 const defaultSku = { inZone: "StandardSSD_ZRS", zoneless: "StandardSSD_LRS" } as const;
@@ -53,7 +53,7 @@ const snapshotShape = z.object({
 });
 type Snapshot = z.infer<typeof snapshotShape>;
 
-const page = z.object({ value: z.array(z.unknown()), nextLink: z.string().optional() });
+const page = z.object({ value: z.array(z.unknown()), nextLink: z.string().nullish() });
 
 const machineShape = z.object({
   properties: z.object({
@@ -236,7 +236,7 @@ export class AzureDiskBackend implements Backend {
       const { body } = await this.args.management.call(path, { volume: "-", method: "GET" });
       const { value, nextLink } = page.parse(body);
       found.push(...z.array(shape).parse(value));
-      path = nextLink;
+      path = nextLink || undefined;
     }
     return found.filter(({ tags }) => tags[clusterTag] === this.args.cluster);
   }

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { rescan } from "../../kernel/rescan";
+import { driverApi, exchangesOf } from "../../test/azure-api";
 import { group, MockAzure } from "../../test/mock-azure";
 import type { VolumeSpec } from "../backend";
 import { CloudHttp } from "../http-call";
@@ -12,6 +13,7 @@ import { Management } from "./management";
 const virtualMachine = `${group}/providers/Microsoft.Compute/virtualMachines/vm-a`;
 const instance = `${group}/providers/Microsoft.Compute/virtualMachineScaleSets/my_pool/virtualMachines/4`;
 const spec: VolumeSpec = { name: "pgdata", sizeGb: 8, fs: "xfs", encrypted: true };
+const api = await driverApi();
 
 let cloud: MockAzure;
 let backend: AzureDiskBackend;
@@ -21,7 +23,11 @@ let sizesGb: number[] = [];
 function on(id: string, cluster = "test", zone = "2"): AzureDiskBackend {
   cloud.machines.set(id.toLowerCase(), new Map());
   const http = new CloudHttp("slave-000", { answerTimeoutMs: 3_000, changeTimeoutMs: 5_000, firstPauseMs: 5 });
-  const management = new Management(http, { url: cloud.http.url, metadata: cloud.http.url, clientId: "me" });
+  const management = new Management(http, {
+    url: cloud.http.url,
+    metadata: `${cloud.http.url}/metadata`,
+    clientId: "me",
+  });
   const machine = { id, location: "westeurope", zone, group };
   const deviceOf = async (lun: number) => `/dev/lun${lun}`;
   const rescan = async () => sizesGb.shift() ?? 0;
@@ -32,7 +38,10 @@ beforeEach(async () => {
   cloud = await MockAzure.open();
   backend = on(virtualMachine);
 });
-afterEach(() => cloud.http.close());
+afterEach(async () => {
+  await cloud.http.close();
+  expect(api.problems(exchangesOf(cloud)), "violations of Microsoft's API models").toEqual([]);
+});
 
 test.each([
   ["a virtual machine", virtualMachine],
@@ -146,9 +155,14 @@ test("rejects another cluster's disk by name and omits it from lists", async () 
 
 test("retries after 409, 429, 5xx and a timeout", async () => {
   const created = await backend.create(spec);
-  cloud.http.fault(/attachDetachDataDisks$/, { status: 409, body: { error: { code: "OperationNotAllowed" } } });
-  cloud.http.fault(/attachDetachDataDisks$/, { status: 429, headers: { "Retry-After": "0" }, body: {} });
-  cloud.http.fault(/^GET .*disks/, { status: 503, body: {} });
+  const body = (code: string) => ({ error: { code, message: "try later" } });
+  cloud.http.fault(/attachDetachDataDisks$/, { status: 409, body: body("OperationNotAllowed") });
+  cloud.http.fault(/attachDetachDataDisks$/, {
+    status: 429,
+    headers: { "Retry-After": "0" },
+    body: body("TooManyRequests"),
+  });
+  cloud.http.fault(/^GET .*disks/, { status: 503, body: body("ServiceUnavailable") });
   cloud.http.fault(/^GET .*disks/, "hang");
   expect(await backend.attach(created)).toBe("/dev/lun3");
 });
