@@ -15,13 +15,18 @@ export const azure = z.strictObject({
   resourceGroup: plainWord.max(90, "at most 90 characters").optional(),
   /** Availability zones. Leave it empty in a region without zones. */
   zones: zones.default(["1", "2", "3"]),
+  /**
+   * SKU of the NAT gateway. `StandardV2` survives the loss of a zone, but some regions lack it. Changing it changes the
+   * cluster's outbound address.
+   */
+  natGateway: z.enum(["Standard", "StandardV2"]).default("Standard"),
   /** The machines' image. */
   image: z.strictObject({
     /** Image publisher. */
     publisher: plainWord.default("Debian"),
-    /** Image offer. */
+    /** Image offer. New environments set `debian-13`. */
     offer: plainWord.default("debian-12"),
-    /** Image SKU. */
+    /** Image SKU. New environments set `13-gen2`. */
     sku: plainWord.default("12-gen2"),
     /** An exact version, not `latest`. */
     version: plainWord.refine((version) => version !== "latest", "an exact version, not latest"),

@@ -53,7 +53,11 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
       expect(machine.osProfile.linuxConfiguration.disablePasswordAuthentication).toBe(true);
       expect(machine.securityProfile.encryptionAtHost).toBe(true);
       expect(machine.diagnosticsProfile.bootDiagnostics.enabled).toBe(true);
-      expect(machine.storageProfile.imageReference).toMatchObject({ publisher: "Debian", offer: "debian-12" });
+      expect(machine.storageProfile.imageReference).toMatchObject({
+        publisher: "Debian",
+        offer: "debian-13",
+        sku: "13-gen2",
+      });
       expect(machine.storageProfile.imageReference.version).toMatch(/^\d+\.\d+\.\d+$/);
     }
   });
@@ -88,13 +92,22 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
       all(built, "network:PublicIPAddress")
         .map(({ publicIpAddressName }) => publicIpAddressName)
         .sort(),
-    ).toEqual(["bastion", "front-door", "nat"].map((part) => `drover-${stack}-${part}`));
+    ).toEqual(["bastion", "front-door", "nat-v2"].map((part) => `drover-${stack}-${part}`));
     const nics = all(built, "network:NetworkInterface").filter((nic) => nic.ipConfigurations[0].publicIPAddress);
     expect(nics.map(({ networkInterfaceName }) => networkInterfaceName)).toEqual([`drover-${stack}-bastion`]);
   });
 
+  it("sends outbound traffic through a zone-redundant NAT gateway", () => {
+    const sku = { name: "StandardV2" };
+    expect(one(built, "network:PublicIPAddress", "nat-v2-address")).toMatchObject({ sku, zones: ["1", "2", "3"] });
+    expect(all(built, "network:NatGateway")).toMatchObject([{ sku, publicIpAddresses: [{ id: "nat-v2-address-id" }] }]);
+    const { subnets } = one(built, "network:VirtualNetwork", "network");
+    expect(subnets.map(({ natGateway }: Inputs) => natGateway?.id)).toEqual(["nat-v2-id", "nat-v2-id", undefined]);
+  });
+
   it("probes the ingress proxies' health", () => {
     const balancer = one(built, "network:LoadBalancer", "front-door");
+    expect(balancer.loadBalancingRules[0].idleTimeoutInMinutes).toBe(60);
     expect(balancer.probes).toEqual([
       expect.objectContaining({ protocol: "Http", port: 80, requestPath: "/_drover/serving" }),
     ]);
@@ -179,6 +192,11 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     expect(userData(profile.extensionProfile.extensions[0].protectedSettings.script)).toContain("glusterfs.key");
     expect(userData(profile.osProfile.customData)).not.toContain("glusterfs.key");
     expect(userData(profile.osProfile.customData)).toContain("drover-boot.service.d/await-storage.conf");
+  });
+
+  it("grows the file system of a core machine's data disk", () => {
+    const { osProfile } = one(built, "compute:VirtualMachine", "ops100");
+    expect(userData(osProfile.customData)).toMatch(/systemctl enable .*drover-grow-data-disk\.timer/);
   });
 
   it("pushes Drover's own images to its registry and pulls them from there, as the machine's identity", () => {

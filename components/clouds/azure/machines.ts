@@ -20,7 +20,7 @@ export const azureResolver = "168.63.129.16";
 /** Azure's guest agent waits 30 minutes for an RSA host key, runs no extension meanwhile, and then reports a failure. */
 export const guestAgent: MachineParts = { hostKeyTypes: ["ed25519", "rsa"] };
 
-/** The data disk at LUN 0. The second link, for NVMe, requires an image with azure-vm-utils, which Debian 12 lacks. */
+/** The data disk at LUN 0. The second link, for NVMe, comes from azure-vm-utils, which Debian has from 13 on. */
 const firstDataDisk = ["/dev/disk/azure/scsi1/lun0", "/dev/disk/azure/data/by-lun/0"];
 
 /**

@@ -66,9 +66,42 @@ function securityGroup(scope: Scope, part: string, rules: readonly Rule[]): netw
   );
 }
 
+/** The outbound path of core machines and slaves. */
+function natGateway(scope: Scope): network.NatGateway {
+  const { environment, settings, opts } = scope;
+  const sku = { name: settings.natGateway };
+  const isZoneRedundant = sku.name === "StandardV2";
+  // Azure cannot change the SKU. With other names, Pulumi creates new ones, switches the subnets and deletes the old ones.
+  const part = isZoneRedundant ? "nat-v2" : "nat";
+  const name = resourceName(environment, part);
+  const address = new network.PublicIPAddress(
+    childName(opts, `${part}-address`),
+    {
+      ...placed(scope, "network"),
+      publicIpAddressName: name,
+      publicIPAllocationMethod: "Static",
+      sku,
+      // Azure puts a StandardV2 address in all zones of the region, including those that the cluster does not use.
+      zones: isZoneRedundant && settings.zones.length > 0 ? ["1", "2", "3"] : allZones(settings),
+    },
+    opts,
+  );
+  return new network.NatGateway(
+    childName(opts, part),
+    {
+      ...placed(scope, "network"),
+      natGatewayName: name,
+      sku,
+      publicIpAddresses: [{ id: address.id }],
+      idleTimeoutInMinutes: 10,
+    },
+    opts,
+  );
+}
+
 /** The network and its three subnets. Only the public ports and SSH to the bastion are open. */
 export function clusterNetwork(scope: Scope): ClusterNetwork {
-  const { environment, settings, opts } = scope;
+  const { environment, opts } = scope;
   const { access, subnet } = environment;
   const name = (part: string) => resourceName(environment, part);
   const ports = Object.values(publicPorts(environment)).map(String);
@@ -76,28 +109,7 @@ export function clusterNetwork(scope: Scope): ClusterNetwork {
   const ssh = securityGroup(scope, "bastion", [{ name: "ssh", ports: ["22"], from: access.sshFrom }]);
   const closed = securityGroup(scope, "slaves", []);
 
-  const natAddress = new network.PublicIPAddress(
-    childName(opts, "nat-address"),
-    {
-      ...placed(scope, "network"),
-      publicIpAddressName: name("nat"),
-      publicIPAllocationMethod: "Static",
-      sku: { name: "Standard" },
-      zones: allZones(settings),
-    },
-    opts,
-  );
-  const nat = new network.NatGateway(
-    childName(opts, "nat"),
-    {
-      ...placed(scope, "network"),
-      natGatewayName: name("nat"),
-      sku: { name: "Standard" },
-      publicIpAddresses: [{ id: natAddress.id }],
-      idleTimeoutInMinutes: 10,
-    },
-    opts,
-  );
+  const nat = natGateway(scope);
   const ranges = subnetRanges(subnet);
   const inside = (part: keyof ClusterNetwork, group: network.NetworkSecurityGroup) => ({
     name: part,
