@@ -1,12 +1,17 @@
-import { version } from "@pulumi/openstack/package.json";
+import { version as sdkVersion } from "@pulumi/openstack/package.json";
 import * as z from "zod";
 import { plainWord, zones } from "../patterns";
 import { type CloudFacts, comingDisks, zoneProblem } from "./cloud";
+
+/** The plugins that the program works with. The SDK is that of the first, whose version alone has a "v" prefix. */
+const pluginVersions = [sdkVersion.replace(/^v/, ""), "5.4.1"] as const;
 
 /** The settings in `drover:openstack`. */
 export const openstack = z.strictObject({
   /** Name of the cloud in `clouds.yaml`. Default: the `OS_…` variables. */
   cloud: plainWord.optional(),
+  /** Version of Pulumi's OpenStack plugin. New environments set 5.4.1, which also finds Cinder as `block-storage`. */
+  pluginVersion: z.enum(pluginVersions).default(pluginVersions[0]),
   /** Region name. */
   region: plainWord.optional(),
   /** PEM file with the CA of the cloud's endpoints, if it is private. */
@@ -17,7 +22,7 @@ export const openstack = z.strictObject({
   volumeZones: zones.optional(),
   /** Network for floating addresses. */
   externalNetwork: plainWord,
-  /** Name of a Debian 12 image. */
+  /** Name of a Debian 13 or 12 image. */
   image: z.string().min(1, "an image's name"),
   /** Boot from a volume of this size. Default: boot from the image. */
   bootVolumeGb: z.int("a whole number of GB").min(10, "at least 10 GB").optional(),
@@ -37,6 +42,11 @@ export const openstack = z.strictObject({
 });
 
 export type OpenStackSettings = z.infer<typeof openstack>;
+
+/** Plugin 3 finds Cinder only as `volumev3`, even with an endpoint override, and takes server group policies as a list. */
+export function usesPlugin3(settings?: Partial<OpenStackSettings>): boolean {
+  return (settings?.pluginVersion ?? pluginVersions[0]).startsWith("3.");
+}
 
 /** The directory on a slave with the volume driver's credential. */
 const loginFolder = "/etc/drover/volumes";
@@ -64,8 +74,7 @@ export function serverGroups<Slave>(slaves: readonly Slave[]): Slave[][] {
 
 export function openStackFacts(settings: Partial<OpenStackSettings> = {}): CloudFacts {
   return {
-    // Only the SDK prefixes its version with "v".
-    plugin: { name: "openstack", version: version.replace(/^v/, "") },
+    plugin: { name: "openstack", version: settings.pluginVersion ?? pluginVersions[0] },
     previewsFirst: true,
     machineType: "openstack:compute/instance:Instance",
     slaveOffers: {},

@@ -29,7 +29,7 @@ const userData = (instance: Inputs) => Buffer.from(instance.userData, "base64").
 describe("openstack", () => {
   it("has core machines in different zones, on different hypervisors, with a port and a volume that outlive them", () => {
     const group = of(built, "compute/serverGroup:ServerGroup").get("core");
-    expect(group.policies).toEqual(["anti-affinity"]);
+    expect(group.policies).toBe("anti-affinity");
     cores.forEach((hostname, i) => {
       const machine = instances(built).get(hostname);
       expect(machine).toMatchObject({
@@ -242,4 +242,17 @@ describe("an environment that is invalid on OpenStack", () => {
     );
     await expect(build("openstack", wrong)).rejects.toThrow(message);
   });
+});
+
+it("an environment without pluginVersion gets the server group policies of plugin 3", async () => {
+  const config = shipped("openstack");
+  const { pluginVersion: _, ...settings } = config["drover:openstack"] as Inputs;
+  const earlier = await build("openstack", { ...config, "drover:openstack": settings });
+  expect(of(earlier, "compute/serverGroup:ServerGroup").get("core").policies).toEqual(["anti-affinity"]);
+});
+
+it("retries throttled requests, and sets Docker's MTU on every machine that runs Docker", () => {
+  expect(built.resources.get("pulumi:providers:openstack::openstack")?.inputs.maxRetries).toBe("10");
+  const without = [...instances(built)].filter(([, machine]) => !userData(machine).includes("drover-docker-mtu"));
+  expect(without.map(([name]) => name)).toEqual(["bastion"]);
 });

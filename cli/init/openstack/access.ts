@@ -81,7 +81,7 @@ export async function credentialFindings(
   createVolume: boolean,
 ): Promise<Finding[]> {
   const what = "credential for volumes";
-  const cinder = session.endpoint("volumev3");
+  const cinder = session.cinder();
   if (!cinder) return [];
   const hasRules = environment.openstack?.accessRules ?? true;
   const credentials = `${authUrl}/v3/users/${session.userId}/application_credentials`;

@@ -22,7 +22,7 @@ export const openStackAccount: CloudAccount = {
     { flag: "load-balancer", text: "octavia or keepalived", path: at("openstack", "loadBalancer") },
     { flag: "octavia-provider", text: "Octavia's provider", path: at("openstack", "loadBalancerProvider") },
     { flag: "external-network", text: "External network", path: at("openstack", "externalNetwork") },
-    { flag: "image", text: "Name of a Debian 12 image", path: at("openstack", "image") },
+    { flag: "image", text: "Name of a Debian 13 or 12 image", path: at("openstack", "image") },
     { flag: "volume-type", text: "Encrypted volume type", path: at("openstack", "volumeType") },
     { flag: "resolvers", text: "Resolvers outside the cluster", path: at("dns", "forwarders"), value: list },
     { flag: "registry", text: "Registry for Drover's images", path: at("registry", "server") },

@@ -7,7 +7,8 @@ import { type Answer, testServer } from "../test/server";
 import { checkOpenStack } from "./check";
 import { findOpenStackCredentials } from "./credentials";
 
-const environment = environmentIn("openstack", readFileSync("stacks/Pulumi.openstack.yaml", "utf8"));
+const shipped = readFileSync("stacks/Pulumi.openstack.yaml", "utf8");
+const environment = environmentIn("openstack", shipped);
 
 const services = {
   compute: "/compute",
@@ -122,13 +123,18 @@ async function checked(
   return { findings, asked, failures: findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`) };
 }
 
-it("fails when the catalog lists Cinder only as block-storage", async () => {
+it("accepts a catalog that lists Cinder only as block-storage, except with plugin 3", async () => {
   const { volumev3, ...others } = services;
-  const current = { ...others, "block-storage": volumev3 };
-  expect((await checked({ ...cloud, "POST /v3/auth/tokens": token(current) })).failures).toEqual([
-    expect.stringMatching(/^volumes: .* only as block-storage, .* service create --name cinderv3 volumev3/),
+  const current = { ...cloud, "POST /v3/auth/tokens": token({ ...others, "block-storage": volumev3 }) };
+  const { findings, failures } = await checked(current);
+  expect(failures).toEqual([]);
+  expect(findings).toContainEqual({ what: "credential for volumes", ok: true, text: "limited to volumes" });
+
+  const withPlugin3 = environmentIn("openstack", shipped.replace(/^ *pluginVersion:.*\n/m, ""));
+  expect((await checked(cloud, password, withPlugin3)).failures).toEqual([]);
+  expect((await checked(current, password, withPlugin3)).failures).toEqual([
+    expect.stringMatching(/^volumes: .* only as block-storage, .* set drover:openstack.pluginVersion to 5.4.1$/),
   ]);
-  expect((await checked({ ...cloud, "POST /v3/auth/tokens": token({ ...current, volumev3 }) })).failures).toEqual([]);
 });
 
 it.each([
@@ -186,7 +192,7 @@ it("passes with enough quota, using the region's public endpoints", async () => 
     { what: "security groups", ok: true, text: "3 needed, 3 of 10 free" },
     { what: "security group rules", ok: true, text: "13 needed, no limit" },
     { what: "external network", ok: true, text: "public" },
-    { what: "image", ok: true, text: "debian-12-genericcloud-amd64" },
+    { what: "image", ok: true, text: "debian-13-genericcloud-amd64" },
     { what: "load balancer", ok: true, text: "Octavia" },
     { what: "credential for volumes", ok: true, text: "limited to volumes" },
     { what: "names", ok: true, text: "free" },
@@ -226,7 +232,7 @@ it("reports unknown names and exceeded quotas", async () => {
     "cores: 60 needed, 48 of 50 free: choose less, or ask an operator for `openstack quota set --cores 62 p1`",
     "volume type LUKS: this cloud has fast",
     "external network: 0 are named public: `openstack network list --external`",
-    "image: debian-12-genericcloud-amd64 not found: `openstack image list`",
+    "image: debian-13-genericcloud-amd64 not found: `openstack image list`",
   ]);
 });
 
@@ -241,7 +247,7 @@ it("reports missing zones, permissions and access rule support, and name conflic
   });
   expect(failures).toEqual([
     'zones of volume: there is no az1, az2, az3; this cloud has nova; choose among them, or let Cinder choose: --volume-zones ""',
-    expect.stringMatching(/^image: images: .* answers 503: down for a while$/),
+    expect.stringMatching(/^image: images: .* returned 503: down for a while$/),
     "load balancer: the account cannot create one: ask an operator for `openstack role add --user u1 --project p1 load-balancer_member`, then create new credentials",
     "credential for volumes: Cinder returned 401: if this cloud does not support access rules, pass --access-rules false",
     "names: left by an earlier openstack; run: openstack keypair delete drover-openstack-key",

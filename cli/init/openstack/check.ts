@@ -1,4 +1,4 @@
-import { serverGroups, volumeZones } from "../../../stacks/clouds/openstack";
+import { serverGroups, usesPlugin3, volumeZones } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
 import type { Finding } from "../../terminal/format";
 import { machinesOf } from "../account";
@@ -93,16 +93,14 @@ async function zoneFindings(
   return [{ what: `zones of ${kind}`, ok: false, text }];
 }
 
-/** Pulumi's OpenStack plugin 3.x finds Cinder only under its old service type, even with an endpoint override. */
-function missingCinder(session: Session): string {
-  const url = session.endpoint("block-storage");
-  if (!url) return "the service catalog has no Cinder v3";
-  return `the service catalog lists Cinder only as block-storage, but Pulumi's plugin needs volumev3: ask an operator for \`openstack service create --name cinderv3 volumev3\` with the same endpoints`;
-}
-
 async function volumeFindings(session: Session, environment: Environment): Promise<Finding[]> {
-  const cinder = session.endpoint("volumev3");
-  if (!cinder) return [{ what: "volumes", ok: false, text: missingCinder(session) }];
+  const cinder = session.cinder();
+  if (!cinder) return [{ what: "volumes", ok: false, text: "the service catalog has no Cinder v3" }];
+  if (usesPlugin3(environment.openstack) && !session.endpoint("volumev3")) {
+    const text =
+      "the service catalog lists Cinder only as block-storage, which plugin 3 cannot find: set drover:openstack.pluginVersion to 5.4.1";
+    return [{ what: "volumes", ok: false, text }];
+  }
   const { limits } = await session.get<{ limits: { absolute: Record<string, number> } }>(
     `${cinder}/limits`,
     "volume limits",

@@ -22,13 +22,17 @@ export class Session {
     private readonly ca: string | undefined,
   ) {}
 
-  /** The public endpoint of the first service that has one of these types. */
-  endpoint(...types: readonly string[]): string | undefined {
-    const service = this.catalog.find(({ type }) => types.includes(type));
-    const found = service?.endpoints.find(
-      (endpoint) => endpoint.interface === "public" && (!this.region || endpoint.region_id === this.region),
-    );
+  /** The public endpoint of a service type in the region. */
+  endpoint(type: string): string | undefined {
+    const found = this.catalog
+      .flatMap((service) => (service.type === type ? service.endpoints : []))
+      .find((endpoint) => endpoint.interface === "public" && (!this.region || endpoint.region_id === this.region));
     return found?.url.replace(/\/+$/, "");
+  }
+
+  /** Cinder's endpoint. Current releases register it as `block-storage`, and earlier ones as `volumev3`. */
+  cinder(): string | undefined {
+    return this.endpoint("volumev3") ?? this.endpoint("block-storage");
   }
 
   /** Sends a request and accepts any status. */

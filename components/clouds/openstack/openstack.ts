@@ -6,7 +6,7 @@ import type * as networking from "@pulumi/openstack/networking";
 import { Provider } from "@pulumi/openstack/provider";
 import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
-import { cinderFiles, serverGroups } from "../../../stacks/clouds/openstack";
+import { cinderFiles, serverGroups, usesPlugin3 } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
@@ -68,14 +68,14 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
       this.coreFixedBy =
         "keepalived knows only the core machines that existed at its first boot, so two machines could claim the public address. Revert drover:core. To change it, create a new environment and move with `drover backup` and `drover restore`";
     }
-    const { cloud, region, caFile } = settings;
+    const { cloud, region, caFile, pluginVersion: version } = settings;
     // The provider reads all other settings from clouds.yaml or the OS_… variables. It retries a 429 only with maxRetries.
     const provider = new Provider(
       childName({ parent: this }, "openstack"),
       { cloud, region, cacertFile: caFile, maxRetries: 10 },
-      { parent: this },
+      { parent: this, version },
     );
-    this.scope = { environment, settings, opts: { parent: this, provider } };
+    this.scope = { environment, settings, opts: { parent: this, provider, version } };
 
     this.network = clusterNetwork(this.scope, this.resolvers);
     this.imageId = images.getImageOutput({ name: settings.image, mostRecent: true }, this.scope.opts).id;
@@ -163,7 +163,9 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
 
   private serverGroup(part: string, policy: string): compute.ServerGroup {
     const name = resourceName(this.environment, part);
-    return new compute.ServerGroup(childName({ parent: this }, part), { name, policies: [policy] }, this.scope.opts);
+    // The only input of the program whose type differs between the SDK and plugin 5.
+    const policies = usesPlugin3(this.scope.settings) ? [policy] : (policy as unknown as string[]);
+    return new compute.ServerGroup(childName({ parent: this }, part), { name, policies }, this.scope.opts);
   }
 }
 

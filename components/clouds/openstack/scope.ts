@@ -7,7 +7,7 @@ import { tagsOf } from "../settings";
 export interface Scope {
   environment: Environment;
   settings: OpenStackSettings;
-  /** Parent and provider. */
+  /** Parent, provider and plugin version. */
   opts: pulumi.CustomResourceOptions;
 }
 
