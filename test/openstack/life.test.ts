@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { ports, securityRules } from "../../cli/init/openstack/needs";
 import { type State, withoutResources } from "../../cli/pulumi/deployment";
 import { withoutMachine } from "../../cli/pulumi/recovery";
@@ -76,6 +76,14 @@ describe("the whole program with Pulumi's OpenStack plugin", { timeout: 900_000 
   it("after a refresh there is nothing to do", async () => {
     await pulumi("refresh", "--yes", "--skip-preview");
     await pulumi("preview", "--expect-no-changes");
+  });
+
+  it("the plugin also finds Cinder under its earlier service type", async () => {
+    const setType = (type: string) =>
+      asOperator(`cloud.identity.update_service(cloud.identity.find_service('block-storage'), type='${type}')`);
+    await setType("volumev3");
+    onTestFinished(async () => void (await setType("block-storage")));
+    await pulumi("refresh", "--yes", "--skip-preview", "--expect-no-changes", "--target", "**Volume::ops100-data");
   });
 
   it("a core machine is replaced, and keeps its port and its data", async () => {

@@ -7,13 +7,16 @@ import { CinderBackend } from "../../services/volumes/cloud/cinder/cinder-backen
 import { Keystone } from "../../services/volumes/cloud/cinder/keystone";
 import { CloudHttp } from "../../services/volumes/cloud/http-call";
 import { ensure, until } from "../cluster/support/until";
-import { account, startService, stopService } from "./support/control-plane";
+import { account, asOperator, startService, stopService } from "./support/control-plane";
 import { hypervisor } from "./support/services";
 
 const spec = { name: "pgdata", sizeGb: 5, fs: "xfs", encrypted: false } as const;
 
+type Credential = Record<"id" | "secret", string>;
+
 let session: Session;
 let nova: string;
+let credential: Credential;
 /** The volume drivers of two slaves, with the same access rules as in the program. */
 let here: CinderBackend;
 let there: CinderBackend;
@@ -35,25 +38,49 @@ async function makeServer(name: string, zone: string): Promise<string> {
   return id;
 }
 
-async function driverOn(server: string, credential: { id: string; secret: string }): Promise<CinderBackend> {
-  const http = new CloudHttp("slave-000", { answerTimeoutMs: 30_000, changeTimeoutMs: 20_000, firstPauseMs: 200 });
-  const login = { credentialId: credential.id, credentialSecret: credential.secret, region: account.OS_REGION_NAME };
+async function driverOn(server: string, { id, secret }: Credential): Promise<CinderBackend> {
+  const http = new CloudHttp("slave-000", { answerTimeoutMs: 30_000, changeTimeoutMs: 45_000, firstPauseMs: 200 });
+  const login = { credentialId: id, credentialSecret: secret, region: account.OS_REGION_NAME };
   const keystone = new Keystone(http, { authUrl: account.OS_AUTH_URL, ...login });
   // These servers have no kernel, so no disk appears.
   const deviceOf = async (id: string) => `/dev/disk/by-id/virtio-${id.slice(0, 20)}`;
   return new CinderBackend({ http, keystone, cluster: "test", server, deviceOf });
 }
 
+async function createCredential(rules: typeof volumeAccessRules): Promise<Credential> {
+  const { body } = await session.call(
+    "POST",
+    `${account.OS_AUTH_URL}/users/${session.userId}/application_credentials`,
+    {
+      application_credential: { name: `volumes-${Date.now()}`, access_rules: rules },
+    },
+  );
+  return (body as { application_credential: Credential }).application_credential;
+}
+
+/** The ids of the project's keys in Barbican. */
+async function keys(): Promise<string[]> {
+  const url = `${session.endpoint("key-manager")}/v1/secrets`;
+  const { secrets } = await session.get<{ secrets: { secret_ref: string }[] }>(url, "keys");
+  return secrets.map(({ secret_ref }) => secret_ref.replace(/.*\//, ""));
+}
+
+/** Reads a key with the slaves' credential and Nova's library and settings. These hypervisors never need one. */
+function keyLengthAsNova(id: string): Promise<string> {
+  return asOperator(`from castellan import key_manager
+from oslo_config import cfg
+from oslo_context import context
+slave = openstack.connect(auth_type='v3applicationcredential', auth_url='${account.OS_AUTH_URL}',
+    application_credential_id='${credential.id}', application_credential_secret='${credential.secret}')
+cfg.CONF(['--config-file', '/etc/nova/nova.conf'])
+caller = context.RequestContext(auth_token=slave.auth_token, project_id='${session.projectId}')
+print(len(key_manager.API(cfg.CONF).get(caller, '${id}').get_encoded()) * 8)`);
+}
+
 beforeAll(async () => {
   session = await logIn(findOpenStackCredentials(undefined, account));
   nova = session.endpoint("compute") ?? "";
-  const credentials = `${account.OS_AUTH_URL}/users/${session.userId}/application_credentials`;
-  const made = await session.call("POST", credentials, {
-    application_credential: { name: `volumes-${Date.now()}`, access_rules: volumeAccessRules },
-  });
-  const { application_credential: credential } = made.body as {
-    application_credential: { id: string; secret: string };
-  };
+  credential = await createCredential(volumeAccessRules);
   const [first, second] = await Promise.all([makeServer("slave-000", "az1"), makeServer("slave-001", "az2")]);
   here = await driverOn(first, credential);
   there = await driverOn(second, credential);
@@ -88,6 +115,30 @@ it("creates a volume from a snapshot of an attached one", async () => {
     await here.remove(made);
     return true;
   });
+});
+
+it("creates, attaches, copies and deletes an encrypted volume, with its key in Barbican", async () => {
+  const before = await keys();
+  const made = await here.create({ ...spec, type: "LUKS", encrypted: true });
+  const [key = "", ...others] = (await keys()).filter((id) => !before.includes(id));
+  expect(others).toEqual([]);
+  expect(await keyLengthAsNova(key)).toBe("256");
+  await here.attach(made);
+  await here.detach(made, here.server);
+
+  await here.snapshot(made, "encrypted");
+  const copy = await here.create({ ...spec, name: "copy", snapshot: "encrypted", encrypted: true });
+  await here.remove(copy);
+  await here.removeSnapshot("encrypted");
+  await until("the snapshot to be deleted", 60, async () => (await here.snapshots()).length === 0 || undefined);
+  await here.remove(made);
+  expect((await keys()).filter((id) => !before.includes(id))).toEqual([]);
+});
+
+it("cannot create an encrypted volume without the access rules for Barbican", async () => {
+  const rules = volumeAccessRules.filter(({ service }) => service !== "key-manager");
+  const driver = await driverOn(here.server, await createCredential(rules));
+  await expect(driver.create({ ...spec, type: "LUKS", encrypted: true })).rejects.toThrow(/Key manager error/i);
 });
 
 it("reports the cloud's errors, and leaves no volume behind", async () => {

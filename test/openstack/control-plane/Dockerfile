@@ -7,10 +7,11 @@ RUN printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d && chmod +x /usr/sbin
       uwsgi-plugin-python3 python3-pymysql python3-openstacksdk
 # Only unpacked, because the packages' install scripts take minutes and need a running database.
 RUN apt-get clean && apt-get install -qy --no-install-recommends --download-only keystone glance-api placement-api nova-api \
-      neutron-server neutron-plugin-ml2 cinder-api octavia-api \
+      neutron-server neutron-plugin-ml2 cinder-api octavia-api barbican-api qemu-utils \
  && for package in /var/cache/apt/archives/*.deb; do dpkg --fsys-tarfile $package | tar -x --keep-directory-symlink -C /; done \
  && apt-get clean && ldconfig
-RUN for service in cinder glance neutron nova; do cp /usr/share/$service-common/*paste.ini /etc/$service/; done
+RUN for service in barbican cinder glance neutron nova; do \
+      mkdir -p /etc/$service && find /usr/share/$service-common -name '*paste.ini' -exec cp {} /etc/$service/ \; ; done
 COPY without_hardware /usr/lib/python3/dist-packages/without_hardware
 COPY without_hardware.egg-info /usr/lib/python3/dist-packages/without_hardware.egg-info
 # Octavia signs a certificate for every load balancer.

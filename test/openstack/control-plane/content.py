@@ -12,9 +12,10 @@ cloud = openstack.connect(
 
 def accounts():
     identity = cloud.identity
+    # As in current releases, Cinder is only `block-storage`, and its URL has no project.
     places = {
         'compute': ':8774/v2.1', 'placement': ':8778', 'image': ':9292', 'network': ':9696',
-        'volumev3': ':8776/v3/$(project_id)s', 'load-balancer': ':9876',
+        'block-storage': ':8776/v3', 'load-balancer': ':9876', 'key-manager': ':9311',
     }
     for kind, place in places.items():
         service = identity.create_service(name=kind, type=kind)
@@ -50,12 +51,14 @@ def offers():
     with open('/tmp/image', 'wb') as file:
         file.write(bytes(1024 * 1024))
     cloud.create_image(
-        'debian-12-genericcloud-amd64', filename='/tmp/image', disk_format='raw', container_format='bare', wait=True,
+        'debian-13-genericcloud-amd64', filename='/tmp/image', disk_format='raw', container_format='bare', wait=True,
         visibility='public')
     outside = cloud.network.create_network(
         name='public', is_router_external=True, provider_network_type='flat', provider_physical_network='outside')
     cloud.network.create_subnet(network_id=outside.id, ip_version=4, cidr='198.51.100.0/24', enable_dhcp=False)
-    cloud.block_storage.create_type(name='LUKS')
+    luks = cloud.block_storage.create_type(name='LUKS')
+    cloud.block_storage.create_type_encryption(
+        luks, provider='luks', cipher='aes-xts-plain64', key_size=256, control_location='front-end')
 
 
 {'accounts': accounts, 'offers': offers}[step]()

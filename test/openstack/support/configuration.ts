@@ -23,14 +23,13 @@ export const databases = [
   "neutron",
   "cinder",
   "octavia",
+  "barbican",
 ];
 
 export const databaseUrl = (name: string) => `mysql+pymysql://openstack:openstack@127.0.0.1/${name}`;
 
 const queue = { transport_url: "rabbit://openstack:openstack@127.0.0.1:5672/" };
 const locks = { lock_path: "/var/lib/openstack/locks" };
-/** The key for encrypted volumes. No volume type uses it. */
-const fixed_key = "0".repeat(64);
 
 /** The configuration files of all services, by path. */
 export function configuration(address: string): Record<string, string> {
@@ -48,6 +47,8 @@ export function configuration(address: string): Record<string, string> {
   const client = { ...account, region_name: "RegionOne" };
   const database = (name: string) => ({ connection: databaseUrl(name) });
   const onBehalf = { ...client, send_service_user_token: true };
+  // Barbican gets the caller's token and no service token, as by default, so a credential's access rules apply there.
+  const keys = { key_manager: { backend: "barbican" }, barbican: { auth_endpoint: `${keystone}/v3` } };
   return {
     "/etc/keystone/keystone.conf": ini({
       database: database("keystone"),
@@ -83,10 +84,10 @@ export function configuration(address: string): Record<string, string> {
       vnc: { enabled: false },
       conductor: { workers: 1 },
       scheduler: { workers: 1, discover_hosts_in_cells_interval: 5 },
-      key_manager: { backend: "nova.keymgr.conf_key_mgr.ConfKeyManager", fixed_key },
+      ...keys,
       neutron: client,
       placement: client,
-      cinder: client,
+      cinder: { ...client, catalog_info: "block-storage::publicURL" },
       service_user: onBehalf,
       keystone_authtoken: checks("compute"),
     }),
@@ -121,10 +122,10 @@ export function configuration(address: string): Record<string, string> {
       },
       database: database("cinder"),
       oslo_concurrency: locks,
-      key_manager: { backend: "cinder.keymgr.conf_key_mgr.ConfKeyManager", fixed_key },
+      ...keys,
       nova: client,
       service_user: onBehalf,
-      keystone_authtoken: checks("volumev3"),
+      keystone_authtoken: checks("block-storage"),
       ...Object.fromEntries(
         zones.map((zone) => [
           zone,
@@ -135,6 +136,13 @@ export function configuration(address: string): Record<string, string> {
           },
         ]),
       ),
+    }),
+    "/etc/barbican/barbican.conf": ini({
+      DEFAULT: { ...queue, sql_connection: databaseUrl("barbican"), host_href: `http://${address}:9311` },
+      simple_crypto_plugin: { kek: Buffer.alloc(32, "test").toString("base64") },
+      // Without this, Zed requires the role `creator` instead of `member`.
+      oslo_policy: { enforce_new_defaults: true },
+      keystone_authtoken: checks("key-manager"),
     }),
     "/etc/octavia/octavia.conf": ini({
       DEFAULT: queue,

@@ -1,14 +1,15 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { docker } from "@drover/lib/test/image";
+import { docker, testNetwork } from "@drover/lib/test/image";
 import { root } from "../../../cli/host/paths";
 import { until } from "../../cluster/support/until";
 import { configuration, databases, databaseUrl, zones } from "./configuration";
 import { hypervisorFile, ports, services } from "./services";
 
 const name = "drover-test-openstack";
-const address = "10.79.13.5";
+/** A loopback address, so that the same URLs work inside the container and, through published ports, on the host. */
+const address = "127.79.13.5";
 const folder = join(root, "test", "openstack", "control-plane");
 
 /** The project's account, as openrc variables. */
@@ -46,6 +47,7 @@ const tables = [
   "placement-manage db sync",
   "cinder-manage db sync",
   "octavia-db-manage upgrade head",
+  "barbican-manage db upgrade",
   "neutron-db-manage --config-file /etc/neutron/neutron.conf --config-file /etc/neutron/plugins/ml2/ml2_conf.ini upgrade head",
   `nova-manage api_db sync && nova-manage cell_v2 map_cell0 --database_connection ${databaseUrl("nova_cell0")} \
 && nova-manage cell_v2 create_cell --name cell1 && nova-manage db sync`,
@@ -104,8 +106,9 @@ async function step<T>(what: string, work: Promise<T>): Promise<T> {
 export async function setup(): Promise<void> {
   await teardown();
   await step("image", docker("build", "--quiet", "--network", "host", "--tag", name, folder));
-  await docker("network", "create", "--subnet", "10.79.13.0/24", name);
-  await docker("run", "--detach", "--init", "--name", name, "--network", name, "--ip", address, name);
+  const network = await testNetwork();
+  const published = ports.map((port) => `--publish=${address}:${port}:${port}`);
+  await docker("run", "--detach", "--init", "--name", name, "--network", network.name, ...published, name);
   await configure();
   await step("database and queue", inControlPlane(infrastructure));
   await step("Keystone's tables", inControlPlane(keystone));
@@ -125,5 +128,4 @@ export async function setup(): Promise<void> {
 
 export async function teardown(): Promise<void> {
   await docker("rm", "--force", "--volumes", name).catch(() => {});
-  await docker("network", "rm", name).catch(() => {});
 }

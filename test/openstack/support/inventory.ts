@@ -24,7 +24,7 @@ export async function inventory(variables: typeof account): Promise<Item[]> {
   const urls = [
     ...["servers", "os-server-groups", "os-keypairs"].map((path) => `${session.endpoint("compute")}/${path}`),
     ...ofNetwork.map((path) => `${session.endpoint("network")}/v2.0/${path}?project_id=${session.projectId}`),
-    `${session.endpoint("volumev3")}/volumes`,
+    `${session.cinder()}/volumes`,
     `${session.endpoint("load-balancer")}/v2/lbaas/loadbalancers`,
     `${variables.OS_AUTH_URL}/users/${session.userId}/application_credentials`,
   ];

@@ -21,7 +21,7 @@ const novaConf = "/etc/nova/nova.conf";
 const cinderConf = "/etc/cinder/cinder.conf";
 
 /** The ports of the HTTP services, Keystone's first. */
-export const ports = [5000, 8778, 9292, 9696, 8776, 8774, 9876];
+export const ports = [5000, 8778, 9292, 9696, 8776, 8774, 9876, 9311];
 
 /** Commands by service name. Keystone is first, because all others depend on it. */
 export const services: Readonly<Record<string, string>> = {
@@ -40,6 +40,7 @@ export const services: Readonly<Record<string, string>> = {
   "nova-api": web(8774, "nova-api-wsgi"),
   "nova-conductor": program("nova-conductor", "nova.cmd.conductor", novaConf),
   "nova-scheduler": program("nova-scheduler", "nova.cmd.scheduler", novaConf),
+  barbican: web(9311, "barbican-wsgi-api"),
   "octavia-api": web(9876, "octavia-wsgi"),
   "octavia-worker": program(
     "octavia-worker",

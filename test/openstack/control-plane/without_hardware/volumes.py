@@ -14,6 +14,7 @@ class Driver(driver.VolumeDriver):
     do_setup = check_for_setup_error = _nothing
     create_volume = delete_volume = extend_volume = _nothing
     create_snapshot = delete_snapshot = create_volume_from_snapshot = create_cloned_volume = _nothing
+    copy_image_to_encrypted_volume = _nothing
     ensure_export = create_export = remove_export = terminate_connection = _nothing
 
     def clone_image(self, *_args, **_kwargs):
