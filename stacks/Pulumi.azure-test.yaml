@@ -37,8 +37,10 @@ config:
     # The region and its availability zones.
     location: westeurope
     zones: ["1", "2", "3"]
-    # An exact version of Debian 12.
-    image: { version: 0.20261026.2643 }
+    # An exact version of Debian 13.
+    image: { offer: debian-13, sku: 13-gen2, version: 0.20261026.2643 }
+    # StandardV2 is zone-redundant. Use Standard in a region that lacks it.
+    natGateway: StandardV2
   # Limits that the policy pack enforces in `drover preview` and `drover up`.
   drover:policy:
     # The maximum number of slaves, and the maximum estimated monthly cost in USD.

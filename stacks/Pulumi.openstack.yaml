@@ -42,13 +42,15 @@ config:
   drover:openstack:
     # The entry in clouds.yaml that has the credentials. Omit it to use the OS_* variables.
     cloud: openstack
+    # The version of Pulumi's OpenStack plugin. Only 5.x finds Cinder as `block-storage`.
+    pluginVersion: 5.4.1
     # If a private CA signed Keystone's certificate, add caFile: /etc/ssl/certs/my-cloud.pem
     # Availability zones: `openstack availability zone list`. If there are none, set `zones: []`.
     zones: [az1, az2, az3]
     # The network for floating IPs: `openstack network list --external`.
     externalNetwork: public
-    # A Debian 12 image: `openstack image list`.
-    image: debian-12-genericcloud-amd64
+    # A Debian 13 or 12 image: `openstack image list`.
+    image: debian-13-genericcloud-amd64
     # An encrypted volume type: `openstack volume type list --encryption-type`.
     volumeType: LUKS
     # The size of each machine's encrypted boot volume. Omit it to boot from the hypervisor's disk.

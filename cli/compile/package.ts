@@ -1,12 +1,21 @@
 // Compiles everything in dist/. cli/prepare.cjs runs this before the package is packed.
 import { allImages } from "../images/catalogue";
+import { azureSdkTarget } from "../init/azure/credentials";
 import { compile } from "./compile";
 import { commandTarget, dockerPluginTarget, libraryTargets, providerTarget, pulumiTargets } from "./targets";
 import { compileTypes } from "./types";
 
 async function compilePackage(): Promise<void> {
   const programs = allImages().flatMap(({ program }) => program ?? []);
-  const targets = [commandTarget, providerTarget, dockerPluginTarget, ...libraryTargets, ...pulumiTargets, ...programs];
+  const targets = [
+    commandTarget,
+    providerTarget,
+    dockerPluginTarget,
+    azureSdkTarget,
+    ...libraryTargets,
+    ...pulumiTargets,
+    ...programs,
+  ];
   await Promise.all(targets.map(compile));
   compileTypes(libraryTargets.map(({ entry }) => entry));
 }

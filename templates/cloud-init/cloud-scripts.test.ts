@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { renderDaemonJson } from "./daemon";
 import { dockerMtu } from "./docker-mtu";
 import { growDataDisk } from "./grow-data-disk";
 
@@ -17,21 +18,30 @@ function programs(files: Record<string, string>) {
 }
 
 it.each([
-  [1450, undefined, 1450],
-  [9000, undefined, undefined],
-  [1500, 1450, 1500],
-])("an uplink with MTU %i changes Docker's from %s to %s", (uplink, before, after) => {
-  const links = Object.entries({ lo: 65_536, ens3: uplink, docker0: 1400 }).map(([ifname, mtu]) => {
-    return { ifname, mtu, addr_info: [{ family: "inet" }] };
-  });
+  [[1450], 1450],
+  [[9000], undefined],
+  [[1450, 1450], 1450],
+  [[1450, 1500], 1500],
+])("after boots with the uplink MTUs %j, Docker's is %s", (uplinks, mtu) => {
+  const original = renderDaemonJson({ resolvers: ["10.0.0.10"] });
   const { folder, run } = programs({
     mtu: dockerMtu.files[0]?.content ?? "",
-    ip: `#!/bin/sh\necho '${JSON.stringify([...links, {}])}'\n`,
-    "daemon.json": JSON.stringify({ dns: ["10.0.0.10"], mtu: before }),
+    ip: `#!/bin/sh
+case "$*" in
+  *address*) printf '1: %s    inet 10.0.0.1/8\\n' lo ens3 docker0 br-0123456789ab ;;
+  *lo) echo "1: lo: <UP> mtu 65536 qdisc noqueue" ;;
+  *ens3) echo "2: ens3: <UP> mtu $(cat "$0.uplink") qdisc fq" ;;
+  *) echo "3: bridge: <UP> mtu 1400 qdisc noqueue" ;;
+esac
+`,
+    "daemon.json": original,
   });
   const config = join(folder, "daemon.json");
-  run("mtu", config);
-  expect(JSON.parse(readFileSync(config, "utf8"))).toEqual({ dns: ["10.0.0.10"], mtu: after });
+  for (const uplink of uplinks) {
+    writeFileSync(join(folder, "ip.uplink"), String(uplink));
+    run("mtu", config);
+  }
+  expect(JSON.parse(readFileSync(config, "utf8"))).toEqual({ ...JSON.parse(original), mtu });
 });
 
 it("resizes the file system on the device that is mounted at /disk/ssd", () => {

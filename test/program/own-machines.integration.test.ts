@@ -26,6 +26,7 @@ it("existing servers get user data and its images through the owner's login", ()
   );
   for (const { inputs } of machines.values()) {
     expect(inputs.userData).toContain("drover-firewall.service");
+    expect(inputs.userData).toContain("ExecStartPre=-/usr/local/sbin/drover-docker-mtu");
   }
   expect(built.outputs.frontDoorAddress).toBe("192.0.2.10");
 });

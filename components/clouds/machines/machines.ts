@@ -3,13 +3,14 @@ import { OwnMachine } from "../../../plugins/drover/sdk/resources";
 import { cloudFacts } from "../../../stacks/clouds";
 import type { Environment, PlannedMachine } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
+import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { firewall } from "../../../templates/firewall/firewall";
 import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import { builtImages } from "../../images";
 import type { LocalSetUp } from "../../local-setup";
 import type { CoreMachine } from "../../machines/machine";
-import type { MachineParts } from "../../machines/parts";
+import { joinParts, type MachineParts } from "../../machines/parts";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
 import { Problems } from "../settings";
@@ -110,10 +111,10 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
     );
   }
 
-  /** A host firewall, instead of a cloud's security groups. `open` lists the ports for the users' networks. */
+  /** Docker's MTU, and a host firewall instead of security groups. `open` lists the ports for the users' networks. */
   private parts(open: readonly number[]): MachineParts {
     const { subnet, access } = this.environment;
-    return firewall({ inside: subnet.cidr, open, from: access.webFrom });
+    return joinParts(dockerMtu, firewall({ inside: subnet.cidr, open, from: access.webFrom }));
   }
 }
 
