@@ -78,6 +78,7 @@ function agentEnv(slave: PlannedSlave, environment: Environment): Record<string,
     MESOS_LAUNCHER: "posix",
     MESOS_ISOLATION: "posix/cpu,posix/mem",
     MESOS_LAUNCHER_DIR: `${mesosPrograms}/libexec`,
+    MESOS_DOCKER: `${mesosPrograms}/libexec/mesos-docker`,
     MESOS_ZK_SESSION_TIMEOUT: mesosSession,
     MESOS_REGISTRATION_BACKOFF_FACTOR: "250ms",
     // For the fetcher, which downloads tasks' URIs.

@@ -7,7 +7,8 @@
 #   stop     SIGTERM: a leading master steps down at once; an agent's tasks keep running, and the next agent recovers them
 #   health   GET /health
 # Run the agent directly on the slave: stopping a container would kill its tasks. /usr/local/lib/mesos runs unchanged on
-# Debian 12, Ubuntu 22.04 and later. Tasks with an image need the Docker CLI.
+# Debian 12, Ubuntu 22.04 and later. Tasks with an image need the Docker CLI, and from Docker 26 on, MESOS_DOCKER set to
+# libexec/mesos-docker.
 
 # Programs that are built on Debian 13 would need a newer glibc than Debian 12 slaves have.
 FROM debian:bookworm-slim AS build
@@ -38,5 +39,6 @@ COPY linked.parts /usr/share/doc/
 COPY webui /usr/local/lib/mesos/webui
 # Slaves may have no libraries beyond those in this image.
 RUN ! ldd /usr/local/lib/mesos/mesos-* /usr/local/lib/mesos/libexec/mesos-* | grep "not found"
+COPY mesos-docker /usr/local/lib/mesos/libexec/
 ENV PATH=/usr/local/lib/mesos:$PATH
 CMD ["mesos-master"]

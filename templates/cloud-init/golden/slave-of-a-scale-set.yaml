@@ -507,6 +507,7 @@ write_files:
       MESOS_LAUNCHER=posix
       MESOS_ISOLATION=posix/cpu,posix/mem
       MESOS_LAUNCHER_DIR=/opt/drover/mesos/libexec
+      MESOS_DOCKER=/opt/drover/mesos/libexec/mesos-docker
       MESOS_ZK_SESSION_TIMEOUT=4secs
       MESOS_REGISTRATION_BACKOFF_FACTOR=250ms
       HTTP_PROXY=http://proxy.example.org:3128
