@@ -107,6 +107,7 @@ export class MesosAgent {
       MESOS_RUNTIME_DIR: join(this.workDir, "runtime"),
       MESOS_FETCHER_CACHE_DIR: join(this.workDir, "fetcher"),
       MESOS_LAUNCHER_DIR: join(this.programs, "libexec"),
+      MESOS_DOCKER: join(this.programs, "libexec", "mesos-docker"),
       MESOS_LAUNCHER: "posix",
       MESOS_ISOLATION: "posix/cpu,posix/mem",
       MESOS_CONTAINERIZERS: "docker,mesos",
