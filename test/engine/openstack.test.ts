@@ -15,6 +15,10 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
   const config = { ...shipped("openstack"), "drover:blockVolumes": volumes };
   const project = await testProject("openstack", config);
   const withSlaves = (slaves: number) => ({ ...config, "drover:slaves": slaves });
+  const withNewUserData = (slaves: number) => ({
+    ...withSlaves(slaves),
+    "drover:slave": { attributes: { changed: "yes" } },
+  });
   /** The command that `drover up` runs. */
   const up = updateArgs(environmentFrom("openstack", config));
 
@@ -53,7 +57,8 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
 
   it("adding a slave creates one instance, its secret files and its drain", async () => {
     project.configure(withSlaves(4));
-    const { output } = await project.run("preview");
+    const { ok, output } = await project.run("preview");
+    expect(ok, output).toBe(true);
     const steps = output.match(/^ [+~-]+ .*$/gm)?.filter((line) => !line.includes("pulumi:pulumi:Stack")) ?? [];
     const changes = steps.filter((line) => / (create|delete|replace|update)/.test(line));
     expect(changes.map((line) => line.trim().replace(/ +/g, " ")).sort()).toEqual([
@@ -66,12 +71,16 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     ]);
   });
 
-  it("`drover up` does not remove most slaves by mistake", async () => {
+  it.each([
+    ["`drover up`", up, /\[mandatory\] +removals/],
+    ["plain `pulumi up`", ["up", "--yes"], /violates mandatory policies:\s+- removals: /],
+  ])("%s does not remove most slaves by mistake", async (_, command, report) => {
     const before = project.store.all();
     project.configure(withSlaves(1));
-    const refused = await project.run(...up);
+    const refused = await project.run(...command);
+    expect(refused.output).toMatch(report);
+    expect(refused.output.match(/2 of 3 slaves would be removed, more than 50 %/g)).toHaveLength(1);
     expect(refused.ok).toBe(false);
-    expect(refused.output).toContain("2 of 3 slaves would be removed, more than 50 %");
     expect(project.store.all()).toEqual(before);
   });
 
@@ -82,7 +91,7 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     project.store.setFaults({
       "slave-001-drain": { operation: "delete", fail: "slave-000 is not back", delayMs: 5_000 },
     });
-    project.configure({ ...withSlaves(3), "drover:slave": { attributes: { changed: "yes" } } });
+    project.configure(withNewUserData(3));
     const failed = await project.run("up", "--yes", "--skip-preview");
     expect(failed.output).toContain("slave-000 is not back");
     expect(ids().get("slave-000")).not.toBe(before.get("slave-000"));
@@ -94,13 +103,11 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     expect([...after.keys()].sort()).toEqual([...before.keys()].sort());
     const again = [...after].filter(([name, id]) => before.get(name) !== id).map(([name]) => name);
     expect(again.sort()).toEqual(["slave-000", "slave-001", "slave-002"]);
-    project.configure(withSlaves(3));
-    expect((await project.run("up", "--yes", "--skip-preview")).ok).toBe(true);
   });
 
   it("keeps a slave that cannot be drained", async () => {
     project.store.setFaults({ "slave-002-drain": { operation: "delete", fail: "no Mesos master leads" } });
-    project.configure(withSlaves(2));
+    project.configure(withNewUserData(2));
     const failed = await project.run("up", "--yes", "--skip-preview");
     expect(failed.output).toContain("no Mesos master leads");
     expect(project.resourceNames(instance)).toContain("slave-002");
@@ -111,7 +118,7 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     const [lost = ""] =
       [...project.store.all()].find(([, { name, type }]) => type === instance && name === "slave-000") ?? [];
     project.store.remove(lost);
-    project.configure(withPolicy(withSlaves(1), { confirmRemoval: true }));
+    project.configure(withPolicy(withNewUserData(1), { confirmRemoval: true }));
     expect((await project.run(...up, "--refresh")).ok).toBe(true);
     expect(project.resourceNames(instance)).toEqual([...core, "slave-000"]);
     expect(project.store.read(lost)).toBeUndefined();

@@ -30,7 +30,7 @@ vi.doMock("../../cli/terminal/run", () => ({
 vi.stubEnv("PATH", `${path("bin")}:${process.env.PATH}`);
 vi.stubEnv("PULUMI_BACKEND_URL", `file://${path("backend")}?metadata=skip`);
 vi.stubEnv("PULUMI_CONFIG_PASSPHRASE", "engine test");
-vi.stubEnv("DOUBLE_FOLDER", path("cloud"));
+vi.stubEnv("MOCK_FOLDER", path("cloud"));
 const { main } = await import("../../cli/main");
 
 async function preview(...args: string[]): Promise<unknown> {

@@ -2,9 +2,10 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { parse, stringify } from "yaml";
+import { compile, type Target } from "../../../cli/compile/compile";
+import { libraryTargets } from "../../../cli/compile/targets";
 import { ExecError, exec } from "../../../cli/host/exec";
-import { binDir, root } from "../../../cli/host/paths";
-import { bundle } from "../../../cli/images/bundle";
+import { binDir, root, stateDir } from "../../../cli/host/paths";
 import { imageNames } from "../../../stacks/settings/services";
 import { Store } from "../../mocks/store";
 
@@ -12,6 +13,22 @@ import { Store } from "../../mocks/store";
 const packages = ["openstack", "azure-native", "docker", "drover"];
 
 const minuteMs = 60_000;
+
+const mockTarget = {
+  entry: join(root, "test", "mocks", "main.ts"),
+  output: join(stateDir, "mock-provider"),
+  base: root,
+  isStandalone: true,
+};
+
+/** By default Pulumi rewrites the whole state at every step, which takes most of the time of an update with mocks. */
+const fewerWrites = { PULUMI_SKIP_CHECKPOINTS: "true", GOGC: "400" };
+
+/** The repository's program on the compiled library, which starts much faster than the sources. */
+async function compiledProgram(): Promise<string> {
+  const { code } = await compile(libraryTargets[0] as Target);
+  return readFileSync(join(root, "index.ts"), "utf8").replace('"./components"', JSON.stringify(code));
+}
 
 /** The result of a CLI run. */
 export interface Run {
@@ -45,15 +62,10 @@ export class Project {
   /**
    * A project that runs this repository's program, or another one.
    * @param config the stack's configuration
-   * @param program a TypeScript file instead of index.ts
+   * @param program a TypeScript file, which runs from source with Pulumi's default settings
    * @param nodeargs how Node.js runs the program; Pulumi.yaml says how it runs index.ts
    */
-  static async make(
-    stack: string,
-    config: Readonly<Record<string, unknown>>,
-    program = join(root, "index.ts"),
-    nodeargs?: string,
-  ) {
+  static async make(stack: string, config: Readonly<Record<string, unknown>>, program?: string, nodeargs?: string) {
     const folder = mkdtempSync(join(tmpdir(), "drover-engine-"));
     const project = new Project(folder, stack);
     for (const name of ["backend", "home", "stacks", ".drover", "bin"]) mkdirSync(join(folder, name));
@@ -63,8 +75,13 @@ export class Project {
     const plugins = { providers: [{ name: "drover", path: "bin" }] };
     writeFileSync(join(folder, "Pulumi.yaml"), stringify({ ...shipped, runtime, plugins }));
     writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "drover", main: "index.ts" }));
-    // Node.js resolves the program's imports from its real path.
-    symlinkSync(program, join(folder, "index.ts"));
+    if (program) {
+      // Node.js resolves the program's imports from its real path.
+      symlinkSync(program, join(folder, "index.ts"));
+    } else {
+      writeFileSync(join(folder, "index.ts"), await compiledProgram());
+      Object.assign(project.env, fewerWrites);
+    }
     symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
     symlinkSync(join(root, "policy"), join(folder, "policy"));
     symlinkSync(join(root, "images"), join(folder, "images"));
@@ -77,10 +94,10 @@ export class Project {
       appImages: {},
     };
     writeFileSync(join(folder, ".drover", "images.json"), JSON.stringify(setUp));
-    await bundle({ mock: join(root, "test", "mocks", "main.ts") }, join(folder, "bin"));
+    const mock = await compile(mockTarget);
     for (const name of packages) {
       const launcher = join(folder, "bin", `pulumi-resource-${name}`);
-      writeFileSync(launcher, `#!/bin/sh\nMOCK_PACKAGE=${name} exec node '${join(folder, "bin", "mock.cjs")}' "$@"\n`);
+      writeFileSync(launcher, `#!/bin/sh\nMOCK_PACKAGE=${name} exec node '${mock.code}' "$@"\n`);
       chmodSync(launcher, 0o755);
     }
     project.configure(config);
