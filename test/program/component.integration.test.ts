@@ -55,6 +55,28 @@ describe("a named cluster", () => {
   });
 });
 
+it("a group in code passes outputs and secrets on, and needs plain ids for its apps", async () => {
+  const apps = [{ id: "api", cmd: pulumi.output("serve") }];
+  const built = await run("ci", ({ Cluster, Group }) => {
+    const cluster = new Cluster("shop", { core: { ops100: { id: 1 } }, slaves: 1 });
+    const group = (members: object[]) =>
+      new Group("back", {
+        cluster,
+        definition: { id: "/back", apps: members },
+        variables: { ADDRESS: cluster.frontDoorAddress },
+        secrets: { TOKEN: pulumi.secret("hidden") },
+      });
+    expect(() => group([{ id: pulumi.output("api") }])).toThrow("cannot deploy back: `id` must be a plain value");
+    group(apps);
+  });
+  const group = ofType(built, "drover:index:MarathonGroup").get("shop/back");
+  expect(group?.inputs).toMatchObject({
+    definition: { id: "/back", apps: [{ id: "api", cmd: "serve", env: { ADDRESS: "127.0.0.1" } }] },
+    secrets: { TOKEN: "hidden" },
+  });
+  expect(group?.secret).toContain("secrets");
+});
+
 it("the minimal example creates three slaves, whatever the stack's file says", async () => {
   const built = await build("ci", shipped("ci"), undefined, () => import("../../examples/minimal"));
   expect([...ofType(built, "drover:index:Drain").keys()].sort()).toEqual(
