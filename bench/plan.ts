@@ -54,10 +54,17 @@ async function bareSeconds(resources: number, nodeargs?: string): Promise<number
   }
 }
 
+/** The checkout's program, run from source. */
+const program = join(__dirname, "..", "index.ts");
+
 async function plan(config: Config, slaves: number): Promise<Plan> {
   say(`bench: plan of ${slaves} slaves`);
   const policy = { ...(config["drover:policy"] as Config), maximumSlaves: Math.max(...sizes) };
-  const project = await Project.make("openstack", { ...config, "drover:slaves": slaves, "drover:policy": policy });
+  const project = await Project.make(
+    "openstack",
+    { ...config, "drover:slaves": slaves, "drover:policy": policy },
+    program,
+  );
   try {
     const { output, seconds } = ended(await project.run("preview"));
     const resources = created(output);
@@ -76,7 +83,7 @@ async function plan(config: Config, slaves: number): Promise<Plan> {
 
 async function nothingToDo(config: Config): Promise<number> {
   say(`bench: a plan without changes, ${unchangedSlaves} slaves`);
-  const project = await Project.make("openstack", { ...config, "drover:slaves": unchangedSlaves });
+  const project = await Project.make("openstack", { ...config, "drover:slaves": unchangedSlaves }, program);
   try {
     ended(await project.run("up", "--yes", "--skip-preview"));
     const seconds: number[] = [];

@@ -21,6 +21,7 @@ import { checkCloud } from "./clouds";
 import { type ClusterArgs, validatedArgs } from "./cluster-args";
 import { dataPlan } from "./data-plan";
 import { type LocalSetUp, readLocalSetUp } from "./local-setup";
+import { checkRulesInPreview } from "./preview-rules";
 import { type CertificateFiles, readCertificateFiles } from "./proxy/certificate-files";
 
 type PlannedCluster = Omit<CheckedCluster, "urn"> & { urn?: pulumi.Output<string> };
@@ -184,6 +185,7 @@ export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.Com
   // The policy pack needs the settings before it sees any other resource of the cluster.
   const dependsOn = pulumi.all([recorded.urn, opts.dependsOn ?? []]).apply(([, resources]) => [resources].flat());
   const aliases = adopts ? [{ name: defaultClusterName(stack), parent: pulumi.rootStackResource }] : [];
-  const own = pulumi.mergeOptions(opts, { aliases, transformations: [formerNames(prefixes)] });
+  const observers = checkRulesInPreview({ environment, prefixes, qualifiedStack: qualifiedStack() });
+  const own = pulumi.mergeOptions(opts, { aliases, transformations: [formerNames(prefixes), ...observers] });
   return { prefix, environment, ...inputs, planned, checked: pending.checked, opts: { ...own, dependsOn } };
 }

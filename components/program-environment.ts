@@ -1,34 +1,12 @@
-import { existsSync, readFileSync, readlinkSync } from "node:fs";
-import { basename, resolve } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigurationError, located, stackFile } from "../stacks/configuration-error";
 import { decoded, type Environment, environmentOf } from "../stacks/environment";
 import { readStackFile, type StackFile } from "../stacks/file/read";
+import { pulumiCommand } from "./pulumi-command";
 
 type Config = Readonly<Record<string, string>>;
-
-/** The CLI starts the language host, which starts this process. Wrappers may add a level or two. */
-const maxAncestors = 4;
-
-/** The `--config-file` of the Pulumi CLI that runs this program. Pulumi does not pass it on, so it is read from /proc. */
-function configFileFlag(): string | undefined {
-  try {
-    let pid = String(process.ppid);
-    for (let level = 0; level < maxAncestors; level++) {
-      const [command = "", ...args] = readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
-      if (basename(command) === "pulumi") {
-        const words = args.flatMap((arg) => /^(--config-file)=(.*)$/s.exec(arg)?.slice(1) ?? arg);
-        const at = words.lastIndexOf("--config-file");
-        return at < 0 ? undefined : resolve(readlinkSync(`/proc/${pid}/cwd`), words[at + 1] ?? "");
-      }
-      pid = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? "";
-    }
-  } catch {
-    // Without /proc the default file is checked, and its comparison with Pulumi's settings rejects any other.
-  }
-  return undefined;
-}
 
 /** Whether Pulumi has passed a value of the file on. Pulumi ESC and Pulumi.yaml may add keys to a map. */
 function isPassedOn(inFile: unknown, given: unknown): boolean {
@@ -65,7 +43,8 @@ export function programEnvironment(): Environment {
   const config = pulumi.runtime.allConfig();
   // Under mocks there is no engine, and the configuration comes from no file.
   if (!pulumi.runtime.getEngine()) return environmentOf(stack, config);
-  const file = configFileFlag() ?? stackFile(stack);
+  // Without /proc the default file is checked, and its comparison with Pulumi's settings rejects any other.
+  const file = pulumiCommand()?.paths("--config-file").at(-1) ?? stackFile(stack);
   if (!existsSync(file)) {
     const problem = "the file does not exist; restore it from version control, or create one with `drover init`";
     throw new ConfigurationError(stack, [problem], file);

@@ -35,6 +35,12 @@ export interface StackRule extends Common {
 
 export type Rule = ResourceRule | StackRule;
 
+/** A rule's level in an environment. */
+export function levelOf(rule: Rule, { policy }: Environment): Rule["level"] | "disabled" {
+  const levels: Record<string, Rule["level"] | "disabled" | undefined> = policy.levels;
+  return levels[rule.name] ?? rule.level;
+}
+
 /** Applies rules to a cluster's resources. */
 export function violations(rules: readonly Rule[], resources: readonly Resource[], facts: Facts): Violation[] {
   return rules.flatMap((rule) =>

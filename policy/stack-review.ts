@@ -9,7 +9,7 @@ import {
 } from "../stacks/cluster-resources";
 import type { Environment } from "../stacks/environment";
 import type { Resource } from "./resource";
-import type { Facts, ResourceRule, Rule, StackRule, Violation } from "./rule";
+import { type Facts, levelOf, type ResourceRule, type Rule, type StackRule, type Violation } from "./rule";
 
 /** A violation, at the level that its cluster gives the rule. */
 export interface Finding extends Violation {
@@ -88,8 +88,7 @@ export class StackReview {
 
   private async findings(rule: Rule, cluster: Cluster, check: (facts: Facts) => Violation[]): Promise<Finding[]> {
     const { environment } = cluster;
-    const levels: Record<string, Rule["level"] | "disabled" | undefined> = environment.policy.levels;
-    const level = levels[rule.name] ?? rule.level;
+    const level = levelOf(rule, environment);
     if (level === "disabled") return [];
     cluster.recorded ??= resourcesOf(await this.recorded, cluster.prefixes);
     return check({ environment, recorded: cluster.recorded }).map((violation) => ({ ...violation, rule, level }));

@@ -11,6 +11,9 @@ export const settingsType = "drover:index:Settings";
 /** Names a file. If it is set, the program only writes the main cluster's settings there, for the command to read. */
 export const settingsFileVariable = "DROVER_SETTINGS_FILE";
 
+/** Set for a preview that the command only reads steps from. The program then checks no policies. */
+export const internalPreviewVariable = "DROVER_INTERNAL_PREVIEW";
+
 /** The inputs of a cluster's settings resource. */
 export interface ClusterSettings {
   /** The name that the cluster's machines and disks carry. It equals the stack's for the main cluster. */

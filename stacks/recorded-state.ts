@@ -24,11 +24,11 @@ function revealSecret(_key: string, value: unknown): unknown {
  */
 export async function recordedResources<Resource>(
   stack: string,
-  { showSecrets = false, cwd = process.cwd() } = {},
+  { showSecrets = false, cwd = process.cwd(), cli }: { showSecrets?: boolean; cwd?: string; cli?: string } = {},
 ): Promise<Resource[]> {
   const args = ["stack", "export", "--stack", stack, "--non-interactive", ...(showSecrets ? ["--show-secrets"] : [])];
   const options = { cwd, timeout: exportTimeoutMs, maxBuffer: 2 ** 30 };
-  const { stdout } = await promisify(execFile)(await pulumiCli(), args, options);
+  const { stdout } = await promisify(execFile)(cli ?? (await pulumiCli()), args, options);
   const state = JSON.parse(stdout, showSecrets ? revealSecret : undefined) as {
     deployment?: { resources?: Resource[] };
   };

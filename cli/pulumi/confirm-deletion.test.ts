@@ -1,7 +1,16 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { expect, it } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { shellCommand } from "../../operations/ssh/shell";
+import { bundle } from "../images/bundle";
+
+// Compiled once, because tsx would take a second for each process.
+const folder = mkdtempSync(join(tmpdir(), "drover-confirm-"));
+beforeAll(() => bundle({ confirm: join(__dirname, "confirm-deletion.ts") }, folder));
+afterAll(() => rmSync(folder, { recursive: true }));
 
 const losses = [
   { name: "volume:pgdata", what: "the block volume pgdata" },
@@ -18,9 +27,9 @@ interface Situation {
 /** Runs the confirmation in its own process: in a pseudo-terminal when there is an answer to type at the prompt. */
 async function confirm({ answer, named = [], mayAsk = true, confirmRemoval = false }: Situation) {
   const args = JSON.stringify(["prod", losses, { deleteData: named, confirmRemoval }, mayAsk]);
-  const code = `require("./cli/pulumi/confirm-deletion.ts").confirmDeletion(...${args})
+  const code = `require(${JSON.stringify(join(folder, "confirm.cjs"))}).confirmDeletion(...${args})
     .then((decision) => console.log("decision", JSON.stringify(decision)))`;
-  const node = [process.execPath, "--require", "tsx/cjs", "--eval", code];
+  const node = [process.execPath, "--eval", code];
   const [command = "", ...words] = answer === undefined ? node : ["script", "-qec", shellCommand(node), "/dev/null"];
   const child = spawn(command, words);
   let output = "";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ClusterSettings, settingsFileVariable } from "../../stacks/cluster-resources";
+import { type ClusterSettings, internalPreviewVariable, settingsFileVariable } from "../../stacks/cluster-resources";
 import type { PreviewStep } from "../cluster/slave-volumes";
 import { isCheckout, root } from "../host/paths";
 import type { State } from "./deployment";
@@ -12,7 +12,8 @@ const timeoutMs = 15 * 60_000;
 
 /** The steps that an update would take, without those that change nothing. @param args more for `pulumi preview` */
 export async function previewSteps(stack: string, args: readonly string[] = []): Promise<PreviewStep[]> {
-  const json = await pulumi(["preview", "--json", "--stack", stack, ...args], { timeoutMs });
+  const env = { [internalPreviewVariable]: "true" };
+  const json = await pulumi(["preview", "--json", "--stack", stack, ...args], { timeoutMs, env });
   const { steps = [] } = JSON.parse(json) as { steps?: PreviewStep[] };
   return steps.filter(({ op }) => op !== "same");
 }

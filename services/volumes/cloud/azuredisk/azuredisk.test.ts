@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { rescan } from "../../kernel/rescan";
 import { driverApi, exchangesOf } from "../../test/azure-api";
 import { group, MockAzure } from "../../test/mock-azure";
@@ -9,6 +9,8 @@ import type { VolumeSpec } from "../backend";
 import { CloudHttp } from "../http-call";
 import { AzureDiskBackend } from "./azuredisk-backend";
 import { Management } from "./management";
+
+vi.mock("node:timers/promises", () => import("@drover/lib/test/instant-delay"));
 
 const virtualMachine = `${group}/providers/Microsoft.Compute/virtualMachines/vm-a`;
 const instance = `${group}/providers/Microsoft.Compute/virtualMachineScaleSets/my_pool/virtualMachines/4`;

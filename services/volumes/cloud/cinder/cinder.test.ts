@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MockOpenStack } from "../../test/mock-openstack";
 import type { VolumeSpec } from "../backend";
 import { CloudHttp } from "../http-call";
@@ -9,6 +9,8 @@ import { CinderBackend } from "./cinder-backend";
 import { diskBySerial } from "./disk-by-serial";
 import { Keystone } from "./keystone";
 import { ownServerId } from "./own-server";
+
+vi.mock("node:timers/promises", () => import("@drover/lib/test/instant-delay"));
 
 let cloud: MockOpenStack;
 let backend: CinderBackend;
