@@ -1,38 +1,20 @@
-import { once } from "node:events";
-import type { AddressInfo } from "node:net";
-import { text as readText } from "node:stream/consumers";
 import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { empty } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
-import { SMTPServer, type SMTPServerOptions } from "smtp-server";
+import type { SMTPServerOptions } from "smtp-server";
 import { expect, onTestFinished, test } from "vitest";
 import { readSettings } from "../settings";
+import { startMailServer } from "../test/mail-server";
 import { never, SimulatedChronos } from "../test/simulated-chronos";
 import type { JobFailure } from "./notification";
 import { Notifier } from "./notifier";
 
-/** An SMTP server. By default it offers STARTTLS with a certificate that is not trusted. */
-async function startMailServer(options: SMTPServerOptions = {}) {
-  const mails: { to: string; user?: string; isEncrypted: boolean; text: string }[] = [];
-  const server = new SMTPServer({
-    ...{ authOptional: true, allowInsecureAuth: true, disableReverseLookup: true, logger: false },
-    onAuth: ({ username, password }, _session, done) =>
-      password === "secret" ? done(null, { user: username }) : done(new Error("wrong password")),
-    onData: async (stream, { envelope, user, secure }, done) => {
-      const to = envelope.rcptTo.map(({ address }) => address).join();
-      mails.push({ to, user, isEncrypted: secure, text: await readText(stream) });
-      done();
-    },
-    ...options,
-  });
-  // A client that rejects the certificate causes an error event.
-  server.on("error", () => {});
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => server.close());
-  const { port } = server.server.address() as AddressInfo;
-  return { mails, flags: ["--mail_server", `127.0.0.1:${port}`, "--mail_from", "chronos@example.com"] };
+async function startRelay(options?: SMTPServerOptions) {
+  const { mails, address, close } = await startMailServer(options);
+  onTestFinished(close);
+  return { mails, flags: ["--mail_server", address, "--mail_from", "chronos@example.com"] };
 }
 
 /** @param statuses of the first responses; later ones are 204 */
@@ -68,7 +50,7 @@ async function failJob(fields: object): Promise<JobFailure> {
 const owner = "ann@example.com";
 
 test("mails each owner that is an address, once the retries are used up", async () => {
-  const { mails, flags } = await startMailServer();
+  const { mails, flags } = await startRelay();
   const owners = `${owner}, data team,Bob <bob@example.com>, x@example.com\r\nBcc: eve@example.com`;
   await notifierWith(flags).notify(await failJob({ owner: owners }));
   expect(mails).toMatchObject([{ to: owner, isEncrypted: true }, { to: "bob@example.com" }]);
@@ -90,7 +72,7 @@ test.each([
   ["without TLS", { hideSTARTTLS: true, disabledCommands: ["STARTTLS"] }],
   ["with an untrusted certificate", {}],
 ])("sends a password to a server %s only if mail_require_tls is false", async (_, options) => {
-  const { mails, flags } = await startMailServer(options);
+  const { mails, flags } = await startRelay(options);
   const failure = await failJob({ owner });
   const withLogin = [...flags, "--mail_user", "drover", "--mail_password", "secret"];
   const strict = notifierWith(withLogin, { retryForMs: 0 });
@@ -102,7 +84,7 @@ test.each([
 
 test("retries a mail that is deferred, but not one that is rejected", async () => {
   const codes = [550, 451];
-  const { mails, flags } = await startMailServer({
+  const { mails, flags } = await startRelay({
     onRcptTo: (_address, _session, done) =>
       done(codes.length > 0 ? Object.assign(new Error("no"), { responseCode: codes.shift() }) : null),
   });
