@@ -1,10 +1,11 @@
-import { mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { exec } from "../../cli/host/exec";
 import { packageRoot } from "../../cli/host/paths";
 import { dependencies, peerDependencies, version } from "../../package.json";
+import { Project } from "../engine/support/project";
 import { pack, UserProject } from "./support/project";
 
 const [downloads, project] = [new UserProject(), new UserProject()];
@@ -93,6 +94,28 @@ it("can be required and imported without the cloud SDKs, and patches nothing", a
     const framework = await import("drover/framework");
     console.log(typeof Cluster, typeof policyPack, Object.keys(framework).length > 2, Module._load === load);`;
   expect(await project.run("node", ["--input-type=module", "-e", script])).toBe("function function true true\n");
+});
+
+it("runs under Pulumi in a project of ES modules", async () => {
+  const engine = await Project.make("shop", { "drover:slaves": 0, "drover:core": { ops100: { id: 1 } } });
+  const modules = new UserProject();
+  onTestFinished(() => {
+    for (const each of [engine, modules]) each.remove();
+  });
+  modules.write("package.json", '{ "type": "module" }');
+  symlinkSync(project.path("node_modules"), modules.path("node_modules"));
+  await modules.run(project.path("node_modules/.bin/drover"), ["init"]);
+
+  // What `init` wrote, with the mock providers.
+  for (const name of ["index.ts", "node_modules"]) rmSync(join(engine.folder, name));
+  symlinkSync(project.path("node_modules"), join(engine.folder, "node_modules"));
+  for (const name of ["package.json", "index.ts", "tsconfig.json", "Pulumi.yaml"]) {
+    writeFileSync(join(engine.folder, name), modules.read(name).replace(".drover/provider", "bin"));
+  }
+  const { ok, output } = await engine.run("preview");
+  expect(ok, output).toBe(true);
+  expect(output).toMatch(/docker:index:Container ops100 create/);
+  expect(output).toMatch(/^ +endpoints +:/m);
 });
 
 it("has types that a consumer's compiler accepts and enforces", async () => {
