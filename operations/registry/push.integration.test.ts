@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { docker } from "@drover/lib/test/image";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { removeTestRegistry, startTestRegistry, type TestRegistry } from "../../images/registry/test/test-registry";
+import { removeTestRegistry, startTestRegistry, type TestRegistry } from "../../services/registry/test/test-registry";
 import { createCertificateAuthority, issueServerCertificate } from "../pki/certificates";
 import { openRegistryProxy } from "./local-proxy";
 import { pushImage } from "./push-image";

@@ -1,6 +1,8 @@
-import { buildTestImage, docker, testNetwork } from "@drover/lib/test/image";
+import { docker, testNetwork } from "@drover/lib/test/image";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { hashSync } from "bcryptjs";
+import { buildImages } from "../../../cli/images/build";
+import { catalogue } from "../../../cli/images/catalogue";
 import { createCertificateAuthority, issueMemberCertificate } from "../../../operations/pki/certificates";
 
 /** Host name of the registry's certificate. */
@@ -25,12 +27,14 @@ export async function startTestRegistry(name: string): Promise<TestRegistry> {
     WRITERS_FILE: `admin:${hashSync("secret", 4)}`,
     PORT0: "5001",
   };
+  const specs = catalogue.filter((spec) => spec.name === "registry");
+  const { registry: image = "" } = await buildImages(specs, () => {});
   const container = await docker(
     ...["run", "--detach", "--network", (await testNetwork()).name, "--label", `drover.test=${name}`],
     ...["--cap-drop", "ALL"],
     ...["--publish", "127.0.0.1::5000", "--publish", "127.0.0.1::5001"],
     ...Object.entries(env).flatMap(([variable, value]) => ["--env", `${variable}=${value}`]),
-    await buildTestImage("registry"),
+    image,
   );
   const portOf = async (port: string) => Number((await docker("port", container, port)).split(":").pop());
   const [readingPort, writingPort] = [await portOf("5000"), await portOf("5001")];

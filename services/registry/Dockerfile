@@ -5,10 +5,12 @@
 #            PORT0, the write endpoint's port; READERS_FILE (optional), PEM CA certificates that readers' client certificates must chain to
 #            Each *_FILE is a path or the content itself
 #   mounts   /var/lib/registry: the images
-#   ports    5000: HTTPS, read-only; PORT0: HTTP, for writes, behind a proxy that terminates TLS
+#   ports    5000: HTTPS, read-only; PORT0: HTTP, for writes, behind a proxy that terminates TLS;
+#            it also serves POST /_drover/clean-up (lib/registry-clean-up.ts)
 #   user     root, so that no other user can change its files on a shared volume; no capabilities
 #   health   GET / on both: 200
 FROM debian:trixie-slim
+COPY node /usr/local/bin/node
 
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends docker-registry \
@@ -16,4 +18,5 @@ RUN apt-get update -qq \
 
 COPY read.yml write.yml /etc/docker/registry/
 COPY serve-registry /usr/local/bin/
+COPY registry.cjs /usr/local/lib/drover/registry.cjs
 ENTRYPOINT ["serve-registry"]
