@@ -1,11 +1,31 @@
 import { randomUUID } from "node:crypto";
-import { appendFile, mkdir, open, readdir, readlink, stat, symlink } from "node:fs/promises";
+import {
+  appendFile,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  readlink,
+  rename,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from "node:fs/promises";
 import { join } from "node:path";
 import { ownAuditFile } from "@drover/lib/auth-api";
 import { letWorkersWrite } from "../haproxy/worker-access";
 
 /** The maximum size of one replication request. */
 const partBytes = 1024 * 1024;
+
+/** Longer than any line. */
+const tailBytes = 64 * 1024;
+
+/** A file can be deleted between listing and reading it. */
+function ignoreMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== "ENOENT") throw error;
+}
 
 export const isLogName = (name: string) => /^[0-9a-f-]{36}\.log$/.test(name);
 
@@ -17,7 +37,7 @@ export class AuditFiles {
   private constructor(
     private readonly dir: string,
     /** The name of the file that this machine's proxy writes. */
-    readonly own: string,
+    public own: string,
   ) {}
 
   static async open(dir: string): Promise<AuditFiles> {
@@ -36,7 +56,37 @@ export class AuditFiles {
   /** File sizes by name. */
   async sizes(): Promise<Map<string, number>> {
     const names = (await readdir(this.dir)).filter(isLogName);
-    return new Map(await Promise.all(names.map(async (name) => [name, (await stat(this.path(name))).size] as const)));
+    const found = await Promise.all(names.map((name) => stat(this.path(name)).catch(ignoreMissing)));
+    return new Map(names.flatMap((name, index) => (found[index] ? [[name, found[index].size] as const] : [])));
+  }
+
+  /** Points the proxy, which opens the link for every line, to a new file. */
+  async rotate(): Promise<void> {
+    const name = `${randomUUID()}.log`;
+    const link = this.path(ownAuditFile);
+    await appendFile(this.path(name), "", { mode: 0o600 });
+    await letWorkersWrite(this.path(name));
+    await rm(`${link}.new`, { force: true });
+    await symlink(name, `${link}.new`);
+    await rename(`${link}.new`, link);
+    this.own = name;
+  }
+
+  /** The time of a file's last request, or 0 if it has none. */
+  async lastEntryMs(name: string, size: number): Promise<number> {
+    const tail = String(await this.part(name, Math.max(0, size - tailBytes)));
+    return Number([...tail.matchAll(/"ms":(\d+)/g)].at(-1)?.[1] ?? 0);
+  }
+
+  /** Deletes a file, and records its size so that it is not replicated back. */
+  async delete(name: string, size: number): Promise<void> {
+    await writeFile(`${this.path(name)}.deleted`, String(size));
+    await rm(this.path(name));
+  }
+
+  /** The size that a file had when it was deleted here, or 0. */
+  async deletedSize(name: string): Promise<number> {
+    return Number(await readFile(`${this.path(name)}.deleted`, "utf8").catch(ignoreMissing)) || 0;
   }
 
   /** Reads part of a file and syncs it, so that a replica is never ahead of its original after a power loss. */
@@ -56,6 +106,9 @@ export class AuditFiles {
     await appendFile(this.path(name), "", { mode: 0o600 });
     const file = await open(this.path(name), "r+");
     try {
+      // The replica was deleted during the copy, which must not leave a gap.
+      const { size } = await file.stat();
+      if (from > size) return size;
       const { bytesWritten } = await file.write(part, 0, part.length, from);
       await file.datasync();
       return from + bytesWritten;
@@ -64,8 +117,9 @@ export class AuditFiles {
     }
   }
 
-  async lines(name: string): Promise<AsyncIterable<string>> {
-    return (await open(this.path(name))).readLines()[Symbol.asyncIterator]();
+  async lines(name: string): Promise<AsyncIterable<string> | string[]> {
+    const file = await open(this.path(name)).catch(ignoreMissing);
+    return file ? file.readLines()[Symbol.asyncIterator]() : [];
   }
 
   private path(name: string): string {

@@ -9,9 +9,12 @@ import { HttpError, json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
 import { type AuditFiles, isLogName } from "./audit-files";
+import { trimAuditLog } from "./retention";
 
 /** The replication interval. For up to this long, a new entry exists on only one machine. */
 const intervalMs = 2_000;
+
+const trimIntervalMs = 10_000;
 
 const timeoutMs = 3_000;
 
@@ -40,12 +43,26 @@ export class AuditCopies {
     return (request, response) => (request.url?.startsWith(copiesPath) ? own : others)(request, response);
   }
 
-  /** Replicates until the process exits. Each peer has its own loop, so an unresponsive one delays no other. */
+  /** Replicates and trims the log until the process exits. Each peer has its own loop, so an unresponsive one delays no other. */
   start(): void {
     const follow = async (peer: string) => {
       for (;;) await Promise.all([this.tryToCopy(peer), delay(intervalMs)]);
     };
     for (const peer of this.settings.peers) void follow(peer);
+    if (this.settings.auditMb) void this.trim(this.settings.auditMb * 1024 * 1024);
+  }
+
+  private async trim(keptBytes: number): Promise<void> {
+    for (;;) {
+      await delay(trimIntervalMs, undefined, { ref: false });
+      try {
+        const files = await trimAuditLog(this.files, keptBytes);
+        if (files.length > 0)
+          this.log.warn({ files }, "deleted the oldest audit log files; see drover:retention.auditMb");
+      } catch (error) {
+        this.log.warn({ error: (error as Error).message }, "cannot trim the audit log");
+      }
+    }
   }
 
   /** Pulls the current data from all reachable peers. */
@@ -68,6 +85,7 @@ export class AuditCopies {
     const remote = JSON.parse(String(await this.get(peer, ""))) as [string, number][];
     const local = await this.files.sizes();
     for (const [name, size] of remote.filter(([name]) => isLogName(name) && name !== this.files.own)) {
+      if (!local.has(name) && size <= (await this.files.deletedSize(name))) continue;
       for (let at = local.get(name) ?? 0; at < size; ) {
         const part = await this.get(peer, `/${name}/${at}`);
         if (part.length === 0) break;

@@ -23,7 +23,11 @@ export async function lastEntries(files: AuditFiles, count: number, match: strin
   return last;
 }
 
-async function lastOf(lines: AsyncIterable<string>, count: number, match: string): Promise<Iterable<AuditEntry>> {
+async function lastOf(
+  lines: AsyncIterable<string> | string[],
+  count: number,
+  match: string,
+): Promise<Iterable<AuditEntry>> {
   const kept = new Map<string, AuditEntry>();
   const oldest = kept.keys();
   for await (const text of lines) {
