@@ -1,0 +1,71 @@
+import { appRegistry } from "../cloud-init/app-registry";
+import { stateFolder } from "./units";
+
+export interface CleanUpArgs {
+  imageDays: number;
+  glusterLogMb: number;
+  /**
+   * On a core machine: the images of the current release, which stay. Drover's other images are removed even though they
+   * were not pulled, because `up` copies them again.
+   */
+  release?: readonly string[];
+}
+
+/** Above this share of Docker's disk, images are removed early. */
+const fullPercent = 80;
+
+/** Even then, an image that has just arrived gets this long to be started. */
+const minimumAgeSeconds = 3000;
+
+/** GlusterFS appends to its logs, so they can be truncated in place. Not every machine has logrotate. */
+function glusterLines(megabytes: number): string {
+  return `[ ! -d /var/log/glusterfs ] || find /var/log/glusterfs -type f -name '*.log' -size +${megabytes}M \\
+  -exec sh -c 'tail -c ${megabytes}M "$1" >"$1.old"; : >"$1"' sh {} ';'
+`;
+}
+
+/** Docker does not record when an image was last used, so each run touches a file for every image that a container has. */
+function imageLines({ imageDays, release }: CleanUpArgs): string {
+  return `stamps=${stateFolder}/image-use
+mkdir -p $stamps
+images=$(docker image ls --no-trunc --digests --format '{{.ID}} {{.Repository}} {{.Tag}} {{.Digest}}')
+containers=$(docker ps --all --quiet)
+used=$(echo "$containers" | xargs -r docker container inspect --format '{{.Image}}' 2>/dev/null || true)
+used="$used $(echo ${(release ?? []).join(" ")} | xargs -r docker image inspect --format '{{.Id}}' 2>/dev/null || true)"
+engine=$(docker info --format '{{.DockerRootDir}} {{.DriverStatus}}')
+now=$(date +%s)
+
+# Only pulled images have a digest, except in containerd's image store.
+can_return() {
+  ${release ? "case $1 in drover/*) return 0 ;; esac" : ":"}
+  case "$1 $engine" in ${appRegistry.host}:${appRegistry.port}/*) ;; *io.containerd.snapshotter*) return 1 ;; esac
+  [ "$2" != '<none>' ]
+}
+is_full() { [ "$(df --output=pcent "\${engine%% *}" | tr -dc 0-9)" -ge ${fullPercent} ]; }
+
+for stamp in $(ls $stamps); do
+  case $images in *"$stamp"*) ;; *) rm "$stamps/$stamp" ;; esac
+done
+echo "$images" | while read -r id repository tag digest; do
+  [ -n "$id" ] || continue
+  case $used in *"$id"*) touch "$stamps/$id" || true; continue ;; esac
+  [ -e "$stamps/$id" ] || touch "$stamps/$id" || continue
+  name=$repository:$tag
+  [ "$tag" != '<none>' ] || name=$repository@$digest
+  # A slave's units name the images of its services.
+  if can_return "$repository" "$digest" && ! grep -qsF " $name" /etc/systemd/system/*.service; then
+    echo "$((now - $(stat -c %Y "$stamps/$id"))) $name"
+  fi
+done | sort -rn | uniq | while read -r age name; do
+  if [ "$age" -ge ${Math.ceil(imageDays * 86_400)} ] || { [ "$age" -ge ${minimumAgeSeconds} ] && is_full; }; then
+    # Without --force, Docker refuses if a container has been created from it meanwhile.
+    if docker image rm "$name" >/dev/null; then echo "removed $name"; fi
+  fi
+done
+`;
+}
+
+/** The hourly script that truncates GlusterFS's logs and removes unused images that can be pulled again. */
+export function renderCleanUp(args: CleanUpArgs): string {
+  return `set -eu\n${glusterLines(args.glusterLogMb)}\n${imageLines(args)}`;
+}
