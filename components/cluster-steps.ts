@@ -22,6 +22,7 @@ import type { Declaration } from "./declaration";
 import { builtImages } from "./images";
 import type { LocalSetUp } from "./local-setup";
 import { type Access, type CoreHost, connectToCoreMachine } from "./machines/core-host";
+import { coreHousekeeping, slaveHousekeeping } from "./machines/housekeeping";
 import type { CoreMachine } from "./machines/machine";
 import { PoolGuards } from "./machines/pool-guards";
 import { copySecrets } from "./machines/secrets";
@@ -91,10 +92,15 @@ export function createFoundation(
   );
   const logins = internalAuth ? identity.seeds.apply((seeds) => new Logins(seeds)) : undefined;
   const secrets = {
-    core: [...storageSecrets("server", environment, identity, child), ...(logins ? [coreKeyring(logins)] : [])],
+    core: [
+      ...storageSecrets("server", environment, identity, child),
+      ...(logins ? [coreKeyring(logins)] : []),
+      coreHousekeeping(environment, local, identity, logins),
+    ],
     slave: [
       ...storageSecrets("client", environment, identity, child),
       ...(logins ? [slaveLogins(environment, logins)] : []),
+      slaveHousekeeping(environment),
     ],
   };
   const userData = new UserData(environment, local, secrets, identity);

@@ -54,5 +54,7 @@ export interface AuthApiSettings {
   peers: readonly string[];
   /** Authenticate the edges to each other. The first is sent; all are accepted. */
   credentials: readonly Credentials[];
+  /** How much of the newest audit log is kept. Default: all of it. */
+  auditMb?: number;
   oidc?: OidcSettings & { frontDoor: string; sessionKey: string };
 }

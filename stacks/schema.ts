@@ -2,6 +2,7 @@ import * as z from "zod";
 import { cloudNames, sections } from "./clouds";
 import { policy } from "./policy-schema";
 import { backupSettings } from "./settings/backup";
+import { housekeepingSettings } from "./settings/housekeeping";
 import { machineSettings } from "./settings/machines";
 import { monitoringSettings } from "./settings/monitoring";
 import { networkSettings } from "./settings/network";
@@ -20,6 +21,7 @@ export const configuration = z.strictObject({
   ...storageSettings,
   ...backupSettings,
   ...monitoringSettings,
+  ...housekeepingSettings,
   ...serviceSettings,
   ...securitySettings,
   ...sections,

@@ -9,9 +9,10 @@ import type { Environment } from "../../stacks/environment";
 import { imageNamesOf, optionalImageNames } from "../../stacks/settings/services";
 import { writeAtomically } from "../compile/stamp";
 import { dockerInfo } from "../host/docker-info";
-import { imagesFile, stateDir } from "../host/paths";
+import { cacheDir, imagesFile, stateDir } from "../host/paths";
 import { buildImages, hasImages } from "../images/build";
 import { appImage, catalogue, type ImageSpec } from "../images/catalogue";
+import { keptImageDays, removeOldImages } from "../images/old-images";
 import { referencesOf } from "../images/references";
 import { ensureStore, type StoredImage, storeCreatedAt, storeName } from "../images/store";
 import { claimStore, releaseOtherStores } from "../images/store-claims";
@@ -66,6 +67,21 @@ function record(setUp: LocalSetUp): void {
   if (readText(imagesFile) !== text) writeAtomically(imagesFile, text);
 }
 
+const referencesIn = ({ images, appImages }: Partial<LocalSetUp>) =>
+  Object.values({ ...images }).concat(Object.values({ ...appImages }));
+
+/** Protects these images from other projects' clean-up, and removes those that have been unused for long. */
+function claimImages(setUp: LocalSetUp): Promise<void> {
+  const previous = referencesIn(JSON.parse(readText(imagesFile) ?? "{}"));
+  return removeOldImages({
+    cacheDir,
+    project: stateDir,
+    current: referencesIn(setUp),
+    previous,
+    keepDays: keptImageDays(),
+  });
+}
+
 /** Writes the image tags for a preview, without building anything. */
 export async function recordImages(environment: Environment): Promise<void> {
   record(await describe(environment));
@@ -85,6 +101,7 @@ export async function imagesStep(environment?: Environment): Promise<Step> {
     name: "images",
     limitMinutes: 15,
     async check() {
+      await claimImages(setUp);
       const isReady = (await Promise.all([hasImages(references), hasStore()])).every(Boolean);
       if (isReady) record(setUp);
       return isReady;

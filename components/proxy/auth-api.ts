@@ -30,6 +30,7 @@ export function authApiParts(
         const settings: AuthApiSettings = {
           peers: core.filter((other) => other.id !== id).map(({ address }) => `http://${address}:${edgePort}`),
           credentials: seeds.map((seed) => ({ user: "audit", password: derive(seed, "audit log").toString("hex") })),
+          auditMb: environment.retention.auditMb,
           ...(oidc && { oidc: { ...oidc, frontDoor: publicUrl(environment), sessionKey } }),
         };
         return JSON.stringify(settings);

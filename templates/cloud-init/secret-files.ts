@@ -12,9 +12,11 @@ export interface SecretFiles {
   units: readonly string[];
   /** True if the units pick up changes themselves and must not be restarted. */
   reread?: boolean;
+  /** A shell command that applies the files whenever they change. If it fails, the next delivery runs it again. */
+  run?: string;
 }
 
-const markerDirectory = "/etc/drover/delivered";
+export const markerDirectory = "/etc/drover/delivered";
 
 /** The marker file, written after the files are delivered and the units restarted. Holds their digest and paths. */
 function markerFile(name: string): string {
@@ -34,7 +36,7 @@ export function awaitSecrets(secrets: readonly Pick<SecretFiles, "name" | "units
   );
 }
 
-function deliveryLines({ name, files, units, reread }: SecretFiles): string {
+function deliveryLines({ name, files, units, reread, run }: SecretFiles): string {
   const sorted = Object.entries(files).sort();
   const digest = createHash("sha256").update(JSON.stringify(sorted)).digest("hex");
   return [
@@ -44,6 +46,7 @@ function deliveryLines({ name, files, units, reread }: SecretFiles): string {
     ...(units.length > 0 && !reread
       ? [`  [ ! -e ${markerFile(name)} ] || systemctl try-restart ${units.join(" ")}`]
       : []),
+    ...(run ? [`  ${run}`] : []),
     `  printf '%s\\n' ${digest} ${sorted.map(([path]) => path).join(" ")} | install -D -m 0600 /dev/stdin ${markerFile(name)}`,
     "fi\n",
   ].join("\n");

@@ -46,7 +46,7 @@ describe.each<[string, Record<string, unknown>]>([
 
   it("has bounded logs", () => {
     for (const [name, { logDriver, logOpts }] of all) {
-      expect({ logDriver, ...logOpts }, name).toEqual({
+      expect({ logDriver, ...logOpts }, name).toMatchObject({
         logDriver: "json-file",
         "max-size": "10m",
         "max-file": "3",

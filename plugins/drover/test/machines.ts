@@ -10,7 +10,17 @@ import { adminUser, renderMetaData, renderUserData, type UserDataArgs } from "..
 const room = "drover.test=gluster";
 
 /** The network of each test file, and of the bench, by the third octet of its addresses. */
-const thirdOctets = { volume: 7, tls: 8, bench: 9, secrets: 10, own: 11, cluster: 12, reserve: 13, mixed: 14 } as const;
+const thirdOctets = {
+  volume: 7,
+  tls: 8,
+  bench: 9,
+  secrets: 10,
+  own: 11,
+  cluster: 12,
+  reserve: 13,
+  mixed: 14,
+  housekeeping: 31,
+} as const;
 
 /** A test machine's user data, except its name and key. */
 export type Role = Pick<UserDataArgs, "packages" | "files" | "units">;
