@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { confinementProblems } from "@drover/lib/marathon/model/confinement";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 import { stackEnvironment } from "../cli/pulumi/stack";
 import { testApp, testName } from "../cli/verify/test-app";
 import { checkDefinitions } from "../components/apps/check-definitions";
@@ -11,7 +12,9 @@ import { readDependentJob, readScheduledJob } from "../services/chronos/model/jo
 const pod = "apps/rabbitworker/pod.json";
 
 /** All definitions except the pod, and Chronos's, which the Pulumi program completes. */
-const files = execFileSync("git", ["ls-files", "apps/*/*.json", ":!apps/chronos", `:!${pod}`], { encoding: "utf8" })
+const files = execFileSync("git", ["ls-files", "apps/*/*.json", "apps/*/group.yaml", ":!apps/chronos", `:!${pod}`], {
+  encoding: "utf8",
+})
   .trim()
   .split("\n");
 
@@ -26,7 +29,7 @@ test.each(files)("%s can be declared unchanged", (file) => declare(file));
 const confinement = { confine_tasks: true, unconfined: [], volume_users: [] };
 
 test.each<[string, Record<string, unknown>]>([
-  ...files.map((file): [string, Record<string, unknown>] => [file, JSON.parse(readFileSync(file, "utf8"))]),
+  ...files.map((file): [string, Record<string, unknown>] => [file, parse(readFileSync(file, "utf8"), { merge: true })]),
   ["the app of `drover verify`", { id: testName, ...testApp("a", true) }],
 ])("%s uses only its own volumes and needs no host access", (_, definition) => {
   if (definition.name) {

@@ -1,5 +1,5 @@
 # apache2 with its sites and their files mounted at /etc/apache2/sites-enabled and /srv.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends apache2 \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /usr/share/man/* /var/www/html \

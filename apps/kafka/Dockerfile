@@ -2,10 +2,10 @@
 #
 #   KAFKA_ID      the broker id: 1, 2 or 3
 #   HOST, PORT0   the advertised address; Marathon sets both
-FROM debian:bookworm-slim AS java
+FROM debian:trixie-slim AS java
 # The package links its manual pages into a folder that slim images lack.
 RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
- && apt-get install -y -qq --no-install-recommends openjdk-17-jre-headless \
+ && apt-get install -y -qq --no-install-recommends openjdk-21-jre-headless \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /usr/share/man/*
 
 FROM java AS jars

@@ -1,7 +1,6 @@
-# The miner framework, pool and miners: one program, whose arguments select the role. `drover push` bundles it.
-FROM debian:bookworm-slim
-RUN apt-get update -qq \
- && apt-get install -y -qq --no-install-recommends nodejs \
- && apt-get clean && rm -rf /var/lib/apt/lists/* /usr/share/man/*
+# The miner framework, pool and miners: one program, whose arguments select the role.
+# Drover adds the program's bundle and Node.js to the build context.
+FROM debian:trixie-slim
+COPY node /usr/local/bin/node
 COPY miner.cjs /usr/local/lib/miner.cjs
 ENTRYPOINT ["node", "/usr/local/lib/miner.cjs"]

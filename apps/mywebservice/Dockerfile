@@ -1,6 +1,6 @@
 # A small REST service, single-threaded with Bottle (single.py) or multi-threaded with Tornado (multi.py).
 # The optional argument is the port; the default is 16666.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends python3 \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /usr/share/man/*

@@ -3,7 +3,7 @@
 #   BROKER_URL     amqp://user:password@host:port
 #   MARATHON_URL   used to discover the service's tasks
 #   SERVICE_URL    the service's URL; if set, Marathon is not queried
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends python3 \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /usr/share/man/*

@@ -2,7 +2,7 @@
 #
 #   GIT_URL      https://, http://, git:// or ssh://; default: a repository inside the image, with the example
 #   GIT_BRANCH   default: main
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends ca-certificates git puma ruby-sinatra \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /usr/share/man/*

@@ -27,7 +27,7 @@ async function testAll(round: number): Promise<void> {
   console.log(`round ${round}: ${durations.join(", ")}`);
 }
 
-describe("every app of apps/ on one cluster", () => {
+describe("the examples of the environment `workloads` on one cluster", () => {
   it("is healthy after one `up`, in less than 4 GB of memory", async () => {
     expect(await cluster.healthy(10)).not.toEqual([]);
     expect(await totalMb(environment)).toBeLessThan(4000);
