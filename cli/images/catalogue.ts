@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { appFolder } from "../../components/apps/app-folder";
 import { imageNames, optionalImageNames } from "../../stacks/settings/services";
@@ -49,13 +49,20 @@ export const catalogue: readonly ImageSpec[] = [
   { ...own("apps", "postgis"), tag: "postgis:15-3.3" },
 ];
 
+/** Adds Node.js to the context of a Dockerfile that copies it and has none of its own. */
+function withNode(spec: ImageSpec): ImageSpec {
+  const dockerfile = join(spec.folder, "Dockerfile");
+  const copiesNode = existsSync(dockerfile) && /^COPY node /m.test(readFileSync(dockerfile, "utf8"));
+  return copiesNode && !existsSync(join(spec.folder, "node")) ? { ...spec, fetched: nodeBinary } : spec;
+}
+
 /** The image of an app: from the project's apps/, or else from the package's examples. */
 export function appImage(name: string): ImageSpec {
   const folder = appFolder(name) ?? join(root, "apps", name);
-  if (folder === join(packageRoot, "apps", name)) return { ...own("apps", name), stored: false };
+  if (folder === join(packageRoot, "apps", name)) return withNode({ ...own("apps", name), stored: false });
   const entry = join(folder, "main.ts");
   const program: Target = { entry, output: join(bundlesDir, name), base: root, isStandalone: true };
-  return { name, folder, ...(existsSync(entry) && { program }), stored: false };
+  return withNode({ name, folder, ...(existsSync(entry) && { program }), stored: false });
 }
 
 /** The catalogue and the images of all other apps. */

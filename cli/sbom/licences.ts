@@ -2,7 +2,7 @@ import { docFolder } from "../images/part";
 import { summarize } from "../pulumi/recovery";
 import type { Contents } from "./contents";
 
-/** Licences that require at most attribution. A compound expression is listed exactly as its package writes it. */
+/** Licences that place no conditions on the other software in an image. A compound expression is listed exactly as its package writes it. */
 const allowed = new Set([
   "0BSD",
   "Apache-2.0",
@@ -10,6 +10,9 @@ const allowed = new Set([
   "BSD-3-Clause",
   "BSL-1.0",
   "CC0-1.0 OR BSD-2-Clause",
+  // Libraries of Cassandra and HDFS. Their sources are on Maven Central, as these licences require.
+  "EPL-1.0",
+  "EPL-2.0",
   "ISC",
   "MIT",
   "Unlicense",

@@ -54,7 +54,7 @@ const app = z.strictObject({
   definition: z.string().regex(/^[^/].*\.(jsonc?|ya?ml)$/, "the path of a JSON or YAML file from the project's root"),
   /** Environment variables, which override the file's. */
   variables: z.record(z.string(), z.string()).default({}),
-  /** Sizes, zones and variables by app, as for `drover install --set`. */
+  /** Sizes, zones and variables by app, like the `--set` option of `drover install`. */
   settings: z.record(z.string(), z.union([z.string(), z.number()], "a text or a number")).optional(),
   /** Secret variables. Set them with `pulumi config set --secret --path`. */
   secrets: z.record(z.string(), z.string()).default({}),
