@@ -7,17 +7,25 @@ import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { ChronosApi } from "./test/chronos-api";
 import type { ChronosProcess } from "./test/chronos-process";
+import { startMailServer } from "./test/mail-server";
 import { containerLabel, TestCluster } from "./test/test-cluster";
 
 const secretsKey = "test key";
 let cluster: TestCluster;
 let chronos: ChronosProcess;
+let relay: Awaited<ReturnType<typeof startMailServer>>;
 beforeAll(async () => {
+  relay = await startMailServer();
   cluster = await TestCluster.start();
-  chronos = await cluster.chronos("/alone", { secrets_key: secretsKey });
+  chronos = await cluster.chronos("/alone", {
+    secrets_key: secretsKey,
+    mail_server: relay.address,
+    mail_from: "chronos@example.com",
+  });
   await chronos.waitUntilReady();
 }, 180_000);
 afterAll(() => cluster?.mesos.remove(), 60_000);
+afterAll(() => relay?.close());
 afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(cluster.mesos.logs());
 });
@@ -55,6 +63,13 @@ test("a failed run is retried up to its limit, and the history lists every attem
   ]);
   expect(taskStatHistory[0]).toMatchObject({ jobName: "third", duration: expect.stringMatching(/^\d+s$/) });
 }, 60_000);
+
+test("the owner of a job that fails is mailed its exit status", async () => {
+  const job = { name: "broken", command: "exit 3", schedule: "R1//PT1H", retries: 0, owner: "ann@example.com" };
+  await chronos.call("POST", "iso8601", { ...job, ...small });
+  await waitFor("the mail", () => relay.mails.length > 0, 60_000);
+  expect(relay.mails).toMatchObject([{ to: job.owner, text: expect.stringMatching(/'broken' failed!.*status 3/s) }]);
+}, 90_000);
 
 test("a sealed variable is decrypted for the task, and one sealed with another key is rejected", async () => {
   const outputFile = join(cluster.mesos.directory, "sealed");
