@@ -15,6 +15,7 @@ const allowed = new Set([
   "EPL-2.0",
   "ISC",
   "MIT",
+  "MIT-0",
   "Unlicense",
 ]);
 
