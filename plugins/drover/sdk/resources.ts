@@ -45,6 +45,21 @@ class ClusterResource extends pulumi.CustomResource {
   }
 }
 
+type ResourceClass<Inputs> = new (
+  name: string,
+  args: Args<Inputs>,
+  opts?: pulumi.CustomResourceOptions,
+) => ClusterResource;
+
+/** The base class of a resource that has no outputs. @param secrets the inputs to encrypt */
+function resource<Inputs>(type: string, secrets: string[] = []): ResourceClass<Inputs> {
+  return class extends ClusterResource {
+    constructor(name: string, args: Args<Inputs>, opts?: pulumi.CustomResourceOptions) {
+      super(type, name, args, opts, [], secrets);
+    }
+  };
+}
+
 /** The cluster's certificate authority, certificate, SSH key and password. */
 export class Identity extends ClusterResource {
   /** The current signing CA. To verify certificates, use {@link authorities}. */
@@ -76,18 +91,10 @@ export class Identity extends ClusterResource {
 }
 
 /** The SSH keys and CAs that a running machine trusts. */
-export class MachineTrust extends ClusterResource {
-  constructor(name: string, args: Args<MachineTrustInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("MachineTrust", name, args, opts);
-  }
-}
+export class MachineTrust extends resource<MachineTrustInputs>("MachineTrust") {}
 
 /** Records the rotation step that all its dependencies have applied. */
-export class RotationDone extends ClusterResource {
-  constructor(name: string, args: Args<RotationDoneInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("RotationDone", name, args, opts);
-  }
-}
+export class RotationDone extends resource<RotationDoneInputs>("RotationDone") {}
 
 /** A certificate for internal TLS, signed by the cluster's CA. */
 export class Certificate extends ClusterResource {
@@ -110,60 +117,28 @@ export class OwnMachine extends ClusterResource {
 }
 
 /** Waits until a machine accepts connections and has its images. */
-export class MachineReady extends ClusterResource {
-  constructor(name: string, args: Args<MachineReadyInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("MachineReady", name, args, opts);
-  }
-}
+export class MachineReady extends resource<MachineReadyInputs>("MachineReady") {}
 
 /** Secret files, which are copied over SSH to keep them out of user data. */
-export class MachineFiles extends ClusterResource {
-  constructor(name: string, args: Args<MachineFilesInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("MachineFiles", name, args, opts);
-  }
-}
+export class MachineFiles extends resource<MachineFilesInputs>("MachineFiles") {}
 
 /** The files and folders that a core service mounts, on its machine. */
-export class ServiceFiles extends ClusterResource {
-  constructor(name: string, args: Args<ServiceFilesInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("ServiceFiles", name, args, opts);
-  }
-}
+export class ServiceFiles extends resource<ServiceFilesInputs>("ServiceFiles") {}
 
 /** A health gate: it holds a change back until the previously changed member is healthy. */
-export class Gate extends ClusterResource {
-  constructor(name: string, args: Args<GateInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("Gate", name, args, opts);
-  }
-}
+export class Gate extends resource<GateInputs>("Gate") {}
 
 /** Drains a slave before it is deleted. */
-export class Drain extends ClusterResource {
-  constructor(name: string, args: Args<DrainInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("Drain", name, args, opts);
-  }
-}
+export class Drain extends resource<DrainInputs>("Drain") {}
 
 /** Keeps a scale set with persistent volumes from being deleted or replaced without permission. */
-export class PoolGuard extends ClusterResource {
-  constructor(name: string, args: Args<PoolGuardInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("PoolGuard", name, args, opts);
-  }
-}
+export class PoolGuard extends resource<PoolGuardInputs>("PoolGuard") {}
 
 /** Lets a core machine be replaced only while the others are healthy without it. */
-export class QuorumGuard extends ClusterResource {
-  constructor(name: string, args: Args<QuorumGuardInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("QuorumGuard", name, args, opts);
-  }
-}
+export class QuorumGuard extends resource<QuorumGuardInputs>("QuorumGuard") {}
 
 /** Guards a core machine until its QuorumGuard exists again. */
-export class EarlyGuard extends ClusterResource {
-  constructor(name: string, args: Args<QuorumGuardInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("EarlyGuard", name, args, opts);
-  }
-}
+export class EarlyGuard extends resource<QuorumGuardInputs>("EarlyGuard") {}
 
 /** The wanted core machines. It rejects an unsafe resize. */
 export class CoreSize extends ClusterResource {
@@ -184,25 +159,13 @@ export class CoreVersion extends ClusterResource {
 }
 
 /** Moves ZooKeeper's and the masters' data to a resized core. */
-export class CoreHandOver extends ClusterResource {
-  constructor(name: string, args: Args<Ensemble>, opts?: pulumi.CustomResourceOptions) {
-    super("CoreHandOver", name, args, opts);
-  }
-}
+export class CoreHandOver extends resource<Ensemble>("CoreHandOver") {}
 
 /** Waits until ZooKeeper and the masters are healthy after a resize. */
-export class CoreSettled extends ClusterResource {
-  constructor(name: string, args: Args<CoreSettledInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("CoreSettled", name, args, opts);
-  }
-}
+export class CoreSettled extends resource<CoreSettledInputs>("CoreSettled") {}
 
 /** Records how many slaves are recreated at a time, and in which order. */
-export class RollingUpdate extends ClusterResource {
-  constructor(name: string, args: Args<RollingPlan>, opts?: pulumi.CustomResourceOptions) {
-    super("RollingUpdate", name, args, opts);
-  }
-}
+export class RollingUpdate extends resource<RollingPlan>("RollingUpdate") {}
 
 /** Waits until the whole cluster responds. */
 export class ClusterReady extends ClusterResource {
@@ -214,52 +177,24 @@ export class ClusterReady extends ClusterResource {
 }
 
 /** Sets the ACLs of all ZooKeeper nodes. */
-export class ZooKeeperRights extends ClusterResource {
-  constructor(name: string, args: Args<ZooKeeperRightsInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("ZooKeeperRights", name, args, opts, [], ["owners"]);
-  }
-}
+export class ZooKeeperRights extends resource<ZooKeeperRightsInputs>("ZooKeeperRights", ["owners"]) {}
 
 const secretInputs = ["secrets", "secretsKey"];
 
 /** An app on the cluster's Marathon. */
-export class MarathonApp extends ClusterResource {
-  constructor(name: string, args: Args<MarathonWorkloadInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("MarathonApp", name, args, opts, [], secretInputs);
-  }
-}
+export class MarathonApp extends resource<MarathonWorkloadInputs>("MarathonApp", secretInputs) {}
 
 /** A group on the cluster's Marathon. */
-export class MarathonGroup extends ClusterResource {
-  constructor(name: string, args: Args<MarathonWorkloadInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("MarathonGroup", name, args, opts, [], secretInputs);
-  }
-}
+export class MarathonGroup extends resource<MarathonWorkloadInputs>("MarathonGroup", secretInputs) {}
 
 /** A local image, pushed to the cluster's registry. */
-export class AppImage extends ClusterResource {
-  constructor(name: string, args: Args<AppImageInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("AppImage", name, args, opts, [], ["password"]);
-  }
-}
+export class AppImage extends resource<AppImageInputs>("AppImage", ["password"]) {}
 
 /** A job on the cluster's Chronos. */
-export class ChronosJob extends ClusterResource {
-  constructor(name: string, args: Args<ChronosJobInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("ChronosJob", name, args, opts, [], secretInputs);
-  }
-}
+export class ChronosJob extends resource<ChronosJobInputs>("ChronosJob", secretInputs) {}
 
 /** A declared block volume. It can grow, but not change otherwise. */
-export class BlockVolume extends ClusterResource {
-  constructor(name: string, args: Args<BlockVolumeInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("BlockVolume", name, args, opts);
-  }
-}
+export class BlockVolume extends resource<BlockVolumeInputs>("BlockVolume") {}
 
 /** The shared volume. It completes when all bricks are up and healed. */
-export class GlusterVolume extends ClusterResource {
-  constructor(name: string, args: Args<GlusterVolumeInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("GlusterVolume", name, args, opts);
-  }
-}
+export class GlusterVolume extends resource<GlusterVolumeInputs>("GlusterVolume") {}
