@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { poll, retry } from "./poll";
+import { poll, retry, untilAborted, withDeadline } from "./poll";
 
 const patient = { timeoutMs: Number.POSITIVE_INFINITY, intervalMs: 1 };
 const once = { timeoutMs: 0, intervalMs: 1 };
@@ -32,4 +32,19 @@ test("retry throws the last error on timeout, and a non-retryable error immediat
   await expect(retry(action, { ...patient, retryIf: ({ message }) => message === "busy" })).rejects.toThrow("fatal");
   await expect(retry(action, once)).rejects.toThrow("fatal");
   expect(action).toHaveBeenCalledTimes(3);
+});
+
+test("withDeadline passes on a result or an error, and rejects work that never settles", async () => {
+  const timeout = new Error("too late");
+  expect(await withDeadline(Promise.resolve(1), 60_000, timeout)).toBe(1);
+  await expect(withDeadline(Promise.reject(new Error("failed")), 60_000, timeout)).rejects.toThrow("failed");
+  await expect(withDeadline(new Promise(() => {}), 0, timeout)).rejects.toBe(timeout);
+});
+
+test("untilAborted rejects with the reason of the signal", async () => {
+  const controller = new AbortController();
+  expect(await untilAborted(Promise.resolve(1), controller.signal)).toBe(1);
+  const pending = untilAborted(new Promise(() => {}), controller.signal);
+  controller.abort(new Error("cancelled"));
+  await expect(pending).rejects.toThrow("cancelled");
 });

@@ -52,3 +52,20 @@ export async function retry<T>(
   if (!success) throw lastError;
   return success.value;
 }
+
+/** Rejects with `error` unless `work` settles in time. It does not stop the work. */
+export function withDeadline<T>(work: Promise<T>, timeoutMs: number, error: Error): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(reject, timeoutMs, error);
+    work.finally(() => clearTimeout(timer)).then(resolve, reject);
+  });
+}
+
+/** Rejects with the signal's reason when it is aborted, even if `work` ignores the signal. */
+export function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal.reason);
+    signal.addEventListener("abort", abort, { once: true });
+    work.finally(() => signal.removeEventListener("abort", abort)).then(resolve, reject);
+  });
+}

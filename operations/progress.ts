@@ -1,26 +1,13 @@
-import { credentials } from "@grpc/grpc-js";
-import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
-import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
+import type { EngineLog } from "./plugin-server";
 
 /** Reports what a resource is waiting for. A "warning" stays in the output after the update. */
 export type Progress = (text: string, warning?: "warning") => void;
 
-/**
- * Logs a resource's progress to the Pulumi engine, skipping consecutive duplicates.
- * @param engine the engine address that Pulumi passes to the provider
- */
-export function progressTo(engine: string, urn: string): Progress {
-  const client = new EngineClient(engine, credentials.createInsecure());
+/** Logs a resource's progress to the Pulumi engine, skipping consecutive duplicates. */
+export function progressTo(log: EngineLog, urn: string): Progress {
   let previous = "";
   return (text, warning) => {
-    if (text === previous) return;
+    if (text !== previous) log.write(warning ?? "status", text, urn);
     previous = text;
-    const request = new LogRequest();
-    request.setSeverity(warning ? LogSeverity.WARNING : LogSeverity.INFO);
-    request.setUrn(urn);
-    request.setMessage(text);
-    request.setEphemeral(!warning);
-    // Ignore errors: a lost status line is harmless, and this process exits with the engine.
-    client.log(request, () => {});
   };
 }

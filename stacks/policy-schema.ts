@@ -30,8 +30,6 @@ export const ruleNames = [
   "backups",
 ] as const;
 
-export type RuleName = (typeof ruleNames)[number];
-
 const name = z.string().regex(/^[A-Za-z0-9._-]{1,64}$/, "letters, digits, dots, dashes and underscores");
 
 /** The levels and parameters of the policy pack's rules. */

@@ -1,8 +1,8 @@
-import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseUrn, settingsType } from "../../stacks/cluster-resources";
 import { ExecError } from "../host/exec";
+import { withTemporaryFolder } from "../host/files";
 import { nameOf } from "../pulumi/deployment";
 import { previewSteps } from "../pulumi/preview";
 import { summarize } from "../pulumi/recovery";
@@ -34,8 +34,7 @@ function errorsIn(output: string): string {
 
 /** What an update would change if the environment's file had this number of slaves. The file is not touched. */
 export async function previewWith(stack: string, slaves: number): Promise<Step[]> {
-  const folder = mkdtempSync(join(tmpdir(), "drover-autoscale-"));
-  try {
+  return withTemporaryFolder("autoscale", async (folder) => {
     const copy = join(folder, `Pulumi.${stack}.yaml`);
     copyFileSync(configFile(stack), copy);
     await setSlaves(stack, slaves, copy);
@@ -44,12 +43,10 @@ export async function previewWith(stack: string, slaves: number): Promise<Step[]
     return steps
       .filter(({ urn }) => parseUrn(urn).type !== settingsType)
       .map(({ op, urn, diffReasons }) => ({ op, urn, diffReasons }));
-  } catch (error) {
+  }).catch((error) => {
     const errors = error instanceof ExecError ? errorsIn(error.output) : "";
     throw errors ? new Error(`cannot autoscale ${stack}: the preview of its environment fails\n${errors}`) : error;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  });
 }
 
 /**

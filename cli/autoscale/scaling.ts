@@ -1,5 +1,6 @@
 import type { Member } from "../../operations/ready/checks";
-import { operationFiles, readIfExists, replaceFile } from "../pulumi/shared-records";
+import { readIfExists, replaceFile } from "../host/files";
+import { operationFiles } from "../pulumi/shared-records";
 import type { Step } from "./plan";
 
 // A smaller number in the environment file may be somebody's unapplied edit, and the stack's outputs change before

@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
-import { createInterface } from "node:readline/promises";
-import { Writable } from "node:stream";
+import { promptHidden } from "../terminal/ask";
 
 /** The password from `--password-file` or `DROVER_BACKUP_PASSWORD`. */
 export function givenPassword(passwordFile: string | undefined): string | undefined {
@@ -21,19 +20,10 @@ export function givenPassword(passwordFile: string | undefined): string | undefi
   return password;
 }
 
-async function promptHidden(question: string): Promise<string> {
-  const output = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const terminal = createInterface({ input: process.stdin, output, terminal: true });
-  const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
-  process.stderr.write(question);
-  try {
-    const answer = await Promise.race([terminal.question("").catch(() => ""), closed]);
-    if (answer === "") throw new Error("no password was entered");
-    return answer;
-  } finally {
-    terminal.close();
-    process.stderr.write("\n");
-  }
+async function readPassword(question: string): Promise<string> {
+  const password = await promptHidden(question);
+  if (password === "") throw new Error("no password was entered");
+  return password;
 }
 
 /** @param confirm prompt twice, because a mistyped password would lock the user out of a new repository */
@@ -41,7 +31,7 @@ export async function promptPassword(location: string, confirm: boolean): Promis
   if (!process.stdin.isTTY) {
     throw new Error(`${location} needs a password. Set DROVER_BACKUP_PASSWORD, or use --password-file.`);
   }
-  const password = await promptHidden(`Password for ${location}: `);
-  if (confirm && (await promptHidden("Repeat the password: ")) !== password) throw new Error("the passwords differ");
+  const password = await readPassword(`Password for ${location}: `);
+  if (confirm && (await readPassword("Repeat the password: ")) !== password) throw new Error("the passwords differ");
   return password;
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import type { SavedState } from "../../operations/backup/contents";
 import { writeStateCopy } from "../../operations/backup/state-copy";
@@ -7,6 +7,7 @@ import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { repositoryFolder } from "../../stacks/settings/backup";
 import { coreTargets } from "../cluster/ssh-targets";
+import { readIfExists } from "../host/files";
 import { pulumiEnv } from "../pulumi/pulumi-env";
 import { configFile, outputs, pulumi } from "../pulumi/stack";
 import { say } from "../terminal/progress";
@@ -29,7 +30,7 @@ export async function collectState(stack: string, core: readonly SshTarget[]): P
     environmentFile: readFileSync(configFile(stack), "utf8"),
     deployment: JSON.stringify(exported),
     passphrase: exported.deployment?.secrets_providers?.type === "passphrase" ? currentPassphrase() : undefined,
-    knownHosts: knownHostsFile && existsSync(knownHostsFile) ? readFileSync(knownHostsFile, "utf8") : "",
+    knownHosts: (knownHostsFile && readIfExists(knownHostsFile)) ?? "",
   };
 }
 

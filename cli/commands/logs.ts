@@ -1,13 +1,14 @@
 import { nameOf } from "@drover/lib/definitions/workloads";
 import { type LogOptions, printAppLog } from "@drover/lib/marathon/app-log";
+import { ServerSentEventParser } from "@drover/lib/marathon/server-sent-events";
 import type { Command } from "commander";
 import { findWorkload } from "../apps/find";
+import type { ClusterApi } from "../cluster/api";
 import { type Cluster, withCluster, withClusterApi } from "../cluster/cluster";
 import { sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith, wholeNumber } from "../command-line";
 import { printJobLog } from "../jobs/jobs";
 import { savedLogin } from "../login/saved-login";
-import { printFromConsole } from "../logs/console-log";
 import { machineLog, printFromMachines, serviceLog } from "../logs/machine-log";
 import { stackEnvironment } from "../pulumi/stack";
 
@@ -82,4 +83,25 @@ async function printLog(cluster: Cluster, name: string, options: Options): Promi
   if (!hasTasks) warn(`${nameOf(found)} ${options.previous ? "has no previous task" : "has not started yet"}`);
   else if (isEmpty && options.lines > 0) warn(`${nameOf(found)} has written no output`);
   return hasTasks;
+}
+
+/** The console sends a keep-alive every 10 s. */
+const timeoutMs = 30_000;
+
+/** Prints an app's output through the console, for users without SSH access. */
+async function printFromConsole(
+  api: ClusterApi,
+  id: string,
+  { lines, follow, previous }: LogOptions,
+  print: (text: string) => void,
+) {
+  const answer = await api.open(
+    "frontDoor",
+    `/api/log${id}?lines=${lines}&follow=${follow}${previous ? "&previous=true" : ""}`,
+    { timeoutMs },
+  );
+  const parser = new ServerSentEventParser();
+  for await (const text of answer.setEncoding("utf8")) {
+    for (const { data } of parser.push(text)) print(JSON.parse(data));
+  }
 }

@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { SshConnection } from "../../operations/ssh/connection";
 import { exitCodes } from "../command-line";
 import { addVolumes } from "./volumes";
 
@@ -10,7 +11,6 @@ const { exec, close, connect, request } = vi.hoisted(() => ({
   request: vi.fn(),
 }));
 
-vi.mock("../../operations/ssh/connection", () => ({ SshConnection: { connect } }));
 vi.mock("../terminal/ask", () => ({ isConfirmed: async () => false }));
 vi.mock("../cluster/cluster", () => {
   const machines = [0, 1].map((n) => ({ hostname: `slave-00${n}`, address: `10.0.0.2${n}`, instance: `i${n}` }));
@@ -29,6 +29,7 @@ beforeEach(() => {
   });
   vi.spyOn(process.stderr, "write").mockReturnValue(true);
   request.mockResolvedValue({ slaves: [0, 1].map((n) => ({ hostname: `10.0.0.2${n}`, active: n === 1 })) });
+  vi.spyOn(SshConnection, "connect").mockImplementation(connect);
   connect.mockResolvedValue({ exec, close });
   exec.mockResolvedValue("done\n");
 });
@@ -50,7 +51,7 @@ it.each([
   [["remove-snapshot", "monday", "--yes"], "volumes.cjs remove-snapshot monday"],
 ])("%j runs the volume driver on an active slave", async (words, command) => {
   expect(await volumes(...words)).toBe(0);
-  expect(connect.mock.calls).toMatchObject([[{ hostname: "slave-001" }]]);
+  expect(connect.mock.calls).toMatchObject([[{ hostname: "slave-001" }, undefined]]);
   expect(exec.mock.calls).toEqual([[`docker exec volumes node /usr/local/lib/drover/${command}`, expect.any(Number)]]);
   expect([stdout, close.mock.calls.length]).toEqual(["done\n", 1]);
 });

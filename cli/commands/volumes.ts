@@ -2,7 +2,7 @@ import type { InstanceVolumes } from "@drover/lib/marathon/types";
 import { sharedVolume } from "@drover/lib/shared-volume";
 import type { VolumeReport } from "@drover/lib/volume-report";
 import type { Command } from "commander";
-import { SshConnection } from "../../operations/ssh/connection";
+import { execOn } from "../../operations/ssh/connection";
 import { shellCommand } from "../../operations/ssh/shell";
 import { notFound } from "../apps/find";
 import { withCluster, withClusterApi } from "../cluster/cluster";
@@ -126,11 +126,9 @@ function onSlave({ environment }: Options, words: readonly string[]): Promise<nu
     if (!slave) throw new Error("no slave is active. See `drover status`");
     const login = await slaveLogin(cluster, slave.hostname);
     say(`${words.join(" ")}: running on ${login.hostname}`);
-    const connection = await SshConnection.connect(sshTarget(cluster.name, cluster.outputs, login));
+    const slaveTarget = sshTarget(cluster.name, cluster.outputs, login);
     const command = ["docker", "exec", "volumes", "node", "/usr/local/lib/drover/volumes.cjs", ...words];
-    process.stdout.write(
-      await connection.exec(shellCommand(command), driverTimeoutMs).finally(() => connection.close()),
-    );
+    process.stdout.write(await execOn(slaveTarget, shellCommand(command), driverTimeoutMs));
     return 0;
   });
 }

@@ -1,4 +1,4 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { withDeadline } from "@drover/lib/poll";
 import type { ReportedVolume, VolumeReport } from "@drover/lib/volume-report";
 import { MesosOperator } from "../../operations/drain/mesos-operator";
 import { describeVolume, readVolumeInventory, type VolumeInventory } from "../../operations/drain/volume-inventory";
@@ -17,8 +17,8 @@ export interface FoundVolumes {
 const timeoutMs = 15_000;
 
 async function resultOrError<T>(query: () => Promise<T>): Promise<T | Error> {
-  const late = delay(timeoutMs, new Error(`no response within ${timeoutMs / 1000} s`), { ref: false });
-  return Promise.race([query().catch((error: Error) => error), late]);
+  const timeout = new Error(`no response within ${timeoutMs / 1000} s`);
+  return withDeadline(query(), timeoutMs, timeout).catch((error: Error) => error);
 }
 
 /** Asks the volume driver, Mesos and Marathon. Never throws. */

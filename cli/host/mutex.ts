@@ -6,9 +6,9 @@ import { poll } from "@drover/lib/poll";
 const timeoutMinutes = 30;
 
 /** Binds an abstract Unix socket. The kernel gives its name to one process, and frees it when that process dies. */
-async function tryLock(name: string): Promise<Server | undefined> {
+export async function tryLock(prefix: string, name: string): Promise<Server | undefined> {
   const server = createServer((socket) => socket.destroy()).unref();
-  server.listen(`\0drover-mutex-${createHash("sha256").update(name).digest("hex")}`);
+  server.listen(`\0${prefix}-${createHash("sha256").update(name).digest("hex")}`);
   try {
     await once(server, "listening");
     return server;
@@ -23,9 +23,9 @@ async function tryLock(name: string): Promise<Server | undefined> {
  * @param name what is worked on; it appears in messages
  */
 export async function exclusively<T>(name: string, note: (text: string) => void, work: () => Promise<T>): Promise<T> {
-  let lock = await tryLock(name);
+  let lock = await tryLock("drover-mutex", name);
   if (!lock) note(`waiting for another process that prepares ${name}`);
-  lock ??= await poll(() => tryLock(name), { timeoutMs: timeoutMinutes * 60_000, intervalMs: 250 });
+  lock ??= await poll(() => tryLock("drover-mutex", name), { timeoutMs: timeoutMinutes * 60_000, intervalMs: 250 });
   if (!lock) throw new Error(`another process is still preparing ${name} after ${timeoutMinutes} min`);
   try {
     return await work();

@@ -1,6 +1,6 @@
 import type { LogOptions } from "@drover/lib/marathon/app-log";
 import { NamedLines } from "@drover/lib/named-lines";
-import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
+import { execOn, type SshTarget } from "../../operations/ssh/connection";
 import { shellCommand } from "../../operations/ssh/shell";
 import type { Environment } from "../../stacks/environment";
 import { serviceNames } from "../../stacks/settings/services";
@@ -50,17 +50,13 @@ export async function printFromMachines(
 ): Promise<boolean> {
   const done = await Promise.all(
     machines.map(async (machine) => {
-      let connection: SshConnection | undefined;
       try {
-        connection = await SshConnection.connect(machine);
         const lines = new NamedLines(machine.hostname, print);
-        await connection.exec(command, follow ? followTimeoutMs : readTimeoutMs, undefined, lines);
+        await execOn(machine, command, follow ? followTimeoutMs : readTimeoutMs, undefined, lines);
         return true;
       } catch (error) {
         warn((error as Error).message);
         return false;
-      } finally {
-        connection?.close();
       }
     }),
   );

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { isNode, parseDocument } from "yaml";
 import type { DataName } from "../../stacks/delete-data";
+import { withTemporaryFolder } from "../host/files";
 
 /** The spellings that Pulumi reads as the same key. */
 const policyKeys = ["drover:policy", "policy", "drover:config:policy"];
@@ -32,12 +32,9 @@ export async function withDeleteData<Result>(
   run: (args: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
   if (names.length === 0) return run([]);
-  const folder = mkdtempSync(join(tmpdir(), "drover-config-"));
-  try {
+  return withTemporaryFolder("config", (folder) => {
     const copy = join(folder, basename(file));
     writeFileSync(copy, addDeleteData(readFileSync(file, "utf8"), names));
-    return await run(["--config-file", copy]);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+    return run(["--config-file", copy]);
+  });
 }

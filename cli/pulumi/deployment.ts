@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseUrn } from "../../stacks/cluster-resources";
 import { ExecError } from "../host/exec";
+import { withTemporaryFolder } from "../host/files";
 import { projectName } from "./backend";
 import { pulumi } from "./stack";
 
@@ -74,14 +74,11 @@ export async function importState(stack: string, state: State, backend?: string)
 
 /** Creates a stack to import into. Pulumi runs in a scratch project, because it would write a salt into stacks/. */
 export async function createEmptyStack(stack: string, backend?: string): Promise<void> {
-  const cwd = mkdtempSync(join(tmpdir(), "drover-stack-"));
-  try {
+  await withTemporaryFolder("stack", async (cwd) => {
     writeFileSync(join(cwd, "Pulumi.yaml"), JSON.stringify({ name: projectName(), runtime: "nodejs" }));
     const args = ["stack", "init", stack, "--no-select", "--secrets-provider=passphrase"];
     await pulumi(args, { cwd, backend, env: { PULUMI_CONFIG_PASSPHRASE: "unused" } });
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  });
 }
 
 export function resourcesIn(state: State): readonly StateResource[] {

@@ -2,12 +2,13 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { keyFile } from "../../components/machines/ssh-options";
 import { mainSettings } from "../../stacks/cluster-resources";
+import { replaceFile } from "../host/files";
 import { passphraseFile, root } from "../host/paths";
 import { say } from "../terminal/progress";
 import { currentBackend, displayUrl, isBackendShared, writeProjectSetting } from "./backend";
 import { outputsIn, resourcesIn, type State, tryExportState } from "./deployment";
 import { pulumiEnv } from "./pulumi-env";
-import { replaceFile, syncRecords } from "./shared-records";
+import { syncRecords } from "./shared-records";
 import { dropEncryptionSalt, pulumi, useSettings } from "./stack";
 
 /** Writes the cluster's SSH key to the file that OpenSSH reads. @returns its path */

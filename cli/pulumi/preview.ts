@@ -1,11 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterSettings, internalPreviewVariable, settingsFileVariable } from "../../stacks/cluster-resources";
 import type { PreviewStep } from "../cluster/slave-volumes";
+import { readIfExists, withTemporaryFolder } from "../host/files";
 import { isCheckout, root } from "../host/paths";
 import type { State } from "./deployment";
-import { readIfExists } from "./shared-records";
 import { dropEncryptionSalt, pulumi, useSettings } from "./stack";
 
 const timeoutMs = 15 * 60_000;
@@ -18,14 +16,9 @@ export async function previewSteps(stack: string, args: readonly string[] = []):
   return steps.filter(({ op }) => op !== "same");
 }
 
-async function withTemporaryFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), "drover-preview-"));
-  return work(folder).finally(() => rmSync(folder, { recursive: true }));
-}
-
 /** Pulumi previews only stacks that exist, so a new environment gets one in a temporary backend while `work` runs. */
 export function withScratchStack<T>(stack: string, work: () => Promise<T>): Promise<T> {
-  return withTemporaryFolder(async (folder) => {
+  return withTemporaryFolder("preview", async (folder) => {
     const former = process.env.PULUMI_BACKEND_URL;
     process.env.PULUMI_BACKEND_URL = `file://${folder}`;
     try {
@@ -56,7 +49,7 @@ export async function readProgramSettings(stack: string, state: State | undefine
   const program = readIfExists(join(root, "index.ts"));
   if (program === undefined ? isCheckout : passesOnlyConfig(program)) return useSettings(stack, undefined);
   const read = () =>
-    withTemporaryFolder(async (folder) => {
+    withTemporaryFolder("preview", async (folder) => {
       const file = join(folder, "settings.json");
       // The program stops once it has written the file. If it fails earlier, the update reports why.
       await pulumi(["preview", "--stack", stack], { env: { [settingsFileVariable]: file } }).catch(() => {});

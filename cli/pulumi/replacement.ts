@@ -1,6 +1,7 @@
+import { readIfExists, replaceFile } from "../host/files";
 import { nameOf, resourcesIn, type State, type StateResource } from "./deployment";
 import { machineIn } from "./recovery";
-import { operationFiles, readIfExists, replaceFile } from "./shared-records";
+import { operationFiles } from "./shared-records";
 
 // A machine is stopped, and a core machine erased, before it is deleted. If `replace` is killed in between, the state
 // does not show it, so the request is recorded separately.

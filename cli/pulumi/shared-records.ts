@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { retry } from "@drover/lib/poll";
 import { knownHosts } from "../../components/machines/ssh-options";
+import { readIfExists, replaceFile } from "../host/files";
 import { root, stateDir } from "../host/paths";
 import { say } from "../terminal/progress";
 import {
@@ -37,21 +38,6 @@ const hostKeysFile = (stack: string): string => join(root, knownHosts(stack));
 
 /** The working copy as of the last synchronization. */
 const baseFile = (stack: string): string => join(stateDir, `records-${stack}.json`);
-
-export const readIfExists = (file: string): string | undefined =>
-  existsSync(file) ? readFileSync(file, "utf8") : undefined;
-
-/** Replaces a file atomically. Undefined deletes it. */
-export function replaceFile(file: string, text: string | undefined): void {
-  if (text === readIfExists(file)) return;
-  if (text === undefined) {
-    rmSync(file, { force: true });
-    return;
-  }
-  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-  writeFileSync(`${file}.${process.pid}`, text, { mode: 0o600 });
-  renameSync(`${file}.${process.pid}`, file);
-}
 
 function readLocal(stack: string): Records {
   const records: Records = {};

@@ -2,10 +2,11 @@ import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { knownHosts } from "../../components/machines/ssh-options";
 import type { SavedState } from "../../operations/backup/contents";
+import { readIfExists, replaceFile } from "../host/files";
 import { passphraseFile, root } from "../host/paths";
 import { createEmptyStack, importState, type State } from "../pulumi/deployment";
 import { loadStack } from "../pulumi/load-stack";
-import { companionSuffix, readIfExists, replaceFile } from "../pulumi/shared-records";
+import { companionSuffix } from "../pulumi/shared-records";
 import { configFile, listStacks, withoutEncryptionSalt } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 

@@ -1,3 +1,4 @@
+import { pipeline, type Readable, Transform } from "node:stream";
 import { restoreBlockVolume } from "../../operations/backup/block-volumes";
 import type { Backup } from "../../operations/backup/contents";
 import { readClusterId, readSecretsKey } from "../../operations/backup/definitions";
@@ -16,7 +17,6 @@ import { runningOutputs } from "../cluster/outputs";
 import { exportState, resourcesIn, revealSecrets, type StateResource } from "../pulumi/deployment";
 import { stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
-import { withCopyProgress } from "./copy-progress";
 
 /** Connects to a running cluster for as long as `work` takes. */
 export async function withTarget<T>(
@@ -66,4 +66,24 @@ export async function withTarget<T>(
       }),
     ),
   );
+}
+
+const progressIntervalMs = 10_000;
+
+/** Passes a stream on, and reports at intervals how much of it has been read. */
+function withCopyProgress(source: Readable, label: string): Readable {
+  let bytes = 0;
+  let reportedAt = Date.now();
+  const counter = new Transform({
+    transform(chunk: Buffer, _encoding, done) {
+      bytes += chunk.length;
+      if (Date.now() - reportedAt >= progressIntervalMs) {
+        reportedAt = Date.now();
+        say(`${label}: ${Math.round(bytes / 1024 ** 2)} MB read`);
+      }
+      done(null, chunk);
+    },
+  });
+  // The pipeline destroys the returned stream with any error.
+  return pipeline(source, counter, () => {});
 }

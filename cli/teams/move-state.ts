@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { replaceFile } from "../host/files";
 import { stateDir } from "../host/paths";
 import { absoluteUrl, backendFolder, currentBackend, displayUrl, writeProjectSetting } from "../pulumi/backend";
 import { lockHolders } from "../pulumi/backend-lock";
@@ -15,7 +16,7 @@ import {
 } from "../pulumi/deployment";
 import { describeHolder } from "../pulumi/file-backend";
 import { withStackLock } from "../pulumi/lock";
-import { companionSuffix, replaceFile, syncRecords } from "../pulumi/shared-records";
+import { companionSuffix, syncRecords } from "../pulumi/shared-records";
 import { pulumi } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 

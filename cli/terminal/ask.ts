@@ -1,19 +1,26 @@
-import { createInterface } from "node:readline/promises";
+import { createInterface, type ReadLineOptions } from "node:readline/promises";
+import { Writable } from "node:stream";
 
-/** Prompts for confirmation. Only `y` and `yes` confirm; end of input and Ctrl-C decline. */
+/** Reads one line. End of input and Ctrl-C give an empty one. */
+async function prompt(question: string, options: ReadLineOptions): Promise<string> {
+  const terminal = createInterface(options);
+  const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
+  return Promise.race([terminal.question(question).catch(() => ""), closed]).finally(() => terminal.close());
+}
+
+/** Prompts for confirmation. Only `y` and `yes` confirm. */
 export async function isConfirmed(
   question: string,
-  streams: { input: NodeJS.ReadableStream; output: NodeJS.WritableStream } = {
-    input: process.stdin,
-    output: process.stderr,
-  },
+  streams: ReadLineOptions = { input: process.stdin, output: process.stderr },
 ): Promise<boolean> {
-  const terminal = createInterface(streams);
-  const ended = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
-  try {
-    const answer = await Promise.race([terminal.question(`${question} [y/N] `), ended]);
-    return /^y(es)?$/i.test(answer.trim());
-  } finally {
-    terminal.close();
-  }
+  return /^y(es)?$/i.test((await prompt(`${question} [y/N] `, streams)).trim());
+}
+
+/** Prompts for a secret without echoing it. */
+export function promptHidden(question: string): Promise<string> {
+  const output = new Writable({ write: (_chunk, _encoding, done) => done() });
+  // The terminal stops echoing before the question appears.
+  const answer = prompt("", { input: process.stdin, output, terminal: true });
+  process.stderr.write(question);
+  return answer.finally(() => process.stderr.write("\n"));
 }

@@ -1,5 +1,5 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
-import { SshConnection } from "../../operations/ssh/connection";
+import { execOn } from "../../operations/ssh/connection";
 import { shellCommand } from "../../operations/ssh/shell";
 import { removeApp } from "../apps/remove";
 import type { Cluster } from "../cluster/cluster";
@@ -27,10 +27,6 @@ export async function cleanUp(cluster: Cluster): Promise<void> {
   }
   const [slave] = await slaveLogins(cluster);
   if (!slave) return;
-  const connection = await SshConnection.connect(sshTarget(cluster.name, cluster.outputs, slave));
-  try {
-    await connection.exec(shellCommand(["sudo", "sh", "-c", removeVolumes]), volumesTimeoutMs);
-  } finally {
-    connection.close();
-  }
+  const target = sshTarget(cluster.name, cluster.outputs, slave);
+  await execOn(target, shellCommand(["sudo", "sh", "-c", removeVolumes]), volumesTimeoutMs);
 }

@@ -2,8 +2,6 @@ import { posix } from "node:path";
 import { booleanFlag, type FlagValues } from "../flags";
 import { sharedVolume } from "../shared-volume";
 import { blockDrivers } from "./docker-volumes";
-import { affectsRoot } from "./root-variables";
-import { mayUse, ownerOf } from "./volume-owners";
 
 const listFlag = { parse: (text: string) => text.split(",").filter(Boolean), initial: "" };
 
@@ -137,4 +135,41 @@ function hostAccessIn(request: HostAccess): string[] {
       .map((driver) => `the volume driver ${driver}`),
     ...networks.filter((name) => name.includes(":")).map((name) => `the network ${name}`),
   ];
+}
+
+const names = [
+  // The loader and glibc: libraries to load, files to read or write.
+  ...["LD_\\w*", "GLIBC_\\w*", "GCONV_PATH", "LOCPATH", "NLSPATH", "MALLOC_TRACE", "HOSTALIASES", "RESOLV_HOST_CONF"],
+  // The executor: its agent's address, and the OpenSSL modules for health checks.
+  ...["MESOS_\\w*", "OPENSSL_\\w*"],
+  // Which `docker` the executor runs, and its configuration, which can name other programs.
+  ...["PATH", "HOME", "DOCKER_\\w*"],
+];
+
+/** Not anchored at the end: a process reads the name `PATH=/a` with the value `b` as `PATH`. */
+const pattern = new RegExp(`^(${names.join("|")})\\b`);
+
+/**
+ * Whether a variable of a task with an image could affect root processes on the slave. An app's or job's executor
+ * inherits all variables. A pod's executor passes those that do not fit on one line to `docker`.
+ */
+function affectsRoot(variable: string): boolean {
+  return pattern.test(variable);
+}
+
+/**
+ * The owner of an app, job, block volume, snapshot or shared directory: its name up to the first slash or underscore.
+ * Marathon ids contain no underscores, so this is unambiguous. With a hyphen, `shop-db` would also belong to `shop`.
+ */
+function ownerOf(name: string): string {
+  return name.replace(/^\//, "").replace(/[/_].*/s, "");
+}
+
+/**
+ * Whether an app or job may use a volume: both have the same owner, or the volume is shared with the app's owner.
+ * @param volumeUsers entries of the form `<volume owner>:<permitted owner>`
+ */
+function mayUse(name: string, volume: string, volumeUsers: readonly string[]): boolean {
+  const [user, owner] = [ownerOf(name), ownerOf(volume)];
+  return user === owner || volumeUsers.includes(`${owner}:${user}`);
 }

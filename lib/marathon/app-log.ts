@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { outputFiles, Sandboxes, type TaskLocation } from "../mesos/sandbox";
 import { NamedLines } from "../named-lines";
-import type { ClusterAccess } from "./cluster-access";
+import type { ClusterAccess } from "./client";
 import { isTransient } from "./error";
 import { appTrouble, troubleEmbeds } from "./trouble";
 import type { TaskFailure } from "./types";

@@ -1,3 +1,4 @@
+import type { Dial } from "../http/tunnel";
 import { type Answer, type ConnectionOptions, exchange, type Request } from "./connection";
 import { MarathonError, MarathonUnreachable, parseErrorBody } from "./error";
 import type { App, AppRequest, Deployment, DeploymentResult, Info, InstanceVolumes, QueueEntry, Task } from "./types";
@@ -196,4 +197,13 @@ function urlOf(base: string, path: string, query: CallOptions["query"] = {}): UR
     for (const one of typeof value === "string" ? [value] : (value ?? [])) url.searchParams.append(name, one);
   }
   return url;
+}
+
+/** The access to a cluster that operations on apps need. */
+export interface ClusterAccess {
+  marathon: MarathonClient;
+  /** Opens connections into the cluster's network. */
+  link: { dial: Dial };
+  /** The name of the machine with an address, or the address if it is unknown. */
+  machineName(address: string): string;
 }

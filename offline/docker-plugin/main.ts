@@ -1,5 +1,5 @@
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
-import { startPlugin } from "./server/start";
+import { startPlugin } from "./server/rpc";
 
 /** Pulumi passes its engine's address as an argument, and reads the plugin's gRPC port from stdout. */
 async function main(engineAddress: string | undefined): Promise<void> {

@@ -1,8 +1,12 @@
+import { Agent } from "node:http";
+import { createConnection } from "node:net";
+import type { Duplex } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
+import { untilAborted, withDeadline } from "@drover/lib/poll";
 import type Docker from "dockerode";
+import type { Address } from "./address";
 import { parseAddress } from "./address";
-import { createAgent } from "./agent";
-import { SshError } from "./ssh-connection";
+import { SshConnection, SshError, sshArguments } from "./ssh-connection";
 import { classify, HostUnreachable } from "./unreachable";
 
 /** The newest supported API version. Older engines are addressed in their own version. */
@@ -91,7 +95,9 @@ export class DockerHost {
     let cause: Error | undefined;
     for (;;) {
       try {
-        const connection = await withDeadline(this.negotiate(), started + CONNECT_TIMEOUT_MS.long - Date.now(), signal);
+        const leftMs = started + CONNECT_TIMEOUT_MS.long - Date.now();
+        const timeout = new ConnectTimeoutError("no response before the timeout");
+        const connection = await withDeadline(untilAborted(this.negotiate(), signal), leftMs, timeout);
         this.failure = undefined;
         return connection;
       } catch (error) {
@@ -130,25 +136,28 @@ export function compareApiVersions(a: string, b: string): number {
 
 class ConnectTimeoutError extends Error {}
 
-async function withDeadline<T>(work: Promise<T>, ms: number, signal: AbortSignal): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  let abort = () => {};
-  const expiry = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new ConnectTimeoutError("no response before the timeout")), ms);
-    abort = () => reject(signal.reason);
-    signal.addEventListener("abort", abort);
-  });
-  try {
-    return await Promise.race([work, expiry]);
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener("abort", abort);
-  }
-}
-
 /** Distinguishes transport errors from engine responses, which have a status code. */
 function isBrokenConnection(error: unknown): boolean {
   if (!(error instanceof Error) || "statusCode" in error) return false;
   const code = (error as NodeJS.ErrnoException).code ?? "";
   return error instanceof SshError || ["ECONNRESET", "EPIPE", "ECONNREFUSED", "ENOENT"].includes(code);
+}
+
+/** Each ssh connection needs a process on both ends; local sockets are cheap. */
+const MAX_CONNECTIONS = { ssh: 4, unix: 32 };
+
+const SSH_CONNECT_SECONDS = 15;
+
+/** A keep-alive connection pool for one Docker engine. */
+function createAgent(address: Address, sshOpts: readonly string[]): Agent {
+  const agent = new Agent({
+    keepAlive: true,
+    maxSockets: MAX_CONNECTIONS[address.kind],
+    maxFreeSockets: MAX_CONNECTIONS[address.kind],
+  });
+  const open = (): Duplex =>
+    address.kind === "unix"
+      ? createConnection(address.path)
+      : new SshConnection(sshArguments(address, sshOpts, SSH_CONNECT_SECONDS));
+  return Object.assign(agent, { createConnection: open });
 }

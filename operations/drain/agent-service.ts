@@ -1,6 +1,6 @@
 import { releaseVolumesCommand } from "../../templates/storage/release-volumes";
 import type { Progress } from "../progress";
-import { SshConnection, type SshTarget } from "../ssh/connection";
+import { execOn, SshConnection, type SshTarget } from "../ssh/connection";
 
 const releaseTimeoutSeconds = 90;
 const commandTimeoutMs = 30_000;
@@ -29,10 +29,5 @@ export async function shutDownAgent(slave: SshTarget, progress: Progress): Promi
 
 /** Starts a slave's agent, unless it is already running. */
 export async function startAgent(slave: SshTarget): Promise<void> {
-  const connection = await SshConnection.connect(slave);
-  try {
-    await connection.exec("sudo systemctl start mesos-agent", commandTimeoutMs);
-  } finally {
-    connection.close();
-  }
+  await execOn(slave, "sudo systemctl start mesos-agent", commandTimeoutMs);
 }

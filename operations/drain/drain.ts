@@ -1,4 +1,4 @@
-import type { ClusterAccess } from "@drover/lib/marathon/cluster-access";
+import type { ClusterAccess } from "@drover/lib/marathon/client";
 import { poll } from "@drover/lib/poll";
 import type { Progress } from "../progress";
 import type { Member } from "../ready/checks";

@@ -2,6 +2,7 @@ import type { Duplex } from "node:stream";
 import { sendRequest } from "@drover/lib/http/client";
 import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { type Dial, get } from "@drover/lib/http/tunnel";
+import { withDeadline } from "@drover/lib/poll";
 import { chronosPort, marathonPort, mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
 import * as dns from "dns-packet";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
@@ -30,11 +31,7 @@ const probeTimeoutMs = 3_000;
 
 /** @throws Error that names `what` when the work exceeds the timeout */
 export function withTimeout<T>(what: string, work: Promise<T>, timeoutMs = probeTimeoutMs): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${what}: no response within ${timeoutMs / 1000} s`)), timeoutMs);
-  });
-  return Promise.race([work, timeout]).finally(() => clearTimeout(timer));
+  return withDeadline(work, timeoutMs, new Error(`${what}: no response within ${timeoutMs / 1000} s`));
 }
 
 /** Writes a request and reads until the stream ends or `isComplete` returns true. */

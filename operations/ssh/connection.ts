@@ -180,3 +180,18 @@ export class SshConnection {
     this.client.end();
   }
 }
+
+/** Connects to a machine for as long as `work` takes. @param timeoutMs for connecting */
+export async function withSsh<T>(
+  machine: SshTarget,
+  work: (connection: SshConnection) => Promise<T>,
+  timeoutMs?: number,
+): Promise<T> {
+  const connection = await SshConnection.connect(machine, timeoutMs);
+  return work(connection).finally(() => connection.close());
+}
+
+/** Runs one command on a connection of its own. See {@link SshConnection.exec}. */
+export function execOn(machine: SshTarget, ...args: Parameters<SshConnection["exec"]>): Promise<string> {
+  return withSsh(machine, async (connection) => connection.exec(...args));
+}

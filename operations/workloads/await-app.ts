@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { ClusterAccess } from "@drover/lib/marathon/cluster-access";
+import type { ClusterAccess } from "@drover/lib/marathon/client";
 import { isTransient } from "@drover/lib/marathon/error";
 import { appTrouble, isUp, stateOf, troubleEmbeds } from "@drover/lib/marathon/trouble";
 import type { App, TaskFailure } from "@drover/lib/marathon/types";

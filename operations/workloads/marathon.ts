@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { tunnelRequest } from "@drover/lib/http/tunnel";
+import type { ClusterAccess } from "@drover/lib/marathon/client";
 import { MarathonClient } from "@drover/lib/marathon/client";
-import type { ClusterAccess } from "@drover/lib/marathon/cluster-access";
 import type { Answer } from "@drover/lib/marathon/connection";
 import { marathonPort } from "@drover/lib/ports";
 import { ClusterLink } from "../ready/link";

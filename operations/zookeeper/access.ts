@@ -1,4 +1,5 @@
-import { createServer, type Server } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Server } from "node:net";
 import type { Credentials } from "@drover/lib/credentials";
 import { zooKeeperPort } from "@drover/lib/ports";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
@@ -6,7 +7,7 @@ import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
 
 /** Forwards a local port to a port inside the cluster. */
-function tunnel(link: ClusterLink, address: string, port: number): Promise<Server> {
+async function tunnel(link: ClusterLink, address: string, port: number): Promise<Server> {
   const server = createServer((socket) => {
     link.dial(address, port).then(
       (stream) => {
@@ -17,10 +18,8 @@ function tunnel(link: ClusterLink, address: string, port: number): Promise<Serve
       () => socket.destroy(),
     );
   });
-  return new Promise((resolve, reject) => {
-    server.on("error", reject);
-    server.listen(0, "127.0.0.1", () => resolve(server));
-  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return server;
 }
 
 /**
@@ -35,10 +34,7 @@ export async function withZooKeeper<T>(
   const link = new ClusterLink(core);
   const tunnels = await Promise.all(core.map(({ address }) => tunnel(link, address, zooKeeperPort)));
   try {
-    const servers = tunnels.map((server) => {
-      const address = server.address();
-      return `127.0.0.1:${typeof address === "object" && address ? address.port : 0}`;
-    });
+    const servers = tunnels.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
     const credentials = given ?? (await link.keyring())?.core;
     const client = await ZookeeperClient.connect({ servers, credentials });
     try {

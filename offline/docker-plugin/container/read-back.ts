@@ -1,8 +1,8 @@
 import { cpusText } from "../../../operations/docker/cpus";
 import type { ReadBack } from "../resources/read-back";
 import type { ContainerInputs } from "../schema/container";
+import type { ContainerInfo, ContainerState } from "./read-parts";
 import * as parts from "./read-parts";
-import type { ContainerInfo, ContainerState } from "./state";
 
 const MB = 1024 * 1024;
 

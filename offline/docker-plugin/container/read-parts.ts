@@ -1,7 +1,15 @@
-import type { HealthConfig, HostConfig } from "dockerode";
+import type { ContainerInspectInfo, HealthConfig, HostConfig } from "dockerode";
 import type { ContainerInputs } from "../schema/container";
 import { formatDuration } from "../schema/duration";
-import type { ContainerInfo } from "./state";
+
+/** A container in Pulumi's state: its inputs and the values read back. */
+export type ContainerState = Partial<ContainerInputs> & { exitCode?: number; containerLogs?: string };
+
+/** The inspect response, with the fields that dockerode's types lack. */
+export interface ContainerInfo extends ContainerInspectInfo {
+  Config: ContainerInspectInfo["Config"] & { StopSignal?: string; StopTimeout?: number };
+  NetworkSettings: ContainerInspectInfo["NetworkSettings"] & { Bridge?: string };
+}
 
 // Converts lists and objects in the engine's response to the format of inputs. The engine omits or nulls empty values.
 

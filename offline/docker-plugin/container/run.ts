@@ -1,3 +1,4 @@
+import { buffer } from "node:stream/consumers";
 import { poll } from "@drover/lib/poll";
 import type Docker from "dockerode";
 import type { Container, ContainerInspectInfo } from "dockerode";
@@ -77,9 +78,7 @@ export async function waitUntilExited(container: Container, signal: AbortSignal)
 export async function readLogs(container: Container, info: ContainerInspectInfo, tail?: number): Promise<string> {
   // With `follow`, dockerode returns a stream. Otherwise it tries to parse the log as JSON.
   const options = { stdout: true, stderr: true, follow: true as const, ...(tail === undefined ? {} : { tail }) };
-  const chunks: Buffer[] = [];
-  for await (const chunk of await container.logs(options)) chunks.push(Buffer.from(chunk));
-  const raw = Buffer.concat(chunks);
+  const raw = await buffer(await container.logs(options));
   return info.Config.Tty ? raw.toString() : joinFrames(raw);
 }
 

@@ -1,41 +1,31 @@
 import { readFile } from "node:fs/promises";
 import { dirname } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { pack } from "tar-stream";
 import type { Upload } from "../schema/container-parts";
 
 /** A tar archive of all uploads, to be extracted at / in the container. */
 export async function uploadArchive(uploads: readonly Upload[]): Promise<Buffer> {
   const archive = pack();
-  const chunks: Buffer[] = [];
-  archive.on("data", (chunk: Buffer) => chunks.push(chunk));
-  const ended = new Promise<void>((resolve, reject) => archive.on("end", resolve).on("error", reject));
+  const bytes = buffer(archive);
   for (const upload of uploads) {
     archive.entry(
       {
         name: upload.file.slice(1),
         mode: fileMode(upload),
-        uid: numericId(upload.owner, "owner"),
-        gid: numericId(upload.group, "group"),
+        uid: Number(upload.owner ?? 0),
+        gid: Number(upload.group ?? 0),
       },
       await content(upload),
     );
   }
   archive.finalize();
-  await ended;
-  return Buffer.concat(chunks);
+  return bytes;
 }
 
 function fileMode({ permissions, executable }: Upload): number {
   if (permissions !== undefined) return Number.parseInt(permissions, 8);
   return executable === true ? 0o744 : 0o644;
-}
-
-/** Only numeric ids mean the same user on the host and in the container. */
-function numericId(id: string | undefined, property: string): number {
-  if (id === undefined) return 0;
-  if (!/^\d+$/.test(id))
-    throw new Error(`uploads: \`${property}\` "${id}" must be a number; names differ between machines`);
-  return Number(id);
 }
 
 async function content({ content, contentBase64, source, file }: Upload): Promise<Buffer> {

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import type Docker from "dockerode";
-import { unlessMissing } from "../../../operations/docker/engine-errors";
-import { registryServer, repository } from "../../../operations/docker/image-name";
+import { engineMessage, unlessMissing } from "../../../operations/docker/engine-errors";
+import { registryServer, repository, tagOf } from "../../../operations/docker/image-name";
+import { followProgress } from "../../../operations/docker/progress";
 import { buildImage } from "../image/build";
 import { contextDigest, readContext } from "../image/context";
-import { pushImage } from "../image/push";
 import { type BuildInputs, type ImageInputs, imageDerived, imageInputs } from "../schema/image";
 import { hasUnknown, UNKNOWN, type Values } from "../server/values";
 import type { Operation, ResourceType } from "./resource";
@@ -67,4 +67,23 @@ async function builtImage(docker: Docker, imageName: string): Promise<{ repoDige
   const { Id, RepoDigests, Os, Architecture } = await docker.getImage(imageName).inspect();
   const pushed = (RepoDigests ?? []).find((digest) => digest.startsWith(`${repository(imageName)}@`));
   return { repoDigest: pushed ?? Id, platform: `${Os}/${Architecture}` };
+}
+
+/** Pushes the image to its registry. */
+async function pushImage(operation: Operation, { imageName, registry }: ImageInputs): Promise<void> {
+  const { docker } = operation.connection;
+  const authconfig = {
+    username: registry?.username ?? "",
+    password: registry?.password ?? "",
+    serveraddress: registry?.server ?? "",
+  };
+  try {
+    operation.log("status", `pushing ${imageName}`);
+    const stream = await docker.getImage(repository(imageName)).push({ authconfig, tag: tagOf(imageName) });
+    await followProgress(stream);
+  } catch (error) {
+    throw new Error(
+      `image ${imageName} was built on ${operation.host}, but cannot be pushed: ${engineMessage(error)}; check the name and \`registry\`, or set \`skipPush: true\` to keep the image on that host`,
+    );
+  }
 }

@@ -1,7 +1,7 @@
 import type { Connection } from "../../../operations/docker/docker-host";
+import type { Severity } from "../../../operations/plugin-server";
 import type { Failure } from "../schema/check";
 import type { Properties } from "../schema/types";
-import type { Severity } from "../server/engine-log";
 import { UNKNOWN, type Values } from "../server/values";
 
 /** What an operation on one resource may use. */

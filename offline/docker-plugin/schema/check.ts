@@ -1,5 +1,5 @@
+import { nearest } from "@drover/lib/nearest";
 import { hasUnknown, type Path, UNKNOWN, type Value, type Values } from "../server/values";
-import { suggest } from "./suggestion";
 import type { Kind, Properties, Property } from "./types";
 
 /** An invalid input. `property` is its path, for example `ports[0].internal`. */
@@ -110,4 +110,10 @@ function fill(value: Value, kind: Kind): Value {
   if (kind.kind === "list" && Array.isArray(value)) return value.map((element) => fill(element, kind.of));
   if (kind.kind === "object" && isValues(value)) return fillProperties(value, kind.properties);
   return value;
+}
+
+/** `; did you mean "volumes"?` when one of the known names is close to `name`, else nothing. */
+export function suggest(name: string, known: readonly string[]): string {
+  const meant = nearest(name, known);
+  return meant === undefined ? "" : `; did you mean "${meant}"?`;
 }

@@ -1,10 +1,10 @@
 import { dirname, join } from "node:path";
 import ts from "typescript";
 import { describe, expect, it } from "vitest";
+import { providerInputs } from "../server/provider-config";
 import { containerInputs } from "./container";
 import { imageInputs } from "./image";
 import { networkInputs } from "./network";
-import { providerInputs } from "./provider";
 import type { Kind, Properties } from "./types";
 import { volumeInputs } from "./volume";
 

@@ -1,7 +1,26 @@
 import { parseAddress } from "../../../operations/docker/address";
 import { check, type Failure } from "../schema/check";
-import { type ProviderInputs, providerInputs } from "../schema/provider";
+import { boolean, list, optional, string, unsupported, type ValuesOf } from "../schema/types";
 import { UNKNOWN, type Value, type Values } from "./values";
+
+const TLS = "it connects to a unix socket or over ssh:// only; set `host` to unix://<path> or ssh://<user>@<address>";
+
+/** The provider's inputs, which locate the engine. */
+export const providerInputs = {
+  caMaterial: unsupported(TLS),
+  certMaterial: unsupported(TLS),
+  certPath: unsupported(TLS),
+  context: unsupported("set `host` to the context's endpoint instead"),
+  disableDockerDaemonCheck: optional(boolean, { change: "update" }),
+  host: optional(string, { change: "update" }),
+  keyMaterial: unsupported(TLS),
+  registryAuth: unsupported(
+    "it pulls without credentials; run `docker login` and pull on the host, or build the image there",
+  ),
+  sshOpts: optional(list(string), { change: "update" }),
+};
+
+export type ProviderInputs = ValuesOf<typeof providerInputs>;
 
 /** Keys that Pulumi adds to a provider's inputs. */
 const ENGINE_KEYS = new Set(["version", "pluginDownloadURL", "__internal"]);

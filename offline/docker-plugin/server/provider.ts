@@ -1,14 +1,37 @@
+import { untilAborted } from "@drover/lib/poll";
 import { type ConnectTimeout, DockerHost } from "../../../operations/docker/docker-host";
 import { HostUnreachable } from "../../../operations/docker/unreachable";
-import { resourceType } from "../resources/registry";
+import type { EngineLog, Severity } from "../../../operations/plugin-server";
+import { container } from "../resources/container";
+import { image } from "../resources/image";
+import { network } from "../resources/network";
 import { type Operation, previewOutputs, type ResourceType, type State } from "../resources/resource";
+import { volume } from "../resources/volume";
 import { type AutoNaming, autoName } from "../schema/auto-name";
-import { applyDefaults, check, type Failure } from "../schema/check";
+import { applyDefaults, check, type Failure, suggest } from "../schema/check";
 import { diff, type PropertyChange } from "../schema/diff";
-import type { EngineLog, Severity } from "./engine-log";
 import { parseConfig } from "./provider-config";
 import { DEFAULTED, inputsAsRead, knownState, withoutDefaults, withoutMetadata } from "./state";
 import { hasUnknown, UNKNOWN, type Values } from "./values";
+
+const TYPES = new Map<string, ResourceType>(
+  Object.entries({
+    "docker:index/container:Container": container,
+    "docker:index/image:Image": image,
+    "docker:index/network:Network": network,
+    "docker:index/volume:Volume": volume,
+  }) as [string, ResourceType][],
+);
+
+/** Looks up a token such as `docker:index/container:Container`. @throws Error for an unsupported type */
+export function resourceType(token: string): ResourceType {
+  const type = TYPES.get(token);
+  if (type !== undefined) return type;
+  const known = [...TYPES.keys()];
+  throw new Error(
+    `resource type ${token} is not supported by Drover's fallback Docker plugin, which has ${known.join(", ")}${suggest(token, known)}`,
+  );
+}
 
 /** The default when the program sets no `customTimeouts`. */
 const OPERATION_TIMEOUT_SECONDS = 20 * 60;
@@ -167,7 +190,7 @@ export class Provider {
     const signal = AbortSignal.any([this.cancelled.signal, timeout.signal]);
     const log = (severity: Severity, message: string) => this.log.write(severity, message, subject.urn);
     try {
-      return await raceAbort(
+      return await untilAborted(
         host.use(connectTimeout, signal, (connection) =>
           work({ urn: subject.urn, connection, host: host.name, signal, log }),
         ),
@@ -176,20 +199,6 @@ export class Provider {
     } finally {
       clearTimeout(timer);
     }
-  }
-}
-
-/** Rejects with the signal's own reason, whichever wait it interrupts. */
-async function raceAbort<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  let abort = () => {};
-  const aborted = new Promise<never>((_, reject) => {
-    abort = () => reject(signal.reason);
-    signal.addEventListener("abort", abort, { once: true });
-  });
-  try {
-    return await Promise.race([work, aborted]);
-  } finally {
-    signal.removeEventListener("abort", abort);
   }
 }
 

@@ -1,48 +1,48 @@
-import type { ServerUnaryCall, sendUnaryData, UntypedServiceImplementation } from "@grpc/grpc-js";
-import { status } from "@grpc/grpc-js";
-import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
+import { Metadata, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
 import * as proto from "@pulumi/pulumi/proto/provider_pb";
+import { Status } from "@pulumi/pulumi/proto/status_pb";
+import { Any } from "google-protobuf/google/protobuf/any_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
+import { EngineLog, servePlugin, unary } from "../../../operations/plugin-server";
 import { ResourceInitError } from "../resources/resource";
 import type { AutoNaming } from "../schema/auto-name";
 import type { Failure } from "../schema/check";
-import { canonical, type PropertyChange } from "../schema/diff";
-import { providerInputs } from "../schema/provider";
-import type { EngineLog } from "./engine-log";
-import type { Provider, Subject } from "./provider";
-import { checkConfig, parseConfig } from "./provider-config";
-import { outputSecrets, secretsAfterRead } from "./secrets";
-import { toStatus } from "./status";
-import { decode, encode, type Path, type Values } from "./values";
+import { canonical } from "../schema/diff";
+import { type Difference, Provider, type Subject } from "./provider";
+import { checkConfig, parseConfig, providerInputs } from "./provider-config";
+import { decode, encode, outputSecrets, type Path, secretsAfterRead, type Values } from "./values";
 
 /** The version of the official plugin that this one replaces. */
 const VERSION = "5.2.0";
 
 const { DiffResponse, PropertyDiff } = proto;
+const { DIFF_NONE, DIFF_SOME } = DiffResponse.DiffChanges;
 
-/** The methods of Pulumi's `ResourceProvider` service. */
-export function implementation(provider: Provider, log: EngineLog): UntypedServiceImplementation {
+/**
+ * Serves the plugin on a free port of 127.0.0.1. Log messages go to `engineAddress`, if it is given.
+ * `stop` cancels running operations and closes all connections.
+ */
+export async function startPlugin(engineAddress: string | undefined): Promise<{ port: number; stop(): void }> {
+  const log = new EngineLog(engineAddress);
+  const provider = new Provider(log);
+  const { server, port } = await servePlugin("docker", VERSION, methods(provider, log));
+  const stop = () => {
+    provider.cancel();
+    provider.close();
+    server.forceShutdown();
+  };
+  return { port, stop };
+}
+
+function methods(provider: Provider, log: EngineLog): UntypedServiceImplementation {
   return {
     handshake: unary((request: proto.ProviderHandshakeRequest) => {
       log.attach(request.getEngineAddress());
-      const response = new proto.ProviderHandshakeResponse();
-      response.setAcceptSecrets(true);
-      response.setSupportsAutonamingConfiguration(true);
-      return response;
+      return new proto.ProviderHandshakeResponse().setAcceptSecrets(true).setSupportsAutonamingConfiguration(true);
     }),
     attach: unary((request: { getAddress(): string }) => {
       log.attach(request.getAddress());
       return new Empty();
-    }),
-    getPluginInfo: unary(() => {
-      const info = new PluginInfo();
-      info.setVersion(VERSION);
-      return info;
-    }),
-    getSchema: unary(() => {
-      const response = new proto.GetSchemaResponse();
-      response.setSchema(JSON.stringify({ name: "docker", version: VERSION }));
-      return response;
     }),
     cancel: unary(() => {
       provider.cancel();
@@ -58,118 +58,70 @@ export function implementation(provider: Provider, log: EngineLog): UntypedServi
       const [olds, news] = [request.getOldInputs() ?? request.getOlds(), request.getNews()].map((struct) =>
         canonical(parseConfig(decode(struct).values) as Values, { kind: "object", properties: providerInputs }),
       );
-      const response = new DiffResponse();
-      response.setChanges(olds === news ? DiffResponse.DiffChanges.DIFF_NONE : DiffResponse.DiffChanges.DIFF_SOME);
-      return response;
+      return new DiffResponse().setChanges(olds === news ? DIFF_NONE : DIFF_SOME);
     }),
     configure: unary((request: proto.ConfigureRequest) => {
       provider.configure(decode(request.getArgs()).values);
-      const response = new proto.ConfigureResponse();
-      response.setAcceptsecrets(true);
-      response.setSupportspreview(true);
-      response.setSupportsAutonamingConfiguration(true);
-      return response;
+      const response = new proto.ConfigureResponse().setAcceptsecrets(true).setSupportspreview(true);
+      return response.setSupportsAutonamingConfiguration(true);
     }),
 
     check: unary(async (request: proto.CheckRequest) => {
       const { values, secrets } = decode(request.getNews());
-      const seed = request.getRandomseed_asU8();
-      const { inputs, failures } = await provider.check(
-        subject(request),
-        decode(request.getOlds()).values,
-        values,
-        seed,
-        naming(request),
-      );
+      const [olds, seed] = [decode(request.getOlds()).values, request.getRandomseed_asU8()];
+      const { inputs, failures } = await provider.check(subject(request), olds, values, seed, naming(request));
       return checkResponse(inputs, secrets, failures);
     }),
-    diff: unary((request: proto.DiffRequest) => {
-      const state = decode(request.getOlds()).values;
-      const { changes, deleteBeforeReplace } = provider.diff(subject(request), state, decode(request.getNews()).values);
-      return diffResponse(changes, deleteBeforeReplace);
-    }),
+    diff: unary((request: proto.DiffRequest) =>
+      diffResponse(provider.diff(subject(request), decode(request.getOlds()).values, decode(request.getNews()).values)),
+    ),
     create: unary(async (request: proto.CreateRequest) => {
       const { values, secrets } = decode(request.getProperties());
-      const created = await keepSecrets(
-        secrets,
-        provider.create(subject(request), values, request.getPreview(), request.getTimeout()),
-      );
-      const response = new proto.CreateResponse();
-      response.setId(created.id);
-      response.setProperties(encode(created.outputs, outputSecrets(secrets)));
-      return response;
+      const { id, outputs } = await provider
+        .create(subject(request), values, request.getPreview(), request.getTimeout())
+        .catch((error) => rethrowWithState(error, secrets));
+      return new proto.CreateResponse().setId(id).setProperties(encode(outputs, outputSecrets(secrets)));
     }),
     read: unary(async (request: proto.ReadRequest) => {
       const inputs = decode(request.getInputs());
       const previous = decode(request.getProperties());
       const state = await provider.read(subject(request), request.getId(), inputs.values, previous.values);
-      const response = new proto.ReadResponse();
-      if (state === undefined) return response;
-      response.setId(state.id);
+      if (state === undefined) return new proto.ReadResponse();
       const secrets = secretsAfterRead(inputs.secrets, inputs.values, state.inputs);
-      response.setInputs(encode(state.inputs, secrets));
-      response.setProperties(encode(state.outputs, outputSecrets(secrets)));
-      return response;
+      const response = new proto.ReadResponse().setId(state.id).setInputs(encode(state.inputs, secrets));
+      return response.setProperties(encode(state.outputs, outputSecrets(secrets)));
     }),
     update: unary(async (request: proto.UpdateRequest) => {
       const { values, secrets } = decode(request.getNews());
       const olds = decode(request.getOlds()).values;
-      const updated = provider.update(
-        subject(request),
-        request.getId(),
-        olds,
-        values,
-        request.getPreview(),
-        request.getTimeout(),
-      );
-      const response = new proto.UpdateResponse();
-      response.setProperties(encode(await keepSecrets(secrets, updated), outputSecrets(secrets)));
-      return response;
+      const outputs = await provider
+        .update(subject(request), request.getId(), olds, values, request.getPreview(), request.getTimeout())
+        .catch((error) => rethrowWithState(error, secrets));
+      return new proto.UpdateResponse().setProperties(encode(outputs, outputSecrets(secrets)));
     }),
     delete: unary(async (request: proto.DeleteRequest) => {
-      await provider.delete(
-        subject(request),
-        request.getId(),
-        decode(request.getProperties()).values,
-        request.getTimeout(),
-      );
+      const state = decode(request.getProperties()).values;
+      await provider.delete(subject(request), request.getId(), state, request.getTimeout());
       return new Empty();
     }),
     invoke: unary((request: proto.InvokeRequest) => {
       const message = `function ${request.getTok()} is not supported by Drover's fallback Docker plugin, which has resources only`;
-      throw Object.assign(new Error(message), { code: status.UNIMPLEMENTED });
+      throw Object.assign(new Error(message), { grpcStatus: { code: status.UNIMPLEMENTED } });
     }),
   };
 }
 
-/** An error that carries a state, and the paths of the secrets in it. */
-class Failed extends Error {
-  constructor(
-    readonly error: unknown,
-    readonly secrets: readonly Path[],
-  ) {
-    super();
-  }
-}
-
-async function keepSecrets<T>(secrets: readonly Path[], work: Promise<T>): Promise<T> {
-  try {
-    return await work;
-  } catch (error) {
-    throw error instanceof ResourceInitError ? new Failed(error, outputSecrets(secrets)) : error;
-  }
-}
-
-function unary<Request, Response>(handle: (request: Request) => Response | Promise<Response>) {
-  return async (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>): Promise<void> => {
-    try {
-      callback(null, await handle(call.request));
-    } catch (error) {
-      const { code } = error as { code?: unknown };
-      if (code === status.UNIMPLEMENTED) callback({ code, details: (error as Error).message });
-      else callback(error instanceof Failed ? toStatus(error.error, error.secrets) : toStatus(error, []));
-    }
-  };
+/** Adds the state of a resource that is not ready to its error, so that Pulumi keeps the resource. */
+function rethrowWithState(error: unknown, secrets: readonly Path[]): never {
+  if (!(error instanceof ResourceInitError)) throw error;
+  const failed = new proto.ErrorResourceInitFailed().setId(error.state.id).setReasonsList([error.message]);
+  failed.setProperties(encode(error.state.outputs, outputSecrets(secrets)));
+  const details = new Any();
+  details.pack(failed.serializeBinary(), "pulumirpc.ErrorResourceInitFailed");
+  const rpcStatus = new Status().setCode(status.UNKNOWN).setMessage(error.message).setDetailsList([details]);
+  const metadata = new Metadata();
+  metadata.add("grpc-status-details-bin", Buffer.from(rpcStatus.serializeBinary()));
+  throw Object.assign(error, { grpcStatus: { metadata } });
 }
 
 function subject(request: { getUrn(): string; getType(): string; getName(): string }): Subject {
@@ -184,15 +136,8 @@ function naming(request: proto.CheckRequest): AutoNaming | undefined {
 }
 
 function checkResponse(inputs: Values, secrets: readonly Path[], failures: Failure[]): proto.CheckResponse {
-  const response = new proto.CheckResponse();
-  response.setInputs(encode(inputs, secrets));
-  for (const { property, reason } of failures) {
-    const failure = new proto.CheckFailure();
-    failure.setProperty(property);
-    failure.setReason(reason);
-    response.addFailures(failure);
-  }
-  return response;
+  const list = failures.map(({ property, reason }) => new proto.CheckFailure().setProperty(property).setReason(reason));
+  return new proto.CheckResponse().setInputs(encode(inputs, secrets)).setFailuresList(list);
 }
 
 const KINDS = {
@@ -201,17 +146,14 @@ const KINDS = {
   update: [PropertyDiff.Kind.UPDATE, PropertyDiff.Kind.UPDATE_REPLACE],
 } as const;
 
-function diffResponse(changes: PropertyChange[], deleteBeforeReplace: boolean): proto.DiffResponse {
-  const response = new DiffResponse();
-  response.setChanges(changes.length === 0 ? DiffResponse.DiffChanges.DIFF_NONE : DiffResponse.DiffChanges.DIFF_SOME);
+function diffResponse({ changes, deleteBeforeReplace }: Difference): proto.DiffResponse {
+  const response = new DiffResponse().setChanges(changes.length === 0 ? DIFF_NONE : DIFF_SOME);
   response.setDiffsList(changes.map(({ name }) => name));
   response.setReplacesList(changes.filter(({ replace }) => replace).map(({ name }) => name));
   response.setDeletebeforereplace(deleteBeforeReplace);
   response.setHasdetaileddiff(true);
   for (const { name, kind, replace } of changes) {
-    const property = new PropertyDiff();
-    property.setKind(KINDS[kind][replace ? 1 : 0]);
-    property.setInputdiff(true);
+    const property = new PropertyDiff().setKind(KINDS[kind][replace ? 1 : 0]).setInputdiff(true);
     response.getDetaileddiffMap().set(name, property);
   }
   return response;

@@ -1,6 +1,16 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { decode, encode, hasUnknown, type Path, UNKNOWN, type Value, type Values } from "./values";
+import {
+  decode,
+  encode,
+  hasUnknown,
+  outputSecrets,
+  type Path,
+  secretsAfterRead,
+  UNKNOWN,
+  type Value,
+  type Values,
+} from "./values";
 
 // No resource property is called __proto__, and protobuf's Struct cannot hold one.
 const key = fc.string({ minLength: 1 }).filter((name) => name !== "__proto__");
@@ -44,4 +54,24 @@ describe("values on the wire", () => {
     expect(hasUnknown({ a: [{ b: UNKNOWN }] })).toBe(true);
     expect(hasUnknown({ a: [{ b: "" }] })).toBe(false);
   });
+});
+
+it("a list whose elements were removed out of band becomes secret as a whole", () => {
+  const before = { labels: ["plain", "hush"], envs: ["hush", "plain"] };
+  const after = { labels: ["hush"], envs: ["hush", "plain"] };
+  const secrets = secretsAfterRead(
+    [
+      ["labels", 1],
+      ["envs", 0],
+    ],
+    before,
+    after,
+  );
+  expect(secrets).toEqual([["labels"], ["envs", 0]]);
+  expect(encode(after, secrets).toJavaScript().labels).toMatchObject({ value: ["hush"] });
+});
+
+it("a container's log is secret exactly when the container was given a secret", () => {
+  expect(outputSecrets([])).toEqual([]);
+  expect(outputSecrets([["envs", 0]])).toEqual([["envs", 0], ["containerLogs"]]);
 });

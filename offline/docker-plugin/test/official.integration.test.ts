@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
-import { resourceType } from "../resources/registry";
 import { diff } from "../schema/diff";
+import { resourceType } from "../server/provider";
 import type { Values } from "../server/values";
 import { removeLeftovers, TEST_LABELS } from "./docker";
 import official from "./official.json";

@@ -2,7 +2,7 @@ import { promisify } from "node:util";
 import { credentials } from "@grpc/grpc-js";
 import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as proto from "@pulumi/pulumi/proto/provider_pb";
-import { startPlugin } from "../server/start";
+import { startPlugin } from "../server/rpc";
 import { decode, encode, type Path, type Values } from "../server/values";
 
 /** Inputs as a program would write them. */

@@ -9,12 +9,18 @@ import type { Operation } from "../../../operations/operation";
 import type { SshTarget } from "../../../operations/ssh/connection";
 import { awaitApp } from "../../../operations/workloads/await-app";
 import { type Declared, declaredIn } from "../../../operations/workloads/declared";
-import { type Definition, sealed, withoutVariables, withVariables } from "../../../operations/workloads/definition";
+import {
+  areAllReplaced,
+  type Definition,
+  notRemoved,
+  sealed,
+  withoutVariables,
+  withVariables,
+} from "../../../operations/workloads/definition";
 import { groupRequests } from "../../../operations/workloads/group-requests";
 import { withMarathon } from "../../../operations/workloads/marathon";
 import { empty, isSame, type Put, putApp, putGroup } from "../../../operations/workloads/marathon-rules";
 import { appsIn } from "../../../operations/workloads/members";
-import { areAllReplaced, notRemoved } from "../../../operations/workloads/removal";
 import {
   assertMayDelete,
   lostByDeploying,

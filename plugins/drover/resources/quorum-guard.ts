@@ -4,7 +4,7 @@ import type { CoreRoutes } from "../../../operations/quorum/core-routes";
 import { type Quorum, quorumProblems } from "../../../operations/quorum/health";
 import { ReplacementLock } from "../../../operations/quorum/replacement-lock";
 import { configuredSize, eraseMarkerFile, stores } from "../../../operations/quorum/stores";
-import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
+import { execOn, type SshTarget } from "../../../operations/ssh/connection";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 
@@ -40,13 +40,7 @@ const commandTimeoutMs = 10 * 60_000;
 
 async function onMachine({ core, hostname }: QuorumGuardInputs, script: string): Promise<void> {
   const machine = core.find((target) => target.hostname === hostname);
-  if (!machine) return;
-  const connection = await SshConnection.connect(machine);
-  try {
-    await connection.exec(script, commandTimeoutMs);
-  } finally {
-    connection.close();
-  }
+  if (machine) await execOn(machine, script, commandTimeoutMs);
 }
 
 function withRoutes(inputs: QuorumGuardInputs, routes: CoreRoutes): QuorumGuardInputs {

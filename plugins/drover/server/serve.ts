@@ -1,10 +1,8 @@
-import { type handleUnaryCall, Server, ServerCredentials, status } from "@grpc/grpc-js";
-import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
-import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as rpc from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/struct_pb";
 import type { Operation } from "../../../operations/operation";
+import { EngineLog, servePlugin, unary } from "../../../operations/plugin-server";
 import { type Progress, progressTo } from "../../../operations/progress";
 import { Declared } from "../../../operations/workloads/declared";
 import { environmentOfSettings, parseUrn } from "../../../stacks/cluster-resources";
@@ -26,22 +24,10 @@ export interface Implementation {
   functions: Readonly<Record<string, ProviderFunction>>;
 }
 
-/** The largest message that Pulumi's engine sends, in bytes. */
-const maxMessageBytes = 400 * 1024 * 1024;
-
 const { DIFF_NONE, DIFF_SOME } = rpc.DiffResponse.DiffChanges;
 
 const fromStruct = (struct: Struct | undefined): object => plain(struct?.toJavaScript() ?? {}) as object;
 const toStruct = (value: object): Struct => Struct.fromJavaScript(value as Record<string, JavaScriptValue>);
-
-function unary<Request, Response>(answer: (request: Request) => Promise<Response>): handleUnaryCall<Request, Response> {
-  return (call, callback) => {
-    answer(call.request).then(
-      (response) => callback(null, response),
-      (error: Error) => callback({ code: status.UNKNOWN, details: error.message }),
-    );
-  };
-}
 
 interface ServedCluster {
   implementation: Implementation;
@@ -57,7 +43,7 @@ class Provider {
 
   constructor(
     private readonly implement: () => Implementation,
-    private readonly engine: string,
+    private readonly log: EngineLog,
   ) {}
 
   async checkConfig(request: rpc.CheckRequest): Promise<rpc.CheckResponse> {
@@ -99,7 +85,7 @@ class Provider {
     const [urn, news] = [request.getUrn(), fromStruct(request.getProperties())];
     const outs = await this.handlerOf(urn).create(
       news,
-      progressTo(this.engine, urn),
+      progressTo(this.log, urn),
       this.clusterOf(parseUrn(urn).prefix).operation,
     );
     return new rpc.CreateResponse().setId(parseUrn(urn).name).setProperties(toStruct({ ...news, ...outs }));
@@ -110,7 +96,7 @@ class Provider {
     const outs = await this.handlerOf(urn).update(
       olds,
       news,
-      progressTo(this.engine, urn),
+      progressTo(this.log, urn),
       this.clusterOf(parseUrn(urn).prefix).operation,
     );
     return new rpc.UpdateResponse().setProperties(toStruct({ ...news, ...outs }));
@@ -126,11 +112,7 @@ class Provider {
 
   async delete(request: rpc.DeleteRequest): Promise<Empty> {
     const [urn, olds] = [request.getUrn(), fromStruct(request.getProperties())];
-    await this.handlerOf(urn).remove?.(
-      olds,
-      progressTo(this.engine, urn),
-      this.clusterOf(parseUrn(urn).prefix).operation,
-    );
+    await this.handlerOf(urn).remove?.(olds, progressTo(this.log, urn), this.clusterOf(parseUrn(urn).prefix).operation);
     return new Empty();
   }
 
@@ -140,7 +122,7 @@ class Provider {
     const { implementation, operation } = this.clusterOf(args.prefixes?.[0] ?? "");
     const called = implementation.functions[request.getTok()];
     if (!called) throw new Error(`the drover provider has no function ${request.getTok()}`);
-    return new rpc.InvokeResponse().setReturn(toStruct(await called(args, progressTo(this.engine, ""), operation)));
+    return new rpc.InvokeResponse().setReturn(toStruct(await called(args, progressTo(this.log, ""), operation)));
   }
 
   /** The program's first call, before it registers any resource, lists its clusters with their actual arguments. */
@@ -180,12 +162,9 @@ class Provider {
  * @param engine the address that Pulumi starts a provider with
  * @returns the port
  */
-export function serve(implement: () => Implementation, engine: string): Promise<number> {
-  const provider = new Provider(implement, engine);
-  const server = new Server({ "grpc.max_receive_message_length": maxMessageBytes });
-  server.addService(ResourceProviderService, {
-    getPluginInfo: unary(async () => new PluginInfo().setVersion(version)),
-    getSchema: unary(async () => new rpc.GetSchemaResponse().setSchema(JSON.stringify({ name: "drover", version }))),
+export async function serve(implement: () => Implementation, engine: string): Promise<number> {
+  const provider = new Provider(implement, new EngineLog(engine));
+  const { port } = await servePlugin("drover", version, {
     cancel: unary(async () => new Empty()),
     checkConfig: unary(provider.checkConfig.bind(provider)),
     diffConfig: unary(provider.diffConfig.bind(provider)),
@@ -198,9 +177,5 @@ export function serve(implement: () => Implementation, engine: string): Promise<
     read: unary(provider.read.bind(provider)),
     delete: unary(provider.delete.bind(provider)),
   });
-  return new Promise((resolve, reject) => {
-    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, port) =>
-      error ? reject(error) : resolve(port),
-    );
-  });
+  return port;
 }
