@@ -4,9 +4,9 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished,
 import { main } from "./main";
 
 const folder = vi.hoisted(() => {
-  const made = `${process.env.TMPDIR ?? "/tmp"}/drover-main-${process.pid}`;
-  process.env.DROVER_STATE_DIR = `${made}/state`;
-  return made;
+  const path = `${process.env.TMPDIR ?? "/tmp"}/drover-main-${process.pid}`;
+  process.env.DROVER_STATE_DIR = `${path}/state`;
+  return path;
 });
 const bin = mkdtempSync(`${folder}-bin-`);
 const called = join(bin, "called");
@@ -21,7 +21,7 @@ beforeAll(() => {
   }
 });
 afterAll(() => {
-  for (const made of [bin, folder]) rmSync(made, { recursive: true, force: true });
+  for (const path of [bin, folder]) rmSync(path, { recursive: true, force: true });
 });
 
 beforeEach(() => {

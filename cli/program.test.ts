@@ -29,8 +29,8 @@ it("docs/commands.md is the program's own help; `npx vitest run --project unit c
 });
 
 it("every command has an example", () => {
-  const silent = program().commands.filter((command) => !/\nExamples?.*:\n {2}\$ /.test(helpOf(command)));
-  expect(silent.map((command) => command.name())).toEqual([]);
+  const withoutExamples = program().commands.filter((command) => !/\nExamples?.*:\n {2}\$ /.test(helpOf(command)));
+  expect(withoutExamples.map((command) => command.name())).toEqual([]);
 });
 
 it("the help is the same whether or not the commands are loaded, and hides contributor commands", () => {

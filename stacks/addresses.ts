@@ -22,7 +22,7 @@ export function formatAddress(number: number): string {
 
 /**
  * Parses "10.77.0.0/24"; undefined if it is malformed or has host bits set.
- * @param longest the longest allowed prefix; 30 leaves room for two machines
+ * @param longest the longest allowed prefix; 30 has addresses for two machines
  */
 export function parseSubnet(cidr: string, longest = 30): Subnet | undefined {
   const [address = "", bits = "", ...rest] = cidr.split("/");

@@ -1,6 +1,6 @@
 import { decoded, type Environment, environmentOf } from "./environment";
 
-// How the program, the provider, the policy pack and the command tell a stack's clusters apart, and read their settings.
+// How the program, the provider, the policy pack and the command distinguish a stack's clusters, and read their settings.
 
 /** Configuration as Pulumi passes it: `drover:slaves` -> "2". */
 export type StackConfig = Readonly<Record<string, string>>;

@@ -5,7 +5,7 @@ export type DataName = `${"volume" | "app" | "slave" | "pool" | "disk" | "shared
 export const dataNameForms =
   "volume:<name>, app:/<id>, slave:<hostname>, pool:<name>, disk:<core hostname> or shared-volume:<name>";
 
-/** Wildcards are not names: permission is given for one thing at a time. */
+/** Wildcards are not names: permission is given for one item at a time. */
 export function isDataName(text: string): text is DataName {
   return /^((volume|slave|pool|disk|shared-volume):|app:\/)[\w.-][\w./-]*$/.test(text);
 }

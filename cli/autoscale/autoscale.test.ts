@@ -16,7 +16,7 @@ const world = vi.hoisted(() => ({
   pending: [] as Step[],
   policy: { deleteData: [] as string[], confirmRemoval: false },
   isOverloaded: false,
-  obstacles: [] as string[],
+  problems: [] as string[],
   duringEvacuation: () => {},
   outOfService: false,
   updateFails: false,
@@ -52,7 +52,7 @@ vi.mock("./demand", () => ({
 }));
 vi.mock("./evacuation", () => ({
   Evacuation: class {
-    obstacles = async () => world.obstacles;
+    problems = async () => world.problems;
     async run() {
       world.outOfService = true;
       world.duringEvacuation();
@@ -89,7 +89,7 @@ const untouched = { inFile: 3, existing: 3, outOfService: false, updates: 0 };
 const volumeDeletion = { op: "delete", urn: "urn::pgdata" };
 
 beforeEach(() => {
-  Object.assign(world, untouched, { inOutputs: 3, pending: [], obstacles: [], duringEvacuation: () => {} });
+  Object.assign(world, untouched, { inOutputs: 3, pending: [], problems: [], duringEvacuation: () => {} });
   Object.assign(world, { isOverloaded: false, updateFails: false, policy: { deleteData: [], confirmRemoval: false } });
   forgetScaling("ci");
 });
@@ -122,7 +122,7 @@ it.each([{ confirmRemoval: true }, { deleteData: ["slave:slave-002"] }, { delete
 );
 
 it("keeps a slave whose tasks cannot move", async () => {
-  world.obstacles = ["/web cannot move"];
+  world.problems = ["/web cannot move"];
   await autoscale();
   expect(world).toMatchObject(untouched);
 });
@@ -159,7 +159,7 @@ it("resumes its own failed update, but without edits made since", async () => {
 
 it("puts a slave back into service that a killed run was emptying, but not one drained by hand later", async () => {
   recordScaling("ci", { to: 2, leaving: [slave(2)], plan: [] });
-  Object.assign(world, { outOfService: true, obstacles: ["busy"] });
+  Object.assign(world, { outOfService: true, problems: ["busy"] });
   await autoscale();
   expect(world).toMatchObject(untouched);
   world.outOfService = true;

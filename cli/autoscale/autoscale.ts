@@ -28,9 +28,9 @@ async function secondsSinceUpdate(stack: string): Promise<number> {
 /** The smallest number from `wanted` upwards at which the tasks of all removed slaves can move. */
 async function fewestPossible(cluster: Cluster, slaves: readonly Member[], wanted: number): Promise<number> {
   for (let number = slaves.length; number > wanted; number--) {
-    const obstacles = await new Evacuation(cluster, slaves.slice(number - 1)).obstacles();
-    if (obstacles.length === 0) continue;
-    say(`${cluster.name}: keeping ${slaves[number - 1]?.hostname}: ${obstacles.join("; ")}`);
+    const problems = await new Evacuation(cluster, slaves.slice(number - 1)).problems();
+    if (problems.length === 0) continue;
+    say(`${cluster.name}: keeping ${slaves[number - 1]?.hostname}: ${problems.join("; ")}`);
     return number;
   }
   return wanted;

@@ -23,9 +23,9 @@ const volumeOn = (host: string) => async () => [{ persistenceIds: ["db#data#1"],
 
 it("keeps a slave that is switched off and has a suspended app's volume", async () => {
   const evacuation = evacuationWith(volumeOn(slave.address));
-  const obstacle = 'slave-001 has the persistent volume "data" of app /db (db#data#1)';
-  expect(await evacuation.obstacles()).toEqual([obstacle]);
-  await expect(evacuation.run(0)).rejects.toThrow(obstacle);
+  const problem = 'slave-001 has the persistent volume "data" of app /db (db#data#1)';
+  expect(await evacuation.problems()).toEqual([problem]);
+  await expect(evacuation.run(0)).rejects.toThrow(problem);
 });
 
 it("keeps such a slave while its volumes cannot be listed", async () => {

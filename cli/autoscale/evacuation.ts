@@ -35,7 +35,7 @@ export class Evacuation {
   }
 
   /** Why the slaves cannot be emptied now. Changes nothing. */
-  async obstacles(): Promise<string[]> {
+  async problems(): Promise<string[]> {
     const request = { method: "POST", body: { type: "GET_AGENTS" } };
     const [{ get_agents }, workloads, { frameworkId }, present, inventory] = await Promise.all([
       this.cluster.request<{ get_agents: { agents?: AgentEntry[] } }>("mesos", "/api/v1", request),
@@ -71,8 +71,8 @@ export class Evacuation {
     const present = await this.present();
     for (const { agent } of present) await this.mesos.deactivate(agent.id);
     // Checked again now that no further task can arrive.
-    const obstacles = await this.obstacles();
-    if (obstacles.length > 0) throw new Error(obstacles.join("; "));
+    const problems = await this.problems();
+    if (problems.length > 0) throw new Error(problems.join("; "));
     const moving = (await this.workloads()).filter(({ instances }) =>
       instances.some(({ host }) => this.addresses.has(host)),
     );

@@ -18,7 +18,7 @@ function currentPassphrase(): string | undefined {
   return given ?? (file ? readFileSync(file, "utf8").trim() : undefined);
 }
 
-/** What a new computer needs to operate the cluster. */
+/** What a new host needs to operate the cluster. */
 export async function collectState(stack: string, core: readonly SshTarget[]): Promise<SavedState> {
   const savedAt = new Date().toISOString();
   const exported = JSON.parse(await pulumi(["stack", "export", "-s", stack])) as {

@@ -73,7 +73,7 @@ async function tryReadInventory(stack: string, values: Outputs): Promise<VolumeI
   }).catch(() => undefined);
 }
 
-/** The persistent volumes on a slave, as far as the cluster can tell now. */
+/** The persistent volumes on a slave, or none if the cluster does not respond. */
 export async function persistentVolumesOn(
   stack: string,
   values: Outputs,

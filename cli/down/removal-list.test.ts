@@ -20,7 +20,7 @@ it("groups deleted resources by type, and omits logical, dependent and retained 
     resource(container, "zookeeper-ops100", { deletedWith: "ops100" }),
     resource("azure-native:compute:Disk", "data", { retainOnDelete: true }),
   ];
-  const left = [{ kind: "network", id: "1", name: "drover-ci-network", stack: "ci", clone: "" } as const];
+  const left = [{ kind: "network", id: "1", name: "drover-ci-network", stack: "ci", project: "" } as const];
   expect(removalList(resources, left)).toEqual([
     "Container: ops100, slave-000",
     "network not in the state: drover-ci-network",

@@ -19,7 +19,7 @@ export async function tryLock(prefix: string, name: string): Promise<Server | un
 }
 
 /**
- * Runs `work` while no other process on this host works on the same thing. Projects share a Docker engine and a cache.
+ * Runs `work` while no other process on this host works on `name`. Projects share a Docker engine and a cache.
  * @param name what is worked on; it appears in messages
  */
 export async function exclusively<T>(name: string, note: (text: string) => void, work: () => Promise<T>): Promise<T> {

@@ -15,18 +15,18 @@ const timeoutMs = 10_000;
  * @param show receives the URL to open, which is not secret
  */
 export async function logInByBrowser(
-  frontDoor: string,
+  publicUrl: string,
   connection: ConnectionOptions,
   show: (address: string) => void,
 ): Promise<User & { token: string }> {
   const get = (path: string, headers = {}) =>
-    exchange(new URL(oidcPath + path, frontDoor), { ...connection, headers }, { method: "GET", timeoutMs });
+    exchange(new URL(oidcPath + path, publicUrl), { ...connection, headers }, { method: "GET", timeoutMs });
   const { status } = await get("").catch(({ message }: Error) => {
     throw new Error(
-      `cannot reach ${frontDoor}: ${message}\nPass --ca for its CA certificate, or --address for its IP address.`,
+      `cannot reach ${publicUrl}: ${message}\nPass --ca for its CA certificate, or --address for its IP address.`,
     );
   });
-  if (status !== 204) throw new Error(`${frontDoor} offers no single sign-on (HTTP ${status}). Configure drover:oidc.`);
+  if (status !== 204) throw new Error(`${publicUrl} offers no single sign-on (HTTP ${status}). Configure drover:oidc.`);
 
   const verifier = randomBytes(32).toString("base64url");
   const events = new EventEmitter();
@@ -38,7 +38,7 @@ export async function logInByBrowser(
   });
   const server = await listen(router.handle, 0, "127.0.0.1");
   try {
-    show(`${frontDoor}${oidcPath}/start?port=${server.port}&challenge=${pkceChallenge(verifier)}`);
+    show(`${publicUrl}${oidcPath}/start?port=${server.port}&challenge=${pkceChallenge(verifier)}`);
     const [session] = await once(events, "session", { signal: AbortSignal.timeout(timeoutMinutes * 60_000) }).catch(
       () => {
         throw new Error(`the login timed out after ${timeoutMinutes} minutes`);

@@ -23,7 +23,7 @@ export function writeProjectSetting(path: readonly string[], value: string): voi
   writeFileSync(projectFile, document.toString({ lineWidth: 0 }));
 }
 
-/** The key in Pulumi.yaml that tells projects of the same name apart in a shared backend. */
+/** The key in Pulumi.yaml that distinguishes projects of the same name in a shared backend. */
 export const projectIdKey = "droverProjectId";
 
 export const projectId = (): string | undefined => projectSetting(projectIdKey);

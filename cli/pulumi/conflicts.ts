@@ -20,7 +20,8 @@ export function conflict(
 ): string | undefined {
   const [first] = foreign;
   if (first) {
-    const owner = first.clone === "" ? "an older version of Drover" : `the project whose state is in ${first.clone}`;
+    const owner =
+      first.project === "" ? "an older version of Drover" : `the project whose state is in ${first.project}`;
     return `another ${name} is on this host, created by ${owner}: ${listed(foreign)}. Nothing was changed.\nFor a separate cluster, run: drover init --cloud docker <name>\nTo operate that cluster from here, ${missingStateHint}.`;
   }
   const running = unrecorded.filter(({ kind }) => kind !== "volume");

@@ -69,7 +69,7 @@ export interface DockerObject {
   /** The stack that it belongs to; empty if Drover did not create it. */
   stack: string;
   /** The state directory of the project that created it. Empty on machines and for older releases. */
-  clone: string;
+  project: string;
 }
 
 const labels = '{{.Label "drover.stack"}}\t{{.Label "drover.clone"}}';
@@ -87,8 +87,8 @@ const remove: Record<Kind, string[]> = {
 export async function listObjects(engine: Engine, kind: Kind): Promise<DockerObject[]> {
   const lines = (await engine.docker(list[kind])).split("\n").filter((line) => line !== "");
   return lines.map((line) => {
-    const [id = "", name = "", stack = "", clone = ""] = line.split("\t");
-    return { kind, id, name, stack, clone };
+    const [id = "", name = "", stack = "", project = ""] = line.split("\t");
+    return { kind, id, name, stack, project };
   });
 }
 

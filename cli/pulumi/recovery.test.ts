@@ -5,12 +5,12 @@ import { type DockerObject, enginesIn } from "./engines";
 import { describeInterrupted, differences, withoutMachine } from "./recovery";
 
 const here = "/home/ann/drover/.drover";
-const object = (kind: DockerObject["kind"], name: string, clone = here, stack = "local"): DockerObject => ({
+const object = (kind: DockerObject["kind"], name: string, project = here, stack = "local"): DockerObject => ({
   kind,
   id: `id-${name}`,
   name,
   stack,
-  clone,
+  project,
 });
 
 const urn = (type: string, name: string) => `urn:pulumi:local::drover::${type}::${name}`;

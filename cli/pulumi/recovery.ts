@@ -32,16 +32,16 @@ export interface Differences {
 
 /**
  * Compares an engine's objects with the state.
- * @param clone this project's state directory; undefined on a machine, where everything belongs to the stack
+ * @param project this project's state directory; undefined on a machine, where everything belongs to the stack
  */
 export function differences(
   stack: string,
   objects: readonly DockerObject[],
   known: ReadonlyMap<string, string>,
-  clone?: string,
+  project?: string,
 ): Differences {
   const isKnown = ({ id }: DockerObject) => known.has(id);
-  const isOurs = (object: DockerObject) => isKnown(object) || clone === undefined || object.clone === clone;
+  const isOurs = (object: DockerObject) => isKnown(object) || project === undefined || object.project === project;
   const found = objects.filter((object) => isKnown(object) || object.stack === stack);
   const existing = new Set(objects.map(({ id }) => id));
   return {
@@ -93,7 +93,7 @@ interface Repair {
 /** Finds what to repair. It changes nothing, since it first runs without the lock. */
 type Inspect = (state: State) => Promise<Repair>;
 
-/** Inspects under the backend's lock. The state that was read without it only tells whether to take it. */
+/** Inspects under the backend's lock. The state that was read without it only decides whether to take it. */
 async function repair(
   stack: string,
   unlocked: State,

@@ -23,7 +23,7 @@ export async function mockCluster(answers: Answers): Promise<{ cluster: Cluster;
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
-  const url = `http://door.invalid:${(server.address() as AddressInfo).port}`;
+  const url = `http://cluster.invalid:${(server.address() as AddressInfo).port}`;
   const cluster = new Cluster("test", {
     endpoints: { frontDoor: url, mesos: url, marathon: url, chronos: url },
     credentials: { username: "admin", password: "secret" },

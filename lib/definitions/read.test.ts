@@ -77,7 +77,7 @@ it("recognizes each kind, in lists and in YAML documents", () => {
   }
 });
 
-it("ignores anchors and $schema beside lists of apps and jobs", () => {
+it("ignores anchors and $schema next to lists of apps and jobs", () => {
   const head = "$schema: a.json\nx-defaults: &d { mem: 64 }\n";
   const [apps, jobs] = ["apps:\n  - { <<: *d, id: a }\n", "jobs:\n  - { <<: *d, name: b, command: c }\n"];
   const [first, second] = [

@@ -23,24 +23,24 @@ function isPublic({ labels }: App): boolean {
 }
 
 /** An app's public URL, or its service port if it is internal or not HTTP. Undefined if it has no port. */
-export function appAddress(app: App, frontDoor: string): string | undefined {
+export function appAddress(app: App, publicUrl: string): string | undefined {
   const ports = servicePorts(app);
   const index = ports.findIndex(({ protocol }) => protocol !== "udp");
   const port = ports[index];
   if (!port) return undefined;
   if (!isPublic(app) || isPlainTcp(app, index)) return `port ${port.servicePort} of every slave`;
-  const url = new URL(frontDoor);
+  const url = new URL(publicUrl);
   url.hostname = appHostName(app.id, url.hostname);
   return url.origin;
 }
 
 /** The additional URLs from an app's `HAPROXY_<n>_VHOST` labels. */
-export function furtherAddresses(app: App, frontDoor: string): string[] {
+export function furtherAddresses(app: App, publicUrl: string): string[] {
   if (!isPublic(app)) return [];
-  const { port } = new URL(frontDoor);
+  const { port } = new URL(publicUrl);
   const names = Object.entries(app.labels).flatMap(([label, value]) =>
     /^HAPROXY_\d+_VHOST$/.test(label) ? value.split(",") : [],
   );
   const addresses = names.map((name) => `https://${name.trim().toLowerCase()}${port && `:${port}`}`);
-  return [...new Set(addresses)].filter((address) => address !== appAddress(app, frontDoor));
+  return [...new Set(addresses)].filter((address) => address !== appAddress(app, publicUrl));
 }

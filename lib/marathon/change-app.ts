@@ -8,7 +8,7 @@ export class AppIsLocked extends Error {}
 /**
  * Changes apps or pods. Cancels a running deployment that concerns only these, because it may never finish.
  * @param mayCancel receives the deployments in the way, and can permit cancelling ones that concern others too
- * @throws AppIsLocked if a running deployment concerns others as well
+ * @throws AppIsLocked if a running deployment concerns others too
  */
 export async function changeApp<T>(
   marathon: MarathonClient,

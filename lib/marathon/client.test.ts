@@ -75,11 +75,11 @@ test("a creation that may have taken effect is not retried", async () => {
   expect(created).toBe(1);
   const other = await serve(answer(201, { id: "/a" }));
   for (const status of [503, 504]) {
-    const silent = await serve(answer(status, { message: "nothing heard for 10000 ms" }));
-    await expect(new MarathonClient({ urls: [silent, other] }).createApp({ id: "/a" })).rejects.toThrow(
+    const unresponsive = await serve(answer(status, { message: "nothing heard for 10000 ms" }));
+    await expect(new MarathonClient({ urls: [unresponsive, other] }).createApp({ id: "/a" })).rejects.toThrow(
       "nothing heard",
     );
-    await expect(new MarathonClient({ urls: [silent, other] }).putApp("/a", {})).resolves.toEqual({ id: "/a" });
+    await expect(new MarathonClient({ urls: [unresponsive, other] }).putApp("/a", {})).resolves.toEqual({ id: "/a" });
   }
 });
 

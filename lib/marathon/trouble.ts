@@ -30,7 +30,7 @@ export function isUp(app: App): boolean {
   return upOf(app) >= app.instances && app.tasksUnhealthy === 0;
 }
 
-/** Without a health check, a crashing app looks up between two crashes. It counts as looping until a crash is overdue. */
+/** Without a health check, a crashing app seems healthy between two crashes. It counts as looping until a crash is overdue. */
 function isCrashLooping(app: App, nowMs: number): boolean {
   const history = currentHistory(app, nowMs);
   if (!history || app.healthChecks.length > 0 || app.instances === 0 || history.count < 3 * app.instances) return false;

@@ -20,7 +20,7 @@ export const manifestSchema = z.object({
   /** Unique within a repository, for example `20260301-020000-a1b2`. */
   id: z.string(),
   environment: z.string(),
-  /** Tells a cluster from an earlier or later one of the same environment. Empty in format 1. */
+  /** Distinguishes a cluster from an earlier or later one of the same environment. Empty in format 1. */
   cluster: z.string(),
   /** When the backup began, in ISO 8601. */
   createdAt: z.string(),

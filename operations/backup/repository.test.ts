@@ -31,7 +31,7 @@ describe("the default backup", () => {
   });
 });
 
-it("an id tells when its backup began, and when its leftovers may be deleted", () => {
+it("an id encodes when its backup began, and when its leftovers may be deleted", () => {
   const time = Date.UTC(2026, 2, 1, 2, 3, 4);
   const id = newBackupId(new Date(time));
   expect(id).toMatch(/^20260301-020304-[0-9a-f]{4}$/);

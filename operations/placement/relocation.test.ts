@@ -57,9 +57,9 @@ it.each<[string, AgentEntry[], App[], string]>([
     [app({ cpus: 3 })],
     "/web InsufficientCpus",
   ],
-  ["room for only one of two instances", [agent("a")], [app({ mem: 600 }, "zz")], "/web InsufficientMemory"],
+  ["capacity for only one of two instances", [agent("a")], [app({ mem: 600 }, "zz")], "/web InsufficientMemory"],
   [
-    "room for only one of two apps",
+    "capacity for only one of two apps",
     [agent("a")],
     [app({ disk: 600 }), app({ disk: 600 }, "z", "/db")],
     "/db InsufficientDisk",
@@ -94,7 +94,7 @@ it.each<[string, AgentEntry[], App[]]>([
   ["the full slaves keep their tasks", [agent("a", [scalar("cpus", 4)])], [app({ cpus: 4 }, "a")]],
 ])("nothing is stranded when %s", (_what, others, apps) => expect(stranded(others, apps)).toEqual([]));
 
-it("a pod needs room for its containers and its executor", () => {
+it("a pod needs capacity for its containers and its executor", () => {
   const container = { name: "main", resources: { cpus: 1, mem: 10 }, exec: { command: { shell: "sleep 1" } } };
   const pod = {
     spec: { id: "/pair", containers: [container, { ...container, name: "side" }] },

@@ -3,7 +3,7 @@ import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { type DataFormat, supportedVersion } from "@drover/lib/zookeeper/format-version";
 
 /**
- * What a restore has done that the next one could not tell from the cluster. Each entry is written before its action,
+ * What a restore has done that the next one could not infer from the cluster. Each entry is written before its action,
  * and the journal is deleted when the restore ends.
  */
 export interface Journal {

@@ -5,7 +5,7 @@ import { parseTree, type Tree } from "./tree";
 
 /** A well-formed environment file. Its values are not validated yet: `environmentOf` does that. */
 export interface StackFile extends Source {
-  /** Drover's settings as Pulumi passes them to the program, but with ciphertext in the place of each secret. */
+  /** Drover's settings as Pulumi passes them to the program, but with ciphertext instead of each secret. */
   config: Readonly<Record<string, string>>;
   /** The keys of `config` that are or contain a secret. */
   secretKeys: ReadonlySet<string>;
@@ -122,7 +122,7 @@ export function readStackFile(stack: string, text: string, file = stackFile(stac
 /** Characters that an environment file must not contain, each with the cause and the fix. */
 const forbidden: readonly [RegExp, string][] = [
   [/\0/, "the file has NUL bytes, as UTF-16 and UTF-32 do; save it as UTF-8"],
-  // What decoding as UTF-8 makes of any other encoding.
+  // Decoding another encoding as UTF-8 produces this character.
   [/\uFFFD/, "the file is not valid UTF-8; save it as UTF-8"],
   [/\r(?!\n)/, "the line ends with CR alone; save the file with LF or CRLF line ends"],
   // Pulumi's parser breaks lines at these and most editors do not, so a comment could hide a setting.

@@ -4,7 +4,7 @@ import { VolumeSlaves } from "../../../services/volumes/test/slaves";
 import type { TestSlave } from "../../../services/volumes/test/test-slave";
 import { type BlockVolumeInputs, blockVolume } from "./block-volume";
 
-const silent = () => {};
+const noProgress = () => {};
 let all: VolumeSlaves;
 let slave: TestSlave;
 
@@ -25,16 +25,16 @@ const declared = (more: Partial<BlockVolumeInputs> = {}): BlockVolumeInputs => (
 const sizeMb = "/bin/busybox df -m /data | /bin/busybox awk 'END { print $2, $1 }'";
 
 it("creates a volume that the driver mounts, grows it while in use, and adopts it again", async () => {
-  await blockVolume.create(declared(), silent);
+  await blockVolume.create(declared(), noProgress);
   // After an interruption before the state was written, the next update creates it again.
-  await blockVolume.create(declared(), silent);
+  await blockVolume.create(declared(), noProgress);
   expect(await slave.call("VolumeDriver.Get", { Name: "pgdata" })).toMatchObject({
     Volume: { Status: { sizeGb: 1, fs: "xfs", attachedTo: [] } },
   });
   await slave.run("pgdata", "echo kept >/data/file; sleep 600", "-d", "--name=user");
-  await blockVolume.update(declared(), declared({ sizeGb: 2 }), silent);
+  await blockVolume.update(declared(), declared({ sizeGb: 2 }), noProgress);
   expect(await blockVolume.read?.(declared())).toMatchObject({ sizeGb: 2 });
-  await expect(blockVolume.remove?.(declared(), silent)).rejects.toThrow(
+  await expect(blockVolume.remove?.(declared(), noProgress)).rejects.toThrow(
     "volume pgdata, slave store: remove: it is in use",
   );
   await slave.sh("docker rm -f user");
@@ -45,21 +45,21 @@ it("creates a volume that the driver mounts, grows it while in use, and adopts i
 }, 90_000);
 
 it("rejects changes that would lose data, and deletes the volume on request", async () => {
-  await expect(blockVolume.create(declared(), silent)).rejects.toThrow(
+  await expect(blockVolume.create(declared(), noProgress)).rejects.toThrow(
     "volume pgdata has 2 GB: it can only grow, not become 1 GB",
   );
-  await expect(blockVolume.create(declared({ sizeGb: 2, fs: "ext4" }), silent)).rejects.toThrow(
+  await expect(blockVolume.create(declared({ sizeGb: 2, fs: "ext4" }), noProgress)).rejects.toThrow(
     "volume pgdata is there already, with xfs, not ext4",
   );
-  await blockVolume.remove?.(declared(), silent);
+  await blockVolume.remove?.(declared(), noProgress);
   expect(await blockVolume.read?.(declared())).toBeUndefined();
-  await blockVolume.remove?.(declared(), silent);
+  await blockVolume.remove?.(declared(), noProgress);
   expect(await slave.call("VolumeDriver.List", {})).toEqual({ Volumes: [], Err: "" });
 }, 60_000);
 
 it("warns that an ext4 volume in use grows at the next start, and it does", async () => {
   const before = declared({ name: "ext", fs: "ext4" });
-  await blockVolume.create(before, silent);
+  await blockVolume.create(before, noProgress);
   await slave.run("ext", "sleep 600", "-d", "--name=user");
   const progress = vi.fn();
   await blockVolume.update(before, { ...before, sizeGb: 2 }, progress);
@@ -83,6 +83,6 @@ it("rejects immutable changes in a preview", () => {
 
 it("names the image that is missing", async () => {
   const gone = { volume: all.store.volume, image: "drover-test/none:1" };
-  await expect(blockVolume.create(declared({ store: gone }), silent)).rejects.toThrow("drover-test/none:1");
+  await expect(blockVolume.create(declared({ store: gone }), noProgress)).rejects.toThrow("drover-test/none:1");
   expect(await docker("ps", "-aq", "--filter", "ancestor=drover-test/none:1")).toBe("");
 });

@@ -10,8 +10,8 @@ it("allows adding and removing the machines with the highest ids, unless the clo
   const [one, three] = [core([1]), core([1, 2, 3])];
   expect(coreSize.check?.(one, three)).toEqual([]);
   expect(coreSize.check?.(three, one)).toEqual([]);
-  expect(coreSize.check?.(three, { ...three, fixedBy: "its door" })).toEqual([]);
-  expect(coreSize.check?.(one, { ...three, fixedBy: "its door" })).toEqual(refusal("its door"));
+  expect(coreSize.check?.(three, { ...three, fixedBy: "its load balancer" })).toEqual([]);
+  expect(coreSize.check?.(one, { ...three, fixedBy: "its load balancer" })).toEqual(refusal("its load balancer"));
 });
 
 it.each([

@@ -96,33 +96,33 @@ function configuredMembers(operation: Operation | undefined): Member[] | undefin
 }
 
 /**
- * A resize stops all members before it changes any. One that still votes would restart in a second quorum.
- * @throws Error when the member votes, or cannot be checked
+ * A resize stops all members before it changes any. One that is still in the quorum would restart in a second quorum.
+ * @throws Error when the member is in a quorum, or cannot be checked
  */
-async function assertStoppedForResize({ container, machine }: GateInputs, ways: readonly SshTarget[]): Promise<void> {
+async function assertStoppedForResize({ container, machine }: GateInputs, routes: readonly SshTarget[]): Promise<void> {
   const refusal = (cause: string) =>
     new Error(
       `cannot change ${container} on ${machine.hostname} while drover:core differs from the running core: ${cause}. ${machine.hostname} was not changed. Resize the core without --target: drover up ${machine.stack}`,
     );
-  const votes = await isInQuorum(container, machine, ways).catch((error: Error) => {
+  const isMember = await isInQuorum(container, machine, routes).catch((error: Error) => {
     throw refusal(error.message);
   });
-  if (votes) throw refusal("it is still a member of the old quorum");
+  if (isMember) throw refusal("it is still a member of the old quorum");
 }
 
 /** @throws Error unless the quorum survives without this member */
 async function guardQuorum(olds: GateInputs, routes: CoreRoutes, progress: Progress, operation?: Operation) {
   const configured = configuredMembers(operation);
-  // A full destroy skips gates that have `members`. It reaches older ones, and cannot be told from a targeted one.
+  // A full destroy skips gates that have `members`. It reaches older ones, and cannot be distinguished from a targeted one.
   if (!olds.members && operation?.kind === "destroy") return;
   const members = olds.members ?? configured;
   if (!members) {
     throw new Error(`cannot change ${olds.container} on ${olds.machine.hostname}: its quorum members are unknown`);
   }
-  const ways = routes.with([olds.machine]);
+  const entryPoints = routes.with([olds.machine]);
   const isResize = members.length !== olds.voters || (configured && !isDeepStrictEqual(members, configured));
-  if (isResize) await assertStoppedForResize(olds, ways);
-  else if (members.length > 1) await waitForOthers(olds, members, ways, progress);
+  if (isResize) await assertStoppedForResize(olds, entryPoints);
+  else if (members.length > 1) await waitForOthers(olds, members, entryPoints, progress);
 }
 
 /**

@@ -4,15 +4,15 @@ import { keysOf } from "../../../operations/rotation/generation";
 import { certificate } from "./certificate";
 import { identity } from "./identity";
 
-const tell = () => {};
+const noProgress = () => {};
 const at = (rotation: number) => ({ cluster: "test", domain: "drover.test", rotation });
 
-const made = async () => ({ ...at(0), ...(await identity.create(at(0), tell)) });
-type Known = Awaited<ReturnType<typeof made>>;
+const created = async () => ({ ...at(0), ...(await identity.create(at(0), noProgress)) });
+type Known = Awaited<ReturnType<typeof created>>;
 
 async function updated(olds: Known, step: number): Promise<Known> {
   expect(identity.changed(olds, at(step))).toBe(true);
-  const known = { ...at(step), ...(await identity.update(olds, at(step), tell)) };
+  const known = { ...at(step), ...(await identity.update(olds, at(step), noProgress)) };
   expect(identity.changed(known, at(step))).toBe(false);
   return known;
 }
@@ -26,7 +26,7 @@ it("each rotation step's secrets are accepted by its neighbours, and none of the
     expect([one.password, one.formerPassword]).toContain(other.password);
     expect(one.seeds).toContainEqual(other.seeds[0]);
   };
-  const first = await made();
+  const first = await created();
   let last = first;
   for (const step of [1, 2, 3]) {
     const next = await updated(last, step);
@@ -43,14 +43,14 @@ it("each rotation step's secrets are accepted by its neighbours, and none of the
 });
 
 it.each([0, 1, 2, 3])("a state without generations keeps its keys at step %i", async (step) => {
-  const { generations: _, seeds: __, ...old } = await made();
+  const { generations: _, seeds: __, ...old } = await created();
   expect(await updated(old as Known, step)).toMatchObject(keysOf(old));
 });
 
 it("renews certificates at half of their lifetime, but not repeatedly when the CA is about to expire", async () => {
-  const known = await made();
+  const known = await created();
   const wanted = { ...keysOf(known), commonName: "member" };
-  const issue = async () => ({ ...wanted, ...(await certificate.create(wanted, tell)) });
+  const issue = async () => ({ ...wanted, ...(await certificate.create(wanted, noProgress)) });
   const member = await issue();
   const start = Date.now();
   const dueOn = (day: number, issued = member) => {

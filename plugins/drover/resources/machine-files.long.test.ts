@@ -53,12 +53,12 @@ it("a running machine trusts both keys, and then only the new one", async () => 
   const old = machines.target(number);
   const key = generateKeyPair();
   const fresh = { ...old, privateKey: key.private };
-  const tell = (machine: typeof old, authorizedKeys: string) =>
+  const trust = (machine: typeof old, authorizedKeys: string) =>
     machineTrust.create({ machine, authorizedKeys, authorities: "new", bootLog: "", timeoutSeconds: 60 }, () => {});
-  await tell(old, `${key.public}\n${await machines.run(number, "cat ~drover/.ssh/authorized_keys")}`);
+  await trust(old, `${key.public}\n${await machines.run(number, "cat ~drover/.ssh/authorized_keys")}`);
   (await SshConnection.connect(old)).close();
   await machines.run(number, `install -D /dev/null ${registryAuthorityFile}`);
-  await tell(fresh, key.public);
+  await trust(fresh, key.public);
   await expect(SshConnection.connect(old)).rejects.toThrow("authentication methods failed");
   (await SshConnection.connect(fresh)).close();
   expect(await machines.run(number, `cat ${registryAuthorityFile}`)).toBe("new");

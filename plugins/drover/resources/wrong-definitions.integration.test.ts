@@ -61,10 +61,10 @@ it("rejects 40 invalid apps with the field's path, without querying the cluster"
   expect(apps).toHaveLength(40);
   const right = { id: "/web", cmd: "sleep 1000" };
   expect(reasonsOf(right)).toEqual([]);
-  const notTold = apps
+  const unexplained = apps
     .map(([wrong, path]) => ({ wrong, path, reasons: reasonsOf({ ...right, ...wrong }) }))
     .filter(({ path, reasons }) => !reasons.some((reason) => reason.startsWith(`${path}:`)));
-  expect(notTold).toEqual([]);
+  expect(unexplained).toEqual([]);
 });
 
 it("rejects a group that contains an invalid app", () => {

@@ -7,7 +7,7 @@ import type { SshTarget } from "../../../operations/ssh/connection";
 import { generateKeyPair } from "../../../operations/ssh/key-pair";
 import { adminUser, renderMetaData, renderUserData, type UserDataArgs } from "../../../templates/cloud-init/user-data";
 
-const room = "drover.test=gluster";
+const suiteLabel = "drover.test=gluster";
 
 /** The network of each test file, and of the bench, by the third octet of its addresses. */
 const thirdOctets = {
@@ -52,7 +52,7 @@ export class Machines {
     const machines = new Machines(await buildTestImage("machine"), thirdOctets[name], name);
     await machines.clear();
     await docker(
-      ...["network", "create", "--label", room, "--label", machines.label],
+      ...["network", "create", "--label", suiteLabel, "--label", machines.label],
       ...["--subnet", machines.subnet, machines.network],
     );
     return machines;
@@ -130,9 +130,9 @@ cat /etc/passwd /etc/group /etc/resolv.conf`,
     mkdirSync(seed, { recursive: true });
     writeFileSync(join(seed, "user-data"), userData);
     writeFileSync(join(seed, "meta-data"), renderMetaData(hostname, hostname));
-    await docker("volume", "create", "--label", room, "--label", this.label, this.disk(number));
+    await docker("volume", "create", "--label", suiteLabel, "--label", this.label, this.disk(number));
     await docker(
-      ...["create", "--name", this.name(number), "--hostname", hostname, "--label", room, "--label", this.label],
+      ...["create", "--name", this.name(number), "--hostname", hostname, "--label", suiteLabel, "--label", this.label],
       ...["--network", this.network, "--ip", this.address(number)],
       ...["SYS_ADMIN", "NET_ADMIN", "SYS_PTRACE"].map((capability) => `--cap-add=${capability}`),
       ...["seccomp", "apparmor"].map((profile) => `--security-opt=${profile}=unconfined`),
