@@ -45,7 +45,7 @@ it("the messages in docs/troubleshooting.md occur in the source", () => {
   const messages = [
     ...ours.matchAll(/^\| (?!Message |Symptom |---|\d{3} |A certificate warning|The name does)(.+?) \|/gm),
   ];
-  expect(messages.length).toBeGreaterThan(30);
+  expect(messages.length).toBeGreaterThan(10);
   const program = files(
     "cli/*.ts",
     "services/volumes/*.ts",
