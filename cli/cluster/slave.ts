@@ -1,4 +1,5 @@
 import type { SshTarget } from "../../operations/ssh/connection";
+import type { Outputs } from "../pulumi/stack";
 import type { Cluster } from "./cluster";
 import { type Login, sshTarget } from "./ssh-targets";
 
@@ -37,4 +38,12 @@ export async function slaveLogin(cluster: Cluster, address: string): Promise<Log
   const known = cluster.outputs.machines.find((machine) => machine.address === address);
   const login = known ?? (await slaveLogins(cluster)).find((slave) => slave.address === address);
   return login ?? { hostname: address, address, instance: address };
+}
+
+/** @throws Error that lists the machines */
+export function findMachine(stack: string, { machines }: Outputs, hostname: string): Outputs["machines"][number] {
+  const found = machines.find((machine) => machine.hostname === hostname);
+  if (found) return found;
+  const known = machines.map((machine) => machine.hostname).join(", ");
+  throw new Error(`${stack} has no machine ${JSON.stringify(hostname)}; it has ${known}`);
 }

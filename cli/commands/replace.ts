@@ -3,12 +3,14 @@ import { replicatedVolume } from "../../components/storage/gluster-options";
 import { describeVolume } from "../../operations/drain/volume-inventory";
 import { type Quorum, quorumProblems } from "../../operations/quorum/health";
 import { waitUntilStable } from "../../operations/quorum/stability";
+import { eraseMarkerFile } from "../../operations/quorum/stores";
+import { execOn, type SshTarget } from "../../operations/ssh/connection";
 import { runningOutputs } from "../cluster/outputs";
+import { findMachine } from "../cluster/slave";
 import { persistentVolumesOn } from "../cluster/slave-volumes";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { exportState } from "../pulumi/deployment";
-import { clearEraseMarker, markForErase } from "../pulumi/erase-marker";
 import { withStackLock } from "../pulumi/lock";
 import { machineIn } from "../pulumi/recovery";
 import { forgetReplacement, hasRemovalStarted, machineToReplace, requestReplacement } from "../pulumi/replacement";
@@ -37,14 +39,6 @@ export function addReplace(drover: Command): void {
 }
 
 type Machine = Outputs["machines"][number];
-
-/** @throws Error that lists the machines */
-function findMachine(stack: string, { machines }: Outputs, hostname: string): Machine {
-  const found = machines.find((machine) => machine.hostname === hostname);
-  if (found) return found;
-  const known = machines.map((machine) => machine.hostname).join(", ");
-  throw new Error(`${stack} has no machine ${JSON.stringify(hostname)}; it has ${known}`);
-}
 
 /** What a replacement deletes. */
 const losses = {
@@ -115,5 +109,26 @@ async function recreate(stack: string, outputs: Outputs, machine: Machine): Prom
       const undrain = marked ? "" : `. If its drain had started, run: drover undrain ${hostname} -e ${stack}`;
       say(`${hostname} was not replaced, and no later update will replace it${undrain}`);
     }
+  }
+}
+
+const markerTimeoutMs = 10_000;
+
+/** The data disk outlives its machine, so the request to erase it is stored on the disk itself. */
+async function markForErase(machine: SshTarget): Promise<void> {
+  await execOn(machine, `sudo touch ${eraseMarkerFile}`, markerTimeoutMs).catch((error: Error) =>
+    say(`${machine.hostname} is unreachable, so its data disk will not be erased: ${error.message}`),
+  );
+}
+
+/** Removes the marker, so that no later replacement erases the disk. @returns whether it existed */
+async function clearEraseMarker(machine: SshTarget): Promise<boolean> {
+  try {
+    return (await execOn(machine, `sudo rm -fv ${eraseMarkerFile}`, markerTimeoutMs)) !== "";
+  } catch (error) {
+    say(
+      `${machine.hostname} is unreachable (${(error as Error).message}). If it has the file ${eraseMarkerFile}, remove that file, or its next replacement erases its data disk`,
+    );
+    return false;
   }
 }

@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { shellCommand } from "../../operations/ssh/shell";
 import { runningOutputs } from "../cluster/outputs";
+import { findMachine } from "../cluster/slave";
 import { sshInTerminal } from "../cluster/ssh-terminal";
 import { environmentOption, examples, exitsWith, parseEnvironment } from "../command-line";
 
@@ -35,11 +36,7 @@ export function addSsh(drover: Command): void {
 async function ssh(hostname: string, command: readonly string[], options: { environment: string }): Promise<number> {
   const stack = options.environment;
   const outputs = await runningOutputs(stack);
-  const machine = outputs.machines.find((candidate) => candidate.hostname === hostname);
-  if (!machine) {
-    const names = outputs.machines.map((candidate) => candidate.hostname).join(", ");
-    throw new Error(`${stack} has no machine ${JSON.stringify(hostname)}; it has ${names}`);
-  }
+  const machine = findMachine(stack, outputs, hostname);
   const args = command[0] === "--" ? command.slice(1) : command;
   const line = args.length > 1 ? shellCommand(args) : args[0];
   return sshInTerminal(stack, outputs, machine, { line });

@@ -1,5 +1,5 @@
 import { zooKeeperPort } from "@drover/lib/ports";
-import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
+import { type SshConnection, type SshTarget, withSsh } from "../../operations/ssh/connection";
 import { shellCommand, shellWord } from "../../operations/ssh/shell";
 import { machineLog } from "../logs/machine-log";
 import type { Diagnostics } from "./diagnostics";
@@ -60,25 +60,17 @@ export async function collectFromMachine(
   deadline: number,
 ): Promise<void> {
   const { hostname, address } = target;
-  try {
-    const connection = await SshConnection.connect(target, connectTimeoutMs);
+  const collectAll = async (connection: SshConnection) => {
     const collect = async (commands: Readonly<Record<string, string>>) => {
       for (const [file, command] of Object.entries(commands)) {
         const timeoutMs = Math.max(1, Math.min(commandTimeoutMs, deadline - Date.now()));
         await diagnostics.collect(`${hostname}/${file}`, timeoutMs, () => connection.exec(command, timeoutMs));
       }
     };
-    try {
-      await collect(common);
-      if (role === "slave") await collect(slaveCommands);
-      else {
-        const list = await connection.exec("docker ps --all --format '{{.Names}}'", commandTimeoutMs);
-        await collect(coreCommands(address, list.split("\n").filter(Boolean)));
-      }
-    } finally {
-      connection.close();
-    }
-  } catch (error) {
-    diagnostics.addMissing(hostname, error as Error);
-  }
+    await collect(common);
+    if (role === "slave") return collect(slaveCommands);
+    const list = await connection.exec("docker ps --all --format '{{.Names}}'", commandTimeoutMs);
+    await collect(coreCommands(address, list.split("\n").filter(Boolean)));
+  };
+  await withSsh(target, collectAll, connectTimeoutMs).catch((error: Error) => diagnostics.addMissing(hostname, error));
 }

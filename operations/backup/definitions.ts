@@ -29,25 +29,22 @@ for service in marathon chronos; do
 done
 [ $found = yes ] || { echo "Docker lists neither Marathon nor Chronos" >&2; exit 1; }`;
 
+const cannotRead = (what: string) => (error: Error) => {
+  throw new Error(`cannot read ${what}: ${error.message}`);
+};
+
 /** The key ring that seals the cluster's secrets; undefined when the cluster has none. */
 export async function readSecretsKey(core: readonly SshTarget[]): Promise<string | undefined> {
-  try {
-    return (await onAnyCore(core, (machine) => runScript(machine, readKeyScript, 60_000))).trim() || undefined;
-  } catch (error) {
-    throw new Error(`cannot read the key of the apps' secrets: ${(error as Error).message}`);
-  }
+  const key = onAnyCore(core, (machine) => runScript(machine, readKeyScript, 60_000));
+  return (await key.catch(cannotRead("the key of the apps' secrets"))).trim() || undefined;
 }
 
 /** Marathon answers this from one immutable version of its state, however many deployments are running. */
 async function readRootGroup(core: readonly SshTarget[]): Promise<unknown> {
   const query = { embed: ["group.groups", "group.apps", "group.pods"] };
-  try {
-    return await withMarathon(core, ({ marathon }) =>
-      retry(() => marathon.call("GET", "/v2/groups", { query }), { ...election, retryIf: isTransient }),
-    );
-  } catch (error) {
-    throw new Error(`cannot read the apps from Marathon: ${(error as Error).message}`);
-  }
+  return withMarathon(core, ({ marathon }) =>
+    retry(() => marathon.call("GET", "/v2/groups", { query }), { ...election, retryIf: isTransient }),
+  ).catch(cannotRead("the apps from Marathon"));
 }
 
 async function readJobs(core: readonly SshTarget[], placement: ChronosPlacement): Promise<unknown> {
@@ -56,11 +53,7 @@ async function readJobs(core: readonly SshTarget[], placement: ChronosPlacement)
     if (status !== 200) throw new Error(`it answers ${status}: ${body.trim()}`);
     return JSON.parse(body) as unknown;
   };
-  try {
-    return await retry(read, election);
-  } catch (error) {
-    throw new Error(`cannot read the jobs from Chronos: ${(error as Error).message}`);
-  }
+  return retry(read, election).catch(cannotRead("the jobs from Chronos"));
 }
 
 /** The definitions of all apps, pods, groups and jobs, with the key to their secrets. */
@@ -84,9 +77,7 @@ export async function readClusterId(core: readonly SshTarget[]): Promise<string>
       if (!info.frameworkId) throw new Error("Marathon has not registered with Mesos");
       return info.frameworkId;
     }, election),
-  ).catch((error: Error) => {
-    throw new Error(`cannot read the apps from Marathon: ${error.message}`);
-  });
+  ).catch(cannotRead("the apps from Marathon"));
   return createHash("sha256").update(frameworkId).digest("hex").slice(0, 8);
 }
 

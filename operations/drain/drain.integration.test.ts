@@ -7,10 +7,8 @@ import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { MarathonProcess } from "../../services/marathon/test/marathon-process";
 import { TestCluster, webServer } from "../../services/marathon/test/test-cluster";
-import { drain } from "./drain";
-import { assertNotLastActiveSlave } from "./last-slave";
+import { assertNotLastActiveSlave, drain, markUnreachableAgentsGone } from "./drain";
 import { MesosOperator } from "./mesos-operator";
-import { markUnreachableAgentsGone } from "./unreachable-agents";
 import { readVolumeInventory, volumesOnSlave } from "./volume-inventory";
 
 const core = [{ hostname: "ops100", address: "127.0.0.10" }];

@@ -1,9 +1,10 @@
-import type { ClusterAccess } from "@drover/lib/marathon/client";
+import type { ClusterAccess, MarathonClient } from "@drover/lib/marathon/client";
+import type { Task } from "@drover/lib/marathon/types";
 import { poll } from "@drover/lib/poll";
 import type { Progress } from "../progress";
 import type { Member } from "../ready/checks";
 import { AgentWatch } from "./agent-watch";
-import { MesosOperator } from "./mesos-operator";
+import { MesosOperator, MesosRejection } from "./mesos-operator";
 import { failingElsewhere, moveApps, withReasons } from "./tasks";
 
 export interface DrainArgs {
@@ -141,4 +142,41 @@ class Drain {
  */
 export function drain(args: DrainArgs, report: Progress): Promise<Drained | undefined> {
   return new Drain(args, report).run();
+}
+
+/**
+ * @param staying the other slaves that remain, excluding those that this update recreates
+ * @throws Error when the slave is the last active one because one of those was drained manually
+ */
+export async function assertNotLastActiveSlave(mesos: MesosOperator, slave: Member, staying: readonly Member[]) {
+  const active = await mesos.activeAgents();
+  if (active.size !== 1 || !active.has(slave.address)) return;
+  for (const other of staying) {
+    if (!(await mesos.agentOf(other))?.isDeactivated) continue;
+    throw new Error(
+      `cannot remove ${slave.hostname}: it is the last active slave. It was not changed. First run \`drover undrain ${other.hostname}\``,
+    );
+  }
+}
+
+/**
+ * Marks a slave's unreachable agents gone. Mesos no longer lists them, so their ids come from Marathon's tasks. Marathon
+ * would otherwise wait forever for tasks with persistent volumes.
+ */
+export async function markUnreachableAgentsGone(marathon: MarathonClient, mesos: MesosOperator, { address }: Member) {
+  const { tasks } = await marathon.call<{ tasks: Task[] }>("GET", "/v2/tasks");
+  await markAllGone(
+    mesos,
+    tasks.filter(({ host }) => host === address).map(({ slaveId }) => slaveId),
+  );
+}
+
+/** Marks agents gone, whether or not Mesos still knows them. */
+export async function markAllGone(mesos: MesosOperator, agentIds: readonly string[]): Promise<void> {
+  for (const id of new Set(agentIds)) {
+    await mesos.markGone(id).catch((error) => {
+      // Mesos has no record of this agent.
+      if (!(error instanceof MesosRejection && error.status === 404)) throw error;
+    });
+  }
 }

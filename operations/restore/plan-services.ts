@@ -3,7 +3,7 @@ import { namedVolumesIn } from "@drover/lib/framework/docker-volumes";
 import { completeApp } from "@drover/lib/marathon/model/app-definition";
 import { readNewApp } from "@drover/lib/marathon/model/app-request";
 import { blockVolumesOf } from "@drover/lib/marathon/model/block-volumes";
-import { ancestorsOf, isWithin } from "@drover/lib/marathon/model/path-id";
+import { absoluteId, ancestorsOf, isWithin, parentOf } from "@drover/lib/marathon/model/path-id";
 import { readPod } from "@drover/lib/marathon/model/pod-request";
 import { appPorts, withServicePorts } from "@drover/lib/marathon/model/ports";
 import { persistentVolumes, residencyProblems } from "@drover/lib/marathon/model/residency";
@@ -163,4 +163,28 @@ export function planGroups({ saved, live, declared, selection }: PlanInput): Gro
       before ? { ...step, action: "update", notes: [fields.join(", ")] } : { ...step, action: "create", notes: [] },
     ];
   });
+}
+
+/**
+ * Divides the apps to deploy into requests. Apps that depend on each other or exchange a volume share one, so that
+ * Marathon orders them. All others get their own, because an app that never starts locks its whole deployment.
+ */
+export function deploymentBatches(steps: readonly ServiceStep[], groups: readonly GroupDefinition[]): Definition[][] {
+  const apps = steps.flatMap(({ id, wanted, live }) => {
+    if (!wanted || isPodDefinition(wanted)) return [];
+    const own = ((wanted.dependencies ?? []) as string[]).map((dependency) => absoluteId(dependency, parentOf(id)));
+    const inherited = groups.filter((group) => isWithin(id, group.id)).flatMap(({ dependencies }) => dependencies);
+    const volumes = [wanted, ...(live ? [live] : [])].flatMap(volumesMountedBy);
+    return { id, wanted, dependencies: [...own, ...inherited], volumes };
+  });
+  type App = (typeof apps)[number];
+  const needs = (app: App, other: App): boolean =>
+    app.dependencies.some((id) => isWithin(other.id, id)) || app.volumes.some((name) => other.volumes.includes(name));
+
+  let batches: App[][] = [];
+  for (const app of apps) {
+    const related = batches.filter((batch) => batch.some((other) => needs(app, other) || needs(other, app)));
+    batches = [...batches.filter((batch) => !related.includes(batch)), [...related.flat(), app]];
+  }
+  return batches.map((batch) => batch.map(({ wanted }) => wanted));
 }

@@ -2,13 +2,19 @@ import { nearest } from "@drover/lib/nearest";
 import { appRegistry } from "../../templates/cloud-init/app-registry";
 import type { DataLoss } from "../data/losses";
 import type { Definition } from "../workloads/definition";
-import { deploymentBatches } from "./batches";
 import { type Definitions, isChange, type Step } from "./definitions";
 import { marathonProblems } from "./dry-run";
 import type { Journal } from "./journal";
 import { readLiveDefinitions } from "./live-definitions";
 import { type JobStep, planJobs, volumesMountedByJob } from "./plan-jobs";
-import { type GroupStep, planGroups, planServices, type ServiceStep, volumesMountedBy } from "./plan-services";
+import {
+  deploymentBatches,
+  type GroupStep,
+  planGroups,
+  planServices,
+  type ServiceStep,
+  volumesMountedBy,
+} from "./plan-services";
 import {
   planBlockVolumes,
   planSharedVolume,

@@ -15,16 +15,6 @@ export interface Selection {
   prune: boolean;
 }
 
-export const everything: Selection = {
-  apps: [],
-  jobs: [],
-  volumes: [],
-  sharedVolume: false,
-  skip: [],
-  deleteData: [],
-  prune: false,
-};
-
 export function isEverything({ apps, jobs, volumes, sharedVolume }: Selection): boolean {
   return apps.length + jobs.length + volumes.length === 0 && !sharedVolume;
 }

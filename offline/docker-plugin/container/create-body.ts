@@ -1,11 +1,45 @@
-import type { ContainerCreateOptions, HostConfig } from "dockerode";
+import type { ContainerCreateOptions, HostConfig, MountSettings } from "dockerode";
 import type { ContainerInputs } from "../schema/container";
-import { parseDuration } from "../schema/duration";
+import type { Mount, VolumeMount } from "../schema/container-parts";
 import { labelMap } from "../schema/labels";
-import { mountBody, volumeBinds } from "./mounts";
-import { resourceLimits } from "./resource-limits";
+import { parseDuration } from "../schema/rules";
 
 const MB = 1024 * 1024;
+
+/** The inputs that the engine can change on a running container; all of them are always sent together. */
+export type ResourceLimits = Pick<
+  HostConfig,
+  | "CpuPeriod"
+  | "CpuQuota"
+  | "CpusetCpus"
+  | "CpuShares"
+  | "Memory"
+  | "MemoryReservation"
+  | "MemorySwap"
+  | "RestartPolicy"
+>;
+
+/** Converts resource limits and the restart policy to the engine's format, with sizes in bytes. */
+export function resourceLimits(inputs: ContainerInputs): ResourceLimits {
+  const withCpus = inputs.cpus !== undefined;
+  return {
+    CpuPeriod: withCpus ? undefined : inputs.cpuPeriod,
+    CpuQuota: withCpus ? undefined : inputs.cpuQuota,
+    CpusetCpus: inputs.cpuSet,
+    CpuShares: inputs.cpuShares,
+    Memory: bytes(inputs.memory),
+    MemoryReservation: bytes(inputs.memoryReservation),
+    // If omitted, the engine keeps the old limit and rejects more memory than that. -1 means unlimited.
+    MemorySwap: inputs.memorySwap === -1 ? -1 : bytes(inputs.memorySwap),
+    // An auto-removed container cannot have a restart policy, not even "no".
+    RestartPolicy:
+      inputs.rm === true ? undefined : { Name: inputs.restart ?? "no", MaximumRetryCount: inputs.maxRetryCount ?? 0 },
+  };
+}
+
+function bytes(mb: number | undefined): number | undefined {
+  return mb === undefined ? undefined : mb * MB;
+}
 
 /** Converts inputs to the engine's create request. `labels` are added to the inputs' labels. */
 export function createBody(inputs: ContainerInputs, labels: Record<string, string>): ContainerCreateOptions {
@@ -135,4 +169,37 @@ function healthcheck(check: ContainerInputs["healthcheck"]): ContainerCreateOpti
     // Engines before 25 do not support it.
     ...(startInterval === 0 ? {} : { StartInterval: startInterval }),
   };
+}
+
+/** Converts a mount to the engine's format. */
+function mountBody({ type, source, target, readOnly, bindOptions, volumeOptions, tmpfsOptions }: Mount): MountSettings {
+  const mount = {
+    Type: type,
+    Source: source ?? "",
+    Target: target,
+    ReadOnly: readOnly ?? false,
+    BindOptions: bindOptions?.propagation === undefined ? undefined : { Propagation: bindOptions.propagation },
+    TmpfsOptions: tmpfsOptions && { SizeBytes: tmpfsOptions.sizeBytes, Mode: tmpfsOptions.mode },
+    VolumeOptions: volumeOptions && {
+      NoCopy: volumeOptions.noCopy ?? false,
+      Labels: labelMap(volumeOptions.labels),
+      DriverConfig: volumeOptions.driverName && {
+        Name: volumeOptions.driverName,
+        Options: volumeOptions.driverOptions,
+      },
+      Subpath: volumeOptions.subpath,
+    },
+  };
+  // dockerode's type requires every nested field, but the engine has defaults.
+  return mount as MountSettings;
+}
+
+/** Volumes and host folders as `source:target[:options]`, excluding those from other containers. */
+function volumeBinds(volumes: readonly VolumeMount[]): string[] {
+  return volumes.flatMap(({ hostPath, volumeName, containerPath, readOnly, selinuxRelabel }) => {
+    if (containerPath === undefined) return [];
+    const options = [readOnly === true ? "ro" : "rw", ...(selinuxRelabel === undefined ? [] : [selinuxRelabel])];
+    const source = hostPath ?? volumeName;
+    return [source === undefined ? containerPath : `${source}:${containerPath}:${options.join()}`];
+  });
 }

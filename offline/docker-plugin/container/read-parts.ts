@@ -1,6 +1,6 @@
 import type { ContainerInspectInfo, HealthConfig, HostConfig } from "dockerode";
 import type { ContainerInputs } from "../schema/container";
-import { formatDuration } from "../schema/duration";
+import { formatDuration } from "../schema/rules";
 
 /** A container in Pulumi's state: its inputs and the values read back. */
 export type ContainerState = Partial<ContainerInputs> & { exitCode?: number; containerLogs?: string };

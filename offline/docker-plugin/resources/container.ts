@@ -1,14 +1,12 @@
 import type { Container, ContainerInspectInfo } from "dockerode";
+import { requestBody } from "../../../operations/docker/docker-host";
 import { explainEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
-import { requestBody } from "../../../operations/docker/request-body";
-import { requireApi } from "../container/api-features";
-import { checkContainer } from "../container/check";
-import { createBody } from "../container/create-body";
+import { checkContainer, requireApi } from "../container/check";
+import { createBody, resourceLimits } from "../container/create-body";
 import { ensureImage } from "../container/image";
 import { joinNetworks } from "../container/networks";
 import { containerReadBack } from "../container/read-back";
 import type { ContainerState } from "../container/read-parts";
-import { resourceLimits } from "../container/resource-limits";
 import { isUp, readLogs, remove, waitUntilExited, waitUntilHealthy, waitUntilRunning } from "../container/run";
 import { uploadArchive } from "../container/uploads";
 import { type ContainerInputs, containerInputs } from "../schema/container";
@@ -54,7 +52,7 @@ export const container: ResourceType<ContainerInputs> = {
     const existing = await unlessMissing(docker.getContainer(inputs.name ?? "").inspect());
     if (existing !== undefined) {
       const ownership = ownershipOf(existing.Config.Labels, labels);
-      if (ownership === "foreign") throw nameTaken("container", inputs.name ?? "", host, existing.Config.Labels);
+      if (ownership === "foreign") throw nameTaken(inputs.name ?? "", host, existing.Config.Labels);
       if (ownership === "same" && isUp(existing) && inputs.attach !== true) return adopt(operation, inputs, existing);
       // It has other inputs, or an interrupted run left it incomplete.
       await remove(docker, existing.Id, inputs.removeVolumes !== false, signal);

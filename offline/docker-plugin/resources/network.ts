@@ -1,11 +1,37 @@
 import { retry } from "@drover/lib/poll";
 import type { NetworkInspectInfo } from "dockerode";
+import { requestBody } from "../../../operations/docker/docker-host";
 import { explainEngineError, isEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
-import { requestBody } from "../../../operations/docker/request-body";
-import { labelList, labelMap } from "../schema/labels";
-import { type NetworkInputs, networkInputs } from "../schema/network";
+import { labelList, labelMap, labels } from "../schema/labels";
+import { objectName } from "../schema/rules";
+import { boolean, map, object, optional, set, string, type ValuesOf } from "../schema/types";
 import { adoptable, type ReadBack, readBack } from "./read-back";
 import type { Operation, ResourceType, State } from "./resource";
+
+export const networkInputs = {
+  attachable: optional(boolean),
+  driver: optional(string),
+  ingress: optional(boolean),
+  internal: optional(boolean),
+  ipamConfigs: optional(
+    set(
+      object({
+        auxAddress: optional(map),
+        gateway: optional(string),
+        ipRange: optional(string),
+        subnet: optional(string),
+      }),
+    ),
+  ),
+  ipamDriver: optional(string, { default: "default" }),
+  ipamOptions: optional(map),
+  ipv6: optional(boolean),
+  labels: optional(labels),
+  name: optional(string, { rule: objectName }),
+  options: optional(map),
+};
+
+export type NetworkInputs = ValuesOf<typeof networkInputs>;
 
 /** How long a delete waits for containers to detach. */
 const DETACH_TIMEOUT_MS = 30_000;
@@ -98,13 +124,8 @@ async function findByName(
 
 type IpamConfig = NonNullable<NetworkInputs["ipamConfigs"]>[number];
 
-function ipamConfig({ subnet, gateway, ipRange, auxAddress }: IpamConfig): Record<string, string> {
-  // The engine takes auxiliary addresses as a map, which dockerode's types do not allow.
-  const config = { Subnet: subnet, Gateway: gateway, IPRange: ipRange, AuxiliaryAddresses: auxAddress };
-  return Object.fromEntries(Object.entries(config).filter(([, value]) => value !== undefined)) as Record<
-    string,
-    string
-  >;
+function ipamConfig({ subnet, gateway, ipRange, auxAddress }: IpamConfig): object {
+  return { Subnet: subnet, Gateway: gateway, IPRange: ipRange, AuxiliaryAddresses: auxAddress };
 }
 
 function stateOf(info: NetworkInspectInfo, known: object): State {

@@ -33,16 +33,11 @@ export function ownershipOf(
   return existing?.[DIGEST] === wanted[DIGEST] ? "same" : "other";
 }
 
-/** The error for a name that another owner's object already has. */
-export function nameTaken(
-  kind: string,
-  name: string,
-  host: string,
-  labels: Record<string, string> | null | undefined,
-): Error {
+/** The error for a name that another owner's container already has. */
+export function nameTaken(name: string, host: string, labels: Record<string, string> | null | undefined): Error {
   const owner = labels?.[OWNER];
   const ownership = owner === undefined ? "was not created by this resource" : `belongs to ${owner}`;
   return new Error(
-    `a ${kind} named "${name}" exists on ${host} and ${ownership}: remove it (docker ${kind} rm ${name}) or rename this resource`,
+    `a container named "${name}" exists on ${host} and ${ownership}: remove it (docker container rm ${name}) or rename this resource`,
   );
 }

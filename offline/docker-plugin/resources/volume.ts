@@ -1,11 +1,22 @@
 import { retry } from "@drover/lib/poll";
 import type { VolumeInspectInfo } from "dockerode";
+import { requestBody } from "../../../operations/docker/docker-host";
 import { explainEngineError, isEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
-import { requestBody } from "../../../operations/docker/request-body";
-import { labelList, labelMap } from "../schema/labels";
-import { type VolumeInputs, volumeInputs } from "../schema/volume";
+import { labelList, labelMap, labels } from "../schema/labels";
+import { objectName } from "../schema/rules";
+import { map, optional, string, unsupported, type ValuesOf } from "../schema/types";
 import { adoptable, type ReadBack, readBack } from "./read-back";
 import type { ResourceType, State } from "./resource";
+
+export const volumeInputs = {
+  cluster: unsupported("cluster volumes need a swarm; remove `cluster`"),
+  driver: optional(string),
+  driverOpts: optional(map),
+  labels: optional(labels),
+  name: optional(string, { rule: objectName }),
+};
+
+export type VolumeInputs = ValuesOf<typeof volumeInputs>;
 
 /** How long a delete waits for containers to release the volume. */
 const RELEASE_TIMEOUT_MS = 30_000;

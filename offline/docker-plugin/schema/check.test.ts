@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { volumeInputs } from "../resources/volume";
 import { UNKNOWN, type Values } from "../server/values";
 import { autoName } from "./auto-name";
 import { applyDefaults, check } from "./check";
 import { containerInputs } from "./container";
 import { diff } from "./diff";
-import { parseDuration } from "./duration";
-import { volumeInputs } from "./volume";
+import { parseDuration } from "./rules";
 
 const failures = (inputs: Values) =>
   check({ image: "i", ...inputs }, containerInputs).map(({ property, reason }) => `${property}: ${reason}`);

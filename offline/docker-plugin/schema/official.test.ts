@@ -1,12 +1,12 @@
 import { dirname, join } from "node:path";
 import ts from "typescript";
 import { describe, expect, it } from "vitest";
+import { networkInputs } from "../resources/network";
+import { volumeInputs } from "../resources/volume";
 import { providerInputs } from "../server/provider-config";
 import { containerInputs } from "./container";
 import { imageInputs } from "./image";
-import { networkInputs } from "./network";
 import type { Kind, Properties } from "./types";
-import { volumeInputs } from "./volume";
 
 /** A table or a type definition in one notation: `name?: type`, sorted by name. */
 type Shape = string[];

@@ -9,9 +9,11 @@ import { type Operation, previewOutputs, type ResourceType, type State } from ".
 import { volume } from "../resources/volume";
 import { type AutoNaming, autoName } from "../schema/auto-name";
 import { applyDefaults, check, type Failure, suggest } from "../schema/check";
-import { diff, type PropertyChange } from "../schema/diff";
+import { diff, type PropertyChange, same } from "../schema/diff";
+import { type Label, withoutPluginLabels } from "../schema/labels";
+import type { Properties } from "../schema/types";
 import { parseConfig } from "./provider-config";
-import { DEFAULTED, inputsAsRead, knownState, withoutDefaults, withoutMetadata } from "./state";
+import type { Value } from "./values";
 import { hasUnknown, UNKNOWN, type Values } from "./values";
 
 const TYPES = new Map<string, ResourceType>(
@@ -215,4 +217,39 @@ function generatedName(inputs: Values): string | undefined {
 
 function computedOf(type: ResourceType, outputs: Values): Values {
   return Object.fromEntries(type.computed.map((name) => [name, outputs[name] ?? UNKNOWN]));
+}
+
+/** Lists the inputs that the plugin filled in, so that a generated name is reused in the next run. */
+const DEFAULTED = "__defaults";
+
+/** Removes `__defaults` at every depth: the official plugin writes it into nested objects and maps too. */
+function withoutDefaults(values: Values): Values {
+  const strip = (value: Value): Value =>
+    Array.isArray(value) ? value.map(strip) : typeof value === "object" ? withoutDefaults(value) : value;
+  const kept = Object.entries(values).filter(([name]) => name !== DEFAULTED);
+  return Object.fromEntries(kept.map(([name, value]) => [name, strip(value)]));
+}
+
+/** Removes both plugins' metadata: `__defaults`, and the official plugin's schema version. */
+function withoutMetadata(values: Values): Values {
+  return Object.fromEntries(Object.entries(withoutDefaults(values)).filter(([name]) => !name.startsWith("__")));
+}
+
+/** A state from either plugin, without plugin-specific metadata and labels. */
+function knownState(state: Values): Values {
+  const { labels, ...rest } = withoutMetadata(state);
+  return labels === undefined ? rest : { ...rest, labels: withoutPluginLabels(labels as Label[]) };
+}
+
+/** The inputs after a refresh: the old ones, updated where the actual values differ. An import gets all actual values. */
+function inputsAsRead(inputs: Values, outputs: Values, table: Properties): Values {
+  const names = Object.keys(Object.keys(inputs).length === 0 ? table : inputs);
+  const given = withoutDefaults(inputs);
+  const current: Values = {};
+  for (const name of names) {
+    const type = table[name]?.type;
+    const value = type === undefined || same(given[name], outputs[name], type) ? inputs[name] : outputs[name];
+    if (value !== undefined) current[name] = value;
+  }
+  return current;
 }

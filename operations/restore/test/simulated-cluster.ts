@@ -14,8 +14,18 @@ import { type Definitions, isChange } from "../definitions";
 import { zookeeperJournal } from "../journal";
 import { readLiveDefinitions } from "../live-definitions";
 import { type Plan, planRestore, stepsOf } from "../plan";
-import { everything, type Selection } from "../selection";
+import type { Selection } from "../selection";
 import type { RestoreSource, RestoreTarget } from "../target";
+
+const everything: Selection = {
+  apps: [],
+  jobs: [],
+  volumes: [],
+  sharedVolume: false,
+  skip: [],
+  deleteData: [],
+  prune: false,
+};
 
 /** The action of each step that changes something, by the step's name. */
 export function changesIn(plan: Plan): Record<string, string> {

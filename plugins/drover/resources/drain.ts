@@ -1,11 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Dial } from "@drover/lib/http/tunnel";
 import { shutDownAgent } from "../../../operations/drain/agent-service";
-import { type DrainArgs, drain } from "../../../operations/drain/drain";
-import { assertNotLastActiveSlave } from "../../../operations/drain/last-slave";
+import {
+  assertNotLastActiveSlave,
+  type DrainArgs,
+  drain,
+  markAllGone,
+  markUnreachableAgentsGone,
+} from "../../../operations/drain/drain";
 import { MesosOperator } from "../../../operations/drain/mesos-operator";
 import { RollingUpdate, rollingPlan, type SlaveProbes } from "../../../operations/drain/rolling-update";
-import { markAllGone, markUnreachableAgentsGone } from "../../../operations/drain/unreachable-agents";
 import { SlaveVolumeGuard } from "../../../operations/drain/volume-guard";
 import type { Progress } from "../../../operations/progress";
 import type { CoreRoutes } from "../../../operations/quorum/core-routes";

@@ -22,11 +22,9 @@ const booted = { command: "sudo -n test -d /etc/drover", label: "cloud-init" };
 async function copyFiles(inputs: MachineFilesInputs, progress: Progress): Promise<object> {
   const { machine, secrets, bootLog, timeoutSeconds } = inputs;
   const connection = await waitForSsh(machine, booted, bootLog, timeoutSeconds, progress);
-  try {
-    await connection.exec("sudo sh", timeoutSeconds * 1000, Readable.from([renderDelivery(secrets)]));
-  } finally {
-    connection.close();
-  }
+  await connection
+    .exec("sudo sh", timeoutSeconds * 1000, Readable.from([renderDelivery(secrets)]))
+    .finally(() => connection.close());
   return {};
 }
 

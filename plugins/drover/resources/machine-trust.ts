@@ -37,11 +37,7 @@ async function installTrust(inputs: MachineTrustInputs, progress: Progress): Pro
   const { machine, bootLog, timeoutSeconds } = inputs;
   const probe = { command: "sudo -n true", label: "sudo" };
   const connection = await waitForSsh(machine, probe, bootLog, timeoutSeconds, progress);
-  try {
-    await connection.exec("sudo sh", commandTimeoutMs, Readable.from([script(inputs)]));
-  } finally {
-    connection.close();
-  }
+  await connection.exec("sudo sh", commandTimeoutMs, Readable.from([script(inputs)])).finally(() => connection.close());
   return {};
 }
 

@@ -67,11 +67,9 @@ function digestOf({ machineId, home, uploads, folders, owner }: ServiceFilesInpu
 async function place(inputs: ServiceFilesInputs, progress: Progress): Promise<Placed> {
   const probe = { command: "true", label: "a shell" };
   const connection = await waitForSsh(inputs.machine, probe, inputs.bootLog, limitSeconds, progress);
-  try {
-    await connection.exec("sudo sh", limitSeconds * 1000, Readable.from([placingScript(inputs)]));
-  } finally {
-    connection.close();
-  }
+  await connection
+    .exec("sudo sh", limitSeconds * 1000, Readable.from([placingScript(inputs)]))
+    .finally(() => connection.close());
   return { uploads: [], digest: digestOf(inputs) };
 }
 

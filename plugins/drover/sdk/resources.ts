@@ -26,42 +26,32 @@ import { childName } from "./names";
 /** Every property may be an output. */
 type Args<Inputs> = { [Key in keyof Inputs]: pulumi.Input<Inputs[Key]> };
 
-/** A resource of the drover provider, named after its cluster. */
-class ClusterResource extends pulumi.CustomResource {
-  /**
-   * @param outputs the SDK resolves only declared outputs
-   * @param secrets the inputs and outputs to encrypt
-   */
-  constructor(
-    type: string,
-    name: string,
-    args: object,
-    opts: pulumi.CustomResourceOptions = {},
-    outputs: string[] = [],
-    secrets: string[] = [],
-  ) {
-    const props = { ...args, ...Object.fromEntries(outputs.map((output) => [output, undefined])) };
-    super(`drover:index:${type}`, childName(opts, name), props, { ...opts, additionalSecretOutputs: secrets });
-  }
-}
-
 type ResourceClass<Inputs> = new (
   name: string,
   args: Args<Inputs>,
   opts?: pulumi.CustomResourceOptions,
-) => ClusterResource;
+) => pulumi.CustomResource;
 
-/** The base class of a resource that has no outputs. @param secrets the inputs to encrypt */
-function resource<Inputs>(type: string, secrets: string[] = []): ResourceClass<Inputs> {
-  return class extends ClusterResource {
-    constructor(name: string, args: Args<Inputs>, opts?: pulumi.CustomResourceOptions) {
-      super(type, name, args, opts, [], secrets);
+/**
+ * The base class of a resource of the drover provider, which is named after its cluster.
+ * @param secrets the inputs and outputs to encrypt
+ * @param outputs the SDK resolves only declared outputs
+ */
+function resource<Inputs>(type: string, secrets: string[] = [], outputs: string[] = []): ResourceClass<Inputs> {
+  return class extends pulumi.CustomResource {
+    constructor(name: string, args: Args<Inputs>, opts: pulumi.CustomResourceOptions = {}) {
+      const props = { ...args, ...Object.fromEntries(outputs.map((output) => [output, undefined])) };
+      super(`drover:index:${type}`, childName(opts, name), props, { ...opts, additionalSecretOutputs: secrets });
     }
   };
 }
 
+const secretOutputs = ["caKey", "serverKey", "sshPrivateKey", "password", "formerPassword", "seeds", "generations"];
+const certificates = ["caCertificate", "serverCertificate", "serverNotAfter", "authorities"];
+const identityOutputs = [...secretOutputs, ...certificates, "authorizedKeys", "username"];
+
 /** The cluster's certificate authority, certificate, SSH key and password. */
-export class Identity extends ClusterResource {
+export class Identity extends resource<IdentityInputs>("Identity", secretOutputs, identityOutputs) {
   /** The current signing CA. To verify certificates, use {@link authorities}. */
   declare readonly caCertificate: pulumi.Output<IdentityOutputs["caCertificate"]>;
   /** Secret. */
@@ -82,12 +72,6 @@ export class Identity extends ClusterResource {
   declare readonly seeds: pulumi.Output<IdentityOutputs["seeds"]>;
   /** Secret. */
   declare readonly generations: pulumi.Output<IdentityOutputs["generations"]>;
-
-  constructor(name: string, args: Args<IdentityInputs>, opts?: pulumi.CustomResourceOptions) {
-    const secret = ["caKey", "serverKey", "sshPrivateKey", "password", "formerPassword", "seeds", "generations"];
-    const open = ["caCertificate", "serverCertificate", "serverNotAfter", "authorities", "authorizedKeys", "username"];
-    super("Identity", name, args, opts, [...secret, ...open], secret);
-  }
 }
 
 /** The SSH keys and CAs that a running machine trusts. */
@@ -97,23 +81,15 @@ export class MachineTrust extends resource<MachineTrustInputs>("MachineTrust") {
 export class RotationDone extends resource<RotationDoneInputs>("RotationDone") {}
 
 /** A certificate for internal TLS, signed by the cluster's CA. */
-export class Certificate extends ClusterResource {
+export class Certificate extends resource<CertificateInputs>("Certificate", ["key"], ["certificate", "key"]) {
   declare readonly certificate: pulumi.Output<CertificateOutputs["certificate"]>;
   /** Secret. */
   declare readonly key: pulumi.Output<CertificateOutputs["key"]>;
-
-  constructor(name: string, args: Args<CertificateInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("Certificate", name, args, opts, ["certificate", "key"], ["key"]);
-  }
 }
 
 /** An existing server, set up over SSH. */
-export class OwnMachine extends ClusterResource {
+export class OwnMachine extends resource<OwnMachineInputs>("OwnMachine", ["login"], ["instance"]) {
   declare readonly instance: pulumi.Output<OwnMachineOutputs["instance"]>;
-
-  constructor(name: string, args: Args<OwnMachineInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("OwnMachine", name, args, opts, ["instance"], ["login"]);
-  }
 }
 
 /** Waits until a machine accepts connections and has its images. */
@@ -141,21 +117,13 @@ export class QuorumGuard extends resource<QuorumGuardInputs>("QuorumGuard") {}
 export class EarlyGuard extends resource<QuorumGuardInputs>("EarlyGuard") {}
 
 /** The wanted core machines. It rejects an unsafe resize. */
-export class CoreSize extends ClusterResource {
+export class CoreSize extends resource<CoreSizeInputs>("CoreSize", [], ["resizes"]) {
   declare readonly resizes: pulumi.Output<CoreSizeOutputs["resizes"]>;
-
-  constructor(name: string, args: Args<CoreSizeInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("CoreSize", name, args, opts, ["resizes"]);
-  }
 }
 
 /** Counts the upgrades of ZooKeeper and the masters. */
-export class CoreVersion extends ClusterResource {
+export class CoreVersion extends resource<CoreVersionInputs>("CoreVersion", [], ["upgrades"]) {
   declare readonly upgrades: pulumi.Output<CoreVersionOutputs["upgrades"]>;
-
-  constructor(name: string, args: Args<CoreVersionInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("CoreVersion", name, args, opts, ["upgrades"]);
-  }
 }
 
 /** Moves ZooKeeper's and the masters' data to a resized core. */
@@ -168,12 +136,8 @@ export class CoreSettled extends resource<CoreSettledInputs>("CoreSettled") {}
 export class RollingUpdate extends resource<RollingPlan>("RollingUpdate") {}
 
 /** Waits until the whole cluster responds. */
-export class ClusterReady extends ClusterResource {
+export class ClusterReady extends resource<ClusterReadyInputs>("ClusterReady", [], ["waitedSeconds"]) {
   declare readonly waitedSeconds: pulumi.Output<ClusterReadyOutputs["waitedSeconds"]>;
-
-  constructor(name: string, args: Args<ClusterReadyInputs>, opts?: pulumi.CustomResourceOptions) {
-    super("ClusterReady", name, args, opts, ["waitedSeconds"]);
-  }
 }
 
 /** Sets the ACLs of all ZooKeeper nodes. */
