@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 const allowedImports: Record<string, readonly string[]> = {
   "index.ts": ["components"],
   cli: ["components", "operations", "offline", "policy", "stacks", "templates", "lib"],
-  components: ["plugins", "operations", "stacks", "templates", "lib"],
+  components: ["plugins", "operations", "policy", "stacks", "templates", "lib"],
   policy: ["stacks", "lib"],
   plugins: ["operations", "stacks", "templates", "services", "lib"],
   offline: ["operations", "lib"],
