@@ -10,7 +10,7 @@ import { say } from "../cli/terminal/progress";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
 
-/** Targets in seconds, for a fresh clone with cold caches on 2 cores. */
+/** Targets in seconds, for a fresh checkout with cold caches on 2 cores. */
 const limits = { ready: 9 * 60, toolchain: 7 * 60 };
 
 /** A progress line: seconds since the process started, then the message. */
@@ -30,7 +30,7 @@ export async function forgetImages(): Promise<void> {
 }
 
 /**
- * Measures `drover up` in a fresh clone with cold caches.
+ * Measures `drover up` in a fresh checkout with cold caches.
  * Deletes Drover's cached images, and points the npm, Go and toolchain caches at empty folders.
  */
 export async function coldStart(): Promise<number> {

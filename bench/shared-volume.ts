@@ -49,7 +49,7 @@ export async function sharedVolume(): Promise<number> {
     await until("the client's mount", 60, () =>
       machines.run(client, "timeout 10 drover-shared-volume wait && echo yes"),
     );
-    process.stdout.write(`${computer()}; all machines on this computer's one disk\n`);
+    process.stdout.write(`${computer()}; all machines on the host's one disk\n`);
     for (const [what, { unit, amount, script }] of Object.entries(works)) {
       const best = { shared: 0, local: 0 };
       for (let round = 0; round < rounds; round++) {

@@ -1,4 +1,4 @@
-import { stateOf } from "@drover/lib/marathon/trouble";
+import { stateOf } from "@drover/lib/marathon/app-health";
 import type { TaskFailure } from "@drover/lib/marathon/types";
 import { awaitApp } from "../../operations/workloads/await-app";
 import type { ClusterApi } from "../cluster/api";

@@ -1,5 +1,5 @@
 import { appAddress } from "@drover/lib/marathon/app-address";
-import { appTrouble, troubleEmbeds } from "@drover/lib/marathon/trouble";
+import { healthEmbeds, whyUnhealthy } from "@drover/lib/marathon/app-health";
 import type { App, QueueEntry } from "@drover/lib/marathon/types";
 import type { Command } from "commander";
 import type { ClusterApi } from "../cluster/api";
@@ -26,14 +26,14 @@ function appRow(app: App, queue: readonly QueueEntry[], cluster: ClusterApi) {
     running: tasksRunning,
     wanted: instances,
     address: appAddress(app, cluster.endpoints.frontDoor ?? "") ?? null,
-    trouble: appTrouble(app, queue, (address) => cluster.machineName(address))?.text ?? null,
+    trouble: whyUnhealthy(app, queue, (address) => cluster.machineName(address))?.text ?? null,
   };
 }
 
 function apps({ environment, json = false }: { environment: string; json?: boolean }): Promise<number> {
   return withClusterApi(environment, async (cluster) => {
     const { marathon } = cluster;
-    const [found, queue] = await Promise.all([marathon.apps(troubleEmbeds), marathon.queue()]);
+    const [found, queue] = await Promise.all([marathon.apps(healthEmbeds), marathon.queue()]);
     const rows = found.map((app) => appRow(app, queue, cluster));
     if (json) {
       process.stdout.write(`${JSON.stringify(rows, null, 2)}\n`);

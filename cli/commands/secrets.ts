@@ -1,5 +1,3 @@
-import { createInterface } from "node:readline/promises";
-import { Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { Pod } from "@drover/lib/marathon/pod-types";
 import type { Variables } from "@drover/lib/marathon/types";
@@ -7,6 +5,7 @@ import { isSealed } from "@drover/lib/sealed-secret";
 import type { Command } from "commander";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples } from "../command-line";
+import { promptHidden } from "../terminal/ask";
 import { renderTable } from "../terminal/format";
 
 export function addSecrets(drover: Command): void {
@@ -56,16 +55,7 @@ async function list({ environment, json }: { environment: string; json?: boolean
 /** The value is never an argument, which other users and the shell's history would see. */
 async function readSecret(): Promise<string> {
   if (!process.stdin.isTTY) return (await text(process.stdin)).replace(/\r?\n$/, "");
-  process.stderr.write("Secret value (hidden): ");
-  const output = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const terminal = createInterface({ input: process.stdin, output, terminal: true });
-  const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
-  try {
-    return await Promise.race([terminal.question(""), closed]);
-  } finally {
-    terminal.close();
-    process.stderr.write("\n");
-  }
+  return promptHidden("Secret value (hidden): ");
 }
 
 async function seal({ environment }: { environment: string }): Promise<void> {

@@ -37,7 +37,7 @@ it("mentions volumes that tasks created on a cloud", () => {
   const { lines } = fate("azure-test", { blockVolumes: pgdata });
   expect(lines).toEqual([
     "data that is permanently deleted: data disks of the core machines (ZooKeeper, shared volume), declared block volumes: pgdata",
-    "block volumes that tasks made go with the resource group",
+    "block volumes that tasks created are deleted with the resource group",
   ]);
   expect(fate("azure").lines).toEqual([
     "data that is kept: data disks of the core machines (ZooKeeper, shared volume), block volumes",
@@ -46,7 +46,7 @@ it("mentions volumes that tasks created on a cloud", () => {
   expect(fate("azure-test", { blockVolumes: some }).lines).toEqual([
     ...lines.slice(0, 1),
     "protected block volumes are kept: ledger",
-    "block volumes that tasks made stay, with the resource group",
+    "block volumes that tasks created are kept, with the resource group",
   ]);
 });
 
@@ -54,7 +54,7 @@ it("reports data that is retained in a cloud", () => {
   const production = environmentIn("openstack", readFileSync("stacks/Pulumi.openstack.yaml", "utf8"));
   expect(dataRetention({ ...production, purpose: "test" }, new Set())).toMatchObject({
     stays: true,
-    lines: [expect.any(String), expect.stringContaining("block volumes that tasks made stay")],
+    lines: [expect.any(String), expect.stringContaining("block volumes that tasks created are kept")],
   });
   expect(fate("azure-test").stays).toBe(false);
   expect(fate("azure").stays).toBe(true);

@@ -2,6 +2,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } fr
 import { join } from "node:path";
 import { parse } from "yaml";
 import { hasProviderPath, providerLines } from "../../components/project-file";
+import { readIfExists } from "../host/files";
 import { packageRoot } from "../host/paths";
 
 const ignored = ["node_modules/", ".drover/"];
@@ -16,8 +17,6 @@ const tsconfig = {
     noEmit: true,
   },
 };
-
-const readIfExists = (file: string) => (existsSync(file) ? readFileSync(file, "utf8") : undefined);
 
 function projectFile(folder: string): string {
   const { type } = JSON.parse(readIfExists(join(folder, "package.json")) ?? "{}") as { type?: string };

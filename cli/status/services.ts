@@ -1,4 +1,4 @@
-import { appTrouble, troubleEmbeds } from "@drover/lib/marathon/trouble";
+import { healthEmbeds, whyUnhealthy } from "@drover/lib/marathon/app-health";
 import type { App, QueueEntry } from "@drover/lib/marathon/types";
 import type { MachineName } from "@drover/lib/marathon/why-waiting";
 import type { Cluster } from "../cluster/cluster";
@@ -56,7 +56,7 @@ export function appsFinding(
   machineName?: MachineName,
 ): Finding {
   const troubles = apps.flatMap((app) => {
-    const trouble = appTrouble(app, queue, machineName);
+    const trouble = whyUnhealthy(app, queue, machineName);
     const since = trouble?.since === undefined ? undefined : Date.parse(trouble.since);
     return trouble ? [`${app.id.slice(1)}: ${trouble.text}${lasting(since, now)}`] : [];
   });
@@ -90,7 +90,7 @@ async function marathonFindings(cluster: Cluster): Promise<Finding[]> {
   const { marathon } = cluster;
   const [leader = "", apps, queue] = await Promise.all([
     marathon.leader(),
-    marathon.apps(troubleEmbeds),
+    marathon.apps(healthEmbeds),
     marathon.queue(),
   ]);
   return [

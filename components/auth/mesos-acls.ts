@@ -7,7 +7,7 @@ import { type Logins, loginSetting, principalOf, type Role } from "./logins";
 /** The actions of a master's ACLs, each with the name of its objects. */
 type Actions = Readonly<Record<string, string>>;
 
-const look: Actions = { view_frameworks: "users", view_tasks: "users", view_executors: "users", view_roles: "roles" };
+const view: Actions = { view_frameworks: "users", view_tasks: "users", view_executors: "users", view_roles: "roles" };
 const run: Actions = { run_tasks: "users" };
 const useRoles: Actions = {
   register_frameworks: "roles",
@@ -49,8 +49,8 @@ export function masterAcls(environment: Environment, logins: Logins): object {
     }
   };
   const names = (role: Role) => logins.accepted(role).map(({ user }) => user);
-  allow(names("core"), { ...look, ...run, ...useRoles, ...undo, ...leave, ...operate });
-  allow(names("reader"), look);
+  allow(names("core"), { ...view, ...run, ...useRoles, ...undo, ...leave, ...operate });
+  allow(names("reader"), view);
   allow(names("slave"), { register_agents: "agents", ...(cloudFacts(environment).slavesDrainThemselves && leave) });
   for (const name of frameworksOf(environment)) {
     const itself = [principalOf(name)];

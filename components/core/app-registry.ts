@@ -54,9 +54,9 @@ export function runAppRegistry(
 ): MarathonApp {
   const { caCertificate, caKey, username, password } = identity;
   const issued = new Certificate("app-registry", { caCertificate, caKey, commonName: appRegistry.host }, opts);
-  const circle = logins?.apply(async (known) => (await deriveMutualTlsCredentials(known, "registry")).authorities);
+  const clientCas = logins?.apply(async (known) => (await deriveMutualTlsCredentials(known, "registry")).authorities);
   const secrets = pulumi
-    .all([issued.certificate, issued.key, username, password, circle])
+    .all([issued.certificate, issued.key, username, password, clientCas])
     .apply(([certificate, key, user, secret, readers]) => ({
       CERTIFICATE_FILE: certificate,
       KEY_FILE: key,

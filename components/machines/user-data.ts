@@ -39,7 +39,7 @@ export class UserData {
    * The user-data hash, whose change replaces the machine. It omits trusted keys and CAs, which components/rotation.ts
    * updates in place.
    */
-  recipe(planned: PlannedCore | PlannedSlave, added = noParts): pulumi.Output<string> {
+  hash(planned: PlannedCore | PlannedSlave, added = noParts): pulumi.Output<string> {
     const text = planned.role === "core" ? this.core(planned, added, noTrust) : this.slave(planned, added, noTrust);
     return text.apply((all) => createHash("sha256").update(all).digest("hex").slice(0, 12));
   }

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { outputFiles, Sandboxes, type TaskLocation } from "../mesos/sandbox";
 import { NamedLines } from "../named-lines";
+import { healthEmbeds, whyUnhealthy } from "./app-health";
 import type { ClusterAccess } from "./client";
 import { isTransient } from "./error";
-import { appTrouble, troubleEmbeds } from "./trouble";
 import type { TaskFailure } from "./types";
 import { currentFailure } from "./why-waiting";
 
@@ -122,11 +122,11 @@ export async function printAppLog(
   const { frameworkId = "" } = await cluster.marathon.info();
   let exited: TaskFailure | undefined;
   const findTasks = async (): Promise<TaskLocation[]> => {
-    const app = await cluster.marathon.tryFindApp(id, ["apps.tasks", ...troubleEmbeds]);
+    const app = await cluster.marathon.tryFindApp(id, ["apps.tasks", ...healthEmbeds]);
     if (!app) return [];
     const running = options.previous ? [] : (app.tasks ?? []).map((task) => ({ taskId: task.id, host: task.host }));
     const failure = currentFailure(app);
-    const isFailing = failure && (appTrouble(app, []) || Date.now() - Date.parse(failure.timestamp) < recentMs);
+    const isFailing = failure && (whyUnhealthy(app, []) || Date.now() - Date.parse(failure.timestamp) < recentMs);
     if (running.length === 0) exited = app.failureHistory?.recent[0] ?? app.lastTaskFailure;
     else exited = isFailing ? failure : undefined;
     return exited ? [exited, ...running] : running;

@@ -1,5 +1,5 @@
 import { get } from "@drover/lib/http/tunnel";
-import type { ClusterAccess } from "@drover/lib/marathon/cluster-access";
+import type { ClusterAccess } from "@drover/lib/marathon/client";
 import { loadBalancerPolicy } from "../../templates/haproxy/settings";
 import { releaseVolumesCommand } from "../../templates/storage/release-volumes";
 import { drain } from "../drain/drain";

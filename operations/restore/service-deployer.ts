@@ -1,7 +1,7 @@
+import { stateOf, whyUnhealthy } from "@drover/lib/marathon/app-health";
 import { changeApp } from "@drover/lib/marathon/change-app";
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import { isTransient } from "@drover/lib/marathon/error";
-import { appTrouble, stateOf } from "@drover/lib/marathon/trouble";
 import { poll, retry } from "@drover/lib/poll";
 import type { Plan } from "./plan";
 import { isPodDefinition } from "./plan-services";
@@ -102,7 +102,7 @@ export class ServiceDeployer {
     );
     return ids.map((id) => {
       const app = apps.find((each) => each.id === id);
-      return `${id}: ${app ? (appTrouble(app, queue)?.text ?? stateOf(app)) : "deploying"}`;
+      return `${id}: ${app ? (whyUnhealthy(app, queue)?.text ?? stateOf(app)) : "deploying"}`;
     });
   }
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { healthEmbeds, isUp, stateOf, whyUnhealthy } from "@drover/lib/marathon/app-health";
 import type { ClusterAccess } from "@drover/lib/marathon/client";
 import { isTransient } from "@drover/lib/marathon/error";
-import { appTrouble, isUp, stateOf, troubleEmbeds } from "@drover/lib/marathon/trouble";
 import type { App, TaskFailure } from "@drover/lib/marathon/types";
 import { outputFiles, Sandboxes, type TaskLocation } from "@drover/lib/mesos/sandbox";
 
@@ -58,7 +58,7 @@ export async function awaitApp(
   let hasFailed = false;
   let up: { tasks: string; since: number } | undefined;
   for (;;) {
-    const embed = ["apps.tasks", ...troubleEmbeds] as const;
+    const embed = ["apps.tasks", ...healthEmbeds] as const;
     const response = await Promise.all([cluster.marathon.tryFindApp(id, embed), cluster.marathon.queue()]).catch(
       (error) => {
         if (!isTransient(error) || Date.now() > deadline) throw error;
@@ -72,7 +72,7 @@ export async function awaitApp(
       if (app.deployments.length > 0 || !isUp(app)) up = undefined;
       else if (up?.tasks !== tasks) up = { tasks, since: Date.now() };
       if (up && Date.now() - up.since >= (app.healthChecks.length > 0 ? 0 : stableMs)) return app;
-      const state = appTrouble(app, queue, (address) => cluster.machineName(address))?.text ?? stateOf(app);
+      const state = whyUnhealthy(app, queue, (address) => cluster.machineName(address))?.text ?? stateOf(app);
       const failure = app.lastTaskFailure?.taskId === before?.taskId ? undefined : app.lastTaskFailure;
       if (Date.now() > deadline) {
         const shown = await failureDetails(cluster, app, failure);

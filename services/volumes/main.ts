@@ -24,7 +24,7 @@ import { pluginNames, VolumeOwners } from "./plugin/names";
 import { listenOnSocket } from "./plugin/socket";
 import { reportApi } from "./report";
 import { readSettings, type Settings } from "./settings";
-import { lookAtSharedVolume } from "./shared-volume";
+import { probeSharedVolume } from "./shared-volume";
 
 const retryMs = 5_000;
 
@@ -53,7 +53,7 @@ async function serve(settings: Settings, log: Logger): Promise<void> {
   await listenOnSocket(controlApi(driver).handle, settings.controlSocket);
   const metrics = slaveMetrics({
     attachedCount: () => driver.attachedCount,
-    sharedVolume: lookAtSharedVolume,
+    sharedVolume: probeSharedVolume,
     containers: () => containerUsage(settings.dockerSocket),
     processes: () => processUsage("/proc"),
   });

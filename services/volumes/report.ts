@@ -3,7 +3,7 @@ import { Router } from "@drover/lib/http/router";
 import type { VolumeReport } from "@drover/lib/volume-report";
 import type { Backend } from "./cloud/backend";
 import type { Leases } from "./lease/leases";
-import { lookAtSharedVolume } from "./shared-volume";
+import { probeSharedVolume } from "./shared-volume";
 
 /** Clouds limit their request rates, so answers are cached for this long. */
 const keptMs = 4_000;
@@ -13,7 +13,7 @@ async function report(backend: Backend, leases: Leases): Promise<VolumeReport> {
     backend.list(),
     backend.snapshots(),
     leases.holders(),
-    lookAtSharedVolume(),
+    probeSharedVolume(),
   ]);
   return {
     volumes: volumes.map(({ name, sizeGb, fs, encrypted, createdAt }) => {

@@ -9,7 +9,7 @@ const mountPoint = `/proc/1/root${sharedVolume.mountPoint}`;
  * Prints block size, blocks and free blocks, then a line for each copy from a hidden folder of GlusterFS' client. It uses
  * `stat`, because `df` rejects a mount that is missing from this container's mount table.
  */
-const look = `timeout 2 stat --file-system --format='%S %b %f' ${mountPoint} &&
+const probeScript = `timeout 2 stat --file-system --format='%S %b %f' ${mountPoint} &&
 timeout 2 grep -h '^connected' ${mountPoint}/.meta/graphs/active/${sharedVolume.name}-client-*/private`;
 
 /** A volume without servers blocks its callers, so the query runs in a child process with a timeout. */
@@ -17,8 +17,8 @@ const answerTimeoutMs = 5_000;
 
 const gb = 1024 ** 3;
 
-/** Parses what {@link look} prints; undefined when it has no sizes. */
-export function parseLook(text: string): SharedVolumeState | undefined {
+/** Parses what {@link probeScript} prints; undefined when it has no sizes. */
+export function parseProbe(text: string): SharedVolumeState | undefined {
   const [space = "", ...copies] = text.trim().split("\n");
   if (!/^\d+ \d+ \d+$/.test(space)) return undefined;
   const [blockBytes = 0, blocks = 0, free = 0] = space.split(" ").map(Number);
@@ -28,8 +28,8 @@ export function parseLook(text: string): SharedVolumeState | undefined {
 }
 
 /** The shared volume as this slave sees it; undefined if there is none, or it does not respond. */
-export async function lookAtSharedVolume(): Promise<SharedVolumeState | undefined> {
+export async function probeSharedVolume(): Promise<SharedVolumeState | undefined> {
   // Without the client there is no such folder, and grep fails.
-  const seen = await command("sh", ["-c", look], { timeoutMs: answerTimeoutMs }).catch(() => undefined);
-  return seen && parseLook(seen.stdout);
+  const seen = await command("sh", ["-c", probeScript], { timeoutMs: answerTimeoutMs }).catch(() => undefined);
+  return seen && parseProbe(seen.stdout);
 }

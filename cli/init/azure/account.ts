@@ -26,7 +26,10 @@ export const azureAccount: CloudAccount = {
   },
   volumesOfTasks(environment) {
     const stay = keepsBlockVolumes(environment);
-    return { stay, text: `block volumes that tasks made ${stay ? "stay," : "go"} with the resource group` };
+    return {
+      stay,
+      text: `block volumes that tasks created ${stay ? "are kept," : "are deleted"} with the resource group`,
+    };
   },
   check: async (environment) => checkAzure(environment, await openSubscription()),
 };

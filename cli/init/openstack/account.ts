@@ -43,7 +43,7 @@ export const openStackAccount: CloudAccount = {
   ],
   volumesOfTasks: ({ name }) => ({
     stay: true,
-    text: `block volumes that tasks made stay: \`openstack volume list --property drover-cluster=${name}\``,
+    text: `block volumes that tasks created are kept: \`openstack volume list --property drover-cluster=${name}\``,
   }),
   check: (environment) => checkOpenStack(environment, findOpenStackCredentials(environment.openstack?.cloud)),
 };

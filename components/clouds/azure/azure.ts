@@ -23,7 +23,7 @@ import { allowVolumes, type Identities, identities, type OwnRegistry, ownRegistr
 import { type PublicBalancer, publicBalancer, slaveBalancer } from "./balancers";
 import { managedDisk } from "./block-volume";
 import { azureResolver, bastionMachine, coreAvailabilitySet, coreMachine, guestAgent } from "./machines";
-import { type ClusterNetwork, clusterNetwork, longestPrefix, slaveRoom } from "./network";
+import { type ClusterNetwork, clusterNetwork, longestPrefix, slaveAddressCount } from "./network";
 import { slavePools } from "./scale-set";
 import type { Scope } from "./scope";
 import { awaitExtension } from "./secrets-extension";
@@ -164,8 +164,8 @@ function check(environment: Environment): void {
     refused("network.subnet", subnet.cidr, `Azure needs three subnets; use /${longestPrefix} or larger`),
   );
   problems.unless(
-    subnet.prefix > longestPrefix || slaves.length <= slaveRoom(subnet),
-    `drover:network.subnet: ${subnet.cidr} is too small: slaves have half of it, ${slaveRoom(subnet)} addresses, but need ${slaves.length}`,
+    subnet.prefix > longestPrefix || slaves.length <= slaveAddressCount(subnet),
+    `drover:network.subnet: ${subnet.cidr} is too small: slaves have half of it, ${slaveAddressCount(subnet)} addresses, but need ${slaves.length}`,
   );
   for (const { hostname } of core) {
     const name = resourceName(environment, hostname);

@@ -33,7 +33,7 @@ export function subnetRanges({ base, prefix }: Subnet): Record<keyof ClusterNetw
 const reservedAddresses = 5;
 
 /** How many slaves the upper half of the network has addresses for. */
-export function slaveRoom({ prefix }: Subnet): number {
+export function slaveAddressCount({ prefix }: Subnet): number {
   return 2 ** (31 - prefix) - reservedAddresses;
 }
 

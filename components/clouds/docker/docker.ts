@@ -95,7 +95,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
 
   coreMachines(userData: UserData): CoreMachine[] {
     return this.environment.core.map((planned) => {
-      const resource = this.machine(planned, "images", userData.core(planned), userData.recipe(planned));
+      const resource = this.machine(planned, "images", userData.core(planned), userData.hash(planned));
       return { ...planned, instance: resource.id, resource };
     });
   }
@@ -106,7 +106,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
     const store = this.local.store.split("-").pop() ?? "";
     const machines = this.environment.slaves.map((planned) => ({
       ...planned,
-      instance: this.machine(planned, `images-${store}`, userData.slave(planned), userData.recipe(planned)).id,
+      instance: this.machine(planned, `images-${store}`, userData.slave(planned), userData.hash(planned)).id,
     }));
     return { machines, number: machines.length, instances: machines.map(({ instance }) => instance) };
   }
@@ -163,7 +163,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
     planned: PlannedMachine,
     imageDisk: string,
     userData: pulumi.Input<string>,
-    recipe: pulumi.Input<string>,
+    userDataHash: pulumi.Input<string>,
   ): docker.Container {
     const { hostname } = planned;
     const images = this.disk(hostname, imageDisk);
@@ -198,7 +198,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         restart: "always",
         stopSignal: "SIGRTMIN+3",
         // Nothing reads this variable. It triggers the replacement, because changes to `uploads` are ignored.
-        envs: [pulumi.interpolate`DROVER_RECIPE=${recipe}`],
+        envs: [pulumi.interpolate`DROVER_RECIPE=${userDataHash}`],
         uploads: [
           { file: "/var/lib/cloud/seed/nocloud/user-data", content: userData, permissions: "0600" },
           { file: "/var/lib/cloud/seed/nocloud/meta-data", content: renderMetaData(hostname, hostname) },

@@ -81,7 +81,7 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
         planned,
         userData.slave(planned, parts),
         { dependsOn: order },
-        userData.recipe(planned, parts),
+        userData.hash(planned, parts),
       );
       return { ...planned, instance };
     });
@@ -92,7 +92,7 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
     planned: PlannedMachine,
     userData: pulumi.Output<string>,
     opts: pulumi.CustomResourceOptions,
-    recipe?: pulumi.Output<string>,
+    userDataHash?: pulumi.Output<string>,
   ): OwnMachine {
     const { environment } = this;
     const built = builtImages(environment, this.local);
@@ -101,7 +101,7 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
       {
         login: pulumi.secret(ownLogin(environment, planned)),
         userData,
-        recipe,
+        recipe: userDataHash,
         images: userData.apply((text) => built.filter((image) => text.includes(image))),
         keepsData: environment.purpose === "production",
         bootLog: cloudFacts(environment).bootLog(environment.name, planned.hostname),

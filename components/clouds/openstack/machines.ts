@@ -169,7 +169,7 @@ export function slaveMachine(
   base: MachineBase & { group: compute.ServerGroup },
   pool: PlannedPool,
   planned: PlannedSlave,
-  userData: Record<"text" | "recipe", pulumi.Output<string>>,
+  userData: Record<"text" | "hash", pulumi.Output<string>>,
   after: pulumi.Resource[],
 ): compute.Instance {
   const { environment, opts } = scope;
@@ -179,7 +179,7 @@ export function slaveMachine(
     childName(opts, planned.hostname),
     {
       ...args,
-      metadata: { ...args.metadata, recipe: userData.recipe },
+      metadata: { ...args.metadata, recipe: userData.hash },
       flavorName: pool.size ?? environment.machines.slave.size,
       userData: userData.text.apply(encodedUserData),
       blockDevices: [rootDisk(scope, base.imageId)],

@@ -124,7 +124,7 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
         const base = { ...this.base(userData), group };
         return slaves.map((planned) => {
           const before = instances.at(-slavesAtOnce);
-          const data = { text: userData.slave(planned, parts), recipe: userData.recipe(planned, parts) };
+          const data = { text: userData.slave(planned, parts), hash: userData.hash(planned, parts) };
           const instance = slaveMachine(this.scope, base, pool, planned, data, before ? [...after, before] : after);
           instances.push(instance);
           return { ...planned, instance: instance.id };

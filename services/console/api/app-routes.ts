@@ -1,9 +1,9 @@
 import { HttpError, json, type Reply } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
+import { healthEmbeds } from "@drover/lib/marathon/app-health";
 import { printAppLog } from "@drover/lib/marathon/app-log";
 import { changeApp } from "@drover/lib/marathon/change-app";
 import type { MarathonClient } from "@drover/lib/marathon/client";
-import { troubleEmbeds } from "@drover/lib/marathon/trouble";
 import type { App, AppRequest, Task } from "@drover/lib/marathon/types";
 import type { ServiceClient } from "../service-client";
 import { findAgents } from "./agents";
@@ -29,7 +29,7 @@ export function addAppRoutes(router: Router, marathon: MarathonClient, mesos: Se
   router
     .on("GET", "/api/apps/*id", async (context) => {
       const id = idOf(context);
-      const app = await marathon.tryFindApp(id, ["apps.tasks", ...troubleEmbeds]);
+      const app = await marathon.tryFindApp(id, ["apps.tasks", ...healthEmbeds]);
       if (!app) throw new HttpError(404, `App ${id.slice(1)} does not exist.`);
       return json(withFewerTasks(app));
     })

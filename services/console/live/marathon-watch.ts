@@ -1,7 +1,7 @@
 import { appAddress, furtherAddresses, servicePorts } from "@drover/lib/marathon/app-address";
+import { healthEmbeds, whyUnhealthy } from "@drover/lib/marathon/app-health";
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import { EventStream } from "@drover/lib/marathon/event-stream";
-import { appTrouble, troubleEmbeds } from "@drover/lib/marathon/trouble";
 import type { App, Deployment, DeploymentAction, MarathonEvent, QueueEntry } from "@drover/lib/marathon/types";
 import { upOf } from "@drover/lib/marathon/why-waiting";
 import { appVolumes } from "./app-volumes";
@@ -65,7 +65,7 @@ export class MarathonWatch {
     const [queue, deployments, apps] = await Promise.all([
       this.marathon.queue(),
       this.marathon.deployments(),
-      isWhole ? this.marathon.apps(troubleEmbeds) : this.readApps(touched.map(([id]) => id)),
+      isWhole ? this.marathon.apps(healthEmbeds) : this.readApps(touched.map(([id]) => id)),
     ]);
     const rows = new Map(apps.map((app) => [app.id, this.row(app, queue)]));
     if (isWhole) {
@@ -79,12 +79,12 @@ export class MarathonWatch {
   }
 
   private async readApps(ids: readonly string[]): Promise<App[]> {
-    const apps = await Promise.all(ids.map((id) => this.marathon.tryFindApp(id, troubleEmbeds)));
+    const apps = await Promise.all(ids.map((id) => this.marathon.tryFindApp(id, healthEmbeds)));
     return apps.filter((app) => app !== undefined);
   }
 
   private row(app: App, queue: readonly QueueEntry[]): AppRow {
-    const trouble = appTrouble(app, queue, this.machineName);
+    const trouble = whyUnhealthy(app, queue, this.machineName);
     const volumes = appVolumes(app);
     return {
       id: app.id,

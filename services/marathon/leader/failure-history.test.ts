@@ -1,4 +1,4 @@
-import { appTrouble, troubleEmbeds } from "@drover/lib/marathon/trouble";
+import { healthEmbeds, whyUnhealthy } from "@drover/lib/marathon/app-health";
 import type { App } from "@drover/lib/marathon/types";
 import type { TaskState, TaskStatus } from "@drover/lib/mesos/types";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -24,7 +24,7 @@ async function exit(state: TaskState, status: Partial<TaskStatus> = {}): Promise
 }
 
 async function app(): Promise<App> {
-  const { app } = await marathon.ok("GET", `/v2/apps/web?${troubleEmbeds.map((each) => `embed=${each}`).join("&")}`);
+  const { app } = await marathon.ok("GET", `/v2/apps/web?${healthEmbeds.map((each) => `embed=${each}`).join("&")}`);
   return { healthChecks: [], ...app };
 }
 
@@ -35,7 +35,7 @@ test("a crash loop keeps its start and count across a failover, and shows while 
   const since = (await app()).lastTaskFailure?.timestamp;
   for (let crash = 0; crash < 6; crash++) await exit("TASK_FAILED", outOfMemory);
   await marathon.failOver();
-  expect(appTrouble(await app(), [], () => "slave-001")).toEqual({
+  expect(whyUnhealthy(await app(), [], () => "slave-001")).toEqual({
     text: "crash loop: 7 restarts, a task failed on slave-001: Killed: out of memory (memory limit: 32 MB)",
     since,
     restarts: 7,
@@ -43,7 +43,7 @@ test("a crash loop keeps its start and count across a failover, and shows while 
   expect((await app()).failureHistory?.recent).toHaveLength(5);
   expect(JSON.stringify(await marathon.ok("GET", "/v2/apps/web"))).not.toMatch(/history/i);
   await marathon.advance(15);
-  expect(appTrouble(await app(), [])).toBeUndefined();
+  expect(whyUnhealthy(await app(), [])).toBeUndefined();
 });
 
 test("the count starts again after a quiet period, and with a new configuration", async () => {

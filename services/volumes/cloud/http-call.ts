@@ -67,11 +67,11 @@ export class CloudHttp {
   }
 
   /** Polls until there is a result. @throws CloudError with the last observed state */
-  async until<T>(volume: string, what: string, look: () => Promise<T | undefined>, seen: () => string): Promise<T> {
+  async until<T>(volume: string, what: string, check: () => Promise<T | undefined>, seen: () => string): Promise<T> {
     const end = Date.now() + this.pace.changeTimeoutMs;
     let pauseMs = this.pace.firstPauseMs;
     for (;;) {
-      const found = await look();
+      const found = await check();
       if (found !== undefined) return found;
       if (Date.now() + pauseMs > end) {
         const detail = `not so after ${this.pace.changeTimeoutMs} ms; last seen: ${seen()}`;

@@ -99,13 +99,13 @@ export async function unmount(mountPoint: string): Promise<void> {
 
 /** Grows an unmounted ext4 to its device's size. xfs grows only while it is mounted. */
 export async function fillUnmounted(device: string, fs: FileSystem, options: CommandOptions = {}): Promise<void> {
-  if (fs !== "ext4" || !(await hasRoom(device, options))) return;
+  if (fs !== "ext4" || !(await hasUnusedSpace(device, options))) return;
   // resize2fs requires a full check first.
   await command("e2fsck", ["-f", "-p", device], { ...options, timeoutMs: longTimeoutMs, codes: [0, e2fsckCorrected] });
   await command("resize2fs", [device], { ...options, timeoutMs: longTimeoutMs });
 }
 
-async function hasRoom(device: string, options: CommandOptions): Promise<boolean> {
+async function hasUnusedSpace(device: string, options: CommandOptions): Promise<boolean> {
   const header = (await command("dumpe2fs", ["-h", device], options)).stdout;
   const blocks = Number(/^Block count:\s+(\d+)/m.exec(header)?.[1]);
   const blockBytes = Number(/^Block size:\s+(\d+)/m.exec(header)?.[1]);

@@ -51,7 +51,7 @@ export class Leases {
   start(): void {
     void this.keepSession();
     const beatMs = this.args.graceMs * beatEvery;
-    this.timers = [setInterval(() => void this.beat(), beatMs), setInterval(() => this.look(), beatMs / 4)];
+    this.timers = [setInterval(() => void this.beat(), beatMs), setInterval(() => this.checkDeadline(), beatMs / 4)];
   }
 
   /** Closes the session, which releases every lease. Call it only when nothing is mounted. */
@@ -234,12 +234,12 @@ export class Leases {
     }
   }
 
-  private look(): void {
+  private checkDeadline(): void {
     if (this.held.size === 0) return;
-    const silentMs = performance.now() - this.answeredMs;
-    if (stepAt(silentMs, this.timeoutMs) !== "hold") {
+    const unansweredMs = performance.now() - this.answeredMs;
+    if (stepAt(unansweredMs, this.timeoutMs) !== "hold") {
       const cutAtMs = this.answeredMs + cutAfter * this.timeoutMs;
-      this.loseAll(`ZooKeeper has not answered for ${Math.round(silentMs)} ms`, cutAtMs);
+      this.loseAll(`ZooKeeper has not answered for ${Math.round(unansweredMs)} ms`, cutAtMs);
     }
   }
 

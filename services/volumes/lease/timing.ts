@@ -13,8 +13,8 @@ export const cutAfter = 0.8;
 /** The heartbeat interval. It is short enough that one lost answer does not matter. */
 export const beatEvery = 0.1;
 
-/** The required action when the last answered request was sent `silentMs` ago. */
-export function stepAt(silentMs: number, sessionTimeoutMs: number): "hold" | "fence" | "cut" {
-  if (silentMs >= cutAfter * sessionTimeoutMs) return "cut";
-  return silentMs >= fenceAfter * sessionTimeoutMs ? "fence" : "hold";
+/** The required action when the last answered request was sent `unansweredMs` ago. */
+export function stepAt(unansweredMs: number, sessionTimeoutMs: number): "hold" | "fence" | "cut" {
+  if (unansweredMs >= cutAfter * sessionTimeoutMs) return "cut";
+  return unansweredMs >= fenceAfter * sessionTimeoutMs ? "fence" : "hold";
 }

@@ -32,7 +32,7 @@ export function portableJson(value: unknown, checkoutFolder: string): string {
 export async function save(commit: string, file: string, content: unknown): Promise<void> {
   const text = typeof content === "string" ? content : `${JSON.stringify(content, null, 2)}\n`;
   const local = [root, cacheDir, join(tmpdir(), "drover-")].find((folder) => text.includes(folder));
-  if (local) throw new Error(`cannot record ${file}: it contains the path ${local} of this computer`);
+  if (local) throw new Error(`cannot record ${file}: it contains the path ${local} of the host`);
   const path = fixturePath(commit, file);
   await mkdir(dirname(path), { recursive: true });
   await writeFile(path, file.endsWith(".br") ? brotliCompressSync(text) : text);

@@ -1,5 +1,7 @@
 import type { Deliberate } from "../recorded";
 
+const errorText = "Plain text that names the field, the id or the first cause";
+
 /** Deliberate differences from upstream. docs/marathon.md contains each `why`. */
 export const deliberate: readonly Deliberate[] = [
   // All folders.
@@ -24,7 +26,7 @@ export const deliberate: readonly Deliberate[] = [
       /\/queue\/0\/(lastUnusedOffers\/\d(: |\/offer\/(resources|attributes)\/|\/reason\/)|processedOffersSummary\/)/,
     why: "the offers received",
   },
-  { where: /\/message: "\{/, why: "Plain text" },
+  { where: /\/message: "\{/, why: errorText },
   // These depend on timing, so a fast host may show no difference.
   { where: /reading\/(queue .*\/timeLeftSeconds|app-after-scale \/app\/tasks[SRH]\w+): /, why: "timing" },
   {
@@ -33,15 +35,15 @@ export const deliberate: readonly Deliberate[] = [
   },
   { where: /deployments\/10-list-rollback /, why: "Finishes at once" },
   // Requests.
-  { where: /status: 500 \| "404 /, why: "404 for the path" },
+  { where: /status: 500 \| "404 /, why: "Not found" },
   { where: /status: 406 \| "200 /, why: "The header is ignored" },
-  { where: /^http\/post-text-plain status: 415/, why: "Read as JSON" },
-  { where: /^http\/ui-slash /, why: "A web page" },
-  { where: /^http\/api-console /, why: "A short description" },
+  { where: /^http\/post-text-plain status: 415/, why: "The header is ignored" },
+  { where: /^http\/ui-slash /, why: "Its own short pages" },
+  { where: /^http\/api-console /, why: "Its own short pages" },
   { where: /^http\/events-not-sse status/, why: "406 with the cause" },
-  { where: /^http\/apps-delete-all \/message/, why: "Lists the allowed methods" },
-  { where: /^(http\/post|definitions\/048).* \/details: "/, why: "Node.js' message" },
-  { where: /^http\/post-(array|null|string) \/details/, why: "The body's root path" },
+  { where: /^http\/apps-delete-all \/message/, why: errorText },
+  { where: /^(http\/post|definitions\/048).* \/details: "/, why: errorText },
+  { where: /^http\/post-(array|null|string) \/details/, why: errorText },
   { where: /^http\/info \/(version|buildref): /, why: "`1.10.0` and `drover`" },
   {
     where:
@@ -54,45 +56,45 @@ export const deliberate: readonly Deliberate[] = [
   },
   { where: /^http\/info \/marathon_config\/maintenance_mode: /, why: "Off unless it is in `--enable_features`" },
   { where: /^http\/info \/marathon_config\/mesos_bridge_name: /, why: "Docker's `bridge`" },
-  { where: /^http\/help status: 302/, why: "A list of the routes" },
+  { where: /^http\/help status: 302/, why: "Its own short pages" },
   { where: /^http\/raml status: \d+ \| "404/, why: "404: not served" },
   { where: /^http\/metrics-prometheus status: 406 \| "200/, why: "Served whatever `Accept` says" },
   // Definitions.
-  { where: /^definitions\/052-/, why: "Reported once" },
+  { where: /^definitions\/052-/, why: errorText },
   { where: /^definitions\/062-.* status: 422/, why: "Accepted" },
-  { where: /^definitions\/098-/, why: "Rejected as out of range" },
-  { where: /^definitions\/(120-|x-secret-volume)/, why: "Names the feature only" },
-  { where: /^definitions\/x-cmd-and-args /, why: "Only the conflict is reported" },
+  { where: /^definitions\/098-/, why: "A validation error" },
+  { where: /^definitions\/(120-|x-secret-volume)/, why: errorText },
+  { where: /^definitions\/x-cmd-and-args /, why: errorText },
   { where: /^definitions\/x-hc-command-none status: 500/, why: "A validation error" },
-  { where: /^definitions\/x-upgrade-above-1 /, why: "One field is enough" },
+  { where: /^definitions\/x-upgrade-above-1 /, why: "Accepted" },
   // Updates and groups.
-  { where: /^updates\/16-.* \/message/, why: "Names the version" },
-  { where: /^updates\/26-/, why: "Names the field" },
-  { where: /^updates\/31-.* status: 422/, why: "The app is not found" },
+  { where: /^updates\/16-.* \/message/, why: errorText },
+  { where: /^updates\/26-/, why: errorText },
+  { where: /^updates\/31-.* status: 422/, why: "Not found" },
   { where: /^groups\/13-.* status: 422/, why: "The group already exists" },
-  { where: /^groups\/(19|23)-/, why: "Names the id" },
+  { where: /^groups\/(19|23)-/, why: errorText },
   // Reading.
   { where: /^reading\/.*\/tasks\/\d: \{"appId":"\/rd\/f"/, why: "Not listed" },
   { where: /^reading\/tasks-(all|status-bad) \/tasks\//, why: "Not listed" },
   { where: /^reading\/group-versions /, why: "the age of a group" },
-  { where: /^reading\/apps-filter-label-.* \/message/, why: "Describes the syntax" },
+  { where: /^reading\/apps-filter-label-.* \/message/, why: errorText },
   { where: /^reading\/tasks-delete-unknown status: 400/, why: "Ignored" },
-  { where: /^reading\/tasks-delete-bad \/details\/0\/path/, why: "Names the field" },
+  { where: /^reading\/tasks-delete-bad \/details\/0\/path/, why: errorText },
   // Persistent volumes.
   { where: /^residency\/06-.* \/app\/tasks/, why: "Keeps its volumes, unlisted" },
-  { where: /^residency\/13-.* \/details\/0\/path/, why: "The body's root path" },
+  { where: /^residency\/13-.* \/details\/0\/path/, why: errorText },
   // Events.
   { where: /^events\/.* \/plan\/(original|target): undefined/, why: "Full, unless `plan-format=light`" },
   { where: /^events\/api_post_event \/appDefinition\/versionInfo/, why: "As in the response" },
   // Pods.
   { where: /^pods\/.*\/spec\/scheduling\/placement: undefined/, why: "Always shown" },
-  { where: /^pods\/10-.* \/message/, why: "Names the version" },
-  { where: /^pods\/16-.* status: 422/, why: "The instance is not found" },
+  { where: /^pods\/10-.* \/message/, why: errorText },
+  { where: /^pods\/16-.* status: 422/, why: "Not found" },
   {
     where: /^pods\/17-status-after \/(instances|message)/,
     why: "A new instance starts at once, unless it needs the same block volume",
   },
-  { where: /^pods\/bad-minimal \/networks/, why: "The default network is shown" },
-  { where: /^pods\/bad-negative /, why: "The usual range error" },
-  { where: /^pods\/bad-network-none \/details/, why: "The missing name is reported first" },
+  { where: /^pods\/bad-minimal \/networks/, why: "Always shown" },
+  { where: /^pods\/bad-negative /, why: errorText },
+  { where: /^pods\/bad-network-none \/details/, why: errorText },
 ];

@@ -4,7 +4,7 @@ import * as z from "zod";
 import { command } from "../../kernel/command";
 
 /** A container starts without loop device nodes, and losetup ignores devices that have none. */
-async function makeNodes(): Promise<void> {
+async function createNodes(): Promise<void> {
   for (const name of await readdir("/sys/block")) {
     if (!name.startsWith("loop") || existsSync(`/dev/${name}`)) continue;
     const [major = "", minor = ""] = (await readFile(`/sys/block/${name}/dev`, "utf8")).trim().split(":");
@@ -18,7 +18,7 @@ async function makeNodes(): Promise<void> {
  * are matched by device and inode.
  */
 export async function devicesOf(image: string): Promise<string[]> {
-  await makeNodes();
+  await createNodes();
   const args = ["--list", "--json", "--output", "NAME,BACK-MAJ:MIN,BACK-INO"];
   const [{ stdout }, { dev, ino }] = await Promise.all([command("losetup", args), stat(image)]);
   if (stdout === "") return [];
@@ -47,7 +47,7 @@ const bindAttempts = 5;
 /** Binds a free loop device to a file. The kernel adds one when all are in use. */
 export async function bind(image: string): Promise<string> {
   for (let attempt = 1; ; attempt++) {
-    await makeNodes();
+    await createNodes();
     try {
       return (await command("losetup", ["--find", "--show", image])).stdout.trim();
     } catch (error) {

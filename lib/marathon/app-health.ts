@@ -2,8 +2,8 @@ import type { AppEmbed } from "./client";
 import type { App, QueueEntry } from "./types";
 import { currentHistory, isBlocked, type MachineName, upOf, whyWaiting } from "./why-waiting";
 
-/** What {@link appTrouble} needs. With `apps.tasks` as well, it also says why a running task fails its health check. */
-export const troubleEmbeds: readonly AppEmbed[] = [
+/** What {@link whyUnhealthy} needs. With `apps.tasks` as well, it also says why a running task fails its health check. */
+export const healthEmbeds: readonly AppEmbed[] = [
   "apps.counts",
   "apps.deployments",
   "apps.lastTaskFailure",
@@ -39,7 +39,11 @@ function isCrashLooping(app: App, nowMs: number): boolean {
 }
 
 /** Why an app, or the new version of it, is unhealthy. Undefined if it is healthy or starting normally. */
-export function appTrouble(app: App, queue: readonly QueueEntry[], machineName?: MachineName): AppProblem | undefined {
+export function whyUnhealthy(
+  app: App,
+  queue: readonly QueueEntry[],
+  machineName?: MachineName,
+): AppProblem | undefined {
   const isDeploying = app.deployments.length > 0;
   const isLooping = isCrashLooping(app, Date.now());
   if (isUp(app) && !isDeploying && !isLooping) return undefined;
