@@ -47,7 +47,7 @@ describe.each(["bookworm", "trixie"])("the cloud-init and Azure guest agent of D
   }
 
   it.each(Object.entries(azure))("provision an Azure %s, and report it as ready", (_role, text) => {
-    expect(provision(text, "wait-for-host-key")).toMatch(/^ready [0-9a-f]{32}$/m);
+    expect(provision(text, "wait-for-host-key")).toMatch(/^ready SHA256\S{43}$/m);
   });
 
   it("would not report a slave without an RSA host key as ready", () => {
@@ -59,9 +59,21 @@ describe.each(["bookworm", "trixie"])("the cloud-init and Azure guest agent of D
     expect(provision(text, "ls /etc/ssh/*key.pub")).toBe("/etc/ssh/ssh_host_ed25519_key.pub\n");
   });
 
+  it("leave host names to resolv.conf once the resolver unit has run", () => {
+    const dropIn = "/etc/systemd/system/drover-resolver.service.d/30-nsswitch.conf";
+    const hosts = "grep ^hosts: /etc/nsswitch.conf";
+    for (const text of [azure["core machine"], ...Object.values(openStack)]) expect(text).toContain(dropIn);
+    const [before, after] = provision(
+      azure.slave,
+      `${hosts}; sed -n 's/^ExecStartPost=//p' ${dropIn} | sh; ${hosts}`,
+    ).split("\n");
+    expect(before?.includes(" resolve ")).toBe(release === "trixie");
+    expect(after).toMatch(/^hosts: +files dns$/);
+  });
+
   it("come with udev rules for SCSI data disks, and from Debian 13 on for NVMe", () => {
     const { stdout: rules } = run("cat /lib/udev/rules.d/*azure*");
-    expect(rules).toContain('"scsi1/lun$result"');
-    expect(rules.includes("disk/azure/data/by-lun/")).toBe(release === "trixie");
+    expect(rules).toContain('{fabric_scsi_controller}="scsi1"');
+    expect(rules.includes("/by-lun/")).toBe(release === "trixie");
   });
 });

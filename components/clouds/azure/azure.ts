@@ -7,6 +7,7 @@ import type { Environment } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
 import { registryLogin } from "../../../templates/azure/registry-login";
 import { terminationNotice } from "../../../templates/azure/termination-notice";
+import { bypassResolved } from "../../../templates/cloud-init/bypass-resolved";
 import { proxyVariables } from "../../../templates/cloud-init/mirrors";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import type { LocalSetUp } from "../../local-setup";
@@ -129,7 +130,7 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
     const { clientId } = this.identities.slaves;
     const notice = terminationNotice(this.environment.core.map(({ address }) => address));
     const parts = pulumi.all([this.registryLogin("slaves"), clientId]).apply(([login, id]) =>
-      joinParts(guestAgent, login, notice, awaitExtension(userData.secrets.slave), {
+      joinParts(guestAgent, bypassResolved, login, notice, awaitExtension(userData.secrets.slave), {
         volumesEnv: { VOLUMES_AZURE_CLIENT_ID: id },
       }),
     );

@@ -4,6 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { defaultSizes } from "../../../stacks/clouds/azure";
 import type { PlannedCore } from "../../../stacks/environment";
+import { bypassResolved } from "../../../templates/cloud-init/bypass-resolved";
 import { growDataDisk } from "../../../templates/cloud-init/grow-data-disk";
 import { adminUser } from "../../../templates/cloud-init/user-data";
 import type { Bastion, CoreMachine } from "../../machines/machine";
@@ -194,7 +195,10 @@ export function coreMachine(
     userData: userData.core(
       planned,
       login.apply((parts) =>
-        joinParts(guestAgent, parts, growDataDisk, { dataDisk: firstDataDisk, fallbackResolver: azureResolver }),
+        joinParts(guestAgent, bypassResolved, parts, growDataDisk, {
+          dataDisk: firstDataDisk,
+          fallbackResolver: azureResolver,
+        }),
       ),
     ),
     disk,

@@ -6,6 +6,7 @@ import { childName } from "../../../plugins/drover/sdk/names";
 import { bastionAddress, frontDoorAddress } from "../../../stacks/addresses";
 import { volumeZones } from "../../../stacks/clouds/openstack";
 import type { PlannedCore, PlannedPool, PlannedSlave } from "../../../stacks/environment";
+import { bypassResolved } from "../../../templates/cloud-init/bypass-resolved";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { growDataDisk } from "../../../templates/cloud-init/grow-data-disk";
 import type { Bastion, CoreMachine } from "../../machines/machine";
@@ -139,7 +140,7 @@ export function coreMachine(
     { ...opts, ...keepData(environment), ...importable },
   );
   const parts = volume.id.apply((id) =>
-    joinParts(dockerMtu, growDataDisk, keepalived ? keepalivedParts(planned, environment) : undefined, {
+    joinParts(dockerMtu, bypassResolved, growDataDisk, keepalived ? keepalivedParts(planned, environment) : undefined, {
       dataDisk: devicePaths(id),
       fallbackResolver: resolver,
     }),

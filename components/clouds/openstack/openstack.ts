@@ -9,6 +9,7 @@ import { childName } from "../../../plugins/drover/sdk/names";
 import { cinderFiles, serverGroups, usesPlugin3 } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
 import { refused } from "../../../stacks/refused";
+import { bypassResolved } from "../../../templates/cloud-init/bypass-resolved";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
@@ -141,13 +142,18 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     };
   }
 
-  /** Configures a slave's volume driver and MTU. */
+  /** Configures a slave's volume driver, MTU and name resolution. */
   private slaveParts(): pulumi.Output<MachineParts> {
     const { region, caFile } = this.scope.settings;
     const authority = caFile && { path: cinderFiles.authority, content: readFileSync(caFile, "utf8") };
     const { serviceCatalogs } = identity.getAuthScopeOutput({ name: "drover" }, this.scope.opts);
     return serviceCatalogs.apply((catalog) => ({
-      files: [...dockerMtu.files, ...awaitSecrets([credential]), ...(authority ? [authority] : [])],
+      files: [
+        ...dockerMtu.files,
+        ...bypassResolved.files,
+        ...awaitSecrets([credential]),
+        ...(authority ? [authority] : []),
+      ],
       volumesEnv: cinderEnv(keystoneUrl(catalog, region), this.scope.settings, authority !== undefined),
     }));
   }
