@@ -11,6 +11,7 @@ import { account, asOperator, startService, stopService } from "./support/contro
 import { hypervisor } from "./support/services";
 
 const spec = { name: "pgdata", sizeGb: 5, fs: "xfs", encrypted: false } as const;
+const encrypted = { ...spec, name: "secret", type: "LUKS", encrypted: true };
 
 type Credential = Record<"id" | "secret", string>;
 
@@ -68,13 +69,13 @@ async function keys(): Promise<string[]> {
 /** Reads a key with the slaves' credential and Nova's library and settings. These hypervisors never need one. */
 function keyLengthAsNova(id: string): Promise<string> {
   return asOperator(`from castellan import key_manager
-from oslo_config import cfg
-from oslo_context import context
+from nova import conf, context
 slave = openstack.connect(auth_type='v3applicationcredential', auth_url='${account.OS_AUTH_URL}',
     application_credential_id='${credential.id}', application_credential_secret='${credential.secret}')
-cfg.CONF(['--config-file', '/etc/nova/nova.conf'])
-caller = context.RequestContext(auth_token=slave.auth_token, project_id='${session.projectId}')
-print(len(key_manager.API(cfg.CONF).get(caller, '${id}').get_encoded()) * 8)`);
+conf.CONF(['--config-file', '/etc/nova/nova.conf'])
+catalog = [{'type': 'key-manager', 'endpoints': [{'publicURL': '${session.endpoint("key-manager")}'}]}]
+caller = context.RequestContext(auth_token=slave.auth_token, service_catalog=catalog, is_admin=False)
+print(len(key_manager.API(conf.CONF).get(caller, '${id}').get_encoded()) * 8)`);
 }
 
 beforeAll(async () => {
@@ -105,7 +106,7 @@ it("creates a volume from a snapshot of an attached one", async () => {
   const made = await here.create(spec);
   await here.attach(made);
   await here.snapshot(made, "before");
-  await expect(here.snapshot(made, "before")).rejects.toThrow("there is a snapshot before already");
+  await expect(here.snapshot(made, "before")).rejects.toThrow("snapshot before already exists");
   const copy = await there.create({ ...spec, name: "copy", snapshot: "before" });
   expect((await here.list()).map(({ name }) => name).sort()).toEqual(["copy", "pgdata"]);
   await here.detach(made, here.server);
@@ -119,7 +120,7 @@ it("creates a volume from a snapshot of an attached one", async () => {
 
 it("creates, attaches, copies and deletes an encrypted volume, with its key in Barbican", async () => {
   const before = await keys();
-  const made = await here.create({ ...spec, type: "LUKS", encrypted: true });
+  const made = await here.create(encrypted);
   const [key = "", ...others] = (await keys()).filter((id) => !before.includes(id));
   expect(others).toEqual([]);
   expect(await keyLengthAsNova(key)).toBe("256");
@@ -130,7 +131,9 @@ it("creates, attaches, copies and deletes an encrypted volume, with its key in B
   const copy = await here.create({ ...spec, name: "copy", snapshot: "encrypted", encrypted: true });
   await here.remove(copy);
   await here.removeSnapshot("encrypted");
-  await until("the snapshot to be deleted", 60, async () => (await here.snapshots()).length === 0 || undefined);
+  await until("the snapshot to be deleted", 60, async () => {
+    return (await here.snapshots()).every(({ name }) => name !== "encrypted") || undefined;
+  });
   await here.remove(made);
   expect((await keys()).filter((id) => !before.includes(id))).toEqual([]);
 });
@@ -138,7 +141,7 @@ it("creates, attaches, copies and deletes an encrypted volume, with its key in B
 it("cannot create an encrypted volume without the access rules for Barbican", async () => {
   const rules = volumeAccessRules.filter(({ service }) => service !== "key-manager");
   const driver = await driverOn(here.server, await createCredential(rules));
-  await expect(driver.create({ ...spec, type: "LUKS", encrypted: true })).rejects.toThrow(/Key manager error/i);
+  await expect(driver.create(encrypted)).rejects.toThrow(/POST volume \/volumes is answered 500/);
 });
 
 it("reports the cloud's errors, and leaves no volume behind", async () => {

@@ -53,7 +53,9 @@ async function tryVolume(
     volume_type: openstack?.volumeType,
     availability_zone: volumeZones({ ...openstack })[0],
   };
-  const { status, body } = await slave.call("POST", `${cinder}/volumes`, { volume });
+  const { status, body } = await slave.call("POST", `${cinder}/volumes`, { volume }).catch((error: Error) => {
+    throw new Error(`${error.message}; if Cinder created the trial volume, run: openstack volume delete ${name}`);
+  });
   if (status !== 202) return `Cinder returned ${status} for a 1 GB volume (${JSON.stringify(body)})`;
   const { id } = (body as { volume: { id: string } }).volume;
   const url = `${cinder}/volumes/${id}`;

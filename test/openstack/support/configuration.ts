@@ -87,7 +87,8 @@ export function configuration(address: string): Record<string, string> {
       ...keys,
       neutron: client,
       placement: client,
-      cinder: { ...client, catalog_info: "block-storage::publicURL" },
+      // Zed's Nova rejects a service type with a dash.
+      cinder: { ...client, endpoint_template: `http://${address}:8776/v3` },
       service_user: onBehalf,
       keystone_authtoken: checks("compute"),
     }),

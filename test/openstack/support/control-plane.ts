@@ -53,6 +53,15 @@ const tables = [
 && nova-manage cell_v2 create_cell --name cell1 && nova-manage db sync`,
 ];
 
+/** Waits until every port responds. If a service exits meanwhile, it fails with that service's log. */
+const awaitServices = `until ${ports.map((port) => `curl -s -m 60 -o /dev/null http://${address}:${port}/`).join(" && ")}; do
+  for file in /run/openstack/*.pid; do
+    [ ! -s $file ] || kill -0 $(cat $file) || { tail -n 40 /var/log/openstack/$(basename $file .pid).log; exit 1; }
+  done
+  [ $SECONDS -lt 900 ] || { echo "the services did not start in 900 s"; exit 1; }
+  sleep 2
+done`;
+
 /** Runs a script in the container. @throws Error with its output */
 export function inControlPlane(script: string): Promise<string> {
   return docker("exec", name, "bash", "-ec", script);
@@ -61,11 +70,11 @@ export function inControlPlane(script: string): Promise<string> {
 /** Starts or restarts a service. */
 export function startService(service: string): Promise<string> {
   const command = `exec ${services[service]} >>/var/log/openstack/${service}.log 2>&1`;
-  return docker("exec", "--detach", name, "bash", "-c", `echo $$ >/run/${service}.pid; ${command}`);
+  return docker("exec", "--detach", name, "bash", "-c", `echo $$ >/run/openstack/${service}.pid; ${command}`);
 }
 
 export function stopService(service: string): Promise<string> {
-  return inControlPlane(`kill -9 $(cat /run/${service}.pid)`);
+  return inControlPlane(`kill -9 $(cat /run/openstack/${service}.pid)`);
 }
 
 /** Runs Python as an operator, with the variables `cloud` (the administrator's connection) and `address`. */
@@ -92,7 +101,7 @@ async function configure(): Promise<void> {
   const folders = ["locks", "images", "nova/instances", "cinder/conversion"].map(
     (path) => `/var/lib/openstack/${path}`,
   );
-  await inControlPlane(`mkdir -p /var/log/openstack ${folders.join(" ")}`);
+  await inControlPlane(`mkdir -p /run/openstack /var/log/openstack ${folders.join(" ")}`);
 }
 
 async function step<T>(what: string, work: Promise<T>): Promise<T> {
@@ -118,11 +127,7 @@ export async function setup(): Promise<void> {
   await docker("cp", join(folder, "content.py"), `${name}:/`);
   await step("accounts and tables", Promise.all([python("accounts"), ...tables.map(inControlPlane)]));
   for (const service of Object.keys(services)) if (service !== "keystone") await startService(service);
-  const asked = ports.map((port) => `curl -s -o /dev/null http://${address}:${port}/`).join(" && ");
-  await step(
-    "services",
-    until("all services", 600, () => inControlPlane(asked)),
-  );
+  await step("services", inControlPlane(awaitServices));
   await step("what the cloud offers", python("offers"));
 }
 
