@@ -1,24 +1,35 @@
+import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { readLocalSetUp } from "../../components/local-setup";
 import { npm, pulumi, run, succeeded } from "./support/cli";
-import { demoNginxFile } from "./support/local";
+import { demoNginxFile, type Task } from "./support/local";
 import { ExistingServersCluster } from "./support/own-cluster";
+import { startTlsServer } from "./support/tls-server";
+import { ensure, until } from "./support/until";
+
+const slaves = [3, 4];
+
+/** Like a cloud's overlay network: larger packets vanish, and no ICMP message tells the sender. */
+const smallMtu = `ip link set eth0 mtu 1450
+for chain in PREROUTING POSTROUTING; do iptables -w -t mangle -A $chain -p icmp -j DROP; done`;
 
 let cluster: ExistingServersCluster;
 
 beforeAll(async () => {
   cluster = await ExistingServersCluster.boot(3, 2);
+  await Promise.all(cluster.hostnames.map((_, number) => cluster.machines.run(number, smallMtu)));
   await Promise.all(cluster.hostnames.map((_, number) => cluster.seedImages(number)));
-  // One machine starts without images, as a real server would.
+  // One machine lacks an image, as a real server would.
   const { edge = "" } = readLocalSetUp().images;
   await cluster.machines.run(4, `systemctl start docker; docker rmi ${edge}; systemctl stop docker docker.socket`);
-});
+}, 1_200_000);
 afterAll(() => cluster?.remove());
 
-it("`drover up` creates a cluster on five existing servers, and an app responds", async () => {
-  const { output, seconds } = await succeeded(npm("up", [cluster.stack], { timeoutSeconds: 550 }));
-  console.log(`npm run up on own machines: ${seconds.toFixed(1)} s`);
+it("`drover up` creates a cluster on five existing servers, and an app responds", { timeout: 1_200_000 }, async () => {
+  const { output, seconds } = await succeeded(npm("up", [cluster.stack], { timeoutSeconds: 900 }));
+  console.log(`drover up on existing servers: ${seconds.toFixed(1)} s`);
   expect(output).toMatch(/ok {2}ops100 \S+ +debian 13, \d+ MB of memory/);
+  expect(output).toMatch(/ok {2}slave-000 \S+ +debian 12, /);
   expect(output).toContain("✅ drover@v");
   await succeeded(run("./drover", ["deploy", demoNginxFile, "-e", cluster.stack]));
   expect((await (await cluster.frontDoor()).request("demo-nginx", "/")).status).toBe(200);
@@ -27,6 +38,44 @@ it("`drover up` creates a cluster on five existing servers, and an app responds"
 it("the slaves share a volume", async () => {
   await cluster.machines.run(3, "echo shared >/mnt/gv0/file");
   expect(await cluster.machines.run(4, "cat /mnt/gv0/file")).toBe("shared");
+});
+
+it("Docker's bridge has the network's MTU on Debian 12 and 13", async () => {
+  for (const number of slaves)
+    expect(await cluster.machines.run(number, "cat /sys/class/net/docker0/mtu")).toBe("1450");
+});
+
+it("PostGIS runs from the registry, and downloads 10 MB over TLS from its bridge network", {
+  timeout: 1_800_000,
+}, async () => {
+  const { machines, stack } = cluster;
+  const pushed = await succeeded(run("./drover", ["push", "apps/postgis", "-e", stack], { timeoutSeconds: 900 }));
+  const image = pushed.stdout.trim().split("\n").at(-1) ?? "";
+  expect(image).toMatch(/^docker\.marathon\.mesos:5000\/postgis@sha256:/);
+  // Existing servers have no block volumes.
+  const app = JSON.parse(readFileSync("apps/postgis/app.json", "utf8"));
+  const container = { type: "DOCKER", docker: { ...app.container.docker, image } };
+  const endpoint = await cluster.frontDoor();
+  await endpoint.marathon("/v2/apps", { method: "POST", body: { ...app, container } });
+  const host = await until("a healthy PostGIS", 600, async () => {
+    const { tasks } = await endpoint.marathon<{ tasks: Task[] }>("/v2/apps/postgis/tasks");
+    ensure(tasks[0]?.healthCheckResults?.[0]?.alive === true, tasks);
+    return tasks[0]?.host;
+  });
+  const slave = slaves.find((number) => machines.address(number) === host) ?? -1;
+  const id = await machines.run(slave, `docker ps --quiet --filter ancestor=${image}`);
+  const inTask = (script: string) => machines.run(slave, `docker exec ${id} sh -c "${script}"`);
+  const query = "psql -U postgres -tAq -c 'SELECT ST_X(ST_Point(7, 8))'";
+  expect(
+    await until("a query", 120, () => inTask(`setpriv --reuid=postgres --regid=postgres --init-groups ${query}`)),
+  ).toBe("7");
+
+  const server = await startTlsServer(machines);
+  expect(await inTask(server.download(120))).toBe(server.checksum);
+  // With Docker's default MTU, the same download stalls.
+  const pid = `$(docker inspect --format '{{.State.Pid}}' ${id})`;
+  await machines.run(slave, `nsenter --target ${pid} --net ip link set eth0 mtu 1500`);
+  expect(await inTask(server.download(10))).not.toBe(server.checksum);
 });
 
 it("a second update with a refresh changes nothing", async () => {
