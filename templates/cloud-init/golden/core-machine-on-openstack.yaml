@@ -128,20 +128,18 @@ write_files:
     permissions: "0644"
   - path: /usr/local/sbin/drover-docker-mtu
     content: |
-      #!/usr/bin/python3
-      import json, os, subprocess, sys
-
-      path = sys.argv[1]
-      links = json.loads(subprocess.check_output(["ip", "-json", "-4", "address", "show"]))
-      uplinks = [link for link in links if link.get("addr_info") and not link["ifname"].startswith(("docker", "br-"))]
-      with open(path) as file: config = json.load(file)
-      mtu = min([1500] + [link["mtu"] for link in uplinks])
-      if config.get("mtu", 1500) != mtu:
-          with open(path + ".new", "w") as file:
-              json.dump(config | {"mtu": mtu}, file, indent=2)
-              file.flush()
-              os.fsync(file.fileno())
-          os.replace(path + ".new", path)
+      #!/bin/sh
+      set -eu
+      mtu=1500
+      for link in $(ip -o -4 address show | cut -d ' ' -f 2 | grep -vE '^(docker[0-9]|br-[0-9a-f]{12}$)'); do
+        found=$(ip -o link show dev "$link" | sed 's/.* mtu \([0-9]*\).*/\1/')
+        [ "$found" -ge "$mtu" ] || mtu=$found
+      done
+      current=$(sed -n 's/^  "mtu": \([0-9]*\),$/\1/p' "$1")
+      [ "${current:-1500}" != "$mtu" ] || exit 0
+      { printf '{\n  "mtu": %s,\n' "$mtu"; sed '1d; /^  "mtu": /d' "$1"; } >"$1.new"
+      sync "$1.new"
+      mv "$1.new" "$1"
     permissions: "0755"
   - path: /etc/systemd/system/docker.service.d/30-mtu.conf
     content: |

@@ -4,6 +4,7 @@ import { stringify } from "yaml";
 import { configFile, outputs } from "../../../cli/pulumi/stack";
 import { seedScript } from "../../../components/clouds/docker/seed-script";
 import { readLocalSetUp } from "../../../components/local-setup";
+import { buildDebian12Machine } from "../../../images/machine/test/debian-12";
 import { Machines } from "../../../plugins/drover/test/machines";
 import { slaveName } from "../../../stacks/addresses";
 import { npm } from "./cli";
@@ -22,16 +23,19 @@ export class ExistingServersCluster {
     readonly before: readonly string[],
   ) {}
 
-  /** Boots the machines and writes their environment. */
+  /** Boots the machines and writes their environment. The first slave runs Debian 12. */
   static async boot(core: number, slaves: number): Promise<ExistingServersCluster> {
     const machines = await Machines.make("cluster");
     const coreNames = Array.from({ length: core }, (_, i) => `ops1${i}0`);
     const hostnames = [...coreNames, ...Array.from({ length: slaves }, (_, i) => slaveName(i))];
-    const login = await Promise.all(hostnames.map((_, number) => machines.bootOwned(number)));
+    const login = await Promise.all(hostnames.flatMap((_, n) => (n === core ? [] : machines.bootOwned(n))));
+    machines.image = await buildDebian12Machine();
+    await machines.bootOwned(core);
     const before = await Promise.all(hostnames.map((_, number) => machines.everythingOn(number)));
     const cluster = new ExistingServersCluster(machines, hostnames, before);
     const settings = {
       cloud: "machines",
+      internalAuth: "true",
       domain: "own.drover.localhost",
       slaves: String(slaves),
       core: Object.fromEntries(coreNames.map((name, i) => [name, { id: i + 1 }])),
