@@ -17,7 +17,7 @@ import { zooKeeperServers } from "./core/ports";
 import { guardQuorum } from "./core/quorum-guard";
 import { coreSize, coreVersion, planResize } from "./core/resize";
 import { type SecretsKeys, secretsKeys } from "./core/secrets-key";
-import { makeCoreServices } from "./core/services";
+import { createCoreServices } from "./core/services";
 import type { Declaration } from "./declaration";
 import { builtImages } from "./images";
 import type { LocalSetUp } from "./local-setup";
@@ -28,6 +28,7 @@ import { PoolGuards } from "./machines/pool-guards";
 import { copySecrets } from "./machines/secrets";
 import { drainSlaves } from "./machines/slave-drain";
 import { UserData } from "./machines/user-data";
+import { monitorMachines } from "./monitoring/machines";
 import type { ClusterOutputs } from "./outputs";
 import { authApiParts } from "./proxy/auth-api";
 import type { CertificateFiles } from "./proxy/certificate-files";
@@ -148,7 +149,7 @@ export function startControlPlane(
     logins,
   };
   const resize = planResize(environment, foundation, hosts, child);
-  const services = makeCoreServices(context, local, hosts, { resize, identity }, child);
+  const services = createCoreServices(context, local, hosts, { resize, identity }, child);
   guardQuorum(environment, identity, hosts, services, child);
   const shared = environment.sharedVolume.enabled ? [createSharedVolume(environment, hosts, resize, child)] : [];
   return { services, settled: resize.after("core", [...services, ...shared]) };
@@ -181,6 +182,16 @@ export function waitUntilReady(
     { ...child, dependsOn },
   );
   return logins ? setZooKeeperAcls(logins, hosts, { ...child, dependsOn: ready }) : ready;
+}
+
+/** Installs the exporters that run directly on machines, if monitoring is on. */
+export function installExporters(
+  { environment, cloud, local, child }: Foundation,
+  core: Core,
+  slaves: Slaves,
+  ready: pulumi.Resource,
+): void {
+  if (environment.monitoring) monitorMachines({ ...core, cloud, local, slaves, ready }, child);
 }
 
 /**

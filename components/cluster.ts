@@ -8,6 +8,7 @@ import {
   createCoreMachines,
   createFoundation,
   createSlaves,
+  installExporters,
   prepareForApps,
   startControlPlane,
   waitUntilReady,
@@ -48,6 +49,7 @@ export class Cluster extends pulumi.ComponentResource implements ClusterOutputs 
     const endpoint = cloud.frontDoor(core.machines);
     const slaves = createSlaves(foundation, core, controlPlane);
     const ready = waitUntilReady(foundation, core, controlPlane, slaves, endpoint);
+    installExporters(foundation, core, slaves, ready);
     const { target, apps } = prepareForApps(foundation, core, { ready, endpoint, declared: declaration.apps });
     deployDeclaredApps(target, apps, args.apps, this);
     const appsFromCode = acceptAppsFromCode(this, declaration, target);

@@ -29,6 +29,8 @@ config:
     webFrom: [0.0.0.0/0]
   # The load balancer's public ports.
   drover:frontDoor: { httpPort: 80, httpsPort: 443 }
+  # Prometheus and Alertmanager. Set drover:alerts to receive their alerts: see docs/monitoring.md.
+  drover:monitoring: "true"
   # How long `up` waits for a healthy cluster. Machines install Docker and reboot once.
   drover:readyTimeoutSeconds: "1800"
   # Tags for every resource that supports them, in addition to drover.stack, drover.part and drover.purpose.

@@ -34,5 +34,7 @@ config:
     forwarders: [192.0.2.1]
   # The public HTTP and HTTPS ports of every core machine.
   drover:frontDoor: { httpPort: 80, httpsPort: 443 }
+  # Prometheus and Alertmanager. Set drover:alerts to receive their alerts: see docs/monitoring.md.
+  drover:monitoring: "true"
   # How long `up` waits for each machine and for a healthy cluster. Machines install Docker and may reboot.
   drover:readyTimeoutSeconds: "900"

@@ -34,6 +34,8 @@ config:
   # The registry for Drover's images. Your host pushes to it, and machines pull without a password.
   drover:registry:
     server: registry.example.org/drover
+  # Prometheus and Alertmanager. Set drover:alerts to receive their alerts: see docs/monitoring.md.
+  drover:monitoring: "true"
   # How long `up` waits for a healthy cluster. Machines install Docker and reboot once.
   drover:readyTimeoutSeconds: "1800"
   # Tags for every resource that supports them, in addition to drover.stack, drover.part and drover.purpose.

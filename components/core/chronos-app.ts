@@ -9,7 +9,7 @@ import { confinedParameters, users } from "../confinement";
 import { imageOf } from "../images";
 import type { LocalSetUp } from "../local-setup";
 import type { CoreHost } from "../machines/core-host";
-import { chronosFlags } from "./chronos";
+import { chronosFlags, chronosMailEnv } from "./chronos";
 import type { SecretsKeys } from "./secrets-key";
 
 const definitionFile = join(packageRoot, "apps", "chronos", "app.json");
@@ -31,7 +31,8 @@ function chronosApp(environment: Environment, image: string): Definition {
       docker: { image, forcePullImage: false, privileged: false, parameters },
       volumes: [],
     },
-    env: { JVM_OPTS: "-Xmx160m" },
+    env: { JVM_OPTS: "-Xmx160m", ...chronosMailEnv(environment) },
+    ...(environment.monitoring && { labels: { PROMETHEUS_SCRAPE: "true", PROMETHEUS_PATH: "/metrics/prometheus" } }),
   };
 }
 
@@ -44,14 +45,18 @@ export function runChronosOnMarathon(
   opts: pulumi.CustomResourceOptions,
 ): void {
   const definition = chronosApp(environment, imageOf("chronos", environment, local));
+  const mailPassword = environment.alerts.email?.password;
   new MarathonApp(
     "chronos",
     {
       core: pulumi.all(hosts.map(({ ssh }) => ssh)),
       definition,
-      secrets: pulumi
-        .output(keys.chronos)
-        .apply((key): Record<string, string> => (key ? { CHRONOS_SECRETS_KEY: key } : {})),
+      secrets: pulumi.output(keys.chronos).apply(
+        (key): Record<string, string> => ({
+          ...(key && { CHRONOS_SECRETS_KEY: key }),
+          ...(mailPassword && { CHRONOS_MAIL_PASSWORD: mailPassword }),
+        }),
+      ),
       secretsKey: keys.marathon,
       timeoutSeconds: environment.readyTimeoutSeconds,
       rollBack: false,

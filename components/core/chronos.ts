@@ -1,4 +1,5 @@
 import { chronosPort } from "@drover/lib/ports";
+import * as pulumi from "@pulumi/pulumi";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { volumeUsersFlag } from "../confinement";
 import type { CoreContext, ServiceSpec } from "./core-service";
@@ -25,12 +26,31 @@ export function chronosFlags(environment: Environment): string[] {
   ];
 }
 
+const mailPasswordFile = "/mail-password";
+
+/** The variables for e-mail to job owners, except the password. */
+export function chronosMailEnv({ name, alerts: { email } }: Environment): Record<string, string> {
+  if (!email) return {};
+  return {
+    CHRONOS_CLUSTER_NAME: name,
+    CHRONOS_MAIL_SERVER: email.server,
+    CHRONOS_MAIL_FROM: email.from,
+    CHRONOS_MAIL_REQUIRE_TLS: String(email.requireTls),
+    ...(email.username && { CHRONOS_MAIL_USER: email.username }),
+  };
+}
+
 /** Chronos, with one instance on each core machine. Followers forward requests to the leader. */
 export function chronos(
   machine: PlannedCore,
   { environment, secretsKeys: { chronos: key } }: CoreContext,
 ): ServiceSpec {
   const memoryMb = environment.limits.chronos?.memoryMb ?? 1024;
+  const mailPassword = environment.alerts.email?.password;
+  const files = [
+    ...(key ? [keyFile(key)] : []),
+    ...(mailPassword ? [{ path: mailPasswordFile, content: pulumi.secret(mailPassword), permissions: "0600" }] : []),
+  ];
   return {
     name: "chronos",
     image: "chronos",
@@ -41,13 +61,15 @@ export function chronos(
       PORT1: String(chronosPort + 1),
       LIBPROCESS_IP: machine.address,
       JVM_OPTS: `-Xmx${Math.floor(memoryMb * heapShare)}m`,
+      ...chronosMailEnv(environment),
+      ...(mailPassword && { CHRONOS_MAIL_PASSWORD: `file://${mailPasswordFile}` }),
     },
     command: [
       ...["--hostname", machine.address, "--http_address", machine.address],
       ...(key ? ["--secrets_key", secretsKeySetting] : []),
       ...chronosFlags(environment),
     ],
-    ...(key && { files: [keyFile(key)] }),
+    files,
     health: httpHealth(machine.address, chronosPort, "/ping"),
   };
 }

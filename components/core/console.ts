@@ -1,5 +1,13 @@
 import { backupAddress } from "@drover/lib/backup/status";
-import { chronosPort, consolePort, edgePort, marathonPort, mesosMasterPort } from "@drover/lib/ports";
+import {
+  alertmanagerPort,
+  chronosPort,
+  consolePort,
+  edgePort,
+  marathonPort,
+  mesosMasterPort,
+  prometheusPort,
+} from "@drover/lib/ports";
 import type { PlannedCore } from "../../stacks/environment";
 import { loadBalancerPolicy } from "../../templates/haproxy/settings";
 import type { CoreContext, ServiceSpec } from "./core-service";
@@ -8,8 +16,9 @@ import { publicUrl, zooKeeperServers } from "./ports";
 
 /** The web console, on each core machine. */
 export function console(machine: PlannedCore, { environment }: CoreContext): ServiceSpec {
-  const { core, chronos, backup } = environment;
-  const urls = (port: number) => core.map(({ address }) => `http://${address}:${port}`).join(",");
+  const { core, chronos, backup, monitoring } = environment;
+  const urls = (port: number, machines = core) => machines.map(({ address }) => `http://${address}:${port}`).join(",");
+  const ownFirst = [machine, ...core.filter(({ id }) => id !== machine.id)];
   return {
     name: "console",
     image: "console",
@@ -24,6 +33,10 @@ export function console(machine: PlannedCore, { environment }: CoreContext): Ser
       CONSOLE_ZOOKEEPER_SERVERS: zooKeeperServers(core),
       ...(chronos.placement === "core" && { CONSOLE_CHRONOS_URLS: urls(chronosPort) }),
       ...(backup && { CONSOLE_BACKUP_URL: `http://${backupAddress.host}:${backupAddress.port}` }),
+      ...(monitoring && {
+        CONSOLE_PROMETHEUS_URLS: urls(prometheusPort, ownFirst),
+        CONSOLE_ALERTMANAGER_URLS: urls(alertmanagerPort, ownFirst),
+      }),
       CONSOLE_CLUSTER: environment.name,
       CONSOLE_FRONT_DOOR: publicUrl(environment),
       CONSOLE_MACHINES: core.map(({ hostname, address }) => `${hostname}=${address}`).join(","),

@@ -1,9 +1,13 @@
 /** Health commands that need only bash, which Debian's and upstream's images both have. */
 
-/** Succeeds when `GET path` returns 200. */
-export function httpHealth(address: string, port: number, path: string): string[] {
-  const request = `GET ${path} HTTP/1.0\\r\\nHost: ${address}\\r\\n\\r\\n`;
-  return tcp(address, port, `printf '${request}' >&3; timeout 5 head -n 1 <&3 | grep -q ' 200'`);
+/**
+ * Succeeds when `GET path` returns 200.
+ * @param loginFile holds the value of the Authorization header
+ */
+export function httpHealth(address: string, port: number, path: string, loginFile?: string): string[] {
+  const [header, value] = loginFile ? ["Authorization: %s\\r\\n", ` "$(<${loginFile})"`] : ["", ""];
+  const request = `GET ${path} HTTP/1.0\\r\\nHost: ${address}\\r\\n${header}\\r\\n`;
+  return tcp(address, port, `printf '${request}'${value} >&3; timeout 5 head -n 1 <&3 | grep -q ' 200'`);
 }
 
 /** Succeeds when a ZooKeeper server is a leader, a follower or standalone. */

@@ -9,6 +9,8 @@ import { kea } from "../dns/kea";
 import { mesosDns } from "../dns/mesos-dns";
 import type { LocalSetUp } from "../local-setup";
 import type { CoreHost } from "../machines/core-host";
+import { alertmanager } from "../monitoring/alertmanager";
+import { prometheus } from "../monitoring/prometheus";
 import { edge } from "../proxy/edge";
 import { haproxy } from "../proxy/haproxy";
 import { backup } from "./backup";
@@ -22,7 +24,7 @@ import { zooKeeper } from "./zookeeper";
 
 /** The services of every core machine, in order of creation. */
 function coreServices(environment: Environment, identity: Identity): Partial<Record<ServiceName, CoreServicePlan>> {
-  const { dhcp, backup: settings } = environment;
+  const { dhcp, backup: settings, monitoring } = environment;
   return {
     zookeeper: zooKeeper,
     "mesos-master": mesosMaster,
@@ -36,19 +38,20 @@ function coreServices(environment: Environment, identity: Identity): Partial<Rec
     edge,
     haproxy,
     ...(settings && { backup: (machine) => backup(machine, environment, settings, identity) }),
+    ...(monitoring && { alertmanager, prometheus }),
   };
 }
 
 type CoreServicePlan = (machine: PlannedCore, context: CoreContext) => ServiceSpec;
 
 /** HAProxy needs a route file to start, and the route controller writes the first one. */
-const beside: Partial<Record<ServiceName, ServiceName>> = { haproxy: "edge" };
+const pairedWith: Partial<Record<ServiceName, ServiceName>> = { haproxy: "edge" };
 
 /** These start first. Without their quorum, the other services would start with no DNS names and no routes. */
-const voting: readonly ServiceName[] = ["zookeeper", "mesos-master"];
+const quorumServices: readonly ServiceName[] = ["zookeeper", "mesos-master"];
 
 /** Creates all core services. */
-export function makeCoreServices(
+export function createCoreServices(
   context: CoreContext,
   local: LocalSetUp,
   hosts: readonly CoreHost[],
@@ -56,17 +59,18 @@ export function makeCoreServices(
   opts: pulumi.ComponentResourceOptions,
 ): CoreService[] {
   const { environment } = context;
-  const made = new Map<string, CoreService>();
+  const created = new Map<string, CoreService>();
   let quorum: pulumi.Input<pulumi.Resource> = resize.handOver;
   for (const [name, plan] of Object.entries(coreServices(environment, identity)) as [ServiceName, CoreServicePlan][]) {
     const spec = (machine: PlannedCore) => withLogins(plan(machine, context), environment, context.logins);
     const order = {
-      after: [quorum],
-      beside: made.get(beside[name] ?? ""),
-      ...(voting.includes(name) && { quorumUntil: identity }),
+      // Prometheus starts last, so that a new cluster raises no alerts.
+      after: [quorum, ...(name === "prometheus" ? created.values() : [])],
+      pairedWith: created.get(pairedWith[name] ?? ""),
+      ...(quorumServices.includes(name) && { quorumUntil: identity }),
     };
-    made.set(name, new CoreService(name, { environment, local, hosts, spec, ...order }, opts));
-    if (name === voting.at(-1)) quorum = resize.after("quorum", [...made.values()]);
+    created.set(name, new CoreService(name, { environment, local, hosts, spec, ...order }, opts));
+    if (name === quorumServices.at(-1)) quorum = resize.after("quorum", [...created.values()]);
   }
-  return [...made.values()];
+  return [...created.values()];
 }

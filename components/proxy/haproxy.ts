@@ -1,4 +1,5 @@
 import { accessSecrets } from "@drover/lib/access";
+import { haproxyMetricsPort } from "@drover/lib/ports";
 import * as pulumi from "@pulumi/pulumi";
 import type { Identity } from "../../plugins/drover/sdk/resources";
 import { cloudFacts } from "../../stacks/clouds";
@@ -41,6 +42,7 @@ export function ingressProxyConfig(
         clientLimits: { inside: environment.subnet.cidr, ...defaultClientLimits },
         access: accessSecrets({ username: user, password: present }, former),
         auditScriptFile: auditScriptFile.path,
+        ...(environment.monitoring && { metricsPort: haproxyMetricsPort }),
         aliases: aliases(environment).map((alias) => ({ ...alias, credentials })),
         // On Marathon, Chronos is an app whose host name needs the cluster's password.
         protectedApps: environment.chronos.placement === "marathon" ? ["chronos"] : [],

@@ -1,4 +1,5 @@
 import type { Rule } from "../rule";
+import { alerts } from "./alerts";
 import { backups } from "./backups";
 import { budget } from "./budget";
 import { plaintextSecrets } from "./clear-secrets";
@@ -45,4 +46,5 @@ export const rules: readonly Rule[] = [
   replacedData,
   budget,
   backups,
+  alerts,
 ];

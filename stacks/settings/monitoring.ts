@@ -57,7 +57,7 @@ export const monitoringSettings = {
     })
     .prefault({}),
 
-  /** Receivers and thresholds of alerts. They need `monitoring`. */
+  /** Receivers and thresholds of alerts, which need `monitoring`. */
   alerts: alerts.prefault({}),
 };
 

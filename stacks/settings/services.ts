@@ -22,22 +22,24 @@ export const imageNames = [
   "registry",
 ] as const;
 
+const monitoringImageNames = ["prometheus", "alertmanager", "node-exporter"] as const;
+
 /** These are built and copied only for environments that use them. */
-export const optionalImageNames = ["backup"] as const;
+export const optionalImageNames = ["backup", ...monitoringImageNames] as const;
 
 export type ImageName = (typeof imageNames)[number] | (typeof optionalImageNames)[number];
 
 /** The images that an environment runs. */
-export function imageNamesOf({ backup }: { backup?: object }): ImageName[] {
-  return [...imageNames, ...(backup ? (["backup"] as const) : [])];
+export function imageNamesOf({ backup, monitoring }: { backup?: object; monitoring?: boolean }): ImageName[] {
+  return [...imageNames, ...(backup ? (["backup"] as const) : []), ...(monitoring ? monitoringImageNames : [])];
 }
 
-/** Services that run in containers. The agent runs directly on its slave. */
+/** Services that run in containers. The agent and node-exporter run directly on their machines. */
 export const serviceNames = [
   ...imageNames.filter((name) => name !== "mesos"),
   "mesos-master",
   "kea",
-  ...optionalImageNames,
+  ...optionalImageNames.filter((name) => name !== "node-exporter"),
 ] as const;
 
 export type ServiceName = (typeof serviceNames)[number];

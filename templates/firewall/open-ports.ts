@@ -27,6 +27,12 @@ const rows = [
   ["core", ports.configServerPort, "config-server", "core"],
   ["core", ports.edgePort, "edge", "core"],
   ["core", ports.consolePort, "console", "core"],
+  ["core", ports.prometheusPort, "prometheus", "core"],
+  ["core", ports.alertmanagerPort, "alertmanager", "core"],
+  ["core", ports.alertmanagerGossipPort, "alertmanager", "core"],
+  ["core", `${ports.alertmanagerGossipPort}/udp`, "alertmanager", "core"],
+  ["core", ports.nodeExporterPort, "node-exporter", "core"],
+  ["core", ports.haproxyMetricsPort, "haproxy", "core"],
   ["core", 8123, "mesos-dns", "tasks"],
   ["core", "10000-20000", "haproxy", "tasks"],
   ["core", 24007, "glusterd", "machines"],
@@ -37,6 +43,7 @@ const rows = [
   ["slave", ports.mesosAgentPort, "mesos-agent", "core"],
   ["slave", ports.edgePort, "edge", "core"],
   ["slave", ports.volumesPort, "volumes", "core"],
+  ["slave", ports.nodeExporterPort, "node-exporter", "core"],
   ["slave", "10000-20000", "haproxy", "tasks"],
   ["slave", "31000-32000", "tasks", "tasks"],
 ] as const;
@@ -57,4 +64,13 @@ export function rowOf(machine: string, port: string): OpenPort | undefined {
       row.machine === machine && (row.port === port || (last && Number(port) >= Number(first) && Number(port) <= last))
     );
   });
+}
+
+/**
+ * Whether a port is open only with `drover:monitoring`. The firewall always covers it, so that switching monitoring
+ * changes no user data.
+ */
+export function needsMonitoring({ port }: OpenPort): boolean {
+  const number = Number.parseInt(port, 10);
+  return number >= ports.prometheusPort && number <= ports.haproxyMetricsPort;
 }

@@ -33,7 +33,7 @@ export function accessRules(domain: string, hosts: readonly string[], { headers,
     `http-request return status ${status} content-type text/plain string "${text}\\n"`;
   const realm = quotedFormat(`Basic realm="${domain}", charset="UTF-8"`);
   return `  acl guarded var(txn.host) -m str ${hosts.join(" ")}
-  acl door path_beg ${AUTH_PATH}
+  acl auth_path path_beg ${AUTH_PATH}
   acl session path ${SESSION_PATH}
   acl get method GET
   acl post method POST
@@ -47,39 +47,39 @@ export function accessRules(domain: string, hosts: readonly string[], { headers,
   http-request set-var(txn.token) http_auth_bearer if guarded !known
   http-request set-var(txn.token) req.cook(${name}) if guarded !session !{ req.hdr(authorization) -m found }
   http-request set-var(txn.claim) var(txn.token),field(1,.)
-  http-request set-var(txn.seal) var(txn.token),field(2,.)
-  http-request set-var(txn.end) var(txn.claim),field(2,:)
+  http-request set-var(txn.signature) var(txn.token),field(2,.)
+  http-request set-var(txn.expiry) var(txn.claim),field(2,:)
   acl ticket var(txn.claim) -m beg ticket:
-  acl sealed ${signature},secure_memcmp(txn.seal)
-  acl goes_on date,neg,add(txn.end) gt 0
-  http-request set-var(txn.access) str(write) if session ticket sealed goes_on
-  http-request set-var(txn.access) var(txn.claim),field(1,:) if !session !ticket sealed goes_on
-  http-request set-var(txn.user) var(txn.claim),field(3,:) if known sealed
+  acl signed ${signature},secure_memcmp(txn.signature)
+  acl unexpired date,neg,add(txn.expiry) gt 0
+  http-request set-var(txn.access) str(write) if session ticket signed unexpired
+  http-request set-var(txn.access) var(txn.claim),field(1,:) if !session !ticket signed unexpired
+  http-request set-var(txn.user) var(txn.claim),field(3,:) if known signed
 
   http-request del-header Authorization if guarded
   http-request set-header ${accessHeader} %[var(txn.access)] if guarded
   http-request set-var(txn.cookies) 'req.fhdr(cookie),regsub("${cookiePrefix}[^=;]*=[^;]*;? *","",g)' if { req.fhdr(cookie) -m sub ${cookiePrefix} }
   http-request set-header Cookie %[var(txn.cookies)] if { var(txn.cookies) -m found }
 
-  # A browser sends what it knows along with requests of any page. Others may lead here by a link, and no more.
-  acl other_page req.hdr(sec-fetch-site) -m str cross-site same-site
-  acl visit var(txn.visit) -m bool
-  http-request set-var(txn.visit) bool(true) if get { req.hdr(sec-fetch-mode) navigate } { req.hdr(sec-fetch-dest) document }
-  ${reject(403, "Another page may not do this.")} if guarded other_page !visit
+  # CSRF protection: browsers add credentials to any site's requests, so other sites may only link here.
+  acl cross_site req.hdr(sec-fetch-site) -m str cross-site same-site
+  acl navigation var(txn.navigation) -m bool
+  http-request set-var(txn.navigation) bool(true) if get { req.hdr(sec-fetch-mode) navigate } { req.hdr(sec-fetch-dest) document }
+  ${reject(403, "Cross-site requests are not allowed.")} if guarded cross_site !navigation
 
-  http-request set-var(txn.end) date(${sessionSeconds}) if session post known
-  http-request set-var(txn.claim) var(txn.access),concat(:,txn.end),concat(:,txn.user) if session post known
+  http-request set-var(txn.expiry) date(${sessionSeconds}) if session post known
+  http-request set-var(txn.claim) var(txn.access),concat(:,txn.expiry),concat(:,txn.user) if session post known
   ${setCookie(`%[var(txn.claim)].%[${signature}]`, sessionSeconds)} if session post known
   ${setCookie("", 0)} if guarded session { method DELETE }
 
-  http-request set-path ${LOGIN_PATH} if guarded !known visit !door
+  http-request set-path ${LOGIN_PATH} if guarded !known navigation !auth_path
   acl browser req.hdr(sec-fetch-mode) -m found
-  http-request return status 401 content-type text/plain string "The cluster's user and password are needed.\\n" hdr WWW-Authenticate ${realm} if guarded !known !browser !door
-  ${reject(401, "The user or the password is wrong, or the session has ended.")} if guarded !known !door or guarded !known !get
+  http-request return status 401 content-type text/plain string "Authentication required.\\n" hdr WWW-Authenticate ${realm} if guarded !known !browser !auth_path
+  ${reject(401, "Invalid user name or password, or the session has expired.")} if guarded !known !auth_path or guarded !known !get
 
   acl changes req.hdr(upgrade) -m found
   acl changes path,url_dec -m reg ^/+(logging|profiler)/
-  acl looks_only var(txn.access) -m str read
-  ${reject(403, "This user may look, and change nothing.")} if looks_only changes or looks_only !{ method GET HEAD }
+  acl read_only var(txn.access) -m str read
+  ${reject(403, "This user has read-only access.")} if read_only changes or read_only !{ method GET HEAD }
 `;
 }

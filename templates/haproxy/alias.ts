@@ -18,6 +18,8 @@ export interface Alias {
   check: CheckPath;
   /** Also serves the bare domain. */
   isDefault?: boolean;
+  /** Sends all requests to the first healthy server, because the servers' data differs slightly. */
+  prefersFirst?: boolean;
   /** The credentials that the proxy sends to the servers, for every user. */
   credentials?: Credentials;
 }
@@ -40,6 +42,9 @@ export const PING: CheckPath = "/ping";
 /** The console: any instance works. */
 export const HEALTH: CheckPath = "/health";
 
+/** Prometheus and Alertmanager. */
+export const READY: CheckPath = "/-/ready";
+
 /** The alias's host names, its own first. */
 export function aliasHosts({ name, isDefault }: Alias, domain: string): [string, ...string[]] {
   return [host(`${name}.${domain}`, "alias"), ...(isDefault ? [host(domain, "domain")] : [])];
@@ -56,6 +61,7 @@ export function aliasBackend(alias: Alias, domain: string): string {
     `backend ${aliasBackendName(alias)}`,
     ...(login ? [`http-request set-header ${login}`] : []),
     ...(alias.check === ELECTED_MASTER ? FORMER_MASTER_PATHS : []),
+    ...(alias.prefersFirst ? ["balance first"] : []),
     "option httpchk",
     `http-check send meth GET uri ${urlPath(alias.check, "check path")} ver HTTP/1.1 hdr Host ${aliasHosts(alias, domain)[0]}${login ? ` hdr ${login}` : ""}`,
     "http-check expect status 200",

@@ -11,7 +11,7 @@ export function auditScript({ routesDir }: EdgePaths): string {
   local file = io.open("${filePath(routesDir, "routesDir")}/${auditFolder}/${ownAuditFile}", "a")
   local written = file and file:write("\\n" .. line)
   local closed = file and file:close()
-  if not (written and closed) then core.Alert("the audit log cannot be written: " .. line) end
+  if not (written and closed) then core.Alert("cannot write the audit log: " .. line) end
   return ""
 end)
 `;

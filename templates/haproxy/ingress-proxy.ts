@@ -33,6 +33,8 @@ export interface IngressProxyOptions extends EdgePaths {
   access: AccessSecrets;
   /** The path of `auditScript` in HAProxy's container. Undefined disables the audit log. */
   auditScriptFile?: string;
+  /** The port of HAProxy's Prometheus exporter. Undefined disables it. */
+  metricsPort?: number;
   /** One alias must be the default, which serves the bare domain and the login page. */
   aliases: readonly Alias[];
   /** The names of apps under the domain that require a login. */
@@ -50,7 +52,7 @@ export function renderIngressProxy(options: IngressProxyOptions): string {
   const { domain, aliases, requiredAliases, clientLimits, auditScriptFile } = options;
   const apps = (options.protectedApps ?? []).map((name) => host(`${name}.${domain}`, "protected app"));
   const hosts = [...aliases.flatMap((alias) => aliasHosts(alias, domain)), ...apps];
-  const defaultAlias = aliases.find(({ isDefault: isStart }) => isStart);
+  const defaultAlias = aliases.find(({ isDefault }) => isDefault);
   if (defaultAlias === undefined) throw new Error("haproxy.cfg: no default alias serves the login page");
   const required = requiredAliases.map((wanted) => {
     const alias = aliases.find((candidate) => candidate.name === wanted);
@@ -80,8 +82,18 @@ frontend https
 ${firstRules}${ROUTE_VARIABLES}  http-request set-header X-Forwarded-For %[src]
   http-request set-header X-Forwarded-Proto https
   http-request set-header X-Forwarded-Port ${publicPort}
-${accessRules(domain, hosts, options.access)}${auditScriptFile ? AUDIT_RULES : ""}  use_backend ${aliasBackendName(defaultAlias)} if guarded door
-${routes.join("")}${appRouting(options)}${aliases.map((alias) => aliasBackend(alias, domain)).join("")}${UNKNOWN_HOST}${CLIENTS_TABLE}`;
+${accessRules(domain, hosts, options.access)}${auditScriptFile ? AUDIT_RULES : ""}  use_backend ${aliasBackendName(defaultAlias)} if guarded auth_path
+${routes.join("")}${appRouting(options)}${aliases.map((alias) => aliasBackend(alias, domain)).join("")}${metricsSection(options.metricsPort)}${UNKNOWN_HOST}${CLIENTS_TABLE}`;
+}
+
+function metricsSection(metricsPort: number | undefined): string {
+  if (metricsPort === undefined) return "";
+  return `
+frontend metrics
+  bind :${port(metricsPort, "metricsPort")}
+  no log
+  http-request use-service prometheus-exporter
+`;
 }
 
 /** Rules of {@link SERVING_PATH} and {@link DRAIN_PATH}. */
@@ -91,7 +103,7 @@ function servingRules(paths: EdgePaths): string {
   return `  acl serving path ${SERVING_PATH} ${DRAIN_PATH}
   http-request set-log-level silent if serving
   http-request set-var(proc.leaving) bool(true) if { path ${DRAIN_PATH} } { src 127.0.0.1 }
-  ${response(503, "Leaving.")} { var(proc.leaving) -m bool }
+  ${response(503, "Draining.")} { var(proc.leaving) -m bool }
   ${response(503, "Not ready yet.")} { str(${NO_ROUTES_YET}),map_beg(${hostsMap(paths)}) -m found }
   ${response(200, "Serving.")}
 `;
