@@ -12,6 +12,7 @@ import { marathonScale } from "./marathon-scale";
 import { masterFailover } from "./master-failover";
 import { mesosScale } from "./mesos-scale";
 import { microservices } from "./microservices";
+import { monitoring } from "./monitoring";
 import { overhead } from "./overhead";
 import { benchPlans } from "./plan";
 import { routeLoad } from "./route-load";
@@ -36,6 +37,7 @@ const benches: Record<string, () => Promise<number>> = {
   "master-failover": masterFailover,
   "mesos-scale": mesosScale,
   microservices,
+  monitoring,
   overhead,
   plan: benchPlans,
   "route-load": routeLoad,

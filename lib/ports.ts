@@ -19,4 +19,3 @@ export const alertmanagerPort = 8096;
 export const alertmanagerGossipPort = 8097;
 export const nodeExporterPort = 8098;
 export const haproxyMetricsPort = 8099;
-export const zooKeeperMetricsPort = 8100;

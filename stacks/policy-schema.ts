@@ -28,6 +28,7 @@ export const ruleNames = [
   "replaced-data",
   "budget",
   "backups",
+  "alerts",
 ] as const;
 
 const name = z.string().regex(/^[A-Za-z0-9._-]{1,64}$/, "letters, digits, dots, dashes and underscores");

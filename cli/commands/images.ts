@@ -1,5 +1,5 @@
 import { Argument, type Command } from "commander";
-import { imageNames } from "../../stacks/settings/services";
+import { imageNamesOf } from "../../stacks/settings/services";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { catalogue } from "../images/catalogue";
 import { pinImages } from "../images/pin";
@@ -21,9 +21,9 @@ export function addImages(drover: Command): void {
 
 async function images(action: "pin" | undefined, { environment }: { environment: string }): Promise<number> {
   if (action === "pin") await pin(environment);
-  const overrides = stackEnvironment(environment).images;
+  const settings = stackEnvironment(environment);
   const own = await referencesOf(catalogue);
-  const rows = imageNames.map((name) => [name, overrides[name] ?? own[name] ?? ""]);
+  const rows = imageNamesOf(settings).map((name) => [name, settings.images[name] ?? own[name] ?? ""]);
   process.stdout.write(renderTable(rows));
   return 0;
 }

@@ -12,7 +12,7 @@ import { imagesUsedBy } from "./images";
 const names = (specs: readonly { name: string }[]) => specs.map(({ name }) => name);
 
 it("builds neither the machine, the example apps nor replaced images for a cloud", () => {
-  const environment = { ...stackEnvironment("azure"), images: { zookeeper: "zookeeper:3.9" } };
+  const environment = { ...stackEnvironment("azure"), monitoring: false, images: { zookeeper: "zookeeper:3.9" } };
   expect(names(imagesUsedBy(environment))).toEqual(imageNames.filter((name) => name !== "zookeeper"));
 });
 

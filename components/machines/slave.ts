@@ -14,6 +14,7 @@ import { slaveAuth } from "../auth/machines";
 import { confinedOptions } from "../confinement";
 import { agentFolder, mesosSession, zooKeeperUrl } from "../core/ports";
 import { mirrorsOf } from "../mirrors";
+import { scaleSetExporter } from "../monitoring/machines";
 import {
   edgeEnv,
   proxyCapabilities,
@@ -107,7 +108,12 @@ export function slaveUserData(slave: PlannedSlave, args: SlaveArgs): string {
   const volume = environment.sharedVolume.enabled
     ? sharedVolumeClient(servers, environment.sharedVolume.tls)
     : undefined;
-  const parts = joinParts(firewallParts("slave", environment), args.parts, volume);
+  const parts = joinParts(
+    firewallParts("slave", environment),
+    args.parts,
+    scaleSetExporter(environment, imageOf),
+    volume,
+  );
   const limits = (service: ServiceName, memoryMb: number, cpus: number) => ({
     memoryMb: environment.limits[service]?.memoryMb ?? memoryMb,
     cpus: environment.limits[service]?.cpus ?? cpus,

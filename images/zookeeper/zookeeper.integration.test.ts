@@ -1,7 +1,9 @@
+import { execFileSync } from "node:child_process";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { zooKeeperScript } from "../../templates/monitoring/textfiles";
 
 /** A three-member ensemble in its own network, configured by IP address as on real machines. */
 const network = `drover-test-zookeeper-${process.pid}`;
@@ -28,17 +30,24 @@ function start({ id, name, address }: typeof first, servers: string): Promise<st
   return docker(
     ...["run", "--detach", "--label", "drover.test=edge", "--network", network, "--ip", address, "--name", name],
     ...["--cap-drop", "ALL", ...["CHOWN", "FOWNER", "SETGID", "SETUID"].flatMap((cap) => ["--cap-add", cap])],
-    ...[`ZOO_MY_ID=${id}`, servers, "JVMFLAGS=-Xmx96m"].flatMap((variable) => ["--env", variable]),
+    ...[`ZOO_MY_ID=${id}`, servers, "JVMFLAGS=-Xmx96m", "ZOO_4LW_COMMANDS_WHITELIST=srvr,mntr"].flatMap((variable) => [
+      "--env",
+      variable,
+    ]),
     image,
   );
 }
 
 const mode = ({ name }: typeof first) => docker("exec", name, "bash", "-c", HEALTH);
 
-it("forms a quorum, and its health check fails without one", async () => {
+const metrics = ({ address }: typeof first) =>
+  execFileSync("sh", ["-c", zooKeeperScript, "metrics", address, "2181"], { encoding: "utf8" });
+
+it("forms a quorum, and its health check and its metrics fail without one", async () => {
   const modes = () => Promise.all(members.map(mode));
   const found = await waitFor("three healthy members", modes, 30_000);
   expect(found.sort()).toEqual(["Mode: follower", "Mode: follower", "Mode: leader"]);
+  expect(metrics(first)).toMatch(/^zookeeper_znodes \d+$.*^zookeeper_serving 1$/ms);
 
   await docker("kill", second.name, third.name);
   await waitFor(
@@ -50,6 +59,7 @@ it("forms a quorum, and its health check fails without one", async () => {
       ),
     20_000,
   );
+  expect(metrics(first)).toContain("\nzookeeper_serving 0\n");
   await docker("start", second.name);
   await waitFor("a quorum of two", () => mode(first), 30_000);
 }, 90_000);

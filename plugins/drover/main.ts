@@ -8,6 +8,7 @@ import { coreHandOver, coreSettled, coreSize } from "./resources/core-size";
 import { glusterVolume } from "./resources/gluster-volume";
 import { createGuards } from "./resources/guards";
 import { identity } from "./resources/identity";
+import { installedService } from "./resources/installed-service";
 import { machineFiles } from "./resources/machine-files";
 import { machineReady } from "./resources/machine-ready";
 import { machineTrust } from "./resources/machine-trust";
@@ -27,6 +28,7 @@ const handlers: Record<string, AnyHandler> = {
   "drover:index:OwnMachine": ownMachine,
   "drover:index:MachineReady": machineReady,
   "drover:index:MachineFiles": machineFiles,
+  "drover:index:InstalledService": installedService,
   "drover:index:ServiceFiles": serviceFiles,
   "drover:index:CoreSize": coreSize,
   "drover:index:CoreVersion": coreVersion,

@@ -182,7 +182,7 @@ it("denies a session to a user without a role, and to a login that another clien
 it("the CLI works without Pulumi state: readers can read, admins can modify", async () => {
   expect(await drover(`login --ca ${dir}/ca.pem --address 127.0.0.1`, "bob")).toContain("oidc:bob is a reader");
   expect(await drover("logs web")).toContain("127.0.0.99");
-  await expect(drover("remove web --yes")).rejects.toThrow("may look, and change nothing");
+  await expect(drover("remove web --yes")).rejects.toThrow("has read-only access");
   await expect(drover("audit")).rejects.toThrow("for admins");
   await drover("login", "ada");
   await drover("remove web --yes");

@@ -34,14 +34,19 @@ const toItself = "-m addrtype --dst-type LOCAL";
 const from = (place: string) => (place.includes("-") ? `-m iprange --src-range ${place}` : `-s ${place}`);
 const to = (place: string) => (place.includes("-") ? `-m iprange --dst-range ${place}` : `-d ${place}`);
 
+/** multiport takes 15 ports, and a range counts as two. */
+const portsPerRule = 7;
+
 /** Rules that drop matching packets to some ports. */
 function drop(rows: readonly OpenPort[], match?: string): string[] {
   return ["tcp", "udp"].flatMap((protocol) => {
     const ports = rows
       .filter(({ port }) => port.endsWith("/udp") === (protocol === "udp"))
       .map(({ port }) => port.replace("/udp", "").replace("-", ":"));
-    const rule = `-p ${protocol} -m multiport --dports ${ports.join(",")}${match ? ` ${match}` : ""} -j DROP`;
-    return ports.length > 0 ? [rule] : [];
+    return Array.from({ length: Math.ceil(ports.length / portsPerRule) }, (_, index) => {
+      const some = ports.slice(index * portsPerRule, (index + 1) * portsPerRule);
+      return `-p ${protocol} -m multiport --dports ${some.join(",")}${match ? ` ${match}` : ""} -j DROP`;
+    });
   });
 }
 

@@ -18,7 +18,7 @@ describe("Azure, with the real CLI and the policy pack", async () => {
     project.store.setFaults({});
     const second = await project.run(...up);
     expect(second.output).toContain(" drover@v");
-    expect(second.output).not.toMatch(/\[(advisory|mandatory)\](?! +backups )/);
+    expect(second.output).not.toMatch(/\[(advisory|mandatory)\](?! +(alerts|backups) )/);
     expect(second.ok).toBe(true);
     expect(project.resourceNames(scaleSet)).toEqual(["pool-slave"]);
   });

@@ -33,7 +33,7 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     project.store.setFaults({});
     const second = await project.run(...up);
     expect(second.output).toContain(" drover@v");
-    expect(second.output).not.toMatch(/\[(advisory|mandatory)\](?! +backups )/);
+    expect(second.output).not.toMatch(/\[(advisory|mandatory)\](?! +(alerts|backups) )/);
     expect(second.ok).toBe(true);
     expect(project.resourceNames(instance)).toEqual([...core, "slave-000", "slave-001", "slave-002"]);
     // Resources from before the failure are not recreated.
@@ -55,7 +55,7 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     expect(larger.map(({ name }) => name)).toEqual(["ops110"]);
   });
 
-  it("adding a slave creates one instance, its secret files and its drain", async () => {
+  it("adding a slave creates one instance, its secret files, its exporter and its drain", async () => {
     project.configure(withSlaves(4));
     const { ok, output } = await project.run("preview");
     expect(ok, output).toBe(true);
@@ -63,9 +63,11 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     const changes = steps.filter((line) => / (create|delete|replace|update)/.test(line));
     expect(changes.map((line) => line.trim().replace(/ +/g, " ")).sort()).toEqual([
       "+ drover:index:Drain slave-003-drain create",
+      "+ drover:index:InstalledService node-exporter-slave-003 create",
       "+ drover:index:MachineFiles slave-003-secrets create",
       "+ openstack:compute:Instance slave-003 create",
       expect.stringMatching(/^~ drover:index:ClusterReady ready update/),
+      ...Array(3).fill(expect.stringMatching(/^~ drover:index:InstalledService expected-slaves-ops1\d0 update/)),
       expect.stringMatching(/^~ drover:index:RollingUpdate slaves update/),
       expect.stringMatching(/^~ drover:index:Settings settings update/),
     ]);

@@ -7,6 +7,6 @@ it.each(["local", "ci", "azure"])("the shipped environment %s violates no policy
   const project = await testProject(stack, shipped(stack));
   const { ok, output } = await project.run("preview", "--policy-pack", "policy");
   expect(output).toContain(" drover@v");
-  expect(output).not.toMatch(/\[(advisory|mandatory)\](?! +backups )/);
+  expect(output).not.toMatch(/\[(advisory|mandatory)\](?! +(alerts|backups) )/);
   expect(ok, output).toBe(true);
 });

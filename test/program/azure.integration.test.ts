@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { imageNames } from "../../stacks/settings/services";
+import { imageNamesOf } from "../../stacks/settings/services";
 import { type Built, build, secrets, shipped } from "./program";
 
 /** A resource's inputs, untyped. */
@@ -201,7 +201,11 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
 
   it("pushes Drover's own images to its registry and pulls them from there, as the machine's identity", () => {
     const pushed = [...built.resources.values()].filter(({ type }) => type === "docker:index/image:Image");
-    expect(pushed.map(({ name }) => name).sort()).toEqual(imageNames.map((name) => `image-${name}`).sort());
+    expect(pushed.map(({ name }) => name).sort()).toEqual(
+      imageNamesOf({ monitoring: shipped(stack)["drover:monitoring"] === "true" })
+        .map((name) => `image-${name}`)
+        .sort(),
+    );
     const [{ registryName }] = all(built, "containerregistry:Registry");
     for (const image of pushed) {
       expect(image.inputs.imageName).toMatch(new RegExp(`^${registryName}\\.azurecr\\.io/drover/`));

@@ -63,7 +63,9 @@ describe.each([
 
   it("every enabled core service runs on every core machine, with a health gate", () => {
     const gates = ofType(built, "drover:index:Gate");
-    for (const service of serviceNames.filter((name) => !["volumes", "registry", "kea", "backup"].includes(name))) {
+    for (const service of serviceNames.filter(
+      (name) => !["volumes", "registry", "kea", "backup", "prometheus", "alertmanager"].includes(name),
+    )) {
       for (const { hostname } of members) {
         expect(on(service, hostname).name).toBe(service);
         const gate = gates.get(`${service}-${hostname}`);

@@ -59,7 +59,12 @@ describe("openstack", () => {
       [0, 1, 2].map((i) => [`slave-00${i}`, [{ uuid: "network-id", fixedIpV4: `10.77.0.${20 + i}` }], `az${i + 1}`]),
     );
     const all = [...built.resources.values()].filter(({ name }) => name.includes("slave-000"));
-    expect(all.map(({ name }) => name).sort()).toEqual(["slave-000", "slave-000-drain", "slave-000-secrets"]);
+    expect(all.map(({ name }) => name).sort()).toEqual([
+      "node-exporter-slave-000",
+      "slave-000",
+      "slave-000-drain",
+      "slave-000-secrets",
+    ]);
   });
 
   it("boots from the image when no boot volume size is set", () => {

@@ -9,7 +9,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { afterAll, vi } from "vitest";
 import { parse } from "yaml";
 import type { LocalSetUp } from "../../components/local-setup";
-import { imageNames } from "../../stacks/settings/services";
+import { imageNames, optionalImageNames } from "../../stacks/settings/services";
 
 /** A resource that the program registered. */
 export interface Registered {
@@ -84,7 +84,9 @@ disableTraces();
 
 /** The result of set-up. `digest` is the images' tag. */
 function setUp(digest: string): LocalSetUp {
-  const images = Object.fromEntries([...imageNames, "backup"].map((name) => [name, `drover/${name}:${digest}`]));
+  const images = Object.fromEntries(
+    [...imageNames, ...optionalImageNames].map((name) => [name, `drover/${name}:${digest}`]),
+  );
   const machine = "drover/machine:0123456789ab";
   return {
     store: `drover-images-${digest}`,

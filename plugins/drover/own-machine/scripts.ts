@@ -4,6 +4,7 @@ import * as z from "zod";
 import { shellCommand, shellWord } from "../../../operations/ssh/shell";
 import { removeSecrets } from "../../../templates/cloud-init/secret-files";
 import { sshdConfigFile, sshdLimits } from "../../../templates/cloud-init/user-data";
+import { uninstallServices } from "../../../templates/machine-service";
 import { removeInodeGuard } from "../../../templates/storage/inode-guard";
 
 /** The parts of user data that are applied to an existing server. Its host name and package sources stay unchanged. */
@@ -122,6 +123,7 @@ pkill -KILL -u ${user}
 userdel --remove --force ${user} 2>/dev/null
 ${removeSecrets}
 ${removeInodeGuard}
+${uninstallServices}
 rm -f ${words(paths)}
 [ ! -s $at/folders ] || xargs rm -rf <$at/folders
 if [ -L /var/lib/glusterd ]; then

@@ -11,6 +11,7 @@ import type { DrainInputs } from "../resources/drain";
 import type { GateInputs } from "../resources/gate";
 import type { GlusterVolumeInputs } from "../resources/gluster-volume";
 import type { IdentityInputs, IdentityOutputs } from "../resources/identity";
+import type { InstalledServiceInputs } from "../resources/installed-service";
 import type { MachineFilesInputs } from "../resources/machine-files";
 import type { MachineReadyInputs } from "../resources/machine-ready";
 import type { MachineTrustInputs } from "../resources/machine-trust";
@@ -97,6 +98,9 @@ export class MachineReady extends resource<MachineReadyInputs>("MachineReady") {
 
 /** Secret files, which are copied over SSH to keep them out of user data. */
 export class MachineFiles extends resource<MachineFilesInputs>("MachineFiles") {}
+
+/** Files and systemd units that are added to a running machine over SSH. */
+export class InstalledService extends resource<InstalledServiceInputs>("InstalledService") {}
 
 /** The files and folders that a core service mounts, on its machine. */
 export class ServiceFiles extends resource<ServiceFilesInputs>("ServiceFiles") {}

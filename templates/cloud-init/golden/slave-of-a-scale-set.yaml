@@ -289,16 +289,17 @@ write_files:
       -A DROVER-IN -i lo -j RETURN
       -A DROVER-IN -m iprange --src-range 10.77.0.1-10.77.0.19 -j RETURN
       -A DROVER-IN -s 168.63.129.16 -j RETURN
-      -A DROVER-IN -p tcp -m multiport --dports 5051,8091,8093 -j DROP
+      -A DROVER-IN -p tcp -m multiport --dports 5051,8091,8093,8098 -j DROP
       -A INPUT -p tcp --syn -j DROVER-IN
       -A INPUT -p udp -j DROVER-IN
       -N DROVER-TASKS
       -A DROVER-TASKS -d 169.254.169.254 -j DROP
       -A DROVER-TASKS -d 168.63.129.16 -p tcp -m multiport --dports 80,32526 -j DROP
-      -A DROVER-TASKS -p tcp -m multiport --dports 22,2888,3888,8053,8090,8091,8092,24007,49152:60999 -m iprange --dst-range 10.77.0.1-10.77.0.19 -j DROP
-      -A DROVER-TASKS -p udp -m multiport --dports 8053 -m iprange --dst-range 10.77.0.1-10.77.0.19 -j DROP
-      -A DROVER-TASKS -p tcp -m multiport --dports 22,5051,8091,8093 -d 10.77.0.0/24 -j DROP
-      -A DROVER-TASKS -p tcp -m multiport --dports 22,5051,8091,8093 -m addrtype --dst-type LOCAL -j DROP
+      -A DROVER-TASKS -p tcp -m multiport --dports 22,2888,3888,8053,8090,8091,8092 -m iprange --dst-range 10.77.0.1-10.77.0.19 -j DROP
+      -A DROVER-TASKS -p tcp -m multiport --dports 8095,8096,8097,8098,8099,24007,49152:60999 -m iprange --dst-range 10.77.0.1-10.77.0.19 -j DROP
+      -A DROVER-TASKS -p udp -m multiport --dports 8053,8097 -m iprange --dst-range 10.77.0.1-10.77.0.19 -j DROP
+      -A DROVER-TASKS -p tcp -m multiport --dports 22,5051,8091,8093,8098 -d 10.77.0.0/24 -j DROP
+      -A DROVER-TASKS -p tcp -m multiport --dports 22,5051,8091,8093,8098 -m addrtype --dst-type LOCAL -j DROP
       -A PREROUTING -i docker+ -p tcp --syn -j DROVER-TASKS
       -A PREROUTING -i docker+ -p udp -j DROVER-TASKS
       -A PREROUTING -i br-+ -p tcp --syn -j DROVER-TASKS
@@ -307,12 +308,12 @@ write_files:
       [ ! -d /proc/sys/net/ipv6 ] || load ip6tables <<END
       -N DROVER-IN
       -A DROVER-IN -i lo -j RETURN
-      -A DROVER-IN -p tcp -m multiport --dports 5051,8091,8093 -j DROP
+      -A DROVER-IN -p tcp -m multiport --dports 5051,8091,8093,8098 -j DROP
       -A INPUT -p tcp --syn -j DROVER-IN
       -A INPUT -p udp -j DROVER-IN
       -N DROVER-TASKS
       -A DROVER-TASKS -d fe80::/10 -j DROP
-      -A DROVER-TASKS -p tcp -m multiport --dports 22,5051,8091,8093 -m addrtype --dst-type LOCAL -j DROP
+      -A DROVER-TASKS -p tcp -m multiport --dports 22,5051,8091,8093,8098 -m addrtype --dst-type LOCAL -j DROP
       -A PREROUTING -i docker+ -p tcp --syn -j DROVER-TASKS
       -A PREROUTING -i docker+ -p udp -j DROVER-TASKS
       -A PREROUTING -i br-+ -p tcp --syn -j DROVER-TASKS

@@ -1,5 +1,5 @@
 import type { Outputs } from "../../../cli/pulumi/stack";
-import { openPorts, rowOf } from "../../../templates/firewall/open-ports";
+import { needsMonitoring, openPorts, rowOf } from "../../../templates/firewall/open-ports";
 import { onMachine } from "./machine";
 import { ensure, until } from "./until";
 
@@ -32,7 +32,10 @@ export async function listeningPorts(stack: string, outputs: Outputs): Promise<L
 
 /** Fails unless the listening ports are exactly the documented ones. */
 export async function expectDocumentedPorts(stack: string, outputs: Outputs): Promise<void> {
-  const table = openPorts.map(({ machine, port }) => `${machine} ${port}`).sort();
+  const table = openPorts
+    .filter((row) => !needsMonitoring(row))
+    .map(({ machine, port }) => `${machine} ${port}`)
+    .sort();
   // An outgoing DNS query briefly opens an extra socket.
   await until("the ports of the table", 20, async () => {
     const found = (await listeningPorts(stack, outputs)).map(

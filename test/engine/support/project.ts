@@ -6,7 +6,7 @@ import { compile, type Target } from "../../../cli/compile/compile";
 import { libraryTargets } from "../../../cli/compile/targets";
 import { ExecError, exec } from "../../../cli/host/exec";
 import { binDir, root, stateDir } from "../../../cli/host/paths";
-import { imageNames } from "../../../stacks/settings/services";
+import { imageNames, optionalImageNames } from "../../../stacks/settings/services";
 import { Store } from "../../mocks/store";
 
 /** The providers that are always mocked. */
@@ -85,7 +85,10 @@ export class Project {
     symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
     symlinkSync(join(root, "policy"), join(folder, "policy"));
     symlinkSync(join(root, "images"), join(folder, "images"));
-    const names = [...imageNames, "machine"].map((name) => [name, `drover/${name}:0123456789ab`]);
+    const names = [...imageNames, ...optionalImageNames, "machine"].map((name) => [
+      name,
+      `drover/${name}:0123456789ab`,
+    ]);
     const setUp = {
       store: "drover-images-s",
       clone: "c",

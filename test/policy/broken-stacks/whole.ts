@@ -9,6 +9,19 @@ export const brokenWholes: Broken[] = [
     ["backups: production has no scheduled backups: set drover:backup"],
   ],
   [
+    "production without monitoring",
+    { ...azure(), environment: { ...azure().environment, monitoring: false } },
+    ["alerts: production sends no alerts: set drover:monitoring"],
+  ],
+  [
+    "production without a receiver of alerts",
+    {
+      ...azure(),
+      environment: { ...azure().environment, alerts: { ...azure().environment.alerts, webhook: undefined } },
+    },
+    ["alerts: production sends no alerts: set drover:alerts.webhook or drover:alerts.email"],
+  ],
+  [
     "data without protection",
     {
       ...openStack(),
