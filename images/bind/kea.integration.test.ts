@@ -73,8 +73,8 @@ async function offered(): Promise<string | undefined> {
   discover.set(octets(host, ".", 10), 24);
   discover.set(octets(hardwareAddress, ":", 16), 28);
   discover.set([0x63, 0x82, 0x53, 0x63], 236);
-  // DHCPDISCOVER, with the relay source port option (RFC 8357).
-  const options = Buffer.from([53, 1, 1, 82, 2, 19, 0, 255]);
+  // DHCPDISCOVER, with the relay source port option (RFC 8357). Kea 2.6 drops it unless it has two bytes.
+  const options = Buffer.from([53, 1, 1, 82, 4, 19, 2, 0, 0, 255]);
   const socket = createSocket("udp4");
   socket.bind(0, host);
   await once(socket, "listening");
