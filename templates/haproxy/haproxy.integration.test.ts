@@ -44,7 +44,7 @@ async function check(config: string): Promise<string> {
     await writeFile(join(dir, "server-state"), "1\n");
     return await docker(
       ...["run", "--rm", "--label", "drover.test=edge", "-v", `${dir}:/certs:ro`, "-v", `${dir}:/routes:ro`],
-      ...[image, "haproxy", "-c", "-dW", "-f", "/certs/haproxy.cfg"],
+      ...[image, "haproxy", "-c", "-V", "-dW", "-f", "/certs/haproxy.cfg"],
     );
   } finally {
     await rm(dir, { recursive: true });

@@ -76,6 +76,8 @@ beforeAll(async () => {
     ...["haproxy", "-W", "-db", "-S", `${dir}/master.sock,mode,660`, "-f", `${dir}/haproxy.cfg`],
   );
   await waitFor("HAProxy", () => servedCertificate("any.example"), 60_000);
+  // The master accepts commands later than its worker serves.
+  await waitFor("HAProxy's master", () => master.isRunning(), 60_000);
 }, 900_000);
 
 afterEach(() => void vi.useRealTimers());
@@ -174,7 +176,7 @@ it("starts without saved certificates that are damaged, and restores them from Z
   await writeFile(files.path(domain), "");
   const restarted = edge();
   await restarted.prepare();
-  expect(await docker("exec", proxy, "haproxy", "-c", "-f", `${dir}/haproxy.cfg`)).toContain("is valid");
+  expect(await docker("exec", proxy, "haproxy", "-c", "-V", "-f", `${dir}/haproxy.cfg`)).toContain("is valid");
   await restarted.reconcile();
   expect(await readFile(files.path("shop.example"), "utf8")).toBe(pem);
 });

@@ -31,7 +31,8 @@ export class MasterSocket {
    */
   async reload(): Promise<void> {
     const before = parseMaster(await this.send("show proc"));
-    await this.send("reload");
+    // From HAProxy 2.7 on, the response comes when the configuration is loaded.
+    await this.send("reload", RELOAD_TIMEOUT_MS);
     const after = await this.afterReload(before.reloads);
     if (after.failed > before.failed) {
       throw new Error("HAProxy could not load the new configuration and kept the old one; see its log");
@@ -67,12 +68,12 @@ export class MasterSocket {
     return state;
   }
 
-  private send(command: string): Promise<string> {
+  private send(command: string, timeoutMs = COMMAND_TIMEOUT_MS): Promise<string> {
     return new Promise((resolve, reject) => {
       let output = "";
       const socket = createConnection(this.path, () => socket.end(`${command}\n`));
-      socket.setTimeout(COMMAND_TIMEOUT_MS, () =>
-        socket.destroy(new Error(`HAProxy did not respond to '${command}' within ${COMMAND_TIMEOUT_MS} ms`)),
+      socket.setTimeout(timeoutMs, () =>
+        socket.destroy(new Error(`HAProxy did not respond to '${command}' within ${timeoutMs} ms`)),
       );
       socket.setEncoding("utf8");
       socket.on("data", (text) => {

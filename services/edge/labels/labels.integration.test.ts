@@ -40,7 +40,7 @@ afterAll(async () => {
 /** Runs the real `haproxy -c`. By default, warnings count as errors. */
 async function check(config: string, flags = ["-dW"]): Promise<string> {
   await writeFile(join(dir, "haproxy.cfg"), head + config + CLIENTS_TABLE);
-  return docker("exec", haproxy, "haproxy", "-c", ...flags, "-f", "/t/haproxy.cfg");
+  return docker("exec", haproxy, "haproxy", "-c", "-V", ...flags, "-f", "/t/haproxy.cfg");
 }
 
 /** Labels as found in public app definitions, and the configuration that they must produce. */
