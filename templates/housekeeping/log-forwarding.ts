@@ -34,9 +34,13 @@ ruleset(name="containers") {
 }
 `;
 
-/** Names an entry after its unit, because every service in a container logs as `docker`. */
+/**
+ * Names an entry after its unit, because every service in a container logs as `docker`. The shipper's own entries are left
+ * out: its connection errors would fill the queue.
+ */
 const journalInput = `module(load="imjournal" StateFile="journal" FileCreateMode="0600" PersistStateInterval="100"
   IgnorePreviousMessages="on" Ratelimit.Interval="0")
+if $!_SYSTEMD_UNIT == "drover-log-forwarding.service" then stop
 set $.name = re_extract($!_SYSTEMD_UNIT, "^([A-Za-z0-9@._-]{1,48})[.]service\\$", 0, 1, "");
 if $.name == "" then set $.name = re_extract($!SYSLOG_IDENTIFIER, "[A-Za-z0-9@._-]{1,48}", 0, 0, "journal");
 set $.header = $.name & " - - [drover@32473 service=\\"" & $.name & "\\"]";
@@ -59,13 +63,13 @@ function transport({ url, caCertificate }: LogForwarding): string {
 /** rsyslog's configuration. A full queue drops lines at once: waiting would eventually block the tasks that write them. */
 export function renderShipperConfig(settings: LogForwarding, role: "core" | "slave"): string {
   return `global(workDirectory="${shipperFolder}" maxMessageSize="128k" parser.escapeControlCharacterTab="off")
-main_queue(queue.type="LinkedList" queue.size="10000")
+main_queue(queue.type="LinkedList" queue.size="50000")
 template(name="rfc5424" type="string"
   string="<%pri%>1 %timegenerated:::date-rfc3339% %$myhostname% %$.header% %$.text:1:7500%")
 ruleset(name="forward") {
   unset $!;
   action(type="omfwd" name="syslog" Template="rfc5424" ${transport(settings)}
-    action.resumeRetryCount="-1" action.resumeInterval="2" action.resumeIntervalMax="20"
+    action.resumeRetryCount="-1" action.resumeInterval="10" action.resumeIntervalMax="30"
     queue.type="LinkedList" queue.size="30000" queue.highWatermark="10000" queue.lowWatermark="5000" queue.timeoutEnqueue="0"
     queue.filename="queue" queue.maxFileSize="1m" queue.maxDiskSpace="${settings.queueMb}m" queue.saveOnShutdown="on")
 }
