@@ -46,7 +46,14 @@ export function prometheus(machine: PlannedCore, { environment, logins }: CoreCo
     ],
     files: [
       { path: configFile, content: logins?.apply(config) ?? config(), permissions: "0600" },
-      { path: rulesFile, content: renderRules({ ...alerts, runbookUrl: `${publicUrl(environment)}/runbook` }) },
+      {
+        path: rulesFile,
+        content: renderRules({
+          ...alerts,
+          chronos: chronos.placement,
+          runbookUrl: `${publicUrl(environment)}/runbook`,
+        }),
+      },
       ...web.files,
     ],
     folders: { [`${dataFolder}/prometheus`]: storage },

@@ -1,17 +1,20 @@
+import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runbook } from "@drover/lib/monitoring/runbook";
 import { buildTestImage, docker } from "@drover/lib/test/image";
+import { checkMetrics } from "@drover/lib/test/promtool";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { renderPrometheusConfig } from "./prometheus";
 import { renderRules } from "./rules";
-import { faults, harmless, healthy } from "./test/rule-cases";
+import { chronosAsApp, faults, harmless, healthy } from "./test/rule-cases";
+import { expectedSlaves, healScript, zooKeeperScript } from "./textfiles";
 
 const runbookUrl = "https://example.org/runbook";
 const thresholds = { diskPercent: 85, slaveMinutes: 10, deploymentMinutes: 15, jobMinutes: 10, certificateDays: 14 };
-const rules = renderRules({ runbookUrl, ...thresholds });
+const rules = renderRules({ runbookUrl, chronos: "core", ...thresholds });
 
 const folder = mkdtempSync(join(tmpdir(), "drover-rules-"));
 let image: string;
@@ -20,6 +23,7 @@ beforeAll(async () => {
   image = await buildTestImage("prometheus");
   chmodSync(folder, 0o755);
   writeFileSync(join(folder, "rules.yml"), rules);
+  writeFileSync(join(folder, "chronos-app.yml"), renderRules({ runbookUrl, chronos: "marathon", ...thresholds }));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -29,8 +33,8 @@ function promtool(args: string[], content: string): Promise<string> {
   return docker("run", ...options, image, ...args, "/test/input.yml");
 }
 
-const testRules = (tests: object[]) =>
-  promtool(["test", "rules"], stringify({ rule_files: ["rules.yml"], evaluation_interval: "1m", tests }));
+const testRules = (tests: object[], file = "rules.yml") =>
+  promtool(["test", "rules"], stringify({ rule_files: [file], evaluation_interval: "1m", tests }));
 
 const inputs = (overrides: Record<string, string>) =>
   Object.entries({ ...healthy, ...overrides }).map(([series, values]) => ({ series, values }));
@@ -70,6 +74,23 @@ it("ordinary events fire no alert", async () => {
     promql_expr_test: [fired(0, 89, 89)],
   }));
   expect(await testRules(tests)).toContain("SUCCESS");
+});
+
+it("Chronos as an app needs a leader only once it is deployed", async () => {
+  const test = { input_series: inputs(chronosAsApp), promql_expr_test: [fired(0, 59, 59), fired(1, 89, 1)] };
+  expect(await testRules([test], "chronos-app.yml")).toContain("SUCCESS");
+});
+
+it("promtool accepts the metrics that Drover publishes through node-exporter", async () => {
+  // Both scripts run their query through `timeout`. This mock prints every field that either reads.
+  const fields = [...zooKeeperScript.matchAll(/"(zk_\w+)"/g)].map(([, name]) => `${name} 1`);
+  const lines = ["Brick 10.0.0.1:/b", "Status: Connected", "Total Number of entries: 1", ...fields];
+  writeFileSync(join(folder, "timeout"), `#!/bin/sh\necho '${lines.join("\n")}'\n`, { mode: 0o755 });
+  const env = { PATH: `${folder}:${process.env.PATH}` };
+  const printed = [healScript, zooKeeperScript].map((script) => execFileSync("sh", ["-c", script], { env }));
+  const metrics = [...printed, expectedSlaves(["slave-000"], 0).files[0]?.content].join("");
+  expect(metrics).toMatch(/^drover_volume_brick_unhealed_entries.*^zookeeper_znodes.*^drover_slave_expected/ms);
+  await checkMetrics(metrics);
 });
 
 it("every alert has a runbook entry and at least one fault for each of its rules", () => {

@@ -4,6 +4,7 @@ import { stringify } from "yaml";
 export interface RuleOptions {
   /** The runbook's URL, to which each alert adds its anchor. */
   runbookUrl: string;
+  chronos: "core" | "marathon";
   diskPercent: number;
   slaveMinutes: number;
   deploymentMinutes: number;
@@ -27,7 +28,13 @@ const label = (name: string) => `{{ $labels.${name} }}`;
 
 const elected = 'max(drover_mesos_master_elected{job="mesos"})';
 
-function controlPlaneRules(): Rule[] {
+/** A Marathon metric of each app. */
+const ofApps = (name: string, labels = "") => `drover_marathon_${name}{job="marathon"${labels && `, ${labels}`}}`;
+
+function controlPlaneRules({ chronos }: RuleOptions): Rule[] {
+  // As an app, Chronos starts long after Prometheus. DeploymentStuck covers it until then.
+  const ofChronos = (name: string) => ofApps(name, 'app="/chronos"');
+  const isDeployed = ` and on () ${ofChronos("desired_instances")} unless on () ${ofChronos("deployment_age_seconds")}`;
   const serving = 'zookeeper_serving{job="node-exporter"}';
   const leaderless = (service: string, expr: string): Rule => ({
     alert: "LeaderMissing",
@@ -57,7 +64,7 @@ function controlPlaneRules(): Rule[] {
     },
     leaderless("mesos-master", `${elected} == 0`),
     leaderless("marathon", 'absent(drover_marathon_leader{job="marathon"} == 1)'),
-    leaderless("chronos", 'absent(drover_chronos_leader{job="chronos"} == 1)'),
+    leaderless("chronos", `absent(drover_chronos_leader{job="chronos"} == 1)${chronos === "core" ? "" : isDeployed}`),
     down('up{job!~"apps|mesos"}'),
     down('drover_mesos_master_up{job="mesos"}', "mesos-master"),
     down(serving, "zookeeper"),
@@ -88,23 +95,27 @@ function slaveRules({ slaveMinutes }: RuleOptions): Rule[] {
 }
 
 function workloadRules({ deploymentMinutes, jobMinutes }: RuleOptions): Rule[] {
-  const failures = 'drover_marathon_task_failures_total{job="marathon"}';
+  const failures = ofApps("task_failures_total");
   const failedIn = (window: string) => `sum by (app) (increase(${failures}[${window}]))`;
+  // The windows allow for Marathon's longest default backoff, 5 minutes. A deleted app has no series.
+  const keepsFailing = `${failedIn("20m")} >= 3 and ${failedIn("7m")} > 0 and on (app) ${failures}`;
+  // With a backoff of up to an hour, the app is down between its rare failures.
+  const launched = `sum by (app) (${ofApps("instances", 'state=~"staged|running"')})`;
+  const isBackingOff = `${failedIn("4h")} >= 3 and ${failedIn("70m")} > 0 and ${launched} < sum by (app) (${ofApps("desired_instances")})`;
   const common = { severity: "warning", fromLeader: true } as const;
   return [
     {
       ...common,
       alert: "AppCrashLooping",
-      // The windows allow for Marathon's longest default backoff, 5 minutes. A deleted app has no series.
-      expr: `${failedIn("20m")} >= 3 and ${failedIn("7m")} > 0 and on (app) ${failures}`,
+      expr: `(${keepsFailing}) or (${isBackingOff})`,
       for: "1m",
       summary: `${label("app")} is crash looping`,
-      description: `Tasks of ${label("app")} failed {{ $value | printf "%.0f" }} times in 20 minutes.`,
+      description: `Tasks of ${label("app")} keep failing.`,
     },
     {
       ...common,
       alert: "DeploymentStuck",
-      expr: `max by (app) (drover_marathon_deployment_age_seconds{job="marathon"}) > ${deploymentMinutes * 60}`,
+      expr: `max by (app) (${ofApps("deployment_age_seconds")}) > ${deploymentMinutes * 60}`,
       summary: `The deployment of ${label("app")} is stuck`,
       description: "It has been running for {{ $value | humanizeDuration }}.",
     },

@@ -77,13 +77,15 @@ it("scrapes every service on every machine, and a healthy cluster fires no alert
 it("promtool accepts every endpoint", { timeout }, async () => {
   type Targets = { data: { activeTargets: { scrapePool: string; scrapeUrl: string }[] } };
   const { data } = await cluster.json<Targets>("prometheus", "/api/v1/targets?state=active");
-  // Their names, such as node_memory_MemTotal_bytes, predate promtool's conventions. Exit code 3 means only that.
-  const withOldNames = ["node-exporter", "haproxy"];
+  // Some upstream names, such as node_memory_MemTotal_bytes, predate promtool's conventions.
+  const upstreamFindings = /^(node|haproxy)_\w+ .*\n/gm;
   const results: Record<string, string> = {};
   for (const { scrapePool: job, scrapeUrl } of data.activeTargets.filter(({ scrapePool }) => scrapePool !== "apps")) {
     const metrics = await cluster.fetchInside(scrapeUrl, ["edge", "volumes"].includes(job) ? "visitor" : "core");
-    await checkMetrics(metrics).catch((error: Error & { code: number }) => {
-      if (error.code !== 3 || !withOldNames.includes(job)) results[scrapeUrl] = error.message;
+    await checkMetrics(metrics).catch((error: Error & { code: number; stderr: string }) => {
+      // Exit code 3 means that the metrics parse, and that there are findings of style.
+      const findings = error.code === 3 ? error.stderr.replace(upstreamFindings, "").trim() : error.message;
+      if (findings) results[scrapeUrl] = findings;
     });
   }
   expect(data.activeTargets.length).toBeGreaterThan(32);

@@ -19,6 +19,8 @@ const series = {
   scaleSets: 'drover_scale_set_slaves_expected{job="node-exporter", machine="ops100"}',
   agent: 'drover_mesos_agent_active{job="mesos", machine="slave-000"}',
   failures: 'drover_marathon_task_failures_total{job="marathon", machine="ops100", app="/web"}',
+  running: 'drover_marathon_instances{job="marathon", machine="ops100", app="/web", state="running"}',
+  desired: 'drover_marathon_desired_instances{job="marathon", machine="ops100", app="/web"}',
   deployment: 'drover_marathon_deployment_age_seconds{job="marathon", machine="ops100", app="/web"}',
   failed: 'drover_chronos_job_failed{job="chronos", machine="ops100", job_name="report"}',
   overdue: 'drover_chronos_job_overdue_seconds{job="chronos", machine="ops100", job_name="report"}',
@@ -87,13 +89,13 @@ const missingSlave = (what: string, during: 0 | "absent"): Fault => ({
   description: "The slave slave-000 is not connected to Mesos.",
 });
 
-const crashLoop = (what: string, values: string, times: number): Fault => ({
+const crashLoop = (what: string, values: string, running = "2x89"): Fault => ({
   what,
-  series: { [series.failures]: values },
+  series: { [series.failures]: values, [series.running]: running, [series.desired]: "2x89" },
   alert: "AppCrashLooping",
   labels: { app: "/web" },
   summary: "/web is crash looping",
-  description: `Tasks of /web failed ${times} times in 20 minutes.`,
+  description: "Tasks of /web keep failing.",
 });
 
 const filling = (resource: string, overrides: Fault["series"]): Fault => ({
@@ -143,8 +145,9 @@ export const faults: Fault[] = [
     summary: "Slaves are missing",
     description: "Mesos has 2 fewer slaves than the scale sets should have.",
   },
-  crashLoop("an app crashes until it is fixed", "0x9 1+1x39 40x39", 20),
-  crashLoop("an app crashes at the longest backoff", "0x9 1x4 2x4 3x4 4x4 5x4 6x4 7x4 8x44", 4),
+  crashLoop("an app crashes until it is fixed", "0x9 1+1x39 40x39"),
+  crashLoop("an app crashes at the longest backoff", "0x9 1x4 2x4 3x4 4x4 5x4 6x4 7x4 8x44"),
+  crashLoop("an app stays down during a backoff of an hour", "0x9 3x79", phases(2, 0)),
   {
     what: "a deployment runs for 40 minutes",
     series: { [series.deployment]: "_x10 0+60x39 stale" },
@@ -210,4 +213,13 @@ export const harmless: Record<string, Record<string, string>> = {
   "an app that reports Drover's metrics": { 'drover_chronos_job_failed{job="apps", job_name="report"}': "1x89" },
   "a long heal that makes progress": { [series.unhealed]: "0x9 790-10x79" },
   "a file system without an inode limit": { [disk("files")]: "0x89", [disk("files_free")]: "0x89" },
+};
+
+const ofChronos = (name: string) => `drover_marathon_${name}{job="marathon", app="/chronos"}`;
+
+/** Chronos as an app: it is deployed from minute 20 to 30, and loses its leader in minute 60. */
+export const chronosAsApp: Record<string, string> = {
+  [ofChronos("desired_instances")]: "_x20 3x69",
+  [ofChronos("deployment_age_seconds")]: "_x20 0+60x9 stale",
+  [series.chronos]: "_x30 1x29 0x29",
 };
