@@ -53,7 +53,9 @@ export function mesosResources({ cpus, memoryMb, diskMb, ports }: Environment["s
 
 /** The agent's `--attributes`, such as "rack:r1;zone:a". They always include `machine` and `zone`. */
 export function mesosAttributes(slave: PlannedSlave): string {
-  const all = { machine: slave.hostname, zone: slave.zone, ...slave.attributes };
+  // An environment may override `machine`, but metrics and alerts need a name that is unique.
+  const ownName = "machine" in slave.attributes && { drover_machine: slave.hostname };
+  const all = { machine: slave.hostname, zone: slave.zone, ...slave.attributes, ...ownName };
   return Object.entries(all)
     .map(([name, value]) => `${name}:${value}`)
     .join(";");

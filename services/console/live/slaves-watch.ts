@@ -104,7 +104,7 @@ export function slaveRow(agent: Agent): SlaveRow {
   const { hostname, attributes, resources, used_resources: used } = agent;
   const zone = attributes.rack ?? attributes.zone;
   return {
-    name: String(attributes.machine ?? hostname),
+    name: String(attributes.drover_machine ?? attributes.machine ?? hostname),
     address: hostname,
     zone: zone === undefined ? undefined : String(zone),
     attributes,
