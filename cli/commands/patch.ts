@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { type Command, Option } from "commander";
 import { replicatedVolume } from "../../components/storage/gluster-options";
-import { type Maintenance, patchMachine, rootShell } from "../../operations/patch/machine";
+import { type Maintenance, patchMachine, rootShell, unfinishedFirst } from "../../operations/patch/machine";
 import { bastionMaintenance, coreMaintenance, slaveMaintenance } from "../../operations/patch/roles";
 import type { SshTarget } from "../../operations/ssh/connection";
 import { cloudFacts } from "../../stacks/clouds";
@@ -83,10 +83,11 @@ async function patchMachines(cluster: Cluster): Promise<void> {
       );
     });
   };
-  for (const machine of core) await patchOne(machine, coreMaintenance(context, machine));
-  for (const login of await allSlaves(cluster)) {
-    const slave = sshTarget(name, outputs, login);
-    await patchOne(slave, slaveMaintenance(context, slave));
+  for (const machine of await unfinishedFirst(core, rootShell))
+    await patchOne(machine, coreMaintenance(context, machine));
+  const slaves = (await allSlaves(cluster)).map((login) => sshTarget(name, outputs, login));
+  for (const slave of await unfinishedFirst(slaves, rootShell)) {
+    await patchOne(slave, slaveMaintenance(context, slave, slaves));
   }
   const bastion = core[0]?.bastion;
   if (bastion) await patchOne(bastion, bastionMaintenance);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type Maintenance, patchMachine } from "./machine";
+import { type Maintenance, patchMachine, unfinishedFirst } from "./machine";
 
 const stepOf: [RegExp, string][] = [
   [/^install/, "mark"],
@@ -42,6 +42,11 @@ it("leaves a slave drained if an operator drained it", async () => {
 
 it("returns a slave that an interrupted run left drained", async () => {
   expect(await stepsFor("unfinished\n", { isInService: false })).toEqual(["put back", "unmark"]);
+});
+
+it("resumes with the machine that an interrupted run left out of service", async () => {
+  const shellOf = (name: string) => async () => (name === "c" ? "found" : Promise.reject(new Error("no such file")));
+  expect(await unfinishedFirst(["a", "b", "c"], shellOf)).toEqual(["c", "a", "b"]);
 });
 
 it("changes nothing on a machine that the cluster cannot do without", async () => {

@@ -41,6 +41,17 @@ const unfinished = "/var/lib/drover/patching";
 const shortTimeoutMs = 60_000;
 const aptTimeoutMs = 30 * 60_000;
 
+/** Sorts the machines that an interrupted run left out of service first, so that no second one is taken out. */
+export async function unfinishedFirst<T>(machines: readonly T[], shellOf: (machine: T) => RootShell): Promise<T[]> {
+  const first: T[] = [];
+  for (const machine of machines) {
+    // An unreachable machine is reported when its turn comes.
+    const found = await shellOf(machine)(`ls ${unfinished}`, shortTimeoutMs).catch(() => "");
+    if (found) first.push(machine);
+  }
+  return [...first, ...machines.filter((machine) => !first.includes(machine))];
+}
+
 /** It removes no package, and keeps changed configuration files. */
 const upgrade =
   "apt-get upgrade -qy --with-new-pkgs -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold";

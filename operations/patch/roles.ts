@@ -2,7 +2,7 @@ import { get } from "@drover/lib/http/tunnel";
 import type { ClusterAccess } from "@drover/lib/marathon/client";
 import { loadBalancerPolicy } from "../../templates/haproxy/settings";
 import { releaseVolumesCommand } from "../../templates/storage/release-volumes";
-import { drain } from "../drain/drain";
+import { assertNotLastActiveSlave, drain } from "../drain/drain";
 import { MesosOperator } from "../drain/mesos-operator";
 import type { Progress } from "../progress";
 import { type Quorum, quorumProblems } from "../quorum/health";
@@ -72,8 +72,11 @@ export function coreMaintenance(context: PatchContext, machine: SshTarget): Main
   };
 }
 
-/** A slave is drained first, and accepts tasks again once its agent and proxy work. */
-export function slaveMaintenance(context: PatchContext, slave: SshTarget): Maintenance {
+/**
+ * A slave is drained first, and accepts tasks again once its agent and proxy work.
+ * @param slaves all slaves of the cluster
+ */
+export function slaveMaintenance(context: PatchContext, slave: SshTarget, slaves: readonly Member[]): Maintenance {
   const { cluster, core, drainTimeoutSeconds: timeoutSeconds } = context;
   const mesos = new MesosOperator(cluster.link.dial, core);
   const activate = async () => {
@@ -85,6 +88,7 @@ export function slaveMaintenance(context: PatchContext, slave: SshTarget): Maint
   return {
     isInService: async () => !(await mesos.agentOf(slave))?.isDeactivated,
     async takeOut() {
+      await assertNotLastActiveSlave(mesos, slave, slaves);
       await drain({ cluster, core, slave, timeoutSeconds, isUpgrade: true }, context.progress);
     },
     beforeReboot: releaseVolumesCommand(90),
