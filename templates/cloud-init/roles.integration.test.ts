@@ -70,7 +70,7 @@ describe.each(Object.entries(roles))("user data of a %s", (role, text) => {
         .map(({ path }) => path);
     const units = paths(/^\/etc\/systemd\/system\/[^/]+\.(service|timer)$/);
     const script = [
-      "cat > /tmp/ud && cloud-init schema --config-file /tmp/ud | grep -v '^Valid'",
+      "cat > /tmp/ud && cloud-init schema --config-file /tmp/ud 2>&1 | grep -vE '^Valid|datasource not detected'",
       placeFiles(files),
       `systemd-analyze verify --man=no ${units.join(" ")} 2>&1 | grep -E '${units.map((path) => path.split("/").pop()).join("|")}'`,
       ...paths(/sbin/, "#!/bin/sh").map((path) => `sh -n ${path}`),

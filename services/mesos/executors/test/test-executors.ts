@@ -164,9 +164,22 @@ export class TestExecutors {
 
   /** Accepts an offer of nearly the whole agent. Unused resources are offered again immediately. */
   private async withOffer(operationFor: (offer: Offer) => Operation): Promise<void> {
-    const isNew = ({ id, resources }: Offer) =>
-      !this.used.has(id.value) && resources.some(({ name, scalar }) => name === "cpus" && (scalar?.value ?? 0) >= 1);
-    const offer = await this.framework.offer(isNew, this.firstEvent);
+    const hasCpu = ({ resources }: Offer) =>
+      resources.some(({ name, scalar }) => name === "cpus" && (scalar?.value ?? 0) >= 1);
+    const findLarge = async () => {
+      const offers = this.framework.events
+        .slice(this.firstEvent)
+        .flatMap((event) => (event.type === "OFFERS" ? event.offers.offers : []))
+        .filter(({ id }) => !this.used.has(id.value));
+      const large = offers.find(hasCpu);
+      if (large || offers.length === 0) return large;
+      // Each finished task's resources come as a small offer. Declining them lets Mesos merge them.
+      const ids = offers.map(({ id }) => id);
+      for (const { value } of ids) this.used.add(value);
+      await this.framework.driver.decline(ids, { refuse_seconds: 0 });
+      return undefined;
+    };
+    const offer = await waitFor("an offer of at least one CPU", findLarge, 60_000);
     this.used.add(offer.id.value);
     await this.framework.driver.accept([offer.id], [operationFor(offer)], { refuse_seconds: 0 });
   }
