@@ -1,7 +1,7 @@
 import { HttpError } from "@drover/lib/http/reply";
 import type { RegistryRetention } from "@drover/lib/registry-clean-up";
 import { expiryOf } from "./expiry";
-import type { LastNeeded, Storage } from "./storage";
+import type { Storage, UnusedSince } from "./storage";
 
 /** POST a {@link CleanUpRequest} here, on the write port. */
 export const cleanUpPath = "/_drover/clean-up";
@@ -42,13 +42,13 @@ export async function cleanUp(
   const result: CleanUpResult = { deleted: [], kept: 0 };
   // The collector fails on an empty registry.
   if (names.length === 0) return result;
-  const lastNeeded = await storage.readLastNeeded();
-  const inputs = { retention, references: new Set(references), lastNeeded, nowMs: Date.now() };
-  const times: LastNeeded = {};
+  const unusedSince = await storage.readUnusedSince();
+  const inputs = { retention, references: new Set(references), unusedSince, nowMs: Date.now() };
+  const times: UnusedSince = {};
   for (const name of names) {
     const repository = await storage.read(name, signal);
     const expiry = expiryOf(repository, inputs);
-    Object.assign(times, expiry.lastNeeded);
+    Object.assign(times, expiry.unusedSince);
     for (const tag of expiry.tags) {
       signal.throwIfAborted();
       await storage.removeTag(name, tag);
@@ -62,12 +62,12 @@ export async function cleanUp(
     result.kept += repository.manifests.length - expiry.digests.length;
   }
   // A full volume rejects this write, and collecting the blobs is what frees it.
-  const saved = await storage.writeLastNeeded(times).then(
+  const saved = await storage.writeUnusedSince(times).then(
     () => true,
     () => false,
   );
   await collectBlobs(signal);
-  if (!saved) await storage.writeLastNeeded(times);
+  if (!saved) await storage.writeUnusedSince(times);
   for (const name of names) await storage.removeDanglingLinks(name, signal);
   return result;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { expiryOf } from "./expiry";
-import type { LastNeeded, Repository } from "./storage";
+import type { Repository, UnusedSince } from "./storage";
 
 const day = 86_400_000;
 
@@ -15,11 +15,11 @@ function repository(digests: Record<string, string[]>, tags: Record<string, stri
 
 /** Runs the clean-up on successive days, with the state that the previous run left. */
 function cleaner(tags?: number) {
-  let lastNeeded: LastNeeded = {};
+  let unusedSince: UnusedSince = {};
   return (days: number, content: Repository, references: string[] = []) => {
     const retention = { days: 30, tags };
-    const expiry = expiryOf(content, { retention, references: new Set(references), lastNeeded, nowMs: days * day });
-    ({ lastNeeded } = expiry);
+    const expiry = expiryOf(content, { retention, references: new Set(references), unusedSince, nowMs: days * day });
+    ({ unusedSince } = expiry);
     return [...expiry.tags, ...expiry.digests];
   };
 }
@@ -31,15 +31,24 @@ it("deletes an old untagged image only a whole period after the first run", () =
   expect(run(1031, web)).toEqual(["old"]);
 });
 
-it("counts the period from the last reference, tag or push", () => {
+it("restarts the period after a reference, a tag or a push", () => {
   const run = cleaner();
   const digests = { referenced: [], tagged: [], pushed: [] };
   run(0, repository(digests));
-  expect(run(20, repository(digests, { latest: "tagged" }), ["referenced"])).toEqual([]);
+  expect(run(19, repository(digests, { latest: "tagged" }), ["referenced"])).toEqual([]);
   const later = repository(digests);
   Object.assign(later.manifests[2] ?? {}, { pushedMs: 20 * day });
+  expect(run(20, later)).toEqual([]);
   expect(run(50, later)).toEqual([]);
   expect(run(51, later)).toEqual(["referenced", "tagged", "pushed"]);
+});
+
+it("gives an image the whole period even if no clean-up ran for long", () => {
+  const run = cleaner();
+  run(0, repository({ old: [] }, { latest: "old" }));
+  const later = repository({ old: [], new: [] }, { latest: "new" });
+  expect(run(100, later)).toEqual([]);
+  expect(run(131, later)).toEqual(["old"]);
 });
 
 it("keeps the platforms of a kept index, and deletes an index before them", () => {

@@ -1,11 +1,11 @@
 import type { RegistryRetention } from "@drover/lib/registry-clean-up";
-import type { LastNeeded, Repository, Tag } from "./storage";
+import type { Repository, Tag, UnusedSince } from "./storage";
 
 export interface ExpiryInputs {
   retention: RegistryRetention;
   /** Digests, and names as `repository:tag`. */
   references: ReadonlySet<string>;
-  lastNeeded: LastNeeded;
+  unusedSince: UnusedSince;
   nowMs: number;
 }
 
@@ -13,8 +13,8 @@ export interface Expiry {
   tags: string[];
   /** Indexes come before the manifests that they list. */
   digests: string[];
-  /** The new times of everything that stays. */
-  lastNeeded: LastNeeded;
+  /** The new times of what is unused and stays. */
+  unusedSince: UnusedSince;
 }
 
 /** `drover up` pushes the images of apps/ under such names, and pushes them again when it needs them. */
@@ -32,45 +32,46 @@ function protectedTags({ name, tags }: Repository, count = Number.POSITIVE_INFIN
   ];
 }
 
+/** The digests, and all manifests that they list. */
+function withChildren({ manifests }: Repository, digests: readonly string[]): Set<string> {
+  const children = new Map(manifests.map(({ digest, children }) => [digest, children]));
+  const all = new Set(digests);
+  for (const digest of all) for (const child of children.get(digest) ?? []) all.add(child);
+  return all;
+}
+
 /**
- * Selects what was not needed during the whole retention period. The period starts when the clean-up first sees an image,
- * so nothing expires right after an upgrade or a restore of the definitions.
+ * Selects what has been unused for the whole retention period. The period starts when a clean-up first finds an image
+ * unused, so nothing expires at once after an upgrade, a restore or weeks without a clean-up.
  */
-export function expiryOf(repository: Repository, { retention, references, lastNeeded, nowMs }: ExpiryInputs): Expiry {
-  const times: LastNeeded = {};
-  const stays = (key: string, isNeeded: boolean, pushedMs: number) => {
-    const neededMs = isNeeded ? nowMs : Math.max(lastNeeded[key] ?? nowMs, pushedMs);
-    const isKept = nowMs - neededMs <= retention.days * 86_400_000;
-    if (isKept) times[key] = neededMs;
-    return isKept;
+export function expiryOf(repository: Repository, { retention, references, unusedSince, nowMs }: ExpiryInputs): Expiry {
+  const { name, tags, manifests } = repository;
+  const times: UnusedSince = {};
+  const isRecent = (key: string, pushedMs: number) => {
+    times[key] = Math.max(unusedSince[key] ?? nowMs, pushedMs);
+    return nowMs - times[key] <= retention.days * 86_400_000;
   };
+  const digestsOf = (items: readonly { digest: string }[]) => items.map(({ digest }) => digest);
 
   const protectedOnes = new Set(protectedTags(repository, retention.tags));
-  const keptTags = repository.tags.filter((tag) => {
-    const key = `${repository.name}:${tag.name}`;
-    return stays(key, protectedOnes.has(tag) || references.has(key) || references.has(tag.digest), tag.pushedMs);
-  });
-
-  const manifests = new Map(repository.manifests.map((manifest) => [manifest.digest, manifest]));
-  const keyOf = (digest: string) => `${repository.name}@${digest}`;
-  // A manifest is needed for as long as its tag or its index is.
-  const keep = (digest: string, neededMs: number) => {
-    if (!manifests.has(digest)) return;
-    times[keyOf(digest)] = Math.max(times[keyOf(digest)] ?? 0, neededMs);
-    for (const child of manifests.get(digest)?.children ?? []) keep(child, neededMs);
-  };
-  const kept = repository.manifests.filter(({ digest, pushedMs }) =>
-    stays(keyOf(digest), references.has(digest), pushedMs),
+  const usedTags = tags.filter(
+    (tag) => protectedOnes.has(tag) || references.has(`${name}:${tag.name}`) || references.has(tag.digest),
   );
-  for (const { digest } of kept) keep(digest, times[keyOf(digest)] ?? nowMs);
-  for (const { name, digest } of keptTags) keep(digest, times[`${repository.name}:${name}`] ?? nowMs);
+  const keptTags = tags.filter((tag) => usedTags.includes(tag) || isRecent(`${name}:${tag.name}`, tag.pushedMs));
+  const used = withChildren(
+    repository,
+    digestsOf([...usedTags, ...manifests.filter(({ digest }) => references.has(digest))]),
+  );
+  const recent = manifests.filter(
+    ({ digest, pushedMs }) => used.has(digest) || isRecent(`${name}@${digest}`, pushedMs),
+  );
+  const kept = withChildren(repository, digestsOf([...keptTags, ...recent]));
 
-  return {
-    tags: repository.tags.filter((tag) => !keptTags.includes(tag)).map(({ name }) => name),
-    digests: repository.manifests
-      .filter(({ digest }) => times[keyOf(digest)] === undefined)
-      .sort((a, b) => b.children.length - a.children.length)
-      .map(({ digest }) => digest),
-    lastNeeded: times,
-  };
+  const expiredTags = tags.filter((tag) => !keptTags.includes(tag)).map((tag) => tag.name);
+  const expired = manifests
+    .filter(({ digest }) => !kept.has(digest))
+    .sort((a, b) => b.children.length - a.children.length);
+  for (const tag of expiredTags) delete times[`${name}:${tag}`];
+  for (const { digest } of expired) delete times[`${name}@${digest}`];
+  return { tags: expiredTags, digests: digestsOf(expired), unusedSince: times };
 }

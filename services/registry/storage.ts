@@ -20,8 +20,8 @@ export interface Repository {
   tags: readonly Tag[];
 }
 
-/** When each `repository@digest` and `repository:tag` was last needed, in epoch milliseconds. */
-export type LastNeeded = Record<string, number>;
+/** When a clean-up first found each `repository@digest` and `repository:tag` unused, in epoch milliseconds. */
+export type UnusedSince = Record<string, number>;
 
 /** Other errors must stop the clean-up: an unreadable tag would otherwise look like a missing one. */
 function unlessMissing<T>(reading: Promise<T>): Promise<T | undefined> {
@@ -48,7 +48,7 @@ export class Storage {
 
   constructor(private readonly root: string) {
     this.repositoriesFolder = join(root, "docker/registry/v2/repositories");
-    this.stateFile = join(root, "last-needed.json");
+    this.stateFile = join(root, "unused-since.json");
   }
 
   async repositoryNames(parent = ""): Promise<string[]> {
@@ -99,7 +99,7 @@ export class Storage {
   }
 
   /** A missing or damaged file restarts every image's retention period. */
-  async readLastNeeded(): Promise<LastNeeded> {
+  async readUnusedSince(): Promise<UnusedSince> {
     try {
       return { ...JSON.parse(await readFile(this.stateFile, "utf8")) };
     } catch {
@@ -107,7 +107,7 @@ export class Storage {
     }
   }
 
-  async writeLastNeeded(times: LastNeeded): Promise<void> {
+  async writeUnusedSince(times: UnusedSince): Promise<void> {
     await writeFile(`${this.stateFile}.new`, JSON.stringify(times));
     await rename(`${this.stateFile}.new`, this.stateFile);
   }
