@@ -11,7 +11,7 @@ export interface CleanUpArgs {
   release?: readonly string[];
 }
 
-/** Above this share of Docker's disk, images are removed early. */
+/** Above this share of Docker's disk, pulled images are removed early, and even if their registry does not confirm that it has them. */
 const fullPercent = 80;
 
 /** Even then, an image that has just arrived gets this long to be started. */
@@ -36,10 +36,15 @@ engine=$(docker info --format '{{.DockerRootDir}} {{.DriverStatus}}')
 now=$(date +%s)
 
 # Only pulled images have a digest, except in containerd's image store.
-can_return() {
+was_pulled() {
   ${release ? "case $1 in drover/*) return 0 ;; esac" : ":"}
   case "$1 $engine" in ${appRegistry.host}:${appRegistry.port}/*) ;; *io.containerd.snapshotter*) return 1 ;; esac
   [ "$2" != '<none>' ]
+}
+# The cluster's registry keeps every image that a definition names. Another may have deleted it, or need a task's login.
+is_available() {
+  case $1 in drover/*|${appRegistry.host}:${appRegistry.port}/*) return 0 ;; esac
+  timeout 30 docker manifest inspect "$1" >/dev/null 2>&1 </dev/null
 }
 is_full() { [ "$(df --output=pcent "\${engine%% *}" | tr -dc 0-9)" -ge ${fullPercent} ]; }
 
@@ -53,11 +58,11 @@ echo "$images" | while read -r id repository tag digest; do
   name=$repository:$tag
   [ "$tag" != '<none>' ] || name=$repository@$digest
   # A slave's units name the images of its services.
-  if can_return "$repository" "$digest" && ! grep -qsF " $name" /etc/systemd/system/*.service; then
-    echo "$((now - $(stat -c %Y "$stamps/$id"))) $name"
+  if was_pulled "$repository" "$digest" && ! grep -qsF " $name" /etc/systemd/system/*.service; then
+    echo "$((now - $(stat -c %Y "$stamps/$id"))) $name $repository@$digest"
   fi
-done | sort -rn | uniq | while read -r age name; do
-  if [ "$age" -ge ${Math.ceil(imageDays * 86_400)} ] || { [ "$age" -ge ${minimumAgeSeconds} ] && is_full; }; then
+done | sort -rn | uniq | while read -r age name source; do
+  if { [ "$age" -ge ${minimumAgeSeconds} ] && is_full; } || { [ "$age" -ge ${Math.ceil(imageDays * 86_400)} ] && is_available "$source"; }; then
     # Without --force, Docker refuses if a container has been created from it meanwhile.
     if docker image rm "$name" >/dev/null; then echo "removed $name"; fi
   fi
