@@ -63,11 +63,11 @@ it("keeps the newest entries up to the limit, without gaps", async () => {
 
 it("keeps a large file of an earlier release until newer entries fill the limit", async () => {
   const one = await machine();
-  range(1, 300).forEach(one.log);
-  await logAndTrim(one, 301, 380);
-  expect(await one.times()).toEqual(range(1, 380));
-  await logAndTrim(one, 381, 381);
-  expect(await one.times()).toEqual(range(302, 381));
+  range(1, 299).forEach(one.log);
+  await logAndTrim(one, 300, 379);
+  expect(await one.times()).toEqual(range(1, 379));
+  await logAndTrim(one, 380, 380);
+  expect(await one.times()).toEqual(range(301, 380));
 });
 
 it("does not copy a deleted file back from a peer, unless it has new entries", async () => {
