@@ -15,9 +15,10 @@ static constexpr sockaddr_un SHIPPER = {AF_UNIX, "/run/drover-logs/tasks.sock"};
 /** Longer lines are split, so that a message fits the 8 KB that most receivers accept. */
 static constexpr size_t MAX_LINE_BYTES = 7000;
 
-/** A hung shipper delays the task's output by SEND_TIMEOUT once per HUNG_PAUSE. */
+/** A hung or slow shipper delays the task's output by at most MAX_WAIT plus one SEND_TIMEOUT in each PERIOD. */
 static constexpr timeval SEND_TIMEOUT = {1, 0};
-static constexpr auto HUNG_PAUSE = 30s;
+static constexpr auto MAX_WAIT = 3s;
+static constexpr auto PERIOD = 30s;
 static constexpr auto ABSENT_PAUSE = 1s;
 
 /** Escapes a structured-data value. */
@@ -76,10 +77,14 @@ void LogForwarder::flush() {
   const std::string message = header + line;
   line.clear();
   auto address = reinterpret_cast<const sockaddr*>(&SHIPPER);
+  const auto start = std::chrono::steady_clock::now();
+  if (start >= periodEnd) periodEnd = start + PERIOD, waited = {};
   while (sendto(socket, message.data(), message.size(), MSG_NOSIGNAL, address, sizeof SHIPPER) < 0) {
     if (errno == EINTR) continue;
-    const auto pause = errno == EAGAIN ? HUNG_PAUSE : ABSENT_PAUSE;
+    const auto pause = errno == EAGAIN ? PERIOD : ABSENT_PAUSE;
     pausedUntil = std::chrono::steady_clock::now() + pause;
     return;
   }
+  waited += std::chrono::steady_clock::now() - start;
+  if (waited >= MAX_WAIT) pausedUntil = periodEnd;
 }

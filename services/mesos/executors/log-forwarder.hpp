@@ -29,5 +29,7 @@ class LogForwarder {
   const std::string header;
   std::string line;
   int socket = -1;
-  std::chrono::steady_clock::time_point pausedUntil;
+  std::chrono::steady_clock::time_point pausedUntil, periodEnd;
+  /** The time spent sending in the current period. */
+  std::chrono::steady_clock::duration waited{};
 };
