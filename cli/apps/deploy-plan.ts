@@ -24,7 +24,7 @@ export function assertValid({ steps }: Plan): void {
  * Sends a plan's workloads. Groups are sent without their members, so Marathon removes nothing that a file omits.
  * All apps go in one request, so Marathon takes all or none and starts them in the order of their dependencies.
  */
-export async function sendPlan(cluster: ClusterApi, plan: Plan): Promise<void> {
+export async function sendPlan(cluster: ClusterApi, plan: Plan, timeoutSeconds?: number): Promise<void> {
   // For a single request, the server's verdict is atomic and knows the cluster's settings.
   if (plan.steps.length > 1 || plan.steps[0]?.workload.kind === "group") assertValid(plan);
   const { marathon } = cluster;
@@ -38,8 +38,11 @@ export async function sendPlan(cluster: ClusterApi, plan: Plan): Promise<void> {
     deployed.push(...workloads);
   };
   const put = (ids: string[], path: string, body: unknown): Promise<unknown> =>
-    reconfigure(marathon, ids, ({ force }) =>
-      marathon.call("PUT", path, { query: { partialUpdate: "false", force: String(force) }, body }),
+    reconfigure(
+      marathon,
+      ids,
+      ({ force }) => marathon.call("PUT", path, { query: { partialUpdate: "false", force: String(force) }, body }),
+      timeoutSeconds,
     );
 
   for (const group of ofKind("group")) {
@@ -54,7 +57,12 @@ export async function sendPlan(cluster: ClusterApi, plan: Plan): Promise<void> {
     await send(apps, () => put(ids, "/v2/apps", values));
   } else if (only) {
     await send(apps, () =>
-      reconfigure(marathon, [only.id], ({ force }) => marathon.putApp(only.id, only.value as AppRequest, { force })),
+      reconfigure(
+        marathon,
+        [only.id],
+        ({ force }) => marathon.putApp(only.id, only.value as AppRequest, { force }),
+        timeoutSeconds,
+      ),
     );
   }
   for (const job of ofKind("job")) {

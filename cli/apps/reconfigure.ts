@@ -1,6 +1,8 @@
+import { healthEmbeds, isUp } from "@drover/lib/marathon/app-health";
 import { changeApp } from "@drover/lib/marathon/change-app";
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import type { App, Deployment } from "@drover/lib/marathon/types";
+import { poll } from "@drover/lib/poll";
 import { say } from "../terminal/progress";
 
 /** The apps and pods in a deployment's current and later steps. */
@@ -22,6 +24,7 @@ export async function reconfigure(
   marathon: MarathonClient,
   ids: readonly string[],
   change: (options: { force: boolean }) => Promise<unknown>,
+  timeoutSeconds = 900,
 ): Promise<void> {
   let cancelled: Deployment[] = [];
   await changeApp(marathon, ids, change, (deployments) => {
@@ -29,7 +32,31 @@ export async function reconfigure(
     return deployments.every((each) => unfinished(each).some((id) => ids.includes(id)));
   });
   for (const deployment of cancelled) {
-    for (const id of new Set(unfinished(deployment))) await resume(marathon, deployment, id, ids.includes(id));
+    for (const id of new Set(unfinished(deployment)))
+      await resume(marathon, deployment, id, ids.includes(id), timeoutSeconds);
+  }
+}
+
+/** Waits for the apps that a deployment put before an app, so that replicas still restart one at a time. */
+async function awaitTurn(
+  marathon: MarathonClient,
+  { steps }: Deployment,
+  id: string,
+  timeoutSeconds: number,
+): Promise<void> {
+  const apps = steps.map(({ actions }) => actions.flatMap(({ app }) => app ?? []));
+  const turn = apps.findIndex((step) => step.includes(id));
+  for (const earlier of new Set(apps.slice(0, turn).flat())) {
+    const isReady = async (): Promise<boolean> => {
+      const app = await marathon.tryFindApp(earlier, ["apps.tasks", ...healthEmbeds]);
+      return !app || (app.deployments.length === 0 && isUp(app));
+    };
+    if (await isReady()) continue;
+    say(`${id.slice(1)}: waiting for ${earlier.slice(1)}`);
+    if (await poll(isReady, { timeoutMs: timeoutSeconds * 1000, intervalMs: 500 })) continue;
+    throw new Error(
+      `${earlier.slice(1)} is not up after ${timeoutSeconds} s, so ${id.slice(1)} and the apps after it still run their previous version. Once it is up, update each with: drover restart`,
+    );
   }
 }
 
@@ -39,6 +66,7 @@ async function resume(
   cancelled: Deployment,
   id: string,
   isRequested: boolean,
+  timeoutSeconds: number,
 ): Promise<void> {
   const name = id.slice(1);
   if (cancelled.affectedPods.includes(id)) {
@@ -49,6 +77,7 @@ async function resume(
   const app = await marathon.tryFindApp(id, ["apps.tasks", "apps.deployments"]);
   if (!app || app.deployments.length > 0 || !hasOutdatedTasks(app)) return;
   if (isRequested || cancelled.currentActions.some((action) => action.app === id)) {
+    await awaitTurn(marathon, cancelled, id, timeoutSeconds);
     say(`${name}: continuing its rollout in a separate deployment`);
     await marathon.restartApp(id, { force: false });
   } else {

@@ -1,12 +1,15 @@
 import { type MarathonClient, resourcePath } from "@drover/lib/marathon/client";
 import { poll } from "@drover/lib/poll";
 
-const stopping = { timeoutMs: 60_000, intervalMs: 300 };
+/** The time that tasks get to stop, in addition to their kill grace period. */
+const stopSeconds = 60;
 
 /** Removes an app, if it exists, and waits until its tasks have stopped. */
 export async function removeApp(marathon: MarathonClient, id: string): Promise<void> {
+  const app = await marathon.tryFindApp(id);
   const removal = await marathon.deleteApp(id);
-  if (removal) await awaitStop(marathon, (deployment) => deployment.id === removal.deploymentId);
+  if (removal)
+    await awaitStop(marathon, (deployment) => deployment.id === removal.deploymentId, app?.taskKillGracePeriodSeconds);
 }
 
 /** Removes a pod and waits until its tasks have stopped. */
@@ -18,7 +21,9 @@ export async function removePod(marathon: MarathonClient, id: string): Promise<v
 async function awaitStop(
   marathon: MarathonClient,
   isRemoval: (deployment: { id: string; affectedPods: string[] }) => boolean,
+  graceSeconds = 0,
 ): Promise<void> {
+  const stopping = { timeoutMs: (stopSeconds + graceSeconds) * 1000, intervalMs: 300 };
   if (await poll(async () => !(await marathon.deployments()).some(isRemoval), stopping)) return;
   throw new Error(`the tasks have not stopped after ${stopping.timeoutMs / 1000} s. Marathon keeps stopping them`);
 }

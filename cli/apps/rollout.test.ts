@@ -76,6 +76,28 @@ describe("after one of several apps fails to deploy", () => {
   });
 });
 
+it("resumes a stalled rollout one replica at a time", async () => {
+  const replicas = (first: object, rest: object) => [
+    app("a", first),
+    app("b", { ...rest, dependencies: ["/a"] }),
+    app("c", { ...rest, dependencies: ["/b"] }),
+  ];
+  await deploy(replicas({}, {}));
+  await deploy(replicas(unplaceable, { cmd: "new" }), ...briefly);
+  const { marathon } = cluster.api;
+  const restart = marathon.restartApp.bind(marathon);
+  const concurrent: number[] = [];
+  vi.spyOn(marathon, "restartApp").mockImplementation(async (...args) => {
+    concurrent.push((await marathon.deployments()).length);
+    return restart(...args);
+  });
+  expect(await deploy(replicas({ cmd: "new" }, { cmd: "new" }))).toMatchObject({ code: 0 });
+  expect([concurrent, commands()]).toEqual([
+    [0, 0],
+    ["new", "new", "new"],
+  ]);
+});
+
 it("advises a rollback only after a change of the configuration", async () => {
   const web = app("web", { instances: 0, cpus: 1e6 });
   await deploy({ ...web, cmd: "earlier" });

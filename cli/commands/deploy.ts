@@ -56,7 +56,7 @@ function deploy(paths: string[], { environment, timeout, dryRun, strict = false 
       assertValid(plan);
       process.stdout.write(renderPlan(plan));
     } else {
-      await sendPlan(cluster, plan);
+      await sendPlan(cluster, plan, timeout);
       for (const step of plan.steps) say(summarizeStep(step));
     }
     for (const name of plan.unlisted.map((id) => nameOf({ id }))) {

@@ -3,10 +3,20 @@ import type { Settings } from "../../components/apps/app-settings";
 import { readInstallFile } from "../../components/apps/install-file";
 import { withCluster } from "../cluster/cluster";
 import { environmentOption, examples, needsNoEnvironmentIf, timeoutOption } from "../command-line";
+import { settingsToDeclare } from "../install/current-settings";
 import { declareService } from "../install/declare";
+import { confirmReplacement } from "../install/existing";
+import { hasCluster } from "../install/has-cluster";
 import { installService, isInstalled } from "../install/install";
 import { assertUndeclared, declaringKeys } from "../install/installed";
-import { assertSettingsFit, readService, serviceFolders, warningsOf, withRequirements } from "../install/service";
+import {
+  assertSettingsFit,
+  readService,
+  type Service,
+  serviceFolders,
+  warningsOf,
+  withRequirements,
+} from "../install/service";
 import { stackEnvironment } from "../pulumi/stack";
 import { renderTable } from "../terminal/format";
 import { say } from "../terminal/progress";
@@ -53,6 +63,18 @@ function list(): void {
   process.stdout.write(renderTable([["SERVICE", "DESCRIPTION"], ...rows]));
 }
 
+/** Declares a service. A new entry takes over the settings and secrets that the service runs with. */
+async function declare(service: Service, stack: string, given: Settings, timeoutSeconds: number): Promise<void> {
+  const mayRun = declaringKeys(service, stackEnvironment(stack)).size === 0 && (await hasCluster(stack));
+  const settings = mayRun
+    ? await withCluster(stack, async (cluster) => {
+        await confirmReplacement(cluster, service);
+        return settingsToDeclare(cluster, service, given);
+      })
+    : given;
+  await declareService(service, stack, { given: settings, timeoutSeconds });
+}
+
 async function install(name: string, options: InstallOptions): Promise<void> {
   const { environment: stack, timeout: timeoutSeconds, set: given = {} } = options;
   const service = readService(name);
@@ -62,9 +84,9 @@ async function install(name: string, options: InstallOptions): Promise<void> {
   for (const warning of warningsOf(service)) process.stderr.write(`warning: ${warning}\n`);
   if (options.declare) {
     for (const each of required.filter((each) => declaringKeys(each, stackEnvironment(stack)).size === 0)) {
-      await declareService(each, stack, { given: {}, timeoutSeconds });
+      await declare(each, stack, {}, timeoutSeconds);
     }
-    await declareService(service, stack, { given, timeoutSeconds });
+    await declare(service, stack, given, timeoutSeconds);
     return say(`To deploy it, run: drover up ${stack}`);
   }
   await withCluster(stack, async (cluster) => {

@@ -1,15 +1,16 @@
-import type { Fields } from "@drover/lib/definitions/problem";
 import { nameOf } from "@drover/lib/definitions/workloads";
 import { resourcePath } from "@drover/lib/marathon/client";
-import type { VolumeReport } from "@drover/lib/volume-report";
 import type { Command } from "commander";
 import { blockVolumesOf } from "../../components/apps/app-settings";
+import { shellCommand } from "../../operations/ssh/shell";
 import { persistentPaths } from "../../operations/workloads/members";
 import { type Found, jobPath, tryGet } from "../apps/find";
 import { removeApp, removePod } from "../apps/remove";
 import { type Cluster, withCluster } from "../cluster/cluster";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
+import { currentSettings } from "../install/current-settings";
 import { deleteBlockVolume } from "../install/delete-volumes";
+import { existingVolumes, isForeign } from "../install/existing";
 import { assertUndeclared, installedBy } from "../install/installed";
 import { readService, type Service } from "../install/service";
 import { stackEnvironment } from "../pulumi/stack";
@@ -40,23 +41,17 @@ export function addUninstall(drover: Command): void {
 }
 
 /** The service's apps, pods and jobs in the cluster, including apps that its definitions no longer list. */
-async function membersOf(cluster: Cluster, { name, workloads }: Service): Promise<Found[]> {
+async function membersOf(cluster: Cluster, service: Service): Promise<Found[]> {
+  const { name, workloads } = service;
   const found = new Map<string, Found>();
   for (const { kind, id } of workloads.filter(({ kind }) => kind !== "group")) {
     const value = await tryGet(cluster, kind, id);
-    if (value) found.set(id, { kind, id, value });
+    if (value && !isForeign({ kind, value }, service)) found.set(id, { kind, id, value });
   }
   for (const app of await cluster.marathon.apps()) {
     if (installedBy(app) === name) found.set(app.id, { kind: "app", id: app.id, value: { ...app } });
   }
   return [...found.values()];
-}
-
-async function existingVolumes(cluster: Cluster, apps: readonly { value: Fields }[]): Promise<string[]> {
-  const names = apps.flatMap(({ value }) => blockVolumesOf(value));
-  if (names.length === 0) return [];
-  const { volumes } = await cluster.request<VolumeReport>("frontDoor", "/api/volumes");
-  return volumes.map(({ name }) => name).filter((name) => names.includes(name));
 }
 
 /** @throws Error if a volume is declared, or another app uses it */
@@ -110,6 +105,13 @@ function uninstall(name: string, { environment, yes, deleteData }: UninstallOpti
     if (!yes && !(await isConfirmed(`Uninstall ${service.name} from ${environment}?`))) {
       process.stderr.write("Nothing was removed.\n");
       return exitCodes.failed;
+    }
+    const settings = volumes.length > doomed.length ? Object.entries(await currentSettings(cluster, service)) : [];
+    if (settings.length > 0) {
+      const options = shellCommand(settings.flatMap(([key, value]) => ["--set", `${key}=${value}`]));
+      say(
+        `Settings and secrets are removed with the apps. To use the data again, save this command: drover install ${service.name} -e ${environment} ${options}`,
+      );
     }
     await removeAll(cluster, service, members);
     for (const volume of doomed) {

@@ -100,7 +100,7 @@ async function declareSecrets(service: Service, stack: string): Promise<void> {
   for (const [variable, source] of Object.entries(service.secrets)) {
     const own = await firstValue(service, variable, stack);
     if (own === undefined && source === "generate") {
-      say(`${service.name}: generating ${variable}. If the service already runs, this replaces its value`);
+      say(`${service.name}: generating ${variable}`);
     }
     const value =
       own ??

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { packageRoot, projectRoot } from "@drover/lib/roots";
 import { unseal } from "@drover/lib/sealed-secret";
-import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { imageFolders } from "../../components/apps/app-images";
 import { declaredApps } from "../../components/apps/declared-apps";
 import { addDeploy } from "../commands/deploy";
@@ -17,6 +17,7 @@ let cluster: SimulatedCluster;
 let pushed: string[];
 let deleted: string[];
 let build: number;
+let volumes: string[];
 
 vi.mock("@drover/lib/roots", async (original) => {
   const [{ mkdtempSync }, { tmpdir }] = await Promise.all([import("node:fs"), import("node:os")]);
@@ -33,6 +34,10 @@ vi.mock("../apps/push", () => ({
     return imageOf(basename(folder));
   },
 }));
+vi.mock("./has-cluster", () => ({ hasCluster: async () => true }));
+vi.mock("../setup", () => ({ setUpPulumi: async () => {} }));
+vi.mock("../pulumi/stack", async (original) => ({ ...(await original<object>()), stackExists: async () => true }));
+vi.mock("../terminal/ask", () => ({ isConfirmed: async () => true }));
 vi.mock("./delete-volumes", () => ({ deleteBlockVolume: async (_: unknown, name: string) => deleted.push(name) }));
 // The simulated agents would not pass the examples' health checks.
 vi.mock("../../operations/workloads/await-app", () => ({
@@ -91,6 +96,11 @@ beforeEach(async () => {
   write("stacks/Pulumi.local.yaml", local);
   writeShop();
   cluster = await SimulatedCluster.start();
+  volumes = [];
+  const request = cluster.api.request.bind(cluster.api);
+  vi.spyOn(cluster.api, "request").mockImplementation(async (...args) =>
+    args[1] === "/api/volumes" ? { volumes: volumes.map((name) => ({ name, sizeGb: 2 })) } : request(...args),
+  );
 });
 afterAll(() => rmSync(projectRoot, { recursive: true }));
 
@@ -98,6 +108,8 @@ const install = (...args: string[]) => cluster.run(addInstall, ...args, "-e", "l
 const uninstall = (...args: string[]) => cluster.run(addUninstall, ...args, "--yes", "-e", "local");
 const ids = (): string[] => [...cluster.marathon.leader.state.root.specs.keys()].sort();
 const app = async (id: string) => (await cluster.api.marathon.tryFindApp(id)) ?? expect.unreachable(`no app ${id}`);
+const seal = async (value: string) =>
+  (await cluster.api.marathon.call<{ source: string }>("POST", "/v2/secrets", { body: { value } })).source;
 
 describe("install", () => {
   it("lists the package's services and the project's", async () => {
@@ -145,6 +157,30 @@ describe("install", () => {
     expect(await app("shop/db-2")).toMatchObject({ mem: 128, constraints: [] });
   });
 
+  it("keeps a secret from --set although the definition has a placeholder", async () => {
+    writeShop(undefined, { env: { TOKEN: "change-me" } });
+    const TOKEN = await seal("mine");
+    await install("shop", "--set", `TOKEN=${TOKEN}`);
+    await install("shop");
+    expect((await app("shop/web")).env).toEqual({ TOKEN });
+  });
+
+  it("neither replaces nor removes an unrelated app with the same id", async () => {
+    await cluster.run(addDeploy, cluster.file({ id: "shop/web", cmd: "mine", instances: 0 }));
+    expect((await install("shop")).stderr).toContain("would replace shop/web");
+    expect((await uninstall("shop")).stderr).toContain("shop is not installed");
+    expect(await app("shop/web")).toMatchObject({ cmd: "mine" });
+  });
+
+  it("does not pin a running app with a volume when the cluster gains zones", async () => {
+    write("stacks/Pulumi.local.yaml", local.replace("[a, b, c]", "[b]"));
+    await install("shop");
+    volumes = ["pgdata"];
+    write("stacks/Pulumi.local.yaml", local);
+    expect(await install("shop")).toMatchObject({ code: 0 });
+    expect((await app("shop/db-1")).constraints).toEqual([]);
+  });
+
   it("sizes a new volume", async () => {
     await install("shop", "--set", "db-2.volumeGb=50");
     expect((await app("shop/db-2")).container?.volumes).toMatchObject([{ external: { name: "shop_2", size: 50 } }]);
@@ -159,10 +195,11 @@ describe("install", () => {
 
   it("does not invent a password for an app that was deployed without one", async () => {
     await cluster.run(addDeploy, "apps/postgis/app.json", "-e", "local");
+    const { isTTY } = process.stdin;
+    process.stdin.isTTY = true;
+    onTestFinished(() => void Object.assign(process.stdin, { isTTY }));
     expect((await install("postgis")).stderr).toContain("postgis already runs without POSTGRES_PASSWORD");
-    const { source } = await cluster.api.marathon.call<{ source: string }>("POST", "/v2/secrets", {
-      body: { value: "x" },
-    });
+    const source = await seal("x");
     await install("postgis", "--set", `POSTGRES_PASSWORD=${source}`);
     expect((await app("postgis")).env).toEqual({ POSTGRES_PASSWORD: source });
   });
@@ -178,6 +215,7 @@ describe("install", () => {
     ["shop --set TOKEN=plain", "drover secrets seal"],
     ["shop --set db.instances=2", "must be less than or equal to 1"],
   ])("rejects %s before it builds or changes anything", async (line, message) => {
+    if (line.includes("volumeGb")) volumes = ["pgdata"];
     expect(await install(...line.split(" "))).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
     expect([pushed, ids()]).toEqual([[], []]);
   });
@@ -195,11 +233,25 @@ describe("install", () => {
 describe("uninstall", () => {
   it("removes the apps and their group, and keeps volumes until it is asked to delete them", async () => {
     await install("shop");
+    volumes = ["pgdata"];
     expect(await uninstall("shop")).toMatchObject({ code: 0, stderr: expect.stringContaining("Kept pgdata") });
     expect([ids(), deleted]).toEqual([[], []]);
     expect(cluster.marathon.leader.state.root.groups.has("/shop")).toBe(false);
     await uninstall("shop", "--delete-data");
     expect(deleted).toEqual(["pgdata"]);
+  });
+
+  it("prints the secret and the settings, and install does not generate a secret for the kept data", async () => {
+    await install("shop", "--set", "web.mem=300");
+    volumes = ["pgdata"];
+    const { env } = await app("shop/web");
+    const printed = [...(await uninstall("shop")).stderr.matchAll(/--set '?([^'\s]+)/g)];
+    const { stderr } = await install("shop");
+    expect(stderr).toContain("may depend on an earlier TOKEN");
+    expect(stderr).toContain("If its volume pgdata is in another");
+    expect(ids()).toEqual([]);
+    await install("shop", ...printed.flatMap(([, setting = ""]) => ["--set", setting]));
+    expect(await app("shop/web")).toMatchObject({ env, mem: 300 });
   });
 
   it("keeps other apps in the group", async () => {
@@ -210,10 +262,11 @@ describe("uninstall", () => {
   });
 
   it("removes nothing if that would destroy a persistent volume unasked, or a declared volume", async () => {
-    const volumes = [{ containerPath: "state", mode: "RW", persistent: { size: 10 } }];
-    writeShop("", { cmd: "serve", role: "shop", instances: 0, container: { type: "MESOS", volumes } });
+    const state = [{ containerPath: "state", mode: "RW", persistent: { size: 10 } }];
+    writeShop("", { cmd: "serve", role: "shop", instances: 0, container: { type: "MESOS", volumes: state } });
     expect(await install("shop")).toMatchObject({ code: 0 });
     expect((await uninstall("shop")).stderr).toContain("removing shop/web destroys its persistent volumes");
+    volumes = ["pgdata"];
     write("stacks/Pulumi.local.yaml", `${local}  drover:blockVolumes: { pgdata: { sizeGb: 2 } }\n`);
     expect((await uninstall("shop", "--delete-data")).stderr).toContain("pgdata is declared in drover:blockVolumes");
     expect([ids().length, deleted]).toEqual([3, []]);
@@ -233,6 +286,26 @@ describe("declared services", () => {
     for (const run of [install, uninstall])
       expect((await run("kafka")).stderr).toContain("declared in drover:apps.kafka");
     expect([pushed, ids()]).toEqual([[], []]);
+  });
+
+  it("--declare copies a running service's secret, settings, zones and instances", async () => {
+    await install("shop", "--set", "mem=300", "--set", "cpus=0.2", "--set", "db-1.zone=b", "--set", "web.instances=3");
+    const { env } = await app("shop/web");
+    expect(await install("shop", "--declare", "--set", "cpus=0.5")).toMatchObject({ code: 0 });
+    const { settings, variables } = stackEnvironment("local").apps.shop ?? {};
+    expect(variables).toEqual(env);
+    expect(settings).not.toHaveProperty(["web.cpus"]);
+    expect(declaredApps(stackEnvironment("local")).groups[0]?.definition.apps).toMatchObject([
+      { mem: 300, cpus: 0.5, constraints: [["@zone", "IS", "b"]] },
+      { mem: 300 },
+      { mem: 300, instances: 3 },
+    ]);
+  });
+
+  it("--declare does not generate a secret for data that exists", async () => {
+    volumes = ["pgdata"];
+    expect((await install("shop", "--declare")).stderr).toContain("may depend on an earlier TOKEN");
+    expect(readFileSync(configFile("local"), "utf8")).toBe(local);
   });
 
   it("--declare leaves the file unchanged if the result is invalid", async () => {

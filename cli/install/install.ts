@@ -3,7 +3,13 @@ import { nameOf, type Workload } from "@drover/lib/definitions/workloads";
 import type { VolumeReport } from "@drover/lib/volume-report";
 import { appFolder, inRegistry } from "../../components/apps/app-folder";
 import { foldersIn, withImages } from "../../components/apps/app-images";
-import { blockVolumesOf, type Settings, settingsFor, withSettings } from "../../components/apps/app-settings";
+import {
+  blockVolumesOf,
+  type Settings,
+  settingsFor,
+  shortName,
+  withSettings,
+} from "../../components/apps/app-settings";
 import { withRegistryImages } from "../../components/apps/install-file";
 import type { Environment } from "../../stacks/environment";
 import { assertValid, awaitPlan, sendPlan } from "../apps/deploy-plan";
@@ -12,6 +18,7 @@ import { planDeployment, summarizeStep } from "../apps/plan";
 import { pushToRegistry } from "../apps/push";
 import type { Cluster } from "../cluster/cluster";
 import { say } from "../terminal/progress";
+import { confirmReplacement, existingVolumes, running } from "./existing";
 import { installedBy, recordedSettings, withRecord } from "./installed";
 import { secretsOf, withSecrets } from "./secrets";
 import { appsOf, type Service, zoneSettings } from "./service";
@@ -76,6 +83,32 @@ async function assertSizesApply(cluster: Cluster, service: Service, given: Setti
   );
 }
 
+/**
+ * The default zones. A cloud's volume cannot leave its zone, which the cluster does not report, so a running app with a
+ * volume gets no new pin.
+ */
+async function defaultZones(
+  cluster: Cluster,
+  service: Service,
+  environment: Environment,
+  given: Settings,
+): Promise<Settings> {
+  const zones = { ...zoneSettings(service, environment) };
+  const current = await running(cluster, service);
+  for (const app of appsOf(service)) {
+    const key = `${shortName(app.id)}.zone`;
+    if (!zones[key] || settingsFor(app.id, given).zone !== undefined) continue;
+    const [volume] = await existingVolumes(cluster, [app]);
+    if (!volume) continue;
+    if (current.some(({ id }) => id === app.id)) zones[key] = "";
+    else
+      say(
+        `warning: ${nameOf(app)} is pinned to zone ${zones[key]}. If its volume ${volume} is in another, add --set ${key}=<zone>`,
+      );
+  }
+  return zones;
+}
+
 async function withPushedImages(cluster: Cluster, service: Service, workloads: Workload[]): Promise<Workload[]> {
   const folders = foldersIn(workloads.map(({ value }) => value));
   if (appFolder(service.name) === service.folder && !folders.includes(service.name)) {
@@ -94,12 +127,13 @@ export async function installService(
   service: Service,
   { environment, given, timeoutSeconds }: { environment: Environment; given: Settings; timeoutSeconds: number },
 ): Promise<void> {
+  await confirmReplacement(cluster, service);
   await assertSizesApply(cluster, service, given);
-  const workloads = await configured(cluster, service, zoneSettings(service, environment), given);
+  const workloads = await configured(cluster, service, await defaultZones(cluster, service, environment, given), given);
   // A build takes minutes, so reject the definitions first.
   assertValid(await planDeployment(cluster, workloads));
   const plan = await planDeployment(cluster, await withPushedImages(cluster, service, workloads));
-  await sendPlan(cluster, plan);
+  await sendPlan(cluster, plan, timeoutSeconds);
   for (const step of plan.steps) say(summarizeStep(step));
   const dropped = (await cluster.marathon.apps()).filter(
     (app) => installedBy(app) === service.name && !workloads.some(({ id }) => id === app.id),

@@ -6,10 +6,9 @@ import type { Secrets, Variables } from "@drover/lib/marathon/types";
 import type { Settings } from "../../components/apps/app-settings";
 import { withVariables } from "../../operations/workloads/definition";
 import { type JobDefinition, type Variable, withJobVariables } from "../../operations/workloads/job-definition";
-import { tryGet } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
 import { say } from "../terminal/progress";
-import { installedBy } from "./installed";
+import { existingVolumes, isForeign, running } from "./existing";
 import { readService, type Service } from "./service";
 
 export const generateSecret = (): string => randomBytes(24).toString("hex");
@@ -27,13 +26,6 @@ export function withSecrets({ kind, value }: Workload, secrets: Settings): Field
   return withVariables(value, secrets);
 }
 
-/** The service's apps, pods and jobs as the cluster has them. */
-async function running(cluster: ClusterApi, { workloads }: Service): Promise<Workload[]> {
-  const members = workloads.filter(({ kind }) => kind !== "group");
-  const values = await Promise.all(members.map(({ kind, id }) => tryGet(cluster, kind, id)));
-  return members.flatMap((member, i) => (values[i] ? { ...member, value: values[i] } : []));
-}
-
 const valueIn = (workloads: readonly Workload[], variable: string): string | undefined =>
   workloads.map(({ value }) => variablesOf(value)[variable]).find((value) => value !== undefined);
 
@@ -46,17 +38,32 @@ async function copied(cluster: ClusterApi, variable: string, from: { service: st
   throw new Error(`${from.service} runs without ${from.variable}, so ${variable} is unknown. ${howToPass(variable)}`);
 }
 
-async function keptOrGenerated(cluster: ClusterApi, service: Service, variable: string): Promise<string> {
+/** The value that the service runs with. @throws Error if there is none, but its clients or its data may depend on one */
+export async function secretInUse(
+  cluster: ClusterApi,
+  service: Service,
+  variable: string,
+): Promise<string | undefined> {
   const current = await running(cluster, service);
-  const value = valueIn([...service.workloads, ...current], variable);
+  const value = valueIn(current, variable);
   if (value !== undefined) return value;
   // Such an app may have chosen its own password, which its clients use.
-  const foreign = current.find(({ kind, value }) => kind === "app" && installedBy(value) !== service.name);
+  const foreign = current.find((each) => isForeign(each, service));
   if (foreign) {
     throw new Error(
       `${nameOf(foreign)} already runs without ${variable}, and a new value could lock out its clients. ${howToPass(variable)}`,
     );
   }
+  const volumes = current.some(({ kind }) => kind === "app") ? [] : await existingVolumes(cluster, service.workloads);
+  if (volumes.length === 0) return undefined;
+  throw new Error(
+    `the data in ${volumes.join(", ")} may depend on an earlier ${variable}, and a new value could lock out its clients. Use the value that \`drover uninstall\` printed, or choose one. ${howToPass(variable)}`,
+  );
+}
+
+async function keptOrGenerated(cluster: ClusterApi, service: Service, variable: string): Promise<string> {
+  const value = (await secretInUse(cluster, service, variable)) ?? valueIn(service.workloads, variable);
+  if (value !== undefined) return value;
   say(`${service.name}: generating ${variable}`);
   const body = { value: generateSecret() };
   return (await cluster.marathon.call<{ source: string }>("POST", "/v2/secrets", { body })).source;

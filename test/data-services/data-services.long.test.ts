@@ -16,7 +16,7 @@ let cluster: DataCluster;
 beforeAll(async () => {
   cluster = await DataCluster.up();
 }, timeout);
-afterAll(() => DataCluster.down());
+afterAll(() => DataCluster.down(), timeout);
 
 /** Polls with a client, which is expensive to start, while the service recovers. */
 function eventually<T>(what: string, attempt: () => Promise<T>): Promise<T> {
@@ -101,7 +101,7 @@ describe("HDFS and Spark", { timeout }, () => {
   const counts = { the: 2 * lines, herd: lines, crosses: lines, at: lines, ford: lines, ...rivers };
 
   const dfs = (line: string, input?: string) =>
-    eventually(`hdfs dfs ${line}`, () => cluster.exec("hdfs/datanode-2", `hdfs dfs ${line}`, input));
+    eventually(`hdfs dfs ${line}`, () => cluster.exec("hdfs/namenode", `hdfs dfs ${line}`, input));
 
   async function countWords(...options: string[]): Promise<{ counts: unknown; output: string }> {
     const job = readFileSync(join(__dirname, "support", "word-count.py"), "utf8");
@@ -121,7 +121,8 @@ describe("HDFS and Spark", { timeout }, () => {
   }
 
   it("HDFS runs a data node in each zone, not as root", async () => {
-    await cluster.install("hdfs", lightJvm, "datanode.volumeGb=3");
+    // The client's JVM runs in the name node's container.
+    await cluster.install("hdfs", lightJvm, "namenode.mem=768", "datanode.volumeGb=3");
     expect(await zonesOf([1, 2, 3].map((n) => `hdfs/datanode-${n}`))).toEqual(["a", "b", "c"]);
     expect(await cluster.userOf("hdfs/namenode")).toBe("hdfs");
     expect((await cluster.drover("volumes", [])).stdout).toMatch(/hdfs_3 +3 GB/);
@@ -211,9 +212,9 @@ describe("other services", { timeout }, () => {
     };
     writeFileSync(join(folder, "app.json"), JSON.stringify(definition));
     writeFileSync(join(folder, "install.yaml"), "secrets: { TOKEN: generate }");
-    const install = (version: number) => {
+    const install = (version: number, ...settings: string[]) => {
       writeFileSync(join(folder, "Dockerfile"), `FROM debian:trixie-slim\nENV VERSION=${version}\n`);
-      return cluster.install("selftest-notes");
+      return cluster.install("selftest-notes", ...settings);
     };
     await install(1);
     const token = await cluster.exec("selftest-notes", "echo $TOKEN | tee /data/note");
@@ -221,8 +222,9 @@ describe("other services", { timeout }, () => {
     expect((await install(1)).output).toContain("app selftest-notes: unchanged");
     await install(2);
     expect(await cluster.exec("selftest-notes", "echo $VERSION $TOKEN")).toBe(`2 ${token}`);
-    await cluster.uninstall("selftest-notes");
-    await install(2);
+    const { output } = await cluster.uninstall("selftest-notes");
+    await install(2, /TOKEN=[^'\s]+/.exec(output)?.[0] ?? "");
+    expect(await cluster.exec("selftest-notes", "echo $TOKEN")).toBe(token);
     expect(await cluster.exec("selftest-notes", "cat /data/note")).toBe(token);
     await cluster.uninstall("selftest-notes", "--delete-data");
   });
