@@ -77,6 +77,28 @@ for peer in $(grep -ls '^hostname1=.*[a-z]' ${stateFolder}/peers/*); do
 done`);
 }
 
+/**
+ * Gives a server that all others reject their volume definitions, without which it starts no brick. This happens in an upgrade:
+ * GlusterFS 11 drops the option `nfs.disable`, which changes the checksum that peers compare. Bricks are not touched.
+ */
+async function repairRejected(servers: readonly GlusterServer[], deadline: number, progress: Progress): Promise<void> {
+  const rejected: GlusterServer[] = [];
+  for (const server of servers) {
+    await server.pool(deadline);
+    const rejections = (await server.gluster("peer", "status")).match(/^State: Peer Rejected/gm)?.length;
+    if (rejections === servers.length - 1) rejected.push(server);
+  }
+  const source = servers.find((server) => !rejected.includes(server));
+  if (!source) return;
+  const pool = await source.pool(deadline);
+  for (const server of rejected) {
+    const uuid = pool.find(({ address }) => address === server.address)?.uuid;
+    if (!uuid) continue;
+    progress(`copying the volume definitions to ${server.hostname}, which its peers reject`);
+    await restore(server, uuid, source, pool);
+  }
+}
+
 const pollMs = 300;
 
 /**
@@ -90,6 +112,7 @@ export async function formPool(
   progress: Progress,
 ): Promise<GlusterServer> {
   for (const server of servers) await identifyPeersByAddress(server, servers);
+  await repairRejected(servers, deadline, progress);
   const views = () =>
     Promise.all(servers.map(async (server) => ({ address: server.address, peers: await server.pool(deadline) })));
   const plan = planPool(await views());

@@ -65,7 +65,11 @@ it("an update adds a Debian 13 server with an empty disk to the mixed pool", asy
 
 it("the last server follows, and a Debian 12 client keeps its mount", async () => {
   await replaceWithDebian13(3, false);
-  await expectHealthyPool(3);
+  await until("the handshake with both peers", 60, async () => {
+    const peers = await machines.run(3, "gluster peer status");
+    return peers.match(/Peer (Rejected|in Cluster) \(Connected\)/g)?.length === 2 || undefined;
+  });
   await converge();
+  await expectHealthyPool(3);
   expect(await machines.run(client, "cat /mnt/gv0/log")).toBe("1\n2\n3");
 });
