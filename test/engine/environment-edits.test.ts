@@ -10,6 +10,9 @@ import { testProject } from "./support/test-project";
 
 const holdsData = /:(Volume|BlockVolume|GlusterVolume|MarathonApp)::/;
 
+/** The data guards must hold by themselves. */
+const withoutPolicies = "  drover:policy: { previewFirst: false }\n";
+
 it("plain `pulumi preview` of an edited file fails, or deletes no data", async () => {
   const original = environmentWithData("openstack");
   const project = await testProject("shop", (parse(original) as { config: Record<string, unknown> }).config);
@@ -27,7 +30,7 @@ it("plain `pulumi preview` of an edited file fails, or deletes no data", async (
     ...fc.sample(fc.constantFrom(...editsOf(original).filter(({ slip }) => slip === "delete")), { seed, numRuns: 2 }),
   ];
   for (const edit of edits) {
-    writeFileSync(file, `${salt}${edited(original, [edit])}`);
+    writeFileSync(file, `${salt}${edited(original, [edit]).trimEnd()}\n${withoutPolicies}`);
     const { ok, output } = await project.run("preview", "--json");
     if (!ok && edit !== harmless) {
       expect(output).toMatch(/cannot be used|without deleting data|invalid YAML file/);
