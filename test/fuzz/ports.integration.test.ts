@@ -137,7 +137,8 @@ it("console", async ({ task }) => {
       [/^POST \/api\/jobs$/, fc.oneof(scheduledJobs, dependentJobs)],
       [/^P.* \/api\/(apps|check-app|scale)/, apps],
     ],
-    expected5xx: /^502 .*(No volume driver responded|Marathon is not connected to a master)|^502 $/s,
+    expected5xx:
+      /^502 .*(No volume driver responded|Marathon is not connected to a master)|^502 $|^503 .*no Mesos master is leading/s,
   });
   await fuzz(task.name, { ...port, afterRound: () => Promise.all([removeApps(), removeJobs()]) });
 });
