@@ -1,6 +1,6 @@
 // Compiles everything in dist/. cli/prepare.cjs runs this before the package is packed.
 import { allImages } from "../images/catalogue";
-import { azureSdkTarget } from "../init/azure/credentials";
+import { cloudSdkTargets } from "../init/clouds";
 import { compile } from "./compile";
 import { commandTarget, dockerPluginTarget, libraryTargets, providerTarget, pulumiTargets } from "./targets";
 import { compileTypes } from "./types";
@@ -11,7 +11,7 @@ async function compilePackage(): Promise<void> {
     commandTarget,
     providerTarget,
     dockerPluginTarget,
-    azureSdkTarget,
+    ...cloudSdkTargets,
     ...libraryTargets,
     ...pulumiTargets,
     ...programs,

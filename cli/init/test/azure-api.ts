@@ -5,7 +5,7 @@ import { FeatureClient } from "@azure/arm-features";
 import { KnownIPAllocationMethod, KnownPublicIPAddressSkuName, NetworkManagementClient } from "@azure/arm-network";
 import { ResourceManagementClient } from "@azure/arm-resources";
 import { SubscriptionClient } from "@azure/arm-resources-subscriptions";
-import { ArmApi, noCredential, operationsOf } from "@drover/lib/test/arm-api";
+import { ArmApi, noCredential, operationsOf } from "@drover/lib/test/azure/arm-api";
 
 /** The parts of Resource Manager's API that `init` uses. */
 export async function initApi(): Promise<ArmApi> {

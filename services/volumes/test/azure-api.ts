@@ -1,5 +1,5 @@
 import * as compute from "@azure/arm-compute";
-import { ArmApi, type Exchange, noCredential, operationsOf } from "@drover/lib/test/arm-api";
+import { ArmApi, type Exchange, noCredential, operationsOf } from "@drover/lib/test/azure/arm-api";
 import type { MockAzure } from "./mock-azure";
 
 /** The parts of Resource Manager's API that the volume driver uses. */

@@ -1,7 +1,7 @@
 import { ComputeManagementClient } from "@azure/arm-compute";
 import { createDefaultHttpClient, type HttpClient } from "@azure/core-rest-pipeline";
 import { ManagedIdentityCredential } from "@azure/identity";
-import type { Exchange } from "@drover/lib/test/arm-api";
+import type { Exchange } from "@drover/lib/test/azure/arm-api";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { driverApi } from "../../test/azure-api";
 import { group, MockAzure } from "../../test/mock-azure";
