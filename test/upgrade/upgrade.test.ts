@@ -123,7 +123,7 @@ describe.each(releases)("a cluster created by $commit", (release) => {
         for (const { hostname } of cluster.outputs.machines) {
           const machine = await docker("ps", "--filter", `name=drover-${stack}-${hostname}$`, "--format", label);
           const containers = await cluster.on(hostname, `docker ps --format '${label}'`);
-          expect(new Set([machine, ...containers.split("\n")]), hostname).toEqual(new Set([level]));
+          expect(new Set(`${machine}${containers}`.trimEnd().split("\n")), hostname).toEqual(new Set([level]));
         }
       });
 
@@ -136,7 +136,7 @@ describe.each(releases)("a cluster created by $commit", (release) => {
         await expectNoLoss(cluster, await underLoad(cluster, "reboots", patch));
 
         for (const machine of outdated) {
-          expect(await cluster.on(machine, `[ ! -e /run/reboot-required ]; ${installedVersion}`)).toBe("2");
+          expect(await cluster.on(machine, `[ ! -e /run/reboot-required ]; ${installedVersion}`)).toBe("2\n");
         }
         expect(await status()).toMatch(new RegExp(`patch level +${patchDate}, \\d+ days? old(?!;)`));
       });
