@@ -58,7 +58,7 @@ it(
   async () => {
     page = await newVisitor(browser, `${proxy.url}/#/machines`);
     await logIn(page, { ...owner, password: "wrong" });
-    await page.getByRole("alert").getByText("The user or the password is wrong").waitFor();
+    await page.getByRole("alert").getByText("Invalid user name or password").waitFor();
     expect(await accessibilityViolations(page)).toEqual([]);
     await logIn(page, owner);
     await page.getByRole("heading", { name: "Machines" }).waitFor();

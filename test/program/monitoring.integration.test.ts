@@ -22,12 +22,14 @@ it("turning monitoring on changes no machine, and keeps credentials secret", asy
   const before = await build("secure");
   const after = await build("secure", { ...shipped("secure"), ...on });
   expect([...after.resources.keys()].filter((key) => !before.resources.has(key) && !monitoring.test(key))).toEqual([]);
-  expect([...new Set(changed(before, after).map((name) => name.replace(/-ops\d+$/, "")))]).toEqual([
+  expect([...new Set(changed(before, after).map((name) => name.replace(/-ops\d+$|^ops\d+-/, "")))]).toEqual([
     "chronos",
     "config-server",
     "console",
     "edge",
     "haproxy",
+    // The files include the list of images that the clean-up spares.
+    "secrets",
     "ready",
   ]);
   expect(ofType(after, "drover:index:InstalledService").get("node-exporter-slave-000")?.inputs.images).toEqual([

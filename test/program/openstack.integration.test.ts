@@ -221,7 +221,7 @@ describe("without Octavia", async () => {
     const priorities = cores.map((hostname) => {
       expect(ports.get(hostname).allowedAddressPairs).toEqual([{ ipAddress: "10.77.0.2" }]);
       const text = userData(instances(own).get(hostname));
-      expect(text).toContain("apt-get install -qy keepalived");
+      expect(text).toMatch(/apt-get install .* keepalived/);
       return Number(/priority (\d+)/.exec(text)?.[1]);
     });
     expect(new Set(priorities).size).toBe(3);

@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Built, build, shipped } from "./program";
 
-/** The resources that list all slaves: the readiness check and the rolling update plan. */
-const ofAll = ["drover:index:ClusterReady::ready", "drover:index:RollingUpdate::slaves"];
+/** The resources that list all slaves: the readiness check, the rolling update plan, and the metric for missing slaves. */
+const ofAll = /^drover:index:(ClusterReady::ready|RollingUpdate::slaves|InstalledService::expected-slaves-ops\d+)$/;
 
 /** What belongs to a pool: its slaves, its server group, its scale set. */
-const ofPool = (key: string) => /::(slave-\d+|pool-[a-z]+)(-|$)/.test(key);
+const ofPool = (key: string) => /::(node-exporter-)?(slave-\d+|pool-[a-z]+)(-|$)/.test(key);
 
 /** Arbitrary pools. `slave` is numbered from 0, and the others from 100, 200 and so on. */
 const pools = fc.record({
@@ -31,7 +31,7 @@ function configured(
 function rest({ resources }: Built): Map<string, unknown> {
   return new Map(
     [...resources]
-      .filter(([key]) => !ofPool(key) && !ofAll.includes(key) && !key.endsWith("::app-registry"))
+      .filter(([key]) => !ofPool(key) && !ofAll.test(key) && !key.endsWith("::app-registry"))
       .sort(([a], [b]) => (a < b ? -1 : 1)),
   );
 }
