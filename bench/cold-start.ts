@@ -69,8 +69,7 @@ export async function coldStart(): Promise<number> {
     const rows = [
       row("node modules", ended["node modules"] ?? Number.NaN),
       row("Pulumi toolchain", between("state folder", "Pulumi toolchain"), limits.toolchain),
-      row("base image", between("Pulumi plugins", "base image")),
-      row("images", between("base image", "images")),
+      row("images, with their base images", between("Pulumi plugins", "images")),
       row("drover up, total", ready, limits.ready),
     ];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);

@@ -89,7 +89,7 @@ async function staleness(cluster: Cluster, server: string): Promise<Measured[]> 
   const row = (what: string, times: number[]): Measured => {
     return { what: `${what}, slowest of ${moves}`, unit: "s", drover: Math.max(0, ...times) / 1000, limit: 2 };
   };
-  return [row("from a running task to its name", found), row("from its end to the name's", gone)];
+  return [row("task started until its name resolves", found), row("task stopped until its name is removed", gone)];
 }
 
 /** Sends queries at a steady rate with dnsperf. */
@@ -116,9 +116,9 @@ async function answerTimes(server: string, names: readonly string[]): Promise<Me
   const seconds = Number(/Run time \(s\): +([\d.]+)/.exec(printed)?.[1]);
   const slow = times.sort((a, b) => a - b)[Math.ceil(all * 0.99) - 1] ?? Number.NaN;
   return [
-    { what: "load: questions a second", unit: "requests", drover: all / seconds },
-    { what: "load: 99 of 100 answered within", unit: "ms", drover: slow, limit: 5 },
-    { what: "load: lost", unit: "requests", drover: all - times.length, limit: 0 },
+    { what: "load: queries per second", unit: "requests", drover: all / seconds },
+    { what: "load: p99 latency", unit: "ms", drover: slow, limit: 5 },
+    { what: "load: lost queries", unit: "requests", drover: all - times.length, limit: 0 },
   ];
 }
 

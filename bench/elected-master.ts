@@ -59,8 +59,8 @@ export function electedMaster(): Promise<number> {
     const slowest = Math.max(...rounds.map(({ ms }) => ms));
     const wrong = rounds.reduce((sum, round) => sum + round.wrong, 0);
     const rows: Measured[] = [
-      { what: `from an election to the alias, slowest of ${kills}`, unit: "s", drover: slowest / 1000, limit: 1 },
-      { what: "answers of a master that is not elected", unit: "requests", drover: wrong, limit: 0 },
+      { what: `election until the alias follows, slowest of ${kills}`, unit: "s", drover: slowest / 1000, limit: 1 },
+      { what: "responses from a standby master", unit: "requests", drover: wrong, limit: 0 },
     ];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
     return rows.some(missesTarget) ? 1 : 0;

@@ -17,8 +17,8 @@ const stack = "local";
 const limits = {
   readySeconds: 40,
   readyRatio: 1.15,
-  secondUpSeconds: 4,
-  oneMoreSeconds: 12,
+  unchangedUpSeconds: 4,
+  scaleOutSeconds: 12,
   downSeconds: 15,
   memoryMb: 1400,
 };
@@ -43,19 +43,26 @@ const plain = (command: string, folder: string) =>
 async function measureDrover(folder: string) {
   const config = readFileSync(configFile(stack), "utf8");
   try {
-    const ready = await seconds("up, images warm", () => npm("up"));
-    const secondUp = await seconds("second up", pulumiUp);
+    const ready = await seconds("up, images built", () => npm("up"));
+    const unchangedUp = await seconds("up, no changes", pulumiUp);
     const memory = await totalMb(stack);
     const exported = await pulumi(["stack", "export", "--show-secrets", "-s", stack]);
     const { deployment } = JSON.parse(exported) as { deployment: { resources: StateResource[] } };
-    const made = await outputs(stack);
-    writePlainInputs(folder, deployment.resources, made);
-    const slaves = made.machines.filter(({ role }) => role === "slave").length;
+    const values = await outputs(stack);
+    writePlainInputs(folder, deployment.resources, values);
+    const slaves = values.machines.filter(({ role }) => role === "slave").length;
     await pulumi(["config", "set", "slaves", String(slaves + 1), "-s", stack]);
-    const oneMore = await seconds("one slave more", pulumiUp);
+    const scaleOut = await seconds("add a slave", pulumiUp);
     await pulumi(["config", "set", "slaves", String(slaves), "-s", stack]);
-    const oneLess = await seconds("one slave less", pulumiUp);
-    return { ready, secondUp, memory, oneMore, oneLess, down: await seconds("down", () => npm("down", "--", "--yes")) };
+    const scaleIn = await seconds("remove a slave", pulumiUp);
+    return {
+      ready,
+      unchangedUp,
+      memory,
+      scaleOut,
+      scaleIn,
+      down: await seconds("down", () => npm("down", "--", "--yes")),
+    };
   } finally {
     await npm("down", "--", "--yes");
     writeFileSync(configFile(stack), config);
@@ -88,26 +95,26 @@ export async function firstLight(): Promise<number> {
       `${stack} is running, but this benchmark creates and deletes it: run \`drover down ${stack}\` first`,
     );
   }
-  const setUpAgain = await seconds("set-up, nothing to do", () => npm("setup"));
+  const setUpAgain = await seconds("set-up, no changes", () => npm("setup"));
   const folder = mkdtempSync(join(tmpdir(), "drover-bench-"));
   try {
     const drover = await measureDrover(folder);
     const script = await measurePlain(folder);
-    const row = (what: string, ours: number, plainly?: number, limit?: number): Measured => {
-      return { what, unit: what.startsWith("memory") ? "MB" : "s", drover: ours, plain: plainly, limit };
+    const row = (what: string, ours: number, baseline?: number, limit?: number): Measured => {
+      return { what, unit: what.startsWith("memory") ? "MB" : "s", drover: ours, plain: baseline, limit };
     };
     const rows: Measured[] = [
-      row("set-up, nothing to do", setUpAgain),
-      row("up until ready, images warm", drover.ready, script.ready, limits.readySeconds),
+      row("set-up, no changes", setUpAgain),
+      row("up, images built", drover.ready, script.ready, limits.readySeconds),
       {
-        what: "the same, against the script",
+        what: "  ratio to the script",
         unit: "times",
         drover: drover.ready / script.ready,
         limit: limits.readyRatio,
       },
-      row("second up, nothing to do", drover.secondUp, undefined, limits.secondUpSeconds),
-      row("one slave more", drover.oneMore, undefined, limits.oneMoreSeconds),
-      row("one slave less", drover.oneLess),
+      row("up, no changes", drover.unchangedUp, undefined, limits.unchangedUpSeconds),
+      row("add a slave", drover.scaleOut, undefined, limits.scaleOutSeconds),
+      row("remove a slave", drover.scaleIn),
       row("down", drover.down, script.down, limits.downSeconds),
       row("memory of the machines", drover.memory, script.memory, limits.memoryMb),
     ];

@@ -75,7 +75,7 @@ async function measure(marathon: MarathonProcess, instances: number, limit: numb
   await marathon.waitForDeployments(120_000);
   const removed = (performance.now() - removeMs) / 1000;
   return [
-    { what: `app of ${instances}: all run`, unit: "s", drover: running, limit },
-    { what: `app of ${instances}: all gone`, unit: "s", drover: removed },
+    { what: `${instances} instances: started`, unit: "s", drover: running, limit },
+    { what: `${instances} instances: removed`, unit: "s", drover: removed },
   ];
 }

@@ -31,7 +31,7 @@ export async function marathon(): Promise<number> {
     const rows: Measured[] = [];
     for (const [instances, limit] of sizes) {
       const seconds = await untilRunning(first, `app-${instances}`, instances);
-      rows.push({ what: `app of ${instances}: all run`, unit: "s", drover: seconds, limit });
+      rows.push({ what: `${instances} instances: started`, unit: "s", drover: seconds, limit });
       await first.call("DELETE", `/v2/apps/app-${instances}`);
       await first.waitForDeployments(120_000);
     }
@@ -62,7 +62,7 @@ async function takeover(leader: MarathonProcess, next: MarathonProcess): Promise
   const leads = seconds();
   await untilRunning(next, "after", 1);
   return [
-    { what: "leader killed: the next one leads", unit: "s", drover: leads, limit: 5 },
+    { what: "leader killed: a standby leads", unit: "s", drover: leads, limit: 5 },
     { what: "leader killed: a new app runs", unit: "s", drover: seconds(), limit: 8 },
   ];
 }

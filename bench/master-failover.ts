@@ -69,8 +69,8 @@ async function measure({ name, outputs, marathon }: Cluster): Promise<Measured[]
     while (times.length < rounds) times.push(await failOver(coreTargets(name, outputs), command));
     times.sort((a, b) => a - b);
     rows.push(
-      { what: `leader ${how}: all back, median`, unit: "s", drover: times[rounds / 2] ?? Number.NaN },
-      { what: `the same, slowest of ${rounds}`, unit: "s", drover: Math.max(...times), limit },
+      { what: `leader ${how}: full recovery, median`, unit: "s", drover: times[rounds / 2] ?? Number.NaN },
+      { what: `  slowest of ${rounds}`, unit: "s", drover: Math.max(...times), limit },
     );
   }
   return rows;

@@ -179,7 +179,7 @@ export async function mesosScale(): Promise<number> {
     const rows = [...results].flatMap(([size, result]) => rowsOf(size, result));
     rows.push(...growthRows(results));
     rows.push({
-      what: `${largest} agents: leader killed (session ${SESSION_SECONDS} s) until all is back`,
+      what: `${largest} agents: leader killed (session ${SESSION_SECONDS} s) until full recovery`,
       unit: "s",
       drover: failover,
       limit: limits.failoverSeconds,
@@ -198,7 +198,7 @@ function rowsOf(size: number, { registered, running, state, memory }: Measuremen
   const tasks = size * TASKS_PER_AGENT;
   return [
     { what: `${size} agents: registered`, unit: "s", drover: registered },
-    { what: `${tasks} tasks: running, from the last agent on`, unit: "s", drover: running },
+    { what: `${tasks} tasks: running, after the last registration`, unit: "s", drover: running },
     { what: `${tasks} tasks: /state`, unit: "s", drover: state, limit: limits.stateSeconds },
     { what: `${tasks} tasks: memory of the leader`, unit: "MB", drover: memory, limit: limits.memoryMb },
   ];
@@ -214,9 +214,9 @@ function growthRows(results: ReadonlyMap<number, Measurement>): Measured[] {
     ...{ what: `${smallest} to ${largest} agents: ${what}`, unit: "times", drover: factor, limit: limits.growth },
   });
   return [
-    row("registering one", many.registered / few.registered / added),
-    row("starting one task", many.running / few.running / added),
-    row("/state, a task", (many.state / few.state) * (smallest / largest)),
-    row("memory, a task", (many.memory / few.memory) * (smallest / largest)),
+    row("registration time per agent", many.registered / few.registered / added),
+    row("start time per task", many.running / few.running / added),
+    row("/state time per task", (many.state / few.state) * (smallest / largest)),
+    row("memory per task", (many.memory / few.memory) * (smallest / largest)),
   ];
 }

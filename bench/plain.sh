@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# The same cluster by hand: what a careful person would script with docker, ssh and curl, nothing else.
+# The benchmarks' baseline: creates the same cluster with only docker, ssh and curl.
 #
-#   plain.sh up FOLDER     makes it and waits until it is ready
+#   plain.sh up FOLDER     creates it and waits until it is ready
 #   plain.sh down FOLDER   removes it
 #
-# FOLDER is written by first-light.ts from the state of a running stack, so both make the same containers:
+# plain-inputs.ts writes FOLDER from the state of a running stack, so both create the same containers:
 #   settings             shell variables: network, addresses, ports
 #   volumes, seeds       one line each: name; name of the image store and of the volume that is filled from it
 #   containers           one line each: where it runs ("here" or a core machine), its name
-#   container/NAME@WHERE one folder a container: `words`, the arguments of `docker create`, quoted for a shell; files/, put into it,
-#                        or on a core machine `place`, the script that makes what it mounts
-#   ssh-key, ca.pem      the way in
+#   container/NAME@WHERE per container: `words`, the shell-quoted arguments of `docker create`; files/, which is copied into it,
+#                        or on a core machine `place`, the script that creates its mounts
+#   ssh-key, ca.pem      the SSH key and the CA certificate
 set -euo pipefail
 here=$2
 # shellcheck source=/dev/null
 . "$here/settings"
-# Words for `timeout`: no wait is without a limit.
+# The timeout of every wait.
 limit=${limit_seconds:-180}
 
 remote() {
@@ -29,7 +29,7 @@ files_of() {
   (cd "$1/files" && find . -type f -print0 | tar --null --owner=0 --group=0 -T - -cf -)
 }
 
-# make WHERE NAME: creates the container, puts its files in, starts it.
+# make WHERE NAME: creates the container, copies its files and starts it.
 make() {
   local folder="$here/container/$2@$1"
   local words
@@ -51,7 +51,7 @@ seed() {
 until_true() {
   local end=$((SECONDS + limit))
   until "$@" >/dev/null 2>&1; do
-    [ $SECONDS -lt $end ] || { echo "plain.sh: not so after $limit s: $*" >&2; return 1; }
+    [ $SECONDS -lt $end ] || { echo "plain.sh: timed out after $limit s: $*" >&2; return 1; }
     sleep 0.2
   done
 }

@@ -133,7 +133,7 @@ export async function benchPlans(): Promise<number> {
       line(["slaves", "resources", "preview s", "bare s", "ratio", "bare quick", "ratio"]),
       ...rows,
       `\nratio to the bare program at ${thousand.slaves}: ${verdict(ratio, limits.ratio)}\n`,
-      `time a resource at ${thousand.slaves} against ${hundred.slaves}: ${verdict(growth, limits.growth)}\n`,
+      `time per resource at ${thousand.slaves} against ${hundred.slaves}: ${verdict(growth, limits.growth)}\n`,
       `seconds of a plan without changes, ${unchangedSlaves} slaves: ${verdict(unchanged, limits.nothingToDoSeconds)}\n`,
     ].join(""),
   );

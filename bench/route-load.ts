@@ -51,15 +51,15 @@ async function change(cluster: Cluster, changes: AppRequest & { instances: numbe
 /** Simulates a crash, and waits until the process has restarted. */
 async function kill({ name, outputs }: Cluster, host: string | undefined, container: string): Promise<void> {
   const machine = outputs.machines.find(({ address, hostname }) => host === address || host === hostname);
-  if (!machine) throw new Error(`${container} is to be killed on ${host}, which is no machine of the cluster`);
+  if (!machine) throw new Error(`cannot kill ${container}: ${host} is not a machine of the cluster`);
   const connection = await SshConnection.connect(sshTarget(name, outputs, machine));
   try {
     const pid = async () =>
       Number(await connection.exec(`sudo docker inspect -f '{{.State.Pid}}' ${container}`, timeoutMs));
     const killed = await pid();
-    if (!(killed > 0)) throw new Error(`${container} does not run on ${machine.hostname}`);
+    if (!(killed > 0)) throw new Error(`${container} is not running on ${machine.hostname}`);
     await connection.exec(`sudo kill -KILL ${killed}`, timeoutMs);
-    await until(`the return of ${container}`, async () => ![0, killed].includes(await pid()));
+    await until(`the restart of ${container}`, async () => ![0, killed].includes(await pid()));
   } finally {
     connection.close();
   }
@@ -76,7 +76,7 @@ function phases(cluster: Cluster, slave: string): Record<string, () => Promise<v
   const master = async () =>
     (await cluster.request<{ leader_info: { hostname: string } }>("mesos", "/state")).leader_info.hostname;
   return {
-    "nothing happens": () => pause(marginMs),
+    "steady state": () => pause(marginMs),
     "rolling upgrade of 4": () => change(cluster, { instances: 4, env: { VERSION: "2" } }),
     "4 -> 2 -> 8 -> 2": async () => {
       for (const instances of [2, 8, 2]) await change(cluster, { instances });
@@ -89,20 +89,20 @@ function phases(cluster: Cluster, slave: string): Record<string, () => Promise<v
         await until(`reload ${n}`, async () => (await reloadsAt(slave)) > before);
       }
     },
-    "Marathon's leader killed": async () => {
+    "Marathon leader killed": async () => {
       await kill(cluster, (await marathon.leader())?.split(":")[0], "marathon");
       await healthy(cluster, 2);
     },
-    "Mesos's leader killed": async () => {
+    "Mesos leader killed": async () => {
       await kill(cluster, await master(), "mesos-master");
       await until("an elected master", async () => Boolean(await master()));
       // Only a new task proves that Marathon and the slaves have found the new leader.
       await healthy(cluster, 2);
       await change(cluster, { instances: 3 });
     },
-    "the proxy's edge killed": async () => {
+    "route controller killed": async () => {
       await kill(cluster, slave, "edge");
-      await until("the new edge's first reload", async () => (await reloadsAt(slave)) > 0);
+      await until("the new route controller's first reload", async () => (await reloadsAt(slave)) > 0);
     },
   };
 }
@@ -138,11 +138,11 @@ export function routeLoad(): Promise<number> {
           await pause(marginMs);
         });
         slowest = Math.min(slowest, load.perSecond);
-        const what = `${name}, at ${load.perSecond.toFixed(0)} a second: failed${counted(load.failures)}`;
+        const what = `${name}, at ${load.perSecond.toFixed(0)}/s: failed${counted(load.failures)}`;
         rows.push({ what, unit: "requests", drover: load.failures.length, limit: 0 });
       }
       // Zero failures mean nothing if the target rate was not reached.
-      const what = `slowest phase: short of ${perSecond} a second by`;
+      const what = `slowest phase: shortfall from ${perSecond}/s`;
       rows.push({ what, unit: "requests", drover: perSecond - slowest, limit: perSecond / 20 });
     } finally {
       process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);

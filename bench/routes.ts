@@ -54,7 +54,7 @@ async function rendering(): Promise<Measured[]> {
     }
     return [
       { what: "1000 apps, 10000 servers: rendered", unit: "ms", drover: fullMs, limit: 500 },
-      { what: "one of them changed, median of 100", unit: "ms", drover: quantile(changes, 0.5), limit: 20 },
+      { what: "one app changed, median of 100", unit: "ms", drover: quantile(changes, 0.5), limit: 20 },
     ];
   } finally {
     rmSync(dir, { recursive: true });
@@ -85,7 +85,7 @@ async function newServers(slave: SmallSlave): Promise<Measured[]> {
   agent.destroy();
   return [
     { what: "100 apps: event to new server, median", unit: "ms", drover: quantile(times, 0.5) },
-    { what: "the same, 99 of 100", unit: "ms", drover: quantile(times, 0.99), limit: 50 },
+    { what: "  p99", unit: "ms", drover: quantile(times, 0.99), limit: 50 },
   ];
 }
 

@@ -13,7 +13,7 @@ async function write(slave: TestSlave, target: string): Promise<number> {
   const flags = "bs=4M oflag=direct conv=fsync,notrunc";
   const report = await slave.sh(`dd if=/dev/zero of=${target} count=${megabytes / 4} ${flags} 2>&1`);
   const [, bytes, seconds] = /^(\d+) bytes.*copied, ([\d.e-]+) s/m.exec(report) ?? [];
-  if (!bytes || !seconds) throw new Error(`dd said: ${report}`);
+  if (!bytes || !seconds) throw new Error(`unexpected output of dd: ${report}`);
   return Number(bytes) / 1e6 / Number(seconds);
 }
 
