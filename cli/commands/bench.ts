@@ -7,7 +7,7 @@ import { runInTerminal } from "../terminal/run";
 export function addBench(drover: Command): void {
   drover
     .command("bench")
-    .description("Measure, and fail when a limit is broken: docs/benchmarks.md.")
+    .description("Run benchmarks, and fail when a target is missed. See docs/benchmarks.md.")
     .argument("<names...>", "benchmarks; a wrong name shows those there are")
     .addHelpText("after", examples("bench first-light"))
     .action(exitsWith(bench));
