@@ -12,7 +12,7 @@ import { nodeBinary } from "./node-binary";
 export interface ImageSpec {
   /** The folder's name, and the key in images.json. */
   name: string;
-  /** The build context, except for TypeScript, Markdown, tests and browser pages. */
+  /** The folder that the build context is copied from. */
   folder: string;
   /** A TypeScript program, which is added to the context as `<name>.cjs`. */
   program?: Target;

@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 
-/** Folders that are never part of a build context. */
-const skipped = new Set(["node_modules", ".git", ".drover", "dist"]);
+/** These folders differ between hosts, so they are never part of a build context. */
+const skipped = new Set(["node_modules", ".git", ".drover"]);
 
 /** Every file below a folder (or the file itself), sorted, so that digests do not depend on the file system. */
 export function filesBelow(path: string): string[] {
