@@ -15,11 +15,12 @@ import {
 } from "../stacks/cluster-resources";
 import { ConfigurationError, type Environment, settingsOf } from "../stacks/environment";
 import { labelPattern } from "../stacks/patterns";
-import { checkImages } from "./apps/app-images";
+import { checkImages, imageFolders } from "./apps/app-images";
 import { type DeclaredApps, declaredApps } from "./apps/declared-apps";
 import { checkCloud } from "./clouds";
 import { type ClusterArgs, validatedArgs } from "./cluster-args";
 import { dataPlan } from "./data-plan";
+import { assertImagesBuilt } from "./images";
 import { type LocalSetUp, readLocalSetUp } from "./local-setup";
 import { checkRulesInPreview } from "./preview-rules";
 import { type CertificateFiles, readCertificateFiles } from "./proxy/certificate-files";
@@ -140,6 +141,7 @@ function readInputs(
   try {
     const [apps, local] = [declaredApps(environment, (line) => void pulumi.log.warn(line)), readLocalSetUp()];
     checkImages(apps, environment, local);
+    if (!pulumi.runtime.isDryRun()) assertImagesBuilt(environment, local, imageFolders(apps));
     checkCloud(environment);
     return { apps, local, certificateFiles: readCertificateFiles(environment) };
   } catch (error) {

@@ -1,3 +1,4 @@
+import { cloudFacts } from "../stacks/clouds";
 import type { Environment } from "../stacks/environment";
 import { type ImageName, imageNamesOf } from "../stacks/settings/services";
 import type { LocalSetUp } from "./local-setup";
@@ -18,4 +19,19 @@ export function builtImages(environment: Environment, local: LocalSetUp): string
   return imageNamesOf(environment)
     .map((name) => imageOf(name, environment, local))
     .filter((image) => built.has(image));
+}
+
+/**
+ * An update deletes a machine or container before it creates the new one, so a missing image must stop it first.
+ * @param appFolders the folders of apps/ whose images the environment runs
+ * @throws Error when set-up has not built an image that the environment needs
+ */
+export function assertImagesBuilt(environment: Environment, local: LocalSetUp, appFolders: readonly string[]): void {
+  const needed = [
+    ...builtImages(environment, local),
+    ...appFolders.map((folder) => local.appImages[folder]),
+    ...(cloudFacts(environment).isSingleHost ? [local.images.machine, local.store] : []),
+  ];
+  const missing = local.unbuilt?.find((name) => needed.includes(name));
+  if (missing) throw new Error(`${missing} is not built yet, so nothing was changed. Run: drover setup --for ${environment.name}`);
 }

@@ -28,7 +28,7 @@ function fingerprint(environment: Environment, state: State, args: readonly stri
     .map(({ urn, id, modified, pendingReplacement }) => JSON.stringify([urn, id, modified, pendingReplacement]));
   const facts = [
     { ...environment, apps: undefined },
-    { ...images, appImages: undefined },
+    { ...images, appImages: undefined, unbuilt: undefined },
     version,
     digestOf(root, sources),
     machines.sort(),

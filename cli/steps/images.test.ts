@@ -7,7 +7,7 @@ import { pulumiVersion } from "../host/versions";
 import { buildSequences } from "../images/build";
 import { catalogue } from "../images/catalogue";
 import { stackEnvironment } from "../pulumi/stack";
-import { imagesUsedBy } from "./images";
+import { imagesUsedBy, unbuiltIn } from "./images";
 
 const names = (specs: readonly { name: string }[]) => specs.map(({ name }) => name);
 
@@ -25,6 +25,16 @@ it("builds images that share Node.js in turn, and the slowest images first", () 
   expect(sequences.flat().sort()).toEqual(names(catalogue).sort());
   expect(sequences.find((sequence) => sequence.includes("marathon"))).toContain("edge");
   expect(sequences.slice(0, 4).flat()).toEqual(expect.arrayContaining(["mesos", "machine", "zookeeper"]));
+});
+
+it("records an image as unbuilt until set-up has built it", () => {
+  const host = { clone: "", cgroupVersion: 1, appImages: {} } as const;
+  const old = { ...host, store: "store-1", images: { mesos: "mesos:1", edge: "edge:1" } };
+  const next = { ...host, store: "store-2", images: { mesos: "mesos:1", edge: "edge:2" } };
+  const previewed = { ...next, unbuilt: unbuiltIn(next, old, []) };
+  expect(previewed.unbuilt).toEqual(["edge:2", "store-2"]);
+  expect(unbuiltIn(next, previewed, [])).toEqual(["edge:2", "store-2"]);
+  expect(unbuiltIn(next, previewed, ["edge:2"])).toEqual(["store-2"]);
 });
 
 it("uses one version of Pulumi for the CLI, its Go module and the SDK", () => {

@@ -2,14 +2,14 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { imageFolders } from "../../components/apps/app-images";
 import { declaredApps } from "../../components/apps/declared-apps";
-import type { LocalSetUp } from "../../components/local-setup";
+import { type LocalSetUp, projectPatchLevel } from "../../components/local-setup";
 import { version } from "../../package.json";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { imageNamesOf, optionalImageNames } from "../../stacks/settings/services";
 import { writeAtomically } from "../compile/stamp";
 import { dockerInfo } from "../host/docker-info";
-import { cacheDir, imagesFile, stateDir } from "../host/paths";
+import { cacheDir, imagesFile, root, stateDir } from "../host/paths";
 import { buildImages, hasImages } from "../images/build";
 import { appImage, catalogue, type ImageSpec } from "../images/catalogue";
 import { keptImageDays, removeOldImages } from "../images/old-images";
@@ -47,13 +47,16 @@ function storedImages(references: Readonly<Record<string, string>>): StoredImage
   return catalogue.filter(({ stored }) => stored).map(({ name, tag }) => ({ reference: references[name] ?? "", tag }));
 }
 
+const readRecorded = () => JSON.parse(readText(imagesFile) ?? "{}") as Partial<LocalSetUp>;
+
 /** What the Pulumi program needs to know. Only machines on Docker make this query the engine. */
 async function describe(environment?: Environment): Promise<LocalSetUp> {
-  const previous = JSON.parse(readText(imagesFile) ?? "{}") as Partial<LocalSetUp>;
+  const previous = readRecorded();
   const images = await referencesOf(catalogue);
   const cgroupVersion = async () => ((await dockerInfo()).CgroupVersion === "2" ? 2 : 1);
   return {
     release: version,
+    patchLevel: projectPatchLevel(root),
     store: storeName(storedImages(images)),
     clone: stateDir,
     cgroupVersion: runsMachines(environment) ? await cgroupVersion() : (previous.cgroupVersion ?? 2),
@@ -62,17 +65,23 @@ async function describe(environment?: Environment): Promise<LocalSetUp> {
   };
 }
 
-function record(setUp: LocalSetUp): void {
-  const text = `${JSON.stringify(setUp, null, 2)}\n`;
-  if (readText(imagesFile) !== text) writeAtomically(imagesFile, text);
-}
-
 const referencesIn = ({ images, appImages }: Partial<LocalSetUp>) =>
   Object.values({ ...images }).concat(Object.values({ ...appImages }));
 
+/** The images and the store of `setUp` that were neither built now nor recorded as built before. */
+export function unbuiltIn(setUp: LocalSetUp, previous: Partial<LocalSetUp>, built: readonly string[]): string[] {
+  const earlier = [...referencesIn(previous), previous.store].filter((name = "") => !previous.unbuilt?.includes(name));
+  return [...referencesIn(setUp), setUp.store].filter((name) => !built.includes(name) && !earlier.includes(name));
+}
+
+function record(setUp: LocalSetUp, built: readonly string[]): void {
+  const text = `${JSON.stringify({ ...setUp, unbuilt: unbuiltIn(setUp, readRecorded(), built) }, null, 2)}\n`;
+  if (readText(imagesFile) !== text) writeAtomically(imagesFile, text);
+}
+
 /** Protects these images from other projects' clean-up, and removes those that have been unused for long. */
 function claimImages(setUp: LocalSetUp): Promise<void> {
-  const previous = referencesIn(JSON.parse(readText(imagesFile) ?? "{}"));
+  const previous = referencesIn(readRecorded());
   return removeOldImages({
     cacheDir,
     project: stateDir,
@@ -84,7 +93,7 @@ function claimImages(setUp: LocalSetUp): Promise<void> {
 
 /** Writes the image tags for a preview, without building anything. */
 export async function recordImages(environment: Environment): Promise<void> {
-  record(await describe(environment));
+  record(await describe(environment), []);
 }
 
 /** Builds the images of an environment and its apps, and the store that machines on Docker start with. */
@@ -103,7 +112,7 @@ export async function imagesStep(environment?: Environment): Promise<Step> {
     async check() {
       await claimImages(setUp);
       const isReady = (await Promise.all([hasImages(references), hasStore()])).every(Boolean);
-      if (isReady) record(setUp);
+      if (isReady) record(setUp, runsMachines(environment) ? [...references, setUp.store] : references);
       return isReady;
     },
     async apply(note) {
