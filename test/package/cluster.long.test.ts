@@ -1,5 +1,6 @@
 import { cpSync, existsSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
+import { startS3 } from "@drover/lib/test/s3";
 import { expect, it, onTestFinished } from "vitest";
 import { exec } from "../../cli/host/exec";
 import { packageRoot } from "../../cli/host/paths";
@@ -46,9 +47,16 @@ async function useOtherBaseImage(project: UserProject): Promise<void> {
   expect(await id()).not.toBe(before);
 }
 
-it("a tarball runs a cluster, and a second project on the same backend changes nothing", { timeout }, async () => {
+it("a tarball runs a cluster, and a second project on the same S3 backend changes nothing", { timeout }, async () => {
   const [downloads, first, second] = [userProject(), userProject(), userProject()];
-  const shared = { PULUMI_BACKEND_URL: `file://${downloads.folder}`, PULUMI_CONFIG_PASSPHRASE: "shared" };
+  const s3 = await startS3();
+  onTestFinished(() => s3.stop());
+  const shared = {
+    ...s3.variables,
+    AWS_EC2_METADATA_DISABLED: "true",
+    PULUMI_BACKEND_URL: `s3://${s3.bucket}/shop?endpoint=${s3.endpoint}&s3ForcePathStyle=true&awssdk=v1`,
+    PULUMI_CONFIG_PASSPHRASE: "shared",
+  };
   for (const { env } of [first, second]) Object.assign(env, shared);
   await first.install("--ignore-scripts", await pack(downloads.folder));
   await startCluster(first, (...args) => first.drover(...args));
