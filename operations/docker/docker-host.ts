@@ -31,6 +31,8 @@ export class DockerHost {
   /** The address as it was given, for messages. */
   readonly name: string;
   readonly remote: boolean;
+  /** How long a machine may stay silent: at least as long as its SSH options allow. */
+  private readonly unresponsiveMs: number;
   private readonly newAgent: () => ReturnType<typeof createAgent>;
   private agent: ReturnType<typeof createAgent>;
   private connection: Promise<Connection> | undefined;
@@ -40,6 +42,8 @@ export class DockerHost {
     const address = parseAddress(host);
     this.name = address.text;
     this.remote = address.kind === "ssh";
+    const sshSeconds = Number(/ConnectTimeout=(\d+)/.exec(sshOpts.join(" "))?.[1] ?? 0);
+    this.unresponsiveMs = Math.max(CONNECT_TIMEOUT_MS.long, sshSeconds * 1000);
     this.newAgent = () => createAgent(address, sshOpts);
     this.agent = this.newAgent();
   }
@@ -88,14 +92,14 @@ export class DockerHost {
 
   /**
    * Retries until the timeout, because a machine that has just booted refuses connections. An unresponsive machine
-   * always gets the long timeout, so that a busy one does not count as deleted.
+   * always gets the longest timeout, so that a busy one does not count as deleted.
    */
   private async attempt(timeoutMs: number, signal: AbortSignal): Promise<Connection> {
     const started = Date.now();
     let cause: Error | undefined;
     for (;;) {
       try {
-        const leftMs = started + CONNECT_TIMEOUT_MS.long - Date.now();
+        const leftMs = started + this.unresponsiveMs - Date.now();
         const timeout = new ConnectTimeoutError("no response before the timeout");
         const connection = await withDeadline(untilAborted(this.negotiate(), signal), leftMs, timeout);
         this.failure = undefined;
@@ -105,7 +109,7 @@ export class DockerHost {
         // An attempt that timed out has no useful error, so keep the previous one.
         if (!(error instanceof ConnectTimeoutError) || cause === undefined) cause = error as Error;
         const isUnresponsive = cause instanceof ConnectTimeoutError || cause.message.includes("timed out");
-        const waitMs = isUnresponsive ? CONNECT_TIMEOUT_MS.long : timeoutMs;
+        const waitMs = isUnresponsive ? this.unresponsiveMs : timeoutMs;
         const failure = classify(cause, this.name, this.remote, waitMs);
         const isWrongKey = /host key verification failed/i.test(cause.message);
         if (!this.remote || isWrongKey || Date.now() + RETRY_INTERVAL_MS >= started + waitMs) {
