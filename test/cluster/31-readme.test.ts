@@ -1,6 +1,6 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { root } from "../../cli/host/paths";
 import { run, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
@@ -14,11 +14,6 @@ function blocksOf(page: string): string[] {
   return [...text.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block = ""]) => block);
 }
 
-afterAll(async () => {
-  rmSync(join(root, "hello.json"), { force: true });
-  await run("./drover", ["remove", "hello", "--yes"]);
-});
-
 it("the README's first commands lead to a running app", async () => {
   const [commands = ""] = blocksOf("README.md");
   expect(commands).toMatch(/^npm run up .*\n[\s\S]*drover deploy/);
@@ -29,10 +24,12 @@ it("the README's first commands lead to a running app", async () => {
 
 it("the commands of docs/getting-started.md work as written", async () => {
   const commands = blocksOf("docs/getting-started.md");
-  // Fails instead of overwriting a developer's folder of that name.
+  const created = ["web", "hello.json", "ca.pem"].map((name) => join(root, name));
+  expect(created.filter(existsSync), "files that this test would overwrite").toEqual([]);
   mkdirSync(join(root, "web"));
   onTestFinished(async () => {
-    for (const made of ["web", "ca.pem"]) rmSync(join(root, made), { recursive: true, force: true });
+    for (const path of created) rmSync(path, { recursive: true, force: true });
+    await run("./drover", ["remove", "hello", "--yes"]);
     const repository = "/var/lib/registry/docker/registry/v2/repositories/web";
     await succeeded(run("./drover", ["exec", "docker", "--", "rm", "-rf", repository]));
     await docker("rmi", "docker.marathon.mesos:5000/web");

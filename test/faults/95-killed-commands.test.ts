@@ -1,13 +1,14 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { afterAll, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { stackExists } from "../../cli/pulumi/stack";
 import { npm, RunningCommand, run, succeeded } from "../cluster/support/cli";
 import { dockerObjectsOf, runningContainers } from "../cluster/support/engine";
+import { useCopyOf } from "../cluster/support/environment-copy";
 import { isSoak } from "./support/soak";
 
 const kills = isSoak ? 50 : 10;
 
-afterAll(() => npm("down", ["ci", "--yes"]));
+const ci = useCopyOf("ci");
 
 /**
  * Kills a command at a random moment within its usual duration, then runs it again.
@@ -27,15 +28,15 @@ async function killAndRerun(command: string, args: string[], seconds: number): P
 it(`${kills} times \`up\` or \`down\` is killed at a random moment and run again`, {
   timeout: (kills + 4) * 240_000,
 }, async () => {
-  const up = await succeeded(npm("up", ["ci"]));
-  const down = await succeeded(npm("down", ["ci", "--yes"]));
+  const up = await succeeded(npm("up", [ci]));
+  const down = await succeeded(npm("down", [ci, "--yes"]));
   for (let killed = 0; killed < kills; ) {
-    if (await killAndRerun("up", ["ci"], up.seconds)) killed++;
-    expect(Object.keys(await runningContainers("ci"))).toEqual(["front-door", "ops100", "slave-000"]);
-    if (await killAndRerun("down", ["ci", "--yes"], down.seconds)) killed++;
-    expect(await dockerObjectsOf("ci")).toEqual([]);
-    expect(await stackExists("ci")).toBe(false);
-    const programs = () => run("pgrep", ["-af", "cmd/run/index.js .* --stack ci "]).then(({ stdout }) => stdout);
+    if (await killAndRerun("up", [ci], up.seconds)) killed++;
+    expect(Object.keys(await runningContainers(ci))).toEqual(["front-door", "ops100", "slave-000"]);
+    if (await killAndRerun("down", [ci, "--yes"], down.seconds)) killed++;
+    expect(await dockerObjectsOf(ci)).toEqual([]);
+    expect(await stackExists(ci)).toBe(false);
+    const programs = () => run("pgrep", ["-af", `cmd/run/index.js .* --stack ${ci} `]).then(({ stdout }) => stdout);
     await expect.poll(programs, { timeout: 30_000, interval: 500 }).toBe("");
   }
 });

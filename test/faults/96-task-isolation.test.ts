@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { beforeAll, expect, it } from "vitest";
 import { outputs } from "../../cli/pulumi/stack";
 import { agentFolder } from "../../components/core/ports";
 import { type OpenPort, openPorts } from "../../templates/firewall/open-ports";
@@ -55,7 +55,6 @@ beforeAll(async () => {
     `set -e; sed -i 's/169.254.169.254/${metadata}/' ${firewall}; ${firewall} up; ip address replace ${metadata} dev lo`,
   );
 });
-afterAll(() => drover("down", stack, "--yes"));
 
 it("machines listen only on the documented ports", async () => expectDocumentedPorts(stack, await outputs(stack)));
 

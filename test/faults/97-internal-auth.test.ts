@@ -11,7 +11,7 @@ import { configFile, outputs } from "../../cli/pulumi/stack";
 import type { Logins } from "../../components/auth/logins";
 import { ownFrameworks } from "../../stacks/internal-auth";
 import { pulumi, run, succeeded } from "../cluster/support/cli";
-import { docker } from "../cluster/support/engine";
+import { docker, dockerObjectsOf } from "../cluster/support/engine";
 import { Load } from "../cluster/support/load";
 import { demoNginxFile } from "../cluster/support/local";
 import { PublicEndpoint } from "../cluster/support/public-endpoint";
@@ -32,7 +32,6 @@ import {
 
 const drover = (...words: string[]) => succeeded(run("./drover", words, { timeoutSeconds: 1100 }));
 const currentEndpoint = async () => new PublicEndpoint(await outputs(stack));
-const committed = readFileSync(configFile(stack), "utf8");
 
 async function taskIds(): Promise<string[]> {
   const { tasks } = await (await currentEndpoint()).marathon<{ tasks: { id: string }[] }>("/v2/apps/demo-nginx/tasks");
@@ -200,5 +199,5 @@ it("a restored backup keeps its access controls", async () => {
 
 it("`down` deletes the cluster", async () => {
   await drover("down", stack, "--yes");
-  writeFileSync(configFile(stack), committed);
+  expect(await dockerObjectsOf(stack)).toEqual([]);
 });

@@ -10,9 +10,10 @@ import { Logins, type Role } from "../../../components/auth/logins";
 import { deriveMutualTlsCredentials } from "../../../components/auth/mutual-tls";
 import { withZooKeeper } from "../../../operations/zookeeper/access";
 import { run, succeeded } from "../../cluster/support/cli";
+import { useCopyOf } from "../../cluster/support/environment-copy";
 
-/** The environment with `drover:internalAuth`. */
-export const stack = "secure";
+/** An environment with `drover:internalAuth`. */
+export const stack = useCopyOf("secure");
 
 const environment = stackEnvironment(stack);
 
