@@ -99,6 +99,6 @@ it("offers addresses from the pulled configuration, and keeps the last good one"
     async () => (await docker("logs", kea)).includes("rejected the new configuration"),
     20_000,
   );
-  expect(await offered()).toBe("192.0.2.8");
+  expect(await waitFor("an offer", offered, 20_000)).toBe("192.0.2.8");
   expect(await docker("exec", kea, "bash", "-c", "kill -0 $(cat /run/kea/*.pid) && echo healthy")).toBe("healthy");
 }, 90_000);

@@ -1,8 +1,6 @@
-import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { MesosAgent, MesosMaster } from "./mesos-process";
 import { mesosPrograms } from "./mesos-programs";
 import type { ServerProcess } from "./server-process";
@@ -14,7 +12,6 @@ export class TestMesos {
   private readonly frameworks: ServerProcess[] = [];
 
   private constructor(
-    private readonly name: string,
     private readonly programs: string,
     readonly zookeeper: TestZookeeper,
     private master: MesosMaster,
@@ -25,7 +22,7 @@ export class TestMesos {
 
   /**
    * The agents are at 127.0.0.1 and 127.0.0.2, in the racks r1 and r2.
-   * @param name the test suite; containers labelled `drover.test=<name>` are removed on teardown
+   * @param name the test suite
    */
   static async start(name: string): Promise<TestMesos> {
     const directory = mkdtempSync(join(tmpdir(), `${name}-test-`));
@@ -42,7 +39,7 @@ export class TestMesos {
     );
     for (const agent of agents) agent.start();
     const master = await startMaster(programs, zk, directory);
-    const mesos = new TestMesos(name, programs, zookeeper, master, agents, directory);
+    const mesos = new TestMesos(programs, zookeeper, master, agents, directory);
     await mesos.agentsAreActive();
     return mesos;
   }
@@ -88,7 +85,6 @@ export class TestMesos {
     for (const agent of this.agents) await agent.remove();
     await this.master.end("SIGKILL");
     await this.zookeeper.remove();
-    await removeTaskContainers(this.name);
     rmSync(this.directory, { recursive: true, force: true });
   }
 }
@@ -100,13 +96,4 @@ function startMaster(programs: string, zk: string, directory: string): Promise<M
     MESOS_AGENT_PING_TIMEOUT: "1secs",
     MESOS_MAX_AGENT_PING_TIMEOUTS: "2",
   });
-}
-
-/** The agent keeps exited containers for hours, so remove them by their test label. */
-async function removeTaskContainers(name: string): Promise<void> {
-  const run = promisify(execFile);
-  const filters = [`label=drover.test=${name}`, "name=mesos-"].flatMap((filter) => ["--filter", filter]);
-  const { stdout } = await run("docker", ["ps", "-aq", ...filters]);
-  const ids = stdout.split("\n").filter(Boolean);
-  if (ids.length > 0) await run("docker", ["rm", "--force", "--volumes", ...ids]);
 }

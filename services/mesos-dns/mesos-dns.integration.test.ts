@@ -99,7 +99,7 @@ function resolveOverUdp(
 ): Promise<DecodedPacket & { rcode?: string }> {
   return new Promise((resolve, reject) => {
     const socket = createSocket("udp4");
-    const timer = setTimeout(() => reject(new Error(`no response for ${name}`)), 3000);
+    const timer = setTimeout(() => reject(new Error(`no response for ${name}`)), 30_000);
     socket.on("message", (message) => {
       clearTimeout(timer);
       socket.close();

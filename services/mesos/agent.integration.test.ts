@@ -1,4 +1,6 @@
+import { writeFileSync } from "node:fs";
 import { request } from "node:http";
+import { join } from "node:path";
 import { RecordDecoder } from "@drover/lib/mesos/recordio";
 import { MesosAgent, MesosMaster } from "@drover/lib/test/mesos-process";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
@@ -33,7 +35,7 @@ afterEach(({ task }) => {
 });
 
 /** Posts a call that streams a container's output, and returns the output when the container exits. */
-function outputOf(call: object): Promise<string> {
+function outputOf(call: object, onOutput = () => {}): Promise<string> {
   return new Promise((resolve, reject) => {
     const headers = {
       "Content-Type": "application/json",
@@ -51,6 +53,7 @@ function outputOf(call: object): Promise<string> {
         else {
           for (const record of decoder.push(chunk)) {
             text += Buffer.from(JSON.parse(record).data?.data ?? "", "base64");
+            if (text !== "") onOutput();
           }
         }
       });
@@ -81,12 +84,12 @@ test("--firewall_rules blocks the listed paths", async () => {
 test("an attached client receives a container's output", async () => {
   const { container_status } = await commands.run("parent", "exec sleep 600");
   const container_id = { value: "attached", parent: { value: container_status?.container_id?.value } };
-  const command = { value: "for n in $(seq 30); do echo line; sleep 0.1; done", shell: true };
+  const stop = join(agent.workDir, "stop");
+  const command = { value: `until [ -e ${stop} ]; do echo line; sleep 0.1; done`, shell: true };
   const launch_nested_container = { container_id, command, container: { type: "MESOS", tty_info: {} } };
   expect((await agent.call({ type: "LAUNCH_NESTED_CONTAINER", launch_nested_container })).status).toBe(200);
-  expect(await outputOf({ type: "ATTACH_CONTAINER_OUTPUT", attach_container_output: { container_id } })).toContain(
-    "line",
-  );
+  const attach = { type: "ATTACH_CONTAINER_OUTPUT", attach_container_output: { container_id } };
+  expect(await outputOf(attach, () => writeFileSync(stop, ""))).toContain("line");
 }, 60_000);
 
 test("a nested container session streams stdout and stderr", async () => {

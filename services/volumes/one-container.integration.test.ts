@@ -44,6 +44,10 @@ test("containers that start at the same time never run together", async () => {
   const attempts = await Promise.allSettled([1, 2, 3].map(() => slave.run("race", script, "--rm")));
   const outputs = attempts.flatMap((attempt) => (attempt.status === "fulfilled" ? attempt.value : []));
   expect(new Set(outputs)).toEqual(new Set([""]));
+  for (const attempt of attempts) {
+    if (attempt.status === "rejected")
+      expect(attempt.reason.message).toMatch(/cannot mount volume race: .* is using it/);
+  }
 });
 
 test("one container can mount a volume twice, be copied from, be entered and be restarted", async () => {

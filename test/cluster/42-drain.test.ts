@@ -25,7 +25,7 @@ it("slaves are replaced one at a time with no failed request, and register as ne
     "--replace",
     `**docker:index/container:Container::${name}`,
   ]);
-  const load = new Load(cluster.frontDoor, "demo-nginx", 120);
+  const load = new Load(cluster.frontDoor, "demo-nginx", 600);
   const { changes } = await up("slaves replaced", ...machines).finally(() => load.stop());
   expect(load.failures).toEqual([]);
   expect(changes).toEqual(expect.arrayContaining(["replaced Container slave-000", "replaced Container slave-001"]));
@@ -37,7 +37,7 @@ it("slaves are replaced one at a time with no failed request, and register as ne
 it("`drain` empties a slave with no failed request, and `undrain` returns it to service", async () => {
   const [stays, drained] = ["10.76.0.20", "10.76.0.21"];
   const hostname = cluster.hostnameOf(drained);
-  const load = new Load(cluster.frontDoor, "demo-nginx", 120);
+  const load = new Load(cluster.frontDoor, "demo-nginx", 600);
   try {
     await succeeded(run("./drover", ["drain", hostname])).finally(() => load.stop());
     expect(load.failures).toEqual([]);

@@ -57,13 +57,14 @@ it("no secret appears in a command line or the output of an update", async () =>
   const ended = update.finally(() => {
     running = false;
   });
-  let samples = 0;
+  let hasSeenPulumi = false;
   while (running) {
-    expect(leaks(await exec("ps", ["-eww", "-o", "args"], { timeoutMs: 10_000 }))).toEqual([]);
-    samples++;
+    const commands = await exec("ps", ["-eww", "-o", "args"], { timeoutMs: 10_000 });
+    expect(leaks(commands)).toEqual([]);
+    hasSeenPulumi ||= commands.includes(`pulumi up --yes --stack ${stack}`);
     await delay(100);
   }
-  expect(samples).toBeGreaterThan(5);
+  expect(hasSeenPulumi).toBe(true);
   expect(leaks((await succeeded(ended)).output)).toEqual([]);
 });
 

@@ -97,7 +97,7 @@ it("a web farm serves its sites from the shared volume on two slaves", async () 
 
 it("adding a site with a rolling restart interrupts no other site", async () => {
   const before = (await farm()).tasks.map(({ id }) => id);
-  const load = new Load(cluster.frontDoor, "one", 240);
+  const load = new Load(cluster.frontDoor, "one", 900);
   await addSite("two");
   await cluster.frontDoor.marathon("/v2/apps/apache2", { method: "PUT", body: apache2(["one", "two"]) });
   const after = await whole();

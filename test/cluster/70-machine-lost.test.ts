@@ -28,7 +28,7 @@ it("losing a core machine fails at most the request in flight, and `up` recreate
   const before = await runningContainers(stack);
   const lost = (await leaders()).mesos;
   const tasks = (await cluster.tasks()).map(({ id }) => id).sort();
-  const load = new Load(cluster.frontDoor, "demo-nginx", 240);
+  const load = new Load(cluster.frontDoor, "demo-nginx", 600);
 
   await docker("rm", "-f", `drover-${stack}-${lost}`);
   await until(`leaders on machines other than ${lost}`, 120, async () => {

@@ -3,8 +3,7 @@ import type { PublicEndpoint } from "./public-endpoint";
 
 const pauseMs = 100;
 
-/** Timeout of one request. */
-const patienceSeconds = 10;
+const requestTimeoutSeconds = 10;
 
 /** Requests an app repeatedly through the load balancer, each time on a new connection. */
 export class Load {
@@ -23,7 +22,7 @@ export class Load {
       const started = Date.now();
       this.requests++;
       try {
-        const { status } = await endpoint.request(app, "/", { timeoutSeconds: patienceSeconds });
+        const { status } = await endpoint.request(app, "/", { timeoutSeconds: requestTimeoutSeconds });
         if (status !== 200) this.failures.push(`${new Date(started).toISOString()} status ${status}`);
       } catch (error) {
         this.failures.push(`${new Date(started).toISOString()} ${(error as Error).message}`);
@@ -31,6 +30,8 @@ export class Load {
       this.slowestMs = Math.max(this.slowestMs, Date.now() - started);
       await delay(pauseMs);
     }
+    // Otherwise "no request failed" would also hold for the time without requests.
+    if (!this.stopped) this.failures.push(`${new Date().toISOString()} the load timed out before it was stopped`);
   }
 
   /** Stops after the request in flight. */

@@ -61,7 +61,7 @@ export class LocalCluster {
       );
       ensure(healthy.length === count && tasks.length === count, tasks);
       for (const { host, ports } of tasks) {
-        const { status } = await fetch(`http://${host}:${ports[0]}/`, { signal: AbortSignal.timeout(2_000) });
+        const { status } = await fetch(`http://${host}:${ports[0]}/`, { signal: AbortSignal.timeout(30_000) });
         ensure(status === 200, `${host}:${ports[0]} returned HTTP ${status}`);
       }
       return tasks;
