@@ -44,7 +44,7 @@ test.each<[string, Record<string, unknown>]>([
 
 test("rejects a file that is not a definition, naming the key, file and path", () => {
   expect(() => declare("package.json")).toThrow(
-    'drover:apps.one.definition: "package.json" is not allowed; package.json:1: expected',
+    'drover:apps.one.definition: "package.json" is invalid; package.json:1: expected',
   );
 });
 

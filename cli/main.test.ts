@@ -56,7 +56,7 @@ it.each([
   ["scale web some", 2, "it must be a whole number from 0"],
   ["apps -e cii", 2, 'there is no environment "cii", did you mean ci?'],
   ["ssh marss/ops100", 2, 'there is no environment "marss"'],
-  ["init --cloud aws prod", 2, "it must be: one of docker, azure, openstack"],
+  ["init --cloud aws prod", 2, "it must be one of docker, azure, openstack"],
   ["up --refresh", 2, "unknown option '--refresh'"],
   ["", 2, "Usage: drover"],
 ])("`drover %s` ends with %i and touches nothing", async (line, code, words) => {

@@ -1,6 +1,6 @@
 import { cloudFacts } from "../stacks/clouds";
 import type { Environment } from "../stacks/environment";
-import { checkEngine, platformProblem } from "./host/computer";
+import { checkEngine, platformProblem } from "./host/platform";
 import { checkArchitecture } from "./images/mesos-library";
 import { baseImageStep } from "./steps/base-image";
 import { checkCloudSdk, cloudPlugin } from "./steps/cloud-plugin";

@@ -33,5 +33,6 @@ export function assertImagesBuilt(environment: Environment, local: LocalSetUp, a
     ...(cloudFacts(environment).isSingleHost ? [local.images.machine, local.store] : []),
   ];
   const missing = local.unbuilt?.find((name) => needed.includes(name));
-  if (missing) throw new Error(`${missing} is not built yet, so nothing was changed. Run: drover setup --for ${environment.name}`);
+  if (missing)
+    throw new Error(`${missing} is not built yet, so nothing was changed. Run: drover setup --for ${environment.name}`);
 }

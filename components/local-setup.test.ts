@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { imageNames, optionalImageNames } from "../stacks/settings/services";
 import { environmentOf } from "../stacks/environment";
+import { imageNames, optionalImageNames } from "../stacks/settings/services";
 import { assertImagesBuilt } from "./images";
 
 const images = Object.fromEntries([...imageNames, ...optionalImageNames, "machine"].map((name) => [name, `${name}:1`]));

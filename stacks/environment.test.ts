@@ -27,7 +27,7 @@ describe("an invalid configuration", () => {
     [
       "DHCP without a repository",
       { "drover:dhcp": "true" },
-      "drover:dhcp: true is not allowed; its configuration comes from a repository: name one in configRepository.url",
+      "drover:dhcp: true is invalid; its configuration comes from a repository: name one in configRepository.url",
     ],
     [
       "an unknown key",
@@ -44,23 +44,23 @@ describe("an invalid configuration", () => {
       { "drover:limits": '{"zokeeper":{}}' },
       "drover:limits.zokeeper: unknown key, did you mean zookeeper?",
     ],
-    ["too few slaves", { "drover:slaves": "-1" }, "drover:slaves: -1 is not allowed; it must be: 0 or more"],
+    ["too few slaves", { "drover:slaves": "-1" }, "drover:slaves: -1 is invalid; it must be 0 or more"],
     [
       "a fractional number of slaves",
       { "drover:slaves": "1.5" },
-      "drover:slaves: 1.5 is not allowed; it must be: a whole number",
+      "drover:slaves: 1.5 is invalid; it must be a whole number",
     ],
-    ["a word for a number", { "drover:slaves": "two" }, 'drover:slaves: "two" is not allowed; it must be: a number'],
-    ["two core machines", { "drover:core": '{"a":{"id":1},"b":{"id":2}}' }, "it must be: 1, 3 or 5 machines"],
+    ["a word for a number", { "drover:slaves": "two" }, 'drover:slaves: "two" is invalid; it must be a number'],
+    ["two core machines", { "drover:core": '{"a":{"id":1},"b":{"id":2}}' }, "it must be 1, 3 or 5 machines"],
     [
       "a duplicate id",
       { "drover:core": '{"a":{"id":1},"b":{"id":1},"c":{"id":2}}' },
-      "it must be: machines with different ids",
+      "it must be machines with different ids",
     ],
     [
       "a core machine named like a slave",
       { "drover:core": '{"slave-000":{"id":1}}' },
-      "it must be: names other than slave-",
+      "it must be names other than slave-",
     ],
     [
       "a network too small",
@@ -75,24 +75,20 @@ describe("an invalid configuration", () => {
     [
       "a network with host bits",
       { "drover:network": '{"subnet":"10.1.0.1/24"}' },
-      'drover:network.subnet: "10.1.0.1/24" is not allowed; it must be: an IPv4 network',
+      'drover:network.subnet: "10.1.0.1/24" is invalid; it must be an IPv4 network',
     ],
     [
       "a space in the domain",
       { "drover:domain": "my cluster.test" },
-      'drover:domain: "my cluster.test" is not allowed; it must be: a DNS domain',
+      'drover:domain: "my cluster.test" is invalid; it must be a DNS domain',
     ],
-    ["an unknown cloud", { "drover:cloud": "mars" }, 'drover:cloud: "mars" is not allowed; it must be: one of docker'],
+    ["an unknown cloud", { "drover:cloud": "mars" }, 'drover:cloud: "mars" is invalid; it must be one of docker'],
     [
       "a longer session than ZooKeeper grants",
       { "drover:volumes": '{"graceSeconds":41}' },
-      "drover:volumes.graceSeconds: 41 is not allowed; it must be: at most 40, the longest session that ZooKeeper grants",
+      "drover:volumes.graceSeconds: 41 is invalid; it must be at most 40, the longest session that ZooKeeper grants",
     ],
-    [
-      "the same port twice",
-      { "drover:frontDoor": '{"httpPort":80,"httpsPort":80}' },
-      "it must be: two different ports",
-    ],
+    ["the same port twice", { "drover:frontDoor": '{"httpPort":80,"httpsPort":80}' }, "it must be two different ports"],
   ])("%s", (_what, config, message) => {
     expect(problem(config)).toContain(message);
   });

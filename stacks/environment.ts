@@ -110,7 +110,7 @@ function explain(issue: z.core.$ZodIssue, raw: unknown): string[] {
     });
   }
   if (issue.code === "invalid_key") {
-    return [`${key}: this name is not allowed: ${issue.issues.map(({ message }) => message).join("; ")}`];
+    return [`${key}: this name is invalid: ${issue.issues.map(({ message }) => message).join("; ")}`];
   }
   const allowed =
     issue.code === "invalid_value"
@@ -118,7 +118,7 @@ function explain(issue: z.core.$ZodIssue, raw: unknown): string[] {
       : issue.code === "invalid_type"
         ? `a ${typeNames[issue.expected] ?? issue.expected}`
         : issue.message;
-  return [invalidSetting(issue.path.join("."), valueAt(raw, issue.path), `it must be: ${allowed}`)];
+  return [invalidSetting(issue.path.join("."), valueAt(raw, issue.path), `it must be ${allowed}`)];
 }
 
 /** Decodes the `drover:*` keys, and rewrites deprecated settings and alternative spellings. */

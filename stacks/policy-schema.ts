@@ -42,7 +42,7 @@ export const policy = z
     levels: z.partialRecord(z.enum(ruleNames), z.enum(["advisory", "mandatory", "disabled"])).default({}),
     /** Largest permitted number of slaves. */
     maximumSlaves: z.int("a whole number").min(1, "at least 1").max(10_000, "at most 10000").default(100),
-    /** Largest share of the slaves that one update may remove without `confirmRemoval`. */
+    /** Largest share of the slaves that one update may remove. */
     maximumRemovedShare: z.number().min(0, "0 to 1").max(1, "0 to 1").default(0.5),
     /**
      * Deprecated: use `deleteData` and `maximumRemovedShare`. Permits removing more slaves, and deleting any data except apps

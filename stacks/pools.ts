@@ -57,7 +57,7 @@ export function poolProblems(slaves: number, pools: Pools): string[] {
       problems.push(invalidSetting(`pools.${name}.number`, number, "set the size of this pool with drover:slaves"));
     }
     if (name !== firstPool && number === undefined) {
-      problems.push(invalidSetting(`pools.${name}.number`, undefined, "it must be: a number"));
+      problems.push(invalidSetting(`pools.${name}.number`, undefined, "it must be a number"));
     }
   }
   const ranges = counted(slaves, pools)

@@ -17,7 +17,7 @@ it("machines without a zone are assigned round-robin", () => {
 });
 
 it.each([
-  ["abd", 'drover:core.m3.zone: "d" is not allowed; it must be: one of a, b, c'],
+  ["abd", 'drover:core.m3.zone: "d" is invalid; it must be one of a, b, c'],
   ["aab", "the machines are in 2 of 3 zones"],
   ["abcaa", "more than 2 machines are in the zone a"],
   ["aabbc", "m1, m2, m3 have the lowest ids, so they hold the shared volume's replicas"],

@@ -30,7 +30,7 @@ export function unknownZones(
     ...core.map(({ hostname, zone }) => ({ key: `core.${hostname}.zone`, zone })),
     ...pools.flatMap((pool) => pool.zones.map((zone) => ({ key: `pools.${pool.name}.zones`, zone }))),
   ].filter(({ zone }) => !zones.includes(zone));
-  return unknown.map(({ key, zone }) => invalidSetting(key, zone, `it must be: one of ${zones.join(", ")}`));
+  return unknown.map(({ key, zone }) => invalidSetting(key, zone, `it must be one of ${zones.join(", ")}`));
 }
 
 /**

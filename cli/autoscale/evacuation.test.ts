@@ -33,6 +33,6 @@ it("keeps such a slave while its volumes cannot be listed", async () => {
   await expect(evacuation.run(0)).rejects.toThrow("Marathon is not responding (no leader)");
 });
 
-it("lets such a slave go when the volumes are on other slaves", async () => {
+it("allows removing such a slave when the volumes are on other slaves", async () => {
   await expect(evacuationWith(volumeOn("10.0.0.20")).run(0)).resolves.toBeUndefined();
 });

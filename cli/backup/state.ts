@@ -54,6 +54,6 @@ export async function handOverState({ name, backup }: Environment): Promise<void
     if (failures.length === core.length) throw new Error(failures.join("; "));
   } catch (error) {
     say(`${name}: warning: scheduled backups lack the current Pulumi state: ${(error as Error).message}`);
-    say(`${name}: to give it to them, run: drover up ${name}`);
+    say(`${name}: to include the state in backups, run: drover up ${name}`);
   }
 }

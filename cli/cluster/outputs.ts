@@ -16,7 +16,9 @@ export async function runningOutputs(stack: string): Promise<Outputs> {
   const [state] = existsSync(binDir) ? await Promise.all([tryExportState(stack), trySyncRecords(stack)]) : [];
   // A user who has logged in must not be told to create a cluster that exists.
   if (!state && savedLogin(stack)) {
-    throw new Error(`this command needs the state of ${stack}, which is not here. A login covers apps and jobs only.`);
+    throw new Error(
+      `this command needs the state of ${stack}, which this project does not have. A login covers apps and jobs only.`,
+    );
   }
   if (!state)
     throw new Error(

@@ -29,6 +29,13 @@ async function init(...args: string[]): Promise<{ code: unknown; output: string 
 beforeEach(() => void mkdirSync(project));
 afterEach(() => rmSync(project, { recursive: true }));
 
+it("takes the environment's name from -e", async () => {
+  expect((await init("--cloud", "docker", "-e", "demo")).code).toBe(0);
+  expect(files()).toContain("stacks/Pulumi.demo.yaml");
+  expect((await init("--ci", "-e", "demo")).code).toBe(0);
+  expect(read(".github/workflows/drover.yml")).toContain("demo");
+});
+
 it("creates a project with the environment `local`, and keeps the entries of .gitignore", async () => {
   write(".gitignore", "/node_modules\n*.log");
   expect(await init()).toEqual({ code: 0, output: expect.stringMatching(/npx drover up local\n$/) });

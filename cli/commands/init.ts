@@ -6,19 +6,22 @@ import { defaultEnvironment, environments } from "../environments";
 import { isCheckout, root } from "../host/paths";
 import { environmentIn } from "../host/preflight";
 import { checkAccount } from "../init/check-account";
-import { accounts } from "../init/clouds";
+import { accounts, hostCloud } from "../init/clouds";
 import { dockerEnvironment } from "../init/docker-environment";
 import { EnvironmentFile, template } from "../init/environment-file";
 import { checkProject, createProject, isProject } from "../init/project";
-import { type Asked, clouds, here, promptForMissing, questions, readArgs } from "../init/questions";
+import { clouds, type InitRequest, promptForMissing, questions, readArgs } from "../init/questions";
 import { renderCost } from "../init/report";
 import { configFile, stackEnvironment } from "../pulumi/stack";
 import { cloudSdkInstallation } from "../steps/cloud-plugin";
 import { workflowFile, workflowPath } from "../teams/workflow";
 
-const answers = questions.map(
-  ({ flag, text, cloud }) => `  --${`${flag} <value>`.padEnd(25)}${text}${cloud ? ` (${cloud})` : ""}`,
-);
+const answers = [
+  ["name <name>", "The environment's name; same as -e or the argument"],
+  ...questions.map(({ flag, text, cloud }) => [`${flag} <value>`, `${text}${cloud ? ` (${cloud})` : ""}`]),
+  ["price <size>=<USD>", "A monthly price for the cost estimate (repeatable)"],
+  ["no-check", "Skip the check of the cloud account"],
+].map(([flag = "", text]) => `  --${flag.padEnd(25)}${text}`);
 
 export function addInit(drover: Command): void {
   const command: Command = drover.command("init");
@@ -37,13 +40,15 @@ export function addInit(drover: Command): void {
       examples(
         "init",
         "init --ci prod",
-        ...clouds.map((cloud) => `init --cloud ${cloud} ${cloud === here ? "demo" : "prod"}`),
+        ...clouds.map((cloud) => `init --cloud ${cloud} ${accounts[cloud] ? "prod" : "demo"}`),
       ),
     )
     .action(async (args: readonly string[], { ci = false }: { ci?: boolean }) => {
-      let request: Asked | string;
+      let request: InitRequest | string;
       try {
-        request = parseRequest(args, ci);
+        // `-e <name>`, before or after the command, means the same as the name alone.
+        const words = args.filter((word) => word !== "-e" && word !== "--environment");
+        request = parseRequest([...words, ...[command.parent?.opts().environment ?? []].flat()], ci);
       } catch (error) {
         command.error(`error: ${(error as Error).message}`);
       }
@@ -52,9 +57,9 @@ export function addInit(drover: Command): void {
 }
 
 /** A new environment, or the name of an existing one if only the project or the workflow is missing. */
-function parseRequest(args: readonly string[], ci: boolean): Asked | string {
+function parseRequest(args: readonly string[], ci: boolean): InitRequest | string {
   const [first] = environments();
-  if (first === undefined) return readArgs(args.length === 0 ? ["--cloud", here, "local"] : args);
+  if (first === undefined) return readArgs(args.length === 0 ? ["--cloud", hostCloud, "local"] : args);
   if (ci && args.length <= 1 && !args[0]?.startsWith("-"))
     return parseEnvironment(args[0] ?? defaultEnvironment().name);
   // Environment files that were moved from a checkout need only the project around them.
@@ -62,7 +67,7 @@ function parseRequest(args: readonly string[], ci: boolean): Asked | string {
 }
 
 /** Validates everything before it writes the first file. */
-async function init(request: Asked | string, ci: boolean): Promise<void> {
+async function init(request: InitRequest | string, ci: boolean): Promise<void> {
   checkProject(root);
   if (ci && existsSync(join(root, workflowPath)))
     throw new Error(`${workflowPath} already exists. Edit it, or remove it first.`);
@@ -82,15 +87,15 @@ async function init(request: Asked | string, ci: boolean): Promise<void> {
   process.stdout.write(`Wrote ${written.join(", ")}.\nReview the settings, then run: ${next.join(" && ")}\n`);
 }
 
-async function newEnvironment(asked: Asked): Promise<string> {
-  const { cloud, name, given } = asked;
+async function newEnvironment(request: InitRequest): Promise<string> {
+  const { cloud, name, given } = request;
   const file = configFile(name);
   if (existsSync(file)) throw new Error(`${file} already exists. Choose another name, or edit the file.`);
-  return cloud === here ? dockerEnvironment(name, given) : environmentInCloud(asked);
+  return accounts[cloud] ? environmentInCloud(request) : dockerEnvironment(name, given);
 }
 
 /** Builds a cloud environment from flags and prompts, and checks the account's credentials, names and quotas. */
-async function environmentInCloud({ cloud, name, given, prices, check, yes }: Asked): Promise<string> {
+async function environmentInCloud({ cloud, name, given, prices, check, yes }: InitRequest): Promise<string> {
   const file = new EnvironmentFile(template(cloud), cloud, name);
   const open = file.questions.filter(({ flag }) => !given.has(flag));
   const ask = !yes && process.stdin.isTTY === true;

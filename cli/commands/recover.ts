@@ -59,10 +59,10 @@ async function recover(location: string, name: string | undefined, options: Reco
   say(`${stack}: recovered the state as of ${saved.savedAt}, with ${resourcesIn(state).length} resources`);
   try {
     const clusterId = await readClusterId(await reachableFirst(coreTargets(stack, outputsIn(state))));
-    if (clusterId !== manifest.cluster) throw new Error("it is another cluster than the one that was backed up");
+    if (clusterId !== manifest.cluster) throw new Error("the running cluster is not the one in the backup");
   } catch (error) {
     process.stderr.write(
-      `The state is recovered, but it does not lead to a working cluster: ${(error as Error).message}\nCheck with: drover status ${stack}\n`,
+      `The state is recovered, but the cluster check failed: ${(error as Error).message}\nCheck with: drover status ${stack}\n`,
     );
     return exitCodes.failed;
   }

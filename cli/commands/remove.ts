@@ -20,7 +20,7 @@ export function addRemove(drover: Command): void {
   command
     .description("Stop an app, pod or job, and delete its definition and persistent volumes.")
     .argument("<app>", "an id, or a job's name")
-    .option("--job", "a job, not an app; required with --yes")
+    .option("--job", "remove a job; --yes removes a job only with this option")
     .addOption(environmentOption())
     .option("-y, --yes", "do not prompt")
     .addHelpText("after", examples("remove demo-nginx", "remove backup --job --yes"))

@@ -59,7 +59,7 @@ export function addRestore(drover: Command): void {
     .option("--shared-volume", "restore only the shared volume, which includes the registry's images")
     .option(
       "--skip <name>",
-      "leave this alone, such as app:/db, job:report or volume:pgdata (repeatable)",
+      "skip this item, such as app:/db, job:report or volume:pgdata (repeatable)",
       repeatable(
         matching(/^(app:\/|job:|volume:|shared-volume:)./, "app:/<id>, job:<name>, volume:<name> or shared-volume:gv0"),
       ),

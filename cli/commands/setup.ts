@@ -10,7 +10,7 @@ export function addSetup(drover: Command): void {
     .description("Install Docker and Pulumi if they are missing, and build the images. `drover up` does this too.")
     .addOption(
       new Option(
-        "--for <environment>",
+        "-e, --for <environment>",
         "build only this environment's images, and install its cloud's plugin",
       ).argParser(parseEnvironment),
     )
@@ -18,9 +18,11 @@ export function addSetup(drover: Command): void {
     .action(setup);
 }
 
-async function setup(options: { for?: string }): Promise<void> {
-  if (options.for === undefined) return setUp();
-  const environment = stackEnvironment(options.for);
+async function setup(_options: unknown, command: Command): Promise<void> {
+  const options = command.optsWithGlobals<{ for?: string; environment?: string }>();
+  const name = options.for ?? options.environment;
+  if (name === undefined) return setUp();
+  const environment = stackEnvironment(name);
   await setUpTools(cloudFacts(environment).isSingleHost === true);
   await setUpImages(environment);
 }

@@ -6,8 +6,8 @@ import { type DataName, dataNameForms, isDataName } from "../../stacks/delete-da
 import type { Environment } from "../../stacks/environment";
 import { createRepositoryFolder, handOverState } from "../backup/state";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
-import { appArmorHintHere } from "../host/computer";
 import { root } from "../host/paths";
+import { appArmorHintHere } from "../host/platform";
 import { checkFreeDisk, checkPorts, dockerFolder } from "../host/preflight";
 import { checkSubnet } from "../host/subnet";
 import { checkAccount } from "../init/check-account";

@@ -21,7 +21,7 @@ export async function checkArchitecture(): Promise<void> {
   const { Architecture: architecture } = await dockerInfo();
   if (architecture === "x86_64") return;
   throw new Error(
-    `Apache Mesos is published for x86-64 only, and this Docker engine runs on ${architecture}. Run Drover on an x86-64 host, virtual machine or remote Docker host. See docs/docker.md`,
+    `Apache Mesos is published for x86-64 only, and this Docker engine runs on ${architecture}. Run Drover on an x86-64 host or virtual machine. See docs/docker.md`,
   );
 }
 

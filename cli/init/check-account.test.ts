@@ -19,7 +19,7 @@ it("`up` checks the account of an environment that `init` did not create", async
   const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
 
   await expect(up("azure-test", { check: true })).rejects.toThrow(
-    "azure-test would not come up, so nothing was created",
+    "azure-test failed the account checks, so nothing was created",
   );
   expect(printed).toHaveBeenCalledWith(expect.stringMatching(/NO +credentials +Trial, Disabled/));
   expect(setUpImages).not.toHaveBeenCalled();

@@ -14,6 +14,6 @@ export async function checkAccount(environment: Environment, untouched: string):
   process.stdout.write(`Requirements of ${name}:\n${renderFindings(findings)}\n`);
   if (findings.every(({ ok }) => ok)) return;
   throw new Error(
-    `${name} would not come up, so ${untouched}. Fix the lines marked NO, or skip the check with --no-check.`,
+    `${name} failed the account checks, so ${untouched}. Fix the lines marked NO, or skip the check with --no-check.`,
   );
 }

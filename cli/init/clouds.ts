@@ -6,6 +6,9 @@ import { azureSdkTarget } from "./azure/credentials";
 import { checkExistingServers } from "./machines/check";
 import { openStackAccount } from "./openstack/account";
 
+/** The cloud that runs on the host. It has no account. */
+export const hostCloud = "docker";
+
 /** Clouds that have accounts, by name. */
 export const accounts: Readonly<Record<string, CloudAccount>> = { azure: azureAccount, openstack: openStackAccount };
 

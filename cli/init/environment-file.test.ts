@@ -89,7 +89,7 @@ describe("a new environment's file", () => {
 
   it("rejects an invalid answer with its key and value", () => {
     expect(() => environmentIn("prod", written("azure", { slaves: "-1" }))).toThrow(
-      "drover:slaves: -1 is not allowed; it must be: 0 or more",
+      "drover:slaves: -1 is invalid; it must be 0 or more",
     );
   });
 });
@@ -108,13 +108,13 @@ describe("the words of the command", () => {
   });
 
   it.each([
-    [["--cloud", "aws"], "--cloud: aws is not allowed; it must be: one of docker, azure, openstack"],
-    [["--cloud", "azure", "--name", "Prod"], 'the name "Prod" is not allowed'],
+    [["--cloud", "aws"], "--cloud: aws is invalid; it must be one of docker, azure, openstack"],
+    [["--cloud", "azure", "--name", "Prod"], 'the name "Prod" is invalid'],
     [["--cloud", "azure", "--name", "prod", "--image", "x"], "--image is for openstack, not for azure"],
     [["--cloud", "docker", "demo", "--budget", "3"], "--budget is for other clouds, not for docker"],
-    [["--cloud", "docker", "demo", "demo2"], "one environment has one name, not demo and demo2"],
+    [["--cloud", "docker", "demo", "demo2"], "more than one environment is named: demo, demo2"],
     [["--cloud", "azure", "--name", "prod", "--price", "x"], "--price x: it must be <name>=<USD a month>"],
-    [["--clod", "azure"], "Unknown option '--clod'. Known here: --cloud, --name, --domain"],
+    [["--clod", "azure"], "Unknown option '--clod'. Valid options: --cloud, --name, --domain"],
   ])("%j are refused", (words, message) => {
     expect(() => readArgs(words)).toThrow(message);
   });
@@ -165,8 +165,8 @@ it("the estimated cost has a date, lists unpriced resources, and accepts custom 
   expect(cost).toContain(
     "The prices are rough figures of 2026-11, not looked up in a price list. Set your own in drover:policy.prices",
   );
-  expect(cost).toContain("    510.80  together\n");
-  expect(cost).toContain("without a price, so not in it: m1.tiny, floating address");
+  expect(cost).toContain("    510.80  total\n");
+  expect(cost).toContain("Not included (no price): m1.tiny, floating address");
   const azure = renderCost(environmentIn("azure", shipped("azure")));
   expect(azure).toContain("3 x Standard_D4s_v5");
   expect(azure).not.toContain("without a price");

@@ -1,15 +1,15 @@
 import { createInterface } from "node:readline/promises";
 import { parseArgs } from "node:util";
 import { at, list, type Question } from "./account";
-import { accounts } from "./clouds";
+import { accounts, hostCloud } from "./clouds";
 
 /** A question of one cloud, or of all. */
-interface Asking extends Question {
+interface CloudQuestion extends Question {
   cloud?: string;
 }
 
 /** The questions in order. Their defaults come from the template. */
-export const questions: readonly Asking[] = [
+export const questions: readonly CloudQuestion[] = [
   { flag: "domain", text: "DNS domain of the cluster", path: at("domain") },
   { flag: "purpose", text: "Purpose: production or test", path: at("purpose") },
   { flag: "slaves", text: "Number of slaves", path: at("slaves") },
@@ -23,17 +23,14 @@ export const questions: readonly Asking[] = [
   ),
 ];
 
-/** The cloud that runs on the host. It has no account. */
-export const here = "docker";
-
 /** The clouds that `drover init` supports. */
-export const clouds = [here, ...Object.keys(accounts)];
+export const clouds = [hostCloud, ...Object.keys(accounts)];
 
-/** The questions that also apply to Docker. */
-const flagsHere = ["domain", "slaves"];
+/** The questions that also apply to a cloud without an account. */
+const flagsWithoutAccount = ["domain", "slaves"];
 
 /** The parsed arguments. */
-export interface Asked {
+export interface InitRequest {
   cloud: string;
   name: string;
   /** Answers by flag. */
@@ -59,7 +56,7 @@ function price(word: string): [string, number] {
  * Parses the arguments of `drover init`.
  * @throws Error for an invalid argument, with the valid choices
  */
-export function readArgs(args: readonly string[]): Asked {
+export function readArgs(args: readonly string[]): InitRequest {
   const text = { type: "string" } as const;
   const options = {
     cloud: text,
@@ -75,22 +72,22 @@ export function readArgs(args: readonly string[]): Asked {
     ({ values, positionals: words } = parseArgs({ args: [...args], options, strict: true, allowPositionals: true }));
   } catch (error) {
     const known = Object.keys(options).map((flag) => `--${flag}`);
-    throw new Error(`${(error as Error).message.split(". ")[0]}. Known here: ${known.join(", ")}`);
+    throw new Error(`${(error as Error).message.split(". ")[0]}. Valid options: ${known.join(", ")}`);
   }
   const cloud = clouds.find((known) => known === values.cloud);
   if (!cloud)
     throw new Error(
-      `--cloud${values.cloud === undefined ? " is required" : `: ${values.cloud} is not allowed`}; it must be: one of ${clouds.join(", ")}`,
+      `--cloud${values.cloud === undefined ? " is required" : `: ${values.cloud} is invalid`}; it must be one of ${clouds.join(", ")}`,
     );
   const [name = "", ...more] = [...(values.name === undefined ? [] : [String(values.name)]), ...words];
-  if (more.length > 0) throw new Error(`one environment has one name, not ${[name, ...more].join(" and ")}`);
+  if (more.length > 0) throw new Error(`more than one environment is named: ${[name, ...more].join(", ")}`);
   if (!/^[a-z][a-z0-9-]{0,30}[a-z0-9]$/.test(name)) {
     throw new Error(
-      `the name ${JSON.stringify(name)} is not allowed; it must be: 2 to 32 lower-case letters, digits and inner dashes, a letter first`,
+      `the name ${JSON.stringify(name)} is invalid; it must be 2 to 32 lower-case letters, digits and inner dashes, a letter first`,
     );
   }
-  const isForeign = ({ flag, cloud: own }: Asking) =>
-    own ? own !== cloud : cloud === here && !flagsHere.includes(flag);
+  const isForeign = ({ flag, cloud: own }: CloudQuestion) =>
+    own ? own !== cloud : !accounts[cloud] && !flagsWithoutAccount.includes(flag);
   const foreign = questions.find((question) => isForeign(question) && values[question.flag] !== undefined);
   if (foreign) throw new Error(`--${foreign.flag} is for ${foreign.cloud ?? "other clouds"}, not for ${cloud}`);
   const given = questions.flatMap(({ flag }): [string, string][] =>

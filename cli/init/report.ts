@@ -13,8 +13,8 @@ export function renderCost(environment: Environment): string {
   return [
     "Estimated cost in USD a month, without traffic and discounts:\n",
     ...lines.map(({ what, count, monthly }) => line(`${count} x ${what}`, monthly)),
-    line("together", total),
+    line("total", total),
     `  The prices are ${priceBasis}. Set your own in drover:policy.prices.\n`,
-    ...(unpriced.length > 0 ? [`  without a price, so not in it: ${unpriced.join(", ")}\n`] : []),
+    ...(unpriced.length > 0 ? [`  Not included (no price): ${unpriced.join(", ")}\n`] : []),
   ].join("");
 }

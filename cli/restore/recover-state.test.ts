@@ -67,7 +67,7 @@ test("installs the saved files and keeps the different ones, also when it is rep
 
 test.each([
   ["an existing state", [{ name: "prod", resourceCount: 7 }], undefined, "already has a state of prod"],
-  ["another stack's passphrase", [{ name: "local" }], undefined, "another passphrase than local"],
+  ["another stack's passphrase", [{ name: "local" }], undefined, "a different passphrase from local"],
   ["a different passphrase variable", [], "other", "PULUMI_CONFIG_PASSPHRASE is not the passphrase"],
 ])("%s stops it before any change", async (_, stacks, variable, message) => {
   vi.mocked(listStacks).mockResolvedValue(stacks);

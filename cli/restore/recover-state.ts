@@ -26,7 +26,7 @@ function adoptPassphrase(passphrase: string, otherStacks: readonly string[]): vo
   }
   if (otherStacks.length > 0) {
     throw new Error(
-      `the saved state has another passphrase than ${otherStacks.join(", ")} in this project. Run the command in a fresh copy of the project. ${untouched}`,
+      `the saved state uses a different passphrase from ${otherStacks.join(", ")} in this project. Run the command in a fresh copy of the project. ${untouched}`,
     );
   }
   // Environment files can have secrets that only the former passphrase opens.

@@ -55,13 +55,13 @@ export function appsFinding(
   now: number,
   machineName?: MachineName,
 ): Finding {
-  const troubles = apps.flatMap((app) => {
-    const trouble = whyUnhealthy(app, queue, machineName);
-    const since = trouble?.since === undefined ? undefined : Date.parse(trouble.since);
-    return trouble ? [`${app.id.slice(1)}: ${trouble.text}${lasting(since, now)}`] : [];
+  const problems = apps.flatMap((app) => {
+    const problem = whyUnhealthy(app, queue, machineName);
+    const since = problem?.since === undefined ? undefined : Date.parse(problem.since);
+    return problem ? [`${app.id.slice(1)}: ${problem.text}${lasting(since, now)}`] : [];
   });
-  if (troubles.length === 0) return { what: "apps", ok: true, text: `${apps.length} healthy` };
-  return { what: "apps", ok: false, text: someOf(troubles) };
+  if (problems.length === 0) return { what: "apps", ok: true, text: `${apps.length} healthy` };
+  return { what: "apps", ok: false, text: someOf(problems) };
 }
 
 /** Warns about enabled jobs whose last run failed. They do not make the cluster unhealthy. */

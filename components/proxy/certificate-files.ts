@@ -36,7 +36,7 @@ function keyOf(file: string, key = ""): string {
   const shown = key === "" ? undefined : "…";
   const found = attempt("certificate.key", shown, "a key in PEM, without a passphrase", () => createPrivateKey(key));
   if (!new X509Certificate(readFileSync(file)).checkPrivateKey(found)) {
-    throw new Error(invalidSetting("certificate.key", shown, `it must be: the key of the certificate in ${file}`));
+    throw new Error(invalidSetting("certificate.key", shown, `it must be the key of the certificate in ${file}`));
   }
   return key;
 }
@@ -45,6 +45,6 @@ function attempt<T>(setting: string, shown: string | undefined, advice: string, 
   try {
     return reading();
   } catch {
-    throw new Error(invalidSetting(setting, shown, `it must be: ${advice}`));
+    throw new Error(invalidSetting(setting, shown, `it must be ${advice}`));
   }
 }

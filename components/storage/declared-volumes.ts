@@ -36,7 +36,7 @@ export function checkBlockVolumes(environment: Environment): void {
     const found = problem(volume);
     if (!found) return [];
     const { key, allowed } = found;
-    return [invalidSetting(`blockVolumes.${volume.name}.${key}`, volume[key], `it must be: ${allowed}`)];
+    return [invalidSetting(`blockVolumes.${volume.name}.${key}`, volume[key], `it must be ${allowed}`)];
   });
   if (problems.length > 0) throw new ConfigurationError(environment.name, problems);
 }

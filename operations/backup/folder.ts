@@ -132,7 +132,7 @@ export async function openFolder(folder: string): Promise<Backup> {
   const file = join(folder, manifestFile);
   if (!existsSync(folder)) throw new Error(`there is no folder ${folder}`);
   if (!existsSync(file)) {
-    throw new Error(`${folder} is no complete backup: it has no ${manifestFile}, which is written last`);
+    throw new Error(`${folder} is not a complete backup: it has no ${manifestFile}, which is written last`);
   }
   const manifest = await readJson(file);
   assertKnownFormat(manifest, folder);

@@ -16,11 +16,11 @@ export const names: ResourceRule = {
     const computer = text(record(inputs.osProfile).computerName);
     return [
       ...(limit && given !== undefined && !limit.pattern.test(given)
-        ? [`the name ${JSON.stringify(given)} of ${name} is not allowed; it must be: ${limit.allowed}`]
+        ? [`the name ${JSON.stringify(given)} of ${name} is invalid; it must be ${limit.allowed}`]
         : []),
       ...(computer !== undefined && !hostName.test(computer)
         ? [
-            `the computer name ${JSON.stringify(computer)} of ${name} is not allowed; it must be: a host name, at most 63 characters`,
+            `the computer name ${JSON.stringify(computer)} of ${name} is invalid; it must be a host name, at most 63 characters`,
           ]
         : []),
     ];

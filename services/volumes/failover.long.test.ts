@@ -84,7 +84,7 @@ test("a slave that was frozen and comes back cannot write", async () => {
   expect(rows.at(-1)).toBe("taken");
   expect(Number(rows.at(-2))).toBeGreaterThanOrEqual(promised);
   expect(await other.sh("docker ps --quiet --filter name=keeper"), "the new holder lost its lease").not.toBe("");
-  await expect(old.run("frozen", "true", "--rm")).rejects.toThrow(/held|holds it since/);
+  await expect(old.run("frozen", "true", "--rm")).rejects.toThrow(/held/);
   await other.sh("docker rm -f keeper");
   await old.sh("docker rm -f writer");
   await waitFor("nothing mounted", async () => (await mountsOf(other, "frozen")) === 0, 60_000);

@@ -74,7 +74,7 @@ function diskProblem(volume: WantedVolume, zones: readonly string[]): VolumeProb
   const isOfAllZones = type?.endsWith("_ZRS") ?? false;
   if (isOfAllZones && zone !== undefined) return { key: "zone", allowed: `left out; disks of ${type} are in no zone` };
   if (zones.length > 0 && !isOfAllZones && zone === undefined) {
-    const allowed = "one that all zones have (…_ZRS); or name the one zone whose slaves can have it in zone";
+    const allowed = "a zone-redundant type (…_ZRS), unless zone is set";
     return { key: "type", allowed };
   }
   return undefined;

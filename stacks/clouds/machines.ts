@@ -54,10 +54,10 @@ export function addressProblems(
   return hostnames.flatMap((hostname) => {
     const address = addresses[hostname];
     const wrong = (advice: string) => [invalidSetting(`ownMachines.addresses.${hostname}`, address, advice)];
-    if (address === undefined) return wrong("it must be: the address at which the other machines reach it");
+    if (address === undefined) return wrong("it must be the address at which the other machines reach it");
     if (!isInside(address)) {
       const last = formatAddress(subnet.base + size - 1);
-      return wrong(`it must be: in drover:network.subnet, ${subnet.cidr}, which ends at ${last}`);
+      return wrong(`it must be in drover:network.subnet, ${subnet.cidr}, which ends at ${last}`);
     }
     const other = seen.get(address);
     seen.set(address, hostname);

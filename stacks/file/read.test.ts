@@ -70,7 +70,7 @@ describe("a damaged file is rejected with its name, the line and the fix", () =>
     [
       "a section without content",
       edited("    db:\n      sizeGb: 2\n", ""),
-      /6: drover:blockVolumes: "" is not allowed; it must be: a map/,
+      /6: drover:blockVolumes: "" is invalid; it must be a map/,
     ],
     ["a tab as indentation", edited("    db", "\tdb"), /7: invalid YAML .*indent with spaces/],
     ["a missing space", edited(': "3"', ":3"), /3: invalid YAML/],
@@ -97,8 +97,8 @@ describe("a damaged file is rejected with its name, the line and the fix", () =>
     ["aliases that multiply", `${sound}  x:a: &a [1]\n${aliasBomb}`, /the file expands to more than/],
     ["an unknown nested key", edited("subnet", "subnt"), /5: drover:network.subnt: unknown key, did you mean subnet\?/],
     ["a missing value", edited("sizeGb: 2", "fs: xfs"), /7: drover:blockVolumes.db.sizeGb is required/],
-    ["a word for a boolean", `${sound}  drover:dhcp: maybe\n`, /9: drover:dhcp: "maybe" is not allowed/],
-    ["a unit after a number", edited("sizeGb: 2", "sizeGb: 2GB"), /8: .*"2GB" is not allowed/],
+    ["a word for a boolean", `${sound}  drover:dhcp: maybe\n`, /9: drover:dhcp: "maybe" is invalid/],
+    ["a unit after a number", edited("sizeGb: 2", "sizeGb: 2GB"), /8: .*"2GB" is invalid/],
   ])("%s", (_what, text, message) => {
     expect(() => read(text)).toThrow(/^stacks\/Pulumi\.shop\.yaml cannot be used:\n {2}- line \d+: /);
     expect(() => read(text)).toThrow(message);

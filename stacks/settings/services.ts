@@ -52,7 +52,7 @@ const limits = z.strictObject({
 });
 
 const app = z.strictObject({
-  /** JSON file of an app, a group or a job, relative to the repository's root. */
+  /** JSON or YAML file of an app, a group or a job, relative to the project's root. */
   definition: z.string().regex(/^[^/].*\.(jsonc?|ya?ml)$/, "the path of a JSON or YAML file from the project's root"),
   /** Environment variables, which override the file's. */
   variables: z.record(z.string(), z.string()).default({}),
@@ -85,7 +85,7 @@ export const serviceSettings = {
   /** Docker restart policy of core services. `on-failure` does not start them after a reboot. */
   restart: z.enum(["always", "unless-stopped", "on-failure:10"]).default("always"),
 
-  /** Container limits by service. The defaults are in `components/core`. */
+  /** Container limits by service. Default memory in MB: 2048 for zookeeper and prometheus, 1024 for mesos-master, marathon, chronos and backup, and less for the others. */
   limits: z.partialRecord(z.enum(serviceNames), limits).default({}),
 
   /** Images to use instead of Drover's, by name. They get the same settings. */

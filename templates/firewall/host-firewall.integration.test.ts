@@ -34,7 +34,7 @@ knock() (
   wait
   echo
 )
-# No systemd runs here: every slice is the topmost control group, which everybody is in.
+# No systemd runs here: every slice maps to the root cgroup.
 printf '#!/bin/sh\\necho /\\n' >/usr/local/sbin/systemctl; chmod +x /usr/local/sbin/systemctl
 drover-host-firewall up
 ${steps.join("\n")}`;

@@ -24,8 +24,8 @@ afterEach(async () => {
 
 it.each([
   ["an unknown key", { "drover:slavs": 2 }, "drover:slavs: unknown key, did you mean slaves?"],
-  ["a negative number of slaves", { "drover:slaves": -1 }, "drover:slaves: -1 is not allowed; it must be: 0 or more"],
-  ["two core machines", { "drover:core": { a: { id: 1 }, b: { id: 2 } } }, "it must be: 1, 3 or 5 machines"],
+  ["a negative number of slaves", { "drover:slaves": -1 }, "drover:slaves: -1 is invalid; it must be 0 or more"],
+  ["two core machines", { "drover:core": { a: { id: 1 }, b: { id: 2 } } }, "it must be 1, 3 or 5 machines"],
   [
     "a network that is too small",
     { "drover:network": { subnet: "10.79.0.0/27" }, "drover:slaves": 12 },

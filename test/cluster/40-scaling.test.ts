@@ -46,7 +46,7 @@ describe("slaves 2 -> 3", () => {
   });
 
   it("no existing machine is restarted or replaced", async () => {
-    await up("one slave more");
+    await up("add a slave");
     const { "slave-002": added, ...others } = await runningContainers(stack);
     expect(others).toEqual(before);
     expect(added).toBeDefined();
@@ -71,8 +71,8 @@ describe("slaves 3 -> 2", () => {
 
   it("the slave is drained with no failed request, and the other machines are unchanged", async () => {
     const cluster = await LocalCluster.running();
-    const load = new Load(cluster.frontDoor, "demo-nginx", 120);
-    await up("one slave less").finally(() => load.stop());
+    const load = new Load(cluster.frontDoor, "demo-nginx", 600);
+    await up("remove a slave").finally(() => load.stop());
     expect(load.failures).toEqual([]);
     expect(await runningContainers(stack)).toEqual(before);
     expect(await registeredSlaves(cluster)).toEqual(["10.76.0.20", "10.76.0.21"]);
@@ -86,6 +86,6 @@ it("an invalid value stops the update and leaves the cluster unchanged", async (
   await setSlaves(-1);
   const { code, output } = await pulumi(["up", "--yes", "--skip-preview", "-s", stack]);
   expect(code).not.toBe(0);
-  expect(output).toContain("drover:slaves: -1 is not allowed; it must be: 0 or more");
+  expect(output).toContain("drover:slaves: -1 is invalid; it must be 0 or more");
   expect(await runningContainers(stack)).toEqual(before);
 });

@@ -105,7 +105,7 @@ it("a database follows its volume when its slave dies, with every row it has ack
     old,
     "docker run --rm --volume-driver=rexray -v postgis:/data --entrypoint touch postgis:15-3.3 /data/x 2>&1 || true",
   );
-  expect(taken).toContain(`${hostname} holds it since`);
+  expect(taken).toContain(`${hostname} has held it since`);
   await sql(hostname, "INSERT INTO places (at) VALUES ('POINT(0 0)')");
   expect(Number(await sql(hostname, "SELECT count(*) FROM places"))).toBe(Number(count) + 1);
 });

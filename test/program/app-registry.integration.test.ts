@@ -56,7 +56,7 @@ describe("the app registry", async () => {
   it("is rejected without a shared volume", () => {
     const settings = { "drover:appRegistry": "true", "drover:sharedVolume": '{"enabled":false}' };
     expect(() => environmentOf("test", settings)).toThrow(
-      "drover:appRegistry: true is not allowed; it keeps its images on the shared volume, which sharedVolume.enabled turns off",
+      "drover:appRegistry: true is invalid; it keeps its images on the shared volume, which sharedVolume.enabled turns off",
     );
   });
 });

@@ -45,7 +45,7 @@ it("an image from apps/ is pushed under its digest tag before the app that runs 
 
 it("an unreadable definition is rejected with its key and file", async () => {
   await expect(withApps({ web: { definition: "apps/none/app.json" } })).rejects.toThrow(
-    'drover:apps.web.definition: "apps/none/app.json" is not allowed; there is no such file',
+    'drover:apps.web.definition: "apps/none/app.json" is invalid; there is no such file',
   );
   await expect(withApps({ web: { definition: "apps/demo-nginx/app.json", secret: {} } })).rejects.toThrow(
     "drover:apps.web.secret: unknown key, did you mean secrets?",

@@ -292,12 +292,12 @@ describe("an environment that is invalid on Azure", () => {
     [
       "SSH from everywhere",
       { "drover:access": { sshFrom: ["0.0.0.0/0"] } },
-      'drover:access.sshFrom: "0.0.0.0/0" is not allowed',
+      'drover:access.sshFrom: "0.0.0.0/0" is invalid',
     ],
     [
       "a zone there is not",
       { "drover:core": { a: { id: 1, zone: "4" } } },
-      'drover:core.a.zone: "4" is not allowed; it must be: one of 1, 2, 3',
+      'drover:core.a.zone: "4" is invalid; it must be one of 1, 2, 3',
     ],
     [
       "two core machines in one zone",

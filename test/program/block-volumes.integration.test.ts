@@ -44,28 +44,24 @@ describe("declared block volumes", async () => {
   });
 
   it.each([
-    ["local", { pgdata: { sizeGb: 1, zone: "a" } }, 'pgdata.zone: "a" is not allowed; it must be: omitted'],
-    [
-      "local",
-      { pgdata: { sizeGb: 1, type: "ssd" } },
-      'pgdata.type: "ssd" is not allowed; it must be: one of thin, thick',
-    ],
-    ["openstack", { pgdata: { sizeGb: 1, zone: "az9" } }, 'pgdata.zone: "az9" is not allowed; it must be: one of az1'],
-    ["azure", { pgdata: { sizeGb: 40_000 } }, "pgdata.sizeGb: 40000 is not allowed; it must be: at most 32767"],
-    ["azure", { pgdata: { sizeGb: 1, type: "Premium_LRS" } }, 'pgdata.type: "Premium_LRS" is not allowed'],
+    ["local", { pgdata: { sizeGb: 1, zone: "a" } }, 'pgdata.zone: "a" is invalid; it must be omitted'],
+    ["local", { pgdata: { sizeGb: 1, type: "ssd" } }, 'pgdata.type: "ssd" is invalid; it must be one of thin, thick'],
+    ["openstack", { pgdata: { sizeGb: 1, zone: "az9" } }, 'pgdata.zone: "az9" is invalid; it must be one of az1'],
+    ["azure", { pgdata: { sizeGb: 40_000 } }, "pgdata.sizeGb: 40000 is invalid; it must be at most 32767"],
+    ["azure", { pgdata: { sizeGb: 1, type: "Premium_LRS" } }, 'pgdata.type: "Premium_LRS" is invalid'],
     [
       "azure",
       { pgdata: { sizeGb: 1, type: "Premium_ZRS", zone: "1" } },
-      'pgdata.zone: "1" is not allowed; it must be: left out; disks of Premium_ZRS are in no zone',
+      'pgdata.zone: "1" is invalid; it must be left out; disks of Premium_ZRS are in no zone',
     ],
-    ["local", { "a/b": { sizeGb: 1 } }, "drover:blockVolumes.a/b: this name is not allowed"],
-    ["local", { "a..b": { sizeGb: 1 } }, "drover:blockVolumes.a..b: this name is not allowed"],
-    ["local", { "$(id)": { sizeGb: 1 } }, "this name is not allowed"],
-    ["local", { ["a".repeat(300)]: { sizeGb: 1 } }, "this name is not allowed: at most 64 characters"],
-    ["local", { pgdata: { sizeGb: 0 } }, "pgdata.sizeGb: 0 is not allowed; it must be: at least 1 GB"],
-    ["local", { pgdata: { sizeGb: -1 } }, "pgdata.sizeGb: -1 is not allowed"],
-    ["local", { pgdata: { sizeGb: 1e9 } }, "pgdata.sizeGb: 1000000000 is not allowed; it must be: at most 65536 GB"],
-    ["local", { pgdata: {} }, "pgdata.sizeGb is required; it must be: a"],
+    ["local", { "a/b": { sizeGb: 1 } }, "drover:blockVolumes.a/b: this name is invalid"],
+    ["local", { "a..b": { sizeGb: 1 } }, "drover:blockVolumes.a..b: this name is invalid"],
+    ["local", { "$(id)": { sizeGb: 1 } }, "this name is invalid"],
+    ["local", { ["a".repeat(300)]: { sizeGb: 1 } }, "this name is invalid: at most 64 characters"],
+    ["local", { pgdata: { sizeGb: 0 } }, "pgdata.sizeGb: 0 is invalid; it must be at least 1 GB"],
+    ["local", { pgdata: { sizeGb: -1 } }, "pgdata.sizeGb: -1 is invalid"],
+    ["local", { pgdata: { sizeGb: 1e9 } }, "pgdata.sizeGb: 1000000000 is invalid; it must be at most 65536 GB"],
+    ["local", { pgdata: {} }, "pgdata.sizeGb is required; it must be a"],
     ["local", { pgdata: { sizeGb: 1, colour: "red" } }, "drover:blockVolumes.pgdata.colour: unknown key"],
   ])("in %s, %j is rejected by name", async (stack, volumes, message) => {
     await expect(withVolumes(stack, volumes)).rejects.toThrow(message);

@@ -40,13 +40,10 @@ it("route controllers get the given certificate, its key, and the ACME account",
 it("an unusable certificate is rejected without printing its key", async () => {
   const [one, other] = [await given("one"), await given("other")];
   const wrong: [object, RegExp][] = [
-    [
-      { file: join(dir, "none.pem"), key: one.key },
-      /certificate\.file: ".*" is not allowed; it must be: a readable file/,
-    ],
+    [{ file: join(dir, "none.pem"), key: one.key }, /certificate\.file: ".*" is invalid; it must be a readable file/],
     [{ key: one.key }, /certificate\.file is required/],
-    [{ file: one.file }, /certificate\.key is required; it must be: a key in PEM/],
-    [{ file: one.file, key: other.key }, /^[^-]*certificate\.key: "…" is not allowed; it must be: the key of/],
+    [{ file: one.file }, /certificate\.key is required; it must be a key in PEM/],
+    [{ file: one.file, key: other.key }, /^[^-]*certificate\.key: "…" is invalid; it must be the key of/],
   ];
   for (const [certificate, message] of wrong) await expect(withCertificate(certificate)).rejects.toThrow(message);
 }, 120_000);

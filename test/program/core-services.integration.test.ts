@@ -101,7 +101,7 @@ it("an environment overrides limits and images", async () => {
 
 it("an invalid configuration stops the program before it registers anything", async () => {
   await expect(build("local", { ...shipped("local"), "drover:slaves": -1 })).rejects.toThrow(
-    "drover:slaves: -1 is not allowed; it must be: 0 or more",
+    "drover:slaves: -1 is invalid; it must be 0 or more",
   );
 });
 

@@ -219,7 +219,7 @@ describe("openstack", () => {
 
     it("rejects a missing file before anything is created", async () => {
       await expect(own("/no/such.pem")).rejects.toThrow(
-        'drover:openstack.caFile: "/no/such.pem" is not allowed; it must be: a file on the host',
+        'drover:openstack.caFile: "/no/such.pem" is invalid; it must be a file on the host',
       );
     });
   });
@@ -251,11 +251,11 @@ describe("an environment that is invalid on OpenStack", () => {
     ["no flavours", { "drover:machines": {} }, "drover:machines.core.size is required"],
     ["no resolvers", { "drover:dns": {} }, "drover:dns.forwarders is required"],
     ["no registry", { "drover:registry": undefined }, "drover:registry is required"],
-    ["spot machines", { "drover:pools": { slave: { spot: true } } }, "drover:pools.slave.spot: true is not allowed"],
+    ["spot machines", { "drover:pools": { slave: { spot: true } } }, "drover:pools.slave.spot: true is invalid"],
     [
       "a zone there is not",
       { "drover:pools": { slave: { zones: ["az9"] } } },
-      'drover:pools.slave.zones: "az9" is not allowed',
+      'drover:pools.slave.zones: "az9" is invalid',
     ],
   ])("%s", async (_what, change, message) => {
     const wrong = Object.fromEntries(

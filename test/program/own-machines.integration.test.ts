@@ -36,8 +36,8 @@ it("a missing, out-of-subnet or duplicate address is rejected by name", async ()
   const wrong = { ...addresses, ops110: "198.51.100.1", ops120: "192.0.2.10" };
   await expect(build("machines", { ...withKey, "drover:ownMachines": { key, addresses: wrong } })).rejects.toThrow(
     `stacks/Pulumi.machines.yaml cannot be used:
-  - drover:ownMachines.addresses.ops110: "198.51.100.1" is not allowed; it must be: in drover:network.subnet, 192.0.2.0/24, which ends at 192.0.2.255
-  - drover:ownMachines.addresses.ops120: "192.0.2.10" is not allowed; it must be unique, but ops100 has it too
-  - drover:ownMachines.addresses.slave-001 is required; it must be: the address at which the other machines reach it`,
+  - drover:ownMachines.addresses.ops110: "198.51.100.1" is invalid; it must be in drover:network.subnet, 192.0.2.0/24, which ends at 192.0.2.255
+  - drover:ownMachines.addresses.ops120: "192.0.2.10" is invalid; it must be unique, but ops100 has it too
+  - drover:ownMachines.addresses.slave-001 is required; it must be the address at which the other machines reach it`,
   );
 });

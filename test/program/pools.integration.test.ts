@@ -70,19 +70,19 @@ describe("invalid pools", () => {
     [
       "a number for the pool slave",
       { slave: { number: 2 } },
-      "drover:pools.slave.number: 2 is not allowed; set the size of this pool with drover:slaves",
+      "drover:pools.slave.number: 2 is invalid; set the size of this pool with drover:slaves",
     ],
     ["a pool without a number", { big: {} }, "drover:pools.big.number is required"],
     [
       "numbers of another pool",
       { big: { number: 1, first: 1 } },
-      "drover:pools.big.first: 1 is not allowed; the pool slave has the numbers 0 to 1",
+      "drover:pools.big.first: 1 is invalid; the pool slave has the numbers 0 to 1",
     ],
     ["more than the network has", { big: { number: 1, first: 9999 } }, "10.77.0.0/24 is too small"],
     [
       "sizes of containers",
       { slave: { size: "m1.large" } },
-      'drover:pools.slave.size: "m1.large" is not allowed; machines in Docker have no size',
+      'drover:pools.slave.size: "m1.large" is invalid; machines in Docker have no size',
     ],
   ])("%s", async (_what, config, message) => {
     await expect(build("local", { ...shipped("local"), "drover:pools": config })).rejects.toThrow(message);

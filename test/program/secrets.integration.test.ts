@@ -38,7 +38,7 @@ describe.each(["local", "ci"])("the secrets of %s", async (stack) => {
     for (const [, text] of texts) expect(slave).not.toContain(text);
   });
 
-  it("are in secret outputs only, and the authority's key in none", () => {
+  it("are in secret outputs only, and the CA's key in none", () => {
     expect([...secretOutputs].sort()).toEqual(["credentials", "ssh"]);
     for (const [name, value] of Object.entries(outputs)) {
       if (secretOutputs.has(name)) continue;

@@ -41,9 +41,9 @@ describe("the shared volume", () => {
   });
 
   it.each([
-    [{ sizeGb: 0 }, "drover:sharedVolume.sizeGb: 0 is not allowed; it must be: at least 0.01 GB"],
-    [{ quotasGb: { "../etc": 1 } }, "drover:sharedVolume.quotasGb.../etc: this name is not allowed"],
-    [{ quotasGb: { "/a b": 1 } }, "drover:sharedVolume.quotasGb./a b: this name is not allowed"],
+    [{ sizeGb: 0 }, "drover:sharedVolume.sizeGb: 0 is invalid; it must be at least 0.01 GB"],
+    [{ quotasGb: { "../etc": 1 } }, "drover:sharedVolume.quotasGb.../etc: this name is invalid"],
+    [{ quotasGb: { "/a b": 1 } }, "drover:sharedVolume.quotasGb./a b: this name is invalid"],
   ])("%j is rejected by name", async (sharedVolume, message) => {
     await expect(volumeOf({ "drover:sharedVolume": sharedVolume })).rejects.toThrow(message);
   });

@@ -17,7 +17,7 @@ export function ownLogin(environment: Environment, { hostname, address }: Planne
   try {
     privateKey = readFileSync(key.replace(/^~(?=\/)/, homedir()), "utf8");
   } catch (error) {
-    const advice = `it must be: a file with a private key; ${(error as Error).message}`;
+    const advice = `it must be a file with a private key; ${(error as Error).message}`;
     throw new ConfigurationError(name, [invalidSetting("ownMachines.key", key, advice)]);
   }
   // The machine's instance id is known only after the first login, so the alias has its address.

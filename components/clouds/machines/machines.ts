@@ -128,7 +128,7 @@ function check(environment: Environment): void {
   );
   problems.unless(
     frontDoor.httpPort === ports.http && frontDoor.httpsPort === ports.https,
-    invalidSetting("frontDoor", frontDoor, `it must be: { httpPort: ${ports.http}, httpsPort: ${ports.https} }`),
+    invalidSetting("frontDoor", frontDoor, `it must be { httpPort: ${ports.http}, httpsPort: ${ports.https} }`),
   );
   problems.unless(
     registry === undefined,

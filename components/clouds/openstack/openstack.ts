@@ -182,7 +182,7 @@ function check(environment: Environment): void {
   const { machines, pools, dns, registry } = environment;
   const problems = commonProblems(environment);
   const flavor = (role: string) =>
-    invalidSetting(`machines.${role}.size`, undefined, "it must be: the name of a flavor (`openstack flavor list`)");
+    invalidSetting(`machines.${role}.size`, undefined, "it must be the name of a flavor (`openstack flavor list`)");
   problems.unless(machines.core.size !== undefined, flavor("core"));
   problems.unless(machines.bastion.size !== undefined, flavor("bastion"));
   problems.unless(machines.slave.size !== undefined || pools.every(({ size }) => size !== undefined), flavor("slave"));
@@ -197,7 +197,7 @@ function check(environment: Environment): void {
   const { caFile } = settings;
   problems.unless(
     caFile === undefined || existsSync(caFile),
-    invalidSetting("openstack.caFile", caFile, "it must be: a file on the host"),
+    invalidSetting("openstack.caFile", caFile, "it must be a file on the host"),
   );
   for (const pool of pools) {
     problems.unless(!pool.spot, invalidSetting(`pools.${pool.name}.spot`, true, "OpenStack has no spot machines"));

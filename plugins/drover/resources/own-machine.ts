@@ -44,8 +44,8 @@ async function runScript(connection: SshConnection, script: string): Promise<str
   try {
     return await connection.exec(command, scriptTimeoutMs, Readable.from([script]));
   } catch (error) {
-    const said = /exited with code \d+: (.+)$/s.exec((error as Error).message)?.[1];
-    throw said ? new Error(`${connection.target.hostname} cannot be set up: ${said}`) : error;
+    const reason = /exited with code \d+: (.+)$/s.exec((error as Error).message)?.[1];
+    throw reason ? new Error(`${connection.target.hostname} cannot be set up: ${reason}`) : error;
   }
 }
 

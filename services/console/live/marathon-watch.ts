@@ -84,7 +84,7 @@ export class MarathonWatch {
   }
 
   private row(app: App, queue: readonly QueueEntry[]): AppRow {
-    const trouble = whyUnhealthy(app, queue, this.machineName);
+    const problem = whyUnhealthy(app, queue, this.machineName);
     const volumes = appVolumes(app);
     return {
       id: app.id,
@@ -98,8 +98,8 @@ export class MarathonWatch {
       furtherAddresses: furtherAddresses(app, this.publicUrl.href),
       ports: servicePorts(app).flatMap(({ servicePort, protocol }) => (protocol === "udp" ? [] : [servicePort])),
       ...(volumes.length > 0 && { volumes }),
-      trouble: trouble?.text,
-      since: trouble?.since,
+      trouble: problem?.text,
+      since: problem?.since,
       isDeploying: app.deployments.length > 0,
       lastEventAt: this.lastEventAt.get(app.id),
     };

@@ -18,7 +18,7 @@ async function start(monitoring?: MockMonitoring): Promise<(path: string) => Pro
   return (path) => fetch(`http://127.0.0.1:${server.port}/api/${path}`);
 }
 
-test("tells monitoring that is off from monitoring that is down", async () => {
+test("distinguishes disabled from unavailable monitoring", async () => {
   const [off, down] = [await start(), await start({ alerts: [], isDown: true })];
   for (const path of ["alerts", "charts/cluster"]) {
     expect(await (await off(path)).json()).toMatchObject({ state: "off" });

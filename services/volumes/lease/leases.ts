@@ -80,7 +80,7 @@ export class Leases {
       try {
         const holder = await this.tryAcquire(name);
         if (!holder) return;
-        reason = `${holder.slave} holds it since ${holder.since}; stop its container there first`;
+        reason = `${holder.slave} has held it since ${holder.since}; stop its container there first`;
       } catch (error) {
         reason = (error as Error).message;
         this.unreleased.add(name);

@@ -50,7 +50,7 @@ export const brokenWholes: Broken[] = [
     "a name that Nova would cut",
     withInputs(openStack(), "slave-001", { name: `drover-${"x".repeat(60)}` }),
     [
-      `names: the name "drover-${"x".repeat(60)}" of slave-001 is not allowed; it must be: a host name: letters, digits and inner dashes, at most 63`,
+      `names: the name "drover-${"x".repeat(60)}" of slave-001 is invalid; it must be a host name: letters, digits and inner dashes, at most 63`,
     ],
   ],
   [
@@ -63,7 +63,7 @@ export const brokenWholes: Broken[] = [
         tags: { "drover.stack": "prod" },
       }),
     ),
-    ['names: the name "drover-prod" of registry is not allowed; it must be: letters and digits, 5 to 50'],
+    ['names: the name "drover-prod" of registry is invalid; it must be letters and digits, 5 to 50'],
   ],
   [
     "too many slaves",

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { builderSettings } from "../images/build-folder";
-import { appArmorHint, engineProblem, platformProblem } from "./computer";
+import { appArmorHint, engineProblem, platformProblem } from "./platform";
 import { rootAccess } from "./root";
 
 const socket = "unix:///var/run/docker.sock";
