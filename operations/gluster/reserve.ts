@@ -1,11 +1,7 @@
 import { dirname } from "node:path/posix";
-import {
-  inodeGuardPath,
-  inodeGuardScript,
-  inodeGuardUnit,
-  inodeGuardUnitName,
-} from "../../templates/storage/inode-guard";
+import { inodeGuard } from "../../templates/storage/inode-guard";
 import { shellWord } from "../ssh/shell";
+import { installGuard } from "./install-guard";
 import type { VolumeInfo } from "./parse";
 import type { GlusterServer } from "./server";
 import type { WantedVolume } from "./volume";
@@ -105,11 +101,5 @@ export async function reserveSpace(
   const disks = await Promise.all(bricks.map((server) => readDisk(server, shellWord(dirname(brickFolder)))));
   const value = storageReserve(disks, gb);
   if (info.options["storage.reserve"] !== value) await anchor.gluster("volume", "set", name, "storage.reserve", value);
-  const install = `printf %s ${shellWord(inodeGuardScript)} > ${inodeGuardPath}.new
-chmod 755 ${inodeGuardPath}.new
-mv ${inodeGuardPath}.new ${inodeGuardPath}
-printf %s ${shellWord(inodeGuardUnit(name, brickFolder, value))} > /etc/systemd/system/${inodeGuardUnitName}
-systemctl enable --quiet ${inodeGuardUnitName}
-systemctl restart ${inodeGuardUnitName}`;
-  await Promise.all(bricks.map((server) => server.root(install)));
+  await installGuard(bricks, inodeGuard, [name, brickFolder, value, "/var/lib/glusterd"]);
 }

@@ -1,10 +1,4 @@
-export const inodeGuardPath = "/usr/local/sbin/drover-inode-guard";
-
-export const inodeGuardUnitName = "drover-inode-guard.service";
-
-/** Shell commands that uninstall the guard, if it is installed. */
-export const removeInodeGuard = `systemctl disable --quiet --now ${inodeGuardUnitName} 2>/dev/null || true
-rm -f /etc/systemd/system/${inodeGuardUnitName} ${inodeGuardPath}`;
+import type { Guard } from "./guard";
 
 /** A `storage.reserve` that no disk has free. */
 export const blockingReserve = "1PB";
@@ -36,18 +30,8 @@ elif [ -e "$marker" ]; then
 fi
 `;
 
-/** Runs {@link inodeGuardScript} as often as GlusterFS checks the free space. A timer would log every run. */
-export function inodeGuardUnit(volume: string, brickFolder: string, reserve: string): string {
-  return `[Unit]
-Description=Keep inodes free on the shared volume's disk
-After=glusterd.service
-PartOf=glusterd.service
-
-[Service]
-ExecStart=/bin/sh -c 'while sleep 5; do ${inodeGuardPath} ${volume} ${brickFolder} ${reserve} /var/lib/glusterd; done'
-Restart=always
-
-[Install]
-WantedBy=glusterd.service
-`;
-}
+export const inodeGuard: Guard = {
+  name: "drover-inode-guard",
+  description: "Keep inodes free on the shared volume's disk",
+  script: inodeGuardScript,
+};

@@ -5,7 +5,9 @@ import { shellCommand, shellWord } from "../../../operations/ssh/shell";
 import { removeSecrets } from "../../../templates/cloud-init/secret-files";
 import { sshdConfigFile, sshdLimits } from "../../../templates/cloud-init/user-data";
 import { uninstallServices } from "../../../templates/machine-service";
-import { removeInodeGuard } from "../../../templates/storage/inode-guard";
+import { brickGuard } from "../../../templates/storage/brick-guard";
+import { removeGuards } from "../../../templates/storage/guard";
+import { inodeGuard } from "../../../templates/storage/inode-guard";
 
 /** The parts of user data that are applied to an existing server. Its host name and package sources stay unchanged. */
 const cloudConfigSchema = z.object({
@@ -122,7 +124,7 @@ awk '$2 ~ "^(/mnt/gv0|/var/lib/drover)(/|$)" { print $2 }' /proc/mounts | sort -
 pkill -KILL -u ${user}
 userdel --remove --force ${user} 2>/dev/null
 ${removeSecrets}
-${removeInodeGuard}
+${removeGuards(inodeGuard, brickGuard)}
 ${uninstallServices}
 rm -f ${words(paths)}
 [ ! -s $at/folders ] || xargs rm -rf <$at/folders

@@ -134,6 +134,12 @@ it("enforces quotas on folders and on the whole volume", async () => {
   await onClient("echo still > /mnt/gv0/a/writable");
 });
 
+it("restarts a brick that has crashed, and heals it", { timeout: 420_000 }, async () => {
+  await machines.run(2, "pkill -9 glusterfsd");
+  await onClient("echo missed > /mnt/gv0/a/missed");
+  await until("the brick to have the file", 360, () => machines.run(2, `grep missed ${brickFolder}/a/missed`));
+});
+
 it("rejects writes when two servers are lost, and keeps the existing files", async () => {
   for (const number of [2, 3]) await machines.run(number, "pkill -9 glusterfsd; systemctl stop glusterd");
   await until("writes to be refused", 40, async () => {
@@ -145,7 +151,9 @@ it("rejects writes when two servers are lost, and keeps the existing files", asy
     return true;
   });
   for (const number of [2, 3]) await machines.run(number, "systemctl start glusterd");
-  await until("the volume to be whole", 30, () => onClient("timeout 5 cat /mnt/gv0/a/new && touch /mnt/gv0/a/again"));
+  await until("the volume to accept writes", 30, () =>
+    onClient("timeout 5 cat /mnt/gv0/a/new && touch /mnt/gv0/a/again"),
+  );
   expect(await onClient("wc -l < /mnt/gv0/a/numbers")).toBe("1000");
 });
 

@@ -1,4 +1,5 @@
 import { replaceLostBricks, startAndHeal } from "../../../operations/gluster/heal";
+import { installGuard } from "../../../operations/gluster/install-guard";
 import { formPool } from "../../../operations/gluster/pool";
 import { type Reserve, reserveBlocks, reserveSpace } from "../../../operations/gluster/reserve";
 import { detachOthers, setBricks } from "../../../operations/gluster/resize";
@@ -14,7 +15,9 @@ import { mayDelete } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
 import type { SshTarget } from "../../../operations/ssh/connection";
 import { howToAllow } from "../../../stacks/delete-data";
-import { removeInodeGuard } from "../../../templates/storage/inode-guard";
+import { brickGuard } from "../../../templates/storage/brick-guard";
+import { removeGuards } from "../../../templates/storage/guard";
+import { inodeGuard } from "../../../templates/storage/inode-guard";
 import type { Failure, ResourceHandler } from "../server/resource";
 
 export interface GlusterVolumeInputs extends WantedVolume {
@@ -70,6 +73,7 @@ function converge(inputs: GlusterVolumeInputs, before: Partial<GlusterVolumeInpu
     await healWholeFolders(anchor, name, info);
     if (info.started) await replaceLostBricks(anchor, bricks, name, brickFolder, info, progress);
     await startAndHeal(anchor, bricks, name, info, until, progress);
+    await installGuard(bricks, brickGuard, [name, brickFolder]);
     await setQuotas(anchor, inputs, info, progress);
     return {};
   });
@@ -97,7 +101,7 @@ async function removeVolume(inputs: GlusterVolumeInputs, progress: Progress): Pr
     await withServers(inputs, async (servers) => {
       const [anchor] = servers;
       if (!anchor) return;
-      await Promise.all(servers.map((server) => server.root(removeInodeGuard)));
+      await Promise.all(servers.map((server) => server.root(removeGuards(inodeGuard, brickGuard))));
       const info = await anchor.volume(name);
       if (info?.started) await anchor.gluster("volume", "stop", name, "force");
       if (info) await anchor.gluster("volume", "delete", name);
