@@ -20,7 +20,7 @@ beforeAll(async () => {
 afterAll(() => machines.remove(), 60_000);
 
 const onClient = (script: string) => machines.run(client, script);
-const mounted = () => onClient("grep -q ' /mnt/gv0 fuse.glusterfs ' /proc/mounts && ls /mnt/gv0 && echo mounted");
+const mounted = () => onClient("timeout 10 drover-shared-volume wait && echo mounted");
 /** The files of a brick, with their content's digest. */
 const brick = (number: number) =>
   machines.run(number, `cd ${brickFolder} && find . -path ./.glusterfs -prune -o -type f -exec md5sum {} + | sort`);
