@@ -295,7 +295,7 @@ describe("an environment that is invalid on Azure", () => {
       'drover:access.sshFrom: "0.0.0.0/0" is invalid',
     ],
     [
-      "a zone there is not",
+      "an unknown zone",
       { "drover:core": { a: { id: 1, zone: "4" } } },
       'drover:core.a.zone: "4" is invalid; it must be one of 1, 2, 3',
     ],

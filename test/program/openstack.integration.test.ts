@@ -253,7 +253,7 @@ describe("an environment that is invalid on OpenStack", () => {
     ["no registry", { "drover:registry": undefined }, "drover:registry is required"],
     ["spot machines", { "drover:pools": { slave: { spot: true } } }, "drover:pools.slave.spot: true is invalid"],
     [
-      "a zone there is not",
+      "an unknown zone",
       { "drover:pools": { slave: { zones: ["az9"] } } },
       'drover:pools.slave.zones: "az9" is invalid',
     ],
