@@ -23,11 +23,15 @@ export function useCopyOf(shipped: keyof typeof addresses): string {
     "drover:network": { subnet },
     "drover:frontDoor": ports,
   };
+  const file = configFile(stack);
   // The state of an interrupted run needs the salt in its file.
-  if (!existsSync(configFile(stack))) writeFileSync(configFile(stack), stringify({ config }));
+  if (!existsSync(file)) writeFileSync(file, stringify({ config }));
+  else if (parse(readFileSync(file, "utf8")).config?.["drover:network"]?.subnet !== subnet) {
+    throw new Error(`${file} was not written by the tests, which would delete its cluster. Rename that environment.`);
+  }
   afterAll(async () => {
     await succeeded(npm("down", [stack, "--yes"], { timeoutSeconds: 540 }));
-    rmSync(configFile(stack));
+    rmSync(file);
   });
   return stack;
 }
