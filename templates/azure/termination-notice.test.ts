@@ -18,7 +18,7 @@ async function textOf(request: IncomingMessage): Promise<string> {
 }
 
 /** Mocks the metadata service, an agent, a master and Marathon. The task moves on the second request to Marathon. */
-async function cloud(events: object[], isEphemeral: boolean): Promise<string[]> {
+async function cloud(events: object[], isEphemeral: boolean, onDrain: () => void): Promise<string[]> {
   const calls: string[] = [];
   let asked = 0;
   const answer = (call: string): object => {
@@ -29,6 +29,7 @@ async function cloud(events: object[], isEphemeral: boolean): Promise<string[]> 
     if (call.startsWith("GET /metadata/scheduledevents")) return { Events: events };
     if (call.includes("GET_AGENT")) return { get_agent: { agent_info: { id: { value: "S3" } } } };
     if (call.includes("GET_TASKS")) return { get_tasks: { launched_tasks: asked < 2 ? [{ name: "web" }] : [] } };
+    if (call.includes("DEACTIVATE_AGENT")) onDrain();
     if (call.startsWith("PUT /v2/leaving-agents/S3")) asked++;
     return {};
   };
@@ -59,9 +60,15 @@ function scheduled(EventType: string, { seconds = 600, Resources = ["slave_3"], 
 
 const patience = { timeout: 15_000 };
 
+/** Runs the Python program in its first argument with a tenth of each pause. */
+const withShortPauses = `import runpy, sys, time
+sleep = time.sleep
+time.sleep = lambda seconds: sleep(seconds / 10)
+runpy.run_path(sys.argv[1])`;
+
 /** A slave that sees the current content of `events`. */
-async function slaveWith(events: object[], { isEphemeral = false } = {}) {
-  const calls = await cloud(events, isEphemeral);
+async function slaveWith(events: object[], { isEphemeral = false, onDrain = () => {} } = {}) {
+  const calls = await cloud(events, isEphemeral, onDrain);
   const polls = () => calls.filter((call) => call.startsWith("GET /metadata/scheduledevents")).length;
   const folder = mkdtempSync(join(tmpdir(), "drover-notice-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -98,7 +105,7 @@ async function slaveWith(events: object[], { isEphemeral = false } = {}) {
         .filter((call) => !/GET_|^GET/.test(call))
         .map((call) => call.replace(/^(\w+ \S+) .*?"type": "(\w+)".*/, "$2")),
     start() {
-      const child = spawn("python3", [join(folder, "leave")], { env, stdio: "inherit" });
+      const child = spawn("python3", ["-c", withShortPauses, join(folder, "leave")], { env, stdio: "inherit" });
       onTestFinished(() => void child.kill());
       return child;
     },
@@ -151,10 +158,8 @@ it("a slave is reactivated when its reboot is cancelled, and handles the next ev
 
 it("a slave with an ephemeral disk stays when its redeploy is cancelled during the drain", async () => {
   const events = [scheduled("Redeploy")];
-  const slave = await slaveWith(events, { isEphemeral: true });
+  const slave = await slaveWith(events, { isEphemeral: true, onDrain: () => void events.pop() });
   slave.start();
-  await vi.waitUntil(() => slave.changes().length > 0, patience);
-  events.pop();
   await vi.waitUntil(() => slave.changes().length > drain.length, patience);
   expect(slave.changes()).toEqual([...drain, "REACTIVATE_AGENT"]);
 });
