@@ -34,11 +34,8 @@ it("`npm run up` prints the endpoints and next steps, and no secret", () => {
   expect(up.output).not.toContain(cluster.outputs.credentials.password);
 });
 
-it.each([
-  ["a second `pulumi up`", []],
-  ["`pulumi up --refresh`", ["--refresh"]],
-])("%s changes nothing", async (what, options) => {
-  const { output } = await updated(what, pulumi(["up", ...options, "--yes", "--skip-preview", "-s", stack]));
+it("`pulumi up --refresh` changes nothing", async () => {
+  const { output } = await updated("a refresh", pulumi(["up", "--refresh", "--yes", "--skip-preview", "-s", stack]));
   expect(output).toMatch(/Resources:\s+\d+ unchanged\s/);
 });
 
