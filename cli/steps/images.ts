@@ -1,4 +1,3 @@
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { imageFolders } from "../../components/apps/app-images";
 import { declaredApps } from "../../components/apps/declared-apps";
@@ -9,6 +8,7 @@ import type { Environment } from "../../stacks/environment";
 import { imageNamesOf, optionalImageNames } from "../../stacks/settings/services";
 import { writeAtomically } from "../compile/stamp";
 import { dockerInfo } from "../host/docker-info";
+import { readIfExists } from "../host/files";
 import { cacheDir, imagesFile, root, stateDir } from "../host/paths";
 import { buildImages, hasImages } from "../images/build";
 import { appImage, catalogue, type ImageSpec } from "../images/catalogue";
@@ -20,8 +20,6 @@ import type { Step } from "./step";
 
 /** Names the store that was last seen complete, so that the check need not start a container. */
 const storeStamp = join(stateDir, "image-store");
-
-const readText = (file: string) => (existsSync(file) ? readFileSync(file, "utf8") : undefined);
 
 /** Whether machines are containers on this host. Without an environment, everything is set up. */
 const runsMachines = (environment?: Environment) => !environment || cloudFacts(environment).isSingleHost === true;
@@ -47,7 +45,7 @@ function storedImages(references: Readonly<Record<string, string>>): StoredImage
   return catalogue.filter(({ stored }) => stored).map(({ name, tag }) => ({ reference: references[name] ?? "", tag }));
 }
 
-const readRecorded = () => JSON.parse(readText(imagesFile) ?? "{}") as Partial<LocalSetUp>;
+const readRecorded = () => JSON.parse(readIfExists(imagesFile) ?? "{}") as Partial<LocalSetUp>;
 
 /** What the Pulumi program needs to know. Only machines on Docker make this query the engine. */
 async function describe(environment?: Environment): Promise<LocalSetUp> {
@@ -76,7 +74,7 @@ export function unbuiltIn(setUp: LocalSetUp, previous: Partial<LocalSetUp>, buil
 
 function record(setUp: LocalSetUp, built: readonly string[]): void {
   const text = `${JSON.stringify({ ...setUp, unbuilt: unbuiltIn(setUp, readRecorded(), built) }, null, 2)}\n`;
-  if (readText(imagesFile) !== text) writeAtomically(imagesFile, text);
+  if (readIfExists(imagesFile) !== text) writeAtomically(imagesFile, text);
 }
 
 /** Protects these images from other projects' clean-up, and removes those that have been unused for long. */
@@ -105,7 +103,7 @@ export async function imagesStep(environment?: Environment): Promise<Step> {
     ...apps.map(({ name }) => setUp.appImages[name] ?? ""),
   ];
   const storeIdentity = async () => `${setUp.store} ${await storeCreatedAt(setUp.store)}`;
-  const hasStore = async () => !runsMachines(environment) || readText(storeStamp) === (await storeIdentity());
+  const hasStore = async () => !runsMachines(environment) || readIfExists(storeStamp) === (await storeIdentity());
   return {
     name: "images",
     limitMinutes: 15,
