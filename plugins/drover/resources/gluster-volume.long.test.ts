@@ -71,11 +71,23 @@ it("a crashed client remounts by itself", async () => {
   expect(await onClient("wc -l < /mnt/gv0/a/numbers")).toBe("1000");
 });
 
-it("finds a running brick whose second start failed", async () => {
-  const failedStart = `p=$(ls /run/gluster/vols/gv0/*.pid); mv $p $p.first; mkdir $p
+/** Fails a second start of the running brick, which makes glusterd forget its port. */
+const failedStart = `p=$(ls /run/gluster/vols/gv0/*.pid); mv $p $p.first; mkdir $p
 gluster --mode=script volume start gv0 force; rmdir $p; mv $p.first $p`;
+const copies = () => machines.run(1, "gluster volume heal gv0 info summary");
+
+it("restarts a running brick whose second start failed", { timeout: 420_000 }, async () => {
   await machines.run(2, failedStart);
-  const copies = () => machines.run(1, "gluster volume heal gv0 info summary");
+  expect(await copies()).toContain("not connected");
+  await until("all bricks to be online", 360, async () => {
+    const summary = await copies();
+    ensure(summary.match(/Status: Connected/g)?.length === 3, summary);
+    return true;
+  });
+});
+
+it("an update does not wait for that restart", async () => {
+  await machines.run(2, failedStart);
   expect(await copies()).toContain("not connected");
   await glusterVolume.update(inputs as never, { ...inputs, timeoutSeconds: 40 }, progress);
   expect(await copies()).not.toContain("not connected");
