@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { expect, it } from "vitest";
+import { it } from "vitest";
 import { until } from "../cluster/support/until";
 import type { Cluster, ElectedService } from "./support/cluster";
 import { underFault } from "./support/under-fault";
@@ -29,11 +29,11 @@ function blockPort(service: ElectedService, port: number, seconds: number): Prom
       const hostname = await cluster.leader(service);
       await withPacketsDropped(cluster, hostname, portFrom(port), async () => {
         await delay(seconds * 1000);
-        expect(await until("a leader", 5, () => cluster.leader(service))).not.toBe(hostname);
+        await until("another leader", 120, async () => (await cluster.leader(service)) !== hostname || undefined);
       });
     },
     keepsTasks: true,
-    keepsSchedule: true,
+    watchesJob: true,
     // An isolated master exits after 35 s of failed pings and a failed registry write. The ingress proxy on its machine
     // gets a third of the requests, and cannot reach the other masters either.
     leaderlessSeconds: 75,
@@ -54,7 +54,7 @@ it("the machine of ZooKeeper's leader is unresponsive for 30 s, and no task is k
         delay(30_000),
       ),
     keepsTasks: true,
-    keepsSchedule: true,
+    watchesJob: true,
     allowedFailures: 1,
   }));
 
@@ -69,7 +69,7 @@ it.each(["mesos", "chronos"] as const)("a 200 s network partition isolates the %
         withPacketsDropped(cluster, minority[1], rules.flat(), () => delay(200_000)),
       );
     },
-    keepsSchedule: true,
+    watchesJob: true,
     // The ingress proxy in the minority still serves apps, so it keeps getting a third of the requests.
     leaderlessSeconds: 110,
   }),

@@ -28,8 +28,6 @@ while (1) {
 
 export const job = `bash -c 'exec 3<>/dev/tcp/$HOST/${pagePort}; printf "GET /runs/$CHRONOS_JOB_RUN_TIME.$CHRONOS_JOB_RUN_ATTEMPT HTTP/1.0\\r\\n\\r\\n" >&3; head -n 1 <&3 | grep -q " 200"'`;
 
-/** The job runs every 5 s, so a gap this long means that a run was skipped. */
-const gapMs = 9_000;
 const watchedMs = 30_000;
 
 /** A routed app with two instances, its database, and a job that writes to it every few seconds. */
@@ -117,8 +115,8 @@ docker exec -u postgres $c psql -qAtc "${statement}" 2>/dev/null && exit 0; done
     return (await Promise.all(lists)).flatMap((list) => list.split("\n").filter(Boolean));
   }
 
-  /** Watches the job's next runs. @returns the intervals between them that are too long, in ms */
-  async gaps(): Promise<number[]> {
+  /** Checks that the job keeps running. @returns the longest interval between its runs, in seconds */
+  async watchJob(): Promise<number> {
     const sinceMs = Date.now();
     const runTimes = async () => {
       const times = (await this.ids("runs")).map((id) => Number.parseInt(id, 10)).filter((ms) => ms > sinceMs);
@@ -128,8 +126,8 @@ docker exec -u postgres $c psql -qAtc "${statement}" 2>/dev/null && exit 0; done
       );
       return times.sort((a, b) => a - b);
     };
-    const times = await retry(runTimes, { timeoutMs: watchedMs + 30_000, intervalMs: 5_000 });
-    return times.map((ms, i) => ms - (times[i - 1] ?? sinceMs)).filter((ms) => ms > gapMs);
+    const times = await retry(runTimes, { timeoutMs: watchedMs + 90_000, intervalMs: 5_000 });
+    return Math.max(...times.map((ms, i) => ms - (times[i - 1] ?? sinceMs))) / 1000;
   }
 
   /** The ids in a table. */

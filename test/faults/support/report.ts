@@ -5,6 +5,8 @@ import { computer } from "../../../bench/computer";
 export interface Cost {
   /** From the end of the fault until the cluster is healthy. */
   recoverySeconds: number;
+  /** The longest interval between the job's runs after recovery, if it was watched. */
+  jobIntervalSeconds?: number;
   /** For Mesos, Marathon and Chronos. */
   leaderlessSeconds: number[];
   /** For each of `leaderlessSeconds`. */
@@ -21,10 +23,14 @@ declare module "vitest" {
 
 const columns = ["Fault", "Recovery (s)", "Without leader (s)", "Failed requests", "Slowest (s)", "Rows written"];
 
-function cells({ recoverySeconds, leaderlessSeconds, targetSeconds, pages, rows }: Cost): string[] {
+/** The job runs every 5 s, so an interval this long means that a run was skipped. */
+const skippedRunSeconds = 9;
+
+function cells(cost: Cost): string[] {
+  const { recoverySeconds, jobIntervalSeconds = 0, leaderlessSeconds, targetSeconds, pages, rows } = cost;
   const missed = leaderlessSeconds.some((seconds) => seconds >= targetSeconds);
   return [
-    recoverySeconds.toFixed(0),
+    `${recoverySeconds.toFixed(0)}${jobIntervalSeconds > skippedRunSeconds ? " (the job then skipped a run)" : ""}`,
     `${leaderlessSeconds.map(Math.round).join(", ")}${missed ? ` (missed target: ${targetSeconds})` : ""}`,
     `${pages.failed} of ${pages.requests}`,
     (pages.slowestMs / 1000).toFixed(1),

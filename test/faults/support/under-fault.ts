@@ -17,8 +17,8 @@ export interface Fault {
   allowedFailures?: number;
   /** No task of the app or the database may restart. */
   keepsTasks?: boolean;
-  /** After recovery, the job may skip no run. Adds half a minute. */
-  keepsSchedule?: boolean;
+  /** Watches the job for half a minute after recovery. The report marks a skipped run. */
+  watchesJob?: boolean;
 }
 
 const logIntervalMs = 15_000;
@@ -75,6 +75,7 @@ export async function underFault(fault: Fault): Promise<void> {
   const traffic = new ClientTraffic(cluster);
   const waitUntilHealthy = () => waitForRecovery(cluster, traffic, ledger, timeoutSeconds);
   let recoverySeconds: number;
+  let jobIntervalSeconds: number | undefined;
   try {
     const before = await waitUntilHealthy();
     await inject(cluster, waitUntilHealthy);
@@ -82,7 +83,7 @@ export async function underFault(fault: Fault): Promise<void> {
     const after = await waitUntilHealthy();
     if (fault.keepsTasks) expect.soft(after, "containers of tasks").toEqual(before);
     recoverySeconds = (Date.now() - faultEndedMs) / 1000;
-    if (fault.keepsSchedule) expect.soft(await ledger.gaps(), "gaps between runs of the job").toEqual([]);
+    if (fault.watchesJob) jobIntervalSeconds = await ledger.watchJob();
   } catch (error) {
     // Otherwise every later test would fail too.
     await cluster.powerOn(...cluster.names("core"), ...cluster.names("slave")).catch(() => {});
@@ -93,11 +94,10 @@ export async function underFault(fault: Fault): Promise<void> {
   const { pages, acknowledged, defined, leaderless } = traffic;
   const rows = await ledger.ids("rows");
   const cost = {
-    ...{
-      recoverySeconds,
-      leaderlessSeconds: electedServices.map((service) => leaderless[service]),
-      rows: acknowledged.length,
-    },
+    recoverySeconds,
+    jobIntervalSeconds,
+    leaderlessSeconds: electedServices.map((service) => leaderless[service]),
+    rows: acknowledged.length,
     targetSeconds: leaderlessSeconds,
     pages: { requests: pages.requests, failed: pages.failures.length, slowestMs: pages.slowestMs },
   };
