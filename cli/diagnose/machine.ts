@@ -45,6 +45,7 @@ function coreCommands(address: string, containers: readonly string[]): Record<st
   return {
     "zookeeper.txt": shellCommand(["bash", "-c", zooKeeper]),
     "gluster.txt": transcript(gluster),
+    "glusterd.log": `sudo tail -n ${lines} /var/log/glusterfs/glusterd.log`,
     ...Object.fromEntries(containers.map((name) => [`${name}.log`, log(name)])),
   };
 }

@@ -40,7 +40,8 @@ it("`drover diagnose` collects every machine's logs and no secret", async () => 
   onTestFinished(() => rmSync(archive));
   const tar = (words: string) => exec("tar", [words, archive], { timeoutMs: 60_000 });
   const names = await tar("-tzf");
-  for (const name of ["ops120/marathon.log", "ops100/zookeeper.txt", "slave-001/mesos-agent.log", "mesos.json"]) {
+  const ofCore = ["ops120/marathon.log", "ops100/zookeeper.txt", "ops110/glusterd.log"];
+  for (const name of [...ofCore, "slave-001/mesos-agent.log", "mesos.json"]) {
     expect(names).toContain(`/${name}\n`);
   }
   const texts = await tar("-xzOf");
