@@ -47,3 +47,12 @@ jobs:
         with:
           node-version: 22
       - run: sudo --preserve-env env "PATH=$PATH" ./drover test --only ${{ matrix.project }}
+      # The archives of `drover diagnose` are readable only by root.
+      - if: failure()
+        run: sudo find . -maxdepth 1 -name 'drover-*.tar.gz' -exec chmod a+r {} +
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: diagnostics-${{ matrix.project }}
+          path: drover-*.tar.gz
+          if-no-files-found: ignore

@@ -1,5 +1,7 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
-import { afterAll, type RunnerTask } from "vitest";
+import { afterAll, afterEach, type RunnerTask } from "vitest";
+import { run } from "./cli";
+import { stack } from "./environment";
 import { resetCluster, unfinishedMarker } from "./shared-cluster";
 
 // Vitest runs this before each file of the long tier. A failed file may leave machines off, packets dropped or apps
@@ -10,6 +12,13 @@ const hasPassed = (task: RunnerTask): boolean =>
 
 if (existsSync(unfinishedMarker)) await resetCluster();
 writeFileSync(unfinishedMarker, "");
+
+// The cluster's logs are deleted with it.
+afterEach(async ({ task }) => {
+  if (task.result?.state !== "fail") return;
+  const { code, stdout, output } = await run("./drover", ["diagnose", stack]);
+  console.log(code === 0 ? `diagnostics: ${stdout.trim()}` : `no diagnostics: ${output}`);
+});
 
 // It runs after the file's own hooks, and not at all if one of them fails.
 // biome-ignore lint/correctness/noEmptyPattern: vitest requires a destructured first parameter
