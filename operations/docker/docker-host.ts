@@ -4,6 +4,7 @@ import type { Duplex } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import { untilAborted, withDeadline } from "@drover/lib/poll";
 import type Docker from "dockerode";
+import { pauseAfterRejectionMs } from "../ssh/penalties";
 import type { Address } from "./address";
 import { parseAddress } from "./address";
 import { SshConnection, SshError, sshArguments } from "./ssh-connection";
@@ -112,11 +113,12 @@ export class DockerHost {
         const waitMs = isUnresponsive ? this.unresponsiveMs : timeoutMs;
         const failure = classify(cause, this.name, this.remote, waitMs);
         const isWrongKey = /host key verification failed/i.test(cause.message);
-        if (!this.remote || isWrongKey || Date.now() + RETRY_INTERVAL_MS >= started + waitMs) {
+        const pauseMs = /Permission denied \(/.test(cause.message) ? pauseAfterRejectionMs : RETRY_INTERVAL_MS;
+        if (!this.remote || isWrongKey || Date.now() + pauseMs >= started + waitMs) {
           this.failure = { error: failure, until: Date.now() + FAILURE_CACHE_MS };
           throw failure;
         }
-        await delay(RETRY_INTERVAL_MS);
+        await delay(pauseMs);
       }
     }
   }

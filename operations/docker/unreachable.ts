@@ -24,6 +24,9 @@ export class HostRefused extends Error {}
 const REJECTED =
   /permission denied|host key verification failed|remote host identification has changed|too many authentication failures|no matching|bad configuration option|unknown option|illegal option|cannot start ssh/i;
 
+/** A line of ssh's about a connection that was accepted and closed. A jump to a missing machine adds another line. */
+const DROPPED = /^(kex_exchange_identification:|Connection (closed|reset) by)/;
+
 /** ssh's exit code for a failed connection. Any other code comes from the remote command. */
 const SSH_FAILED = 255;
 
@@ -35,6 +38,11 @@ export function classify(
   timeoutMs: number,
 ): HostUnreachable | HostRefused {
   if (!(error instanceof SshError)) return new HostUnreachable(host, remote, timeoutMs, error.message);
+  if (error.message.split("\n").every((line) => DROPPED.test(line))) {
+    return new HostRefused(
+      `the SSH server of ${host} or its bastion closes new connections: ${error.message}; it may be overloaded, or block this address for up to 10 minutes after rejected logins`,
+    );
+  }
   const isRejected = REJECTED.test(error.message) || (error.exitCode !== null && error.exitCode !== SSH_FAILED);
   if (!isRejected) return new HostUnreachable(host, remote, timeoutMs, error.message);
   return new HostRefused(

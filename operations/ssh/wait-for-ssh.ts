@@ -1,6 +1,8 @@
+import { setTimeout as delay } from "node:timers/promises";
 import { retry } from "@drover/lib/poll";
 import type { Progress } from "../progress";
 import { SshConnection, type SshTarget } from "./connection";
+import { pauseAfterRejectionMs } from "./penalties";
 
 const pollMs = 300;
 
@@ -34,6 +36,7 @@ export async function waitForSsh(
       const reason = /exited with code \d+: (.+)$/s.exec(message)?.[1] ?? message;
       const hint = Date.now() - started > logHintAfterMs ? `. Its boot log: ${bootLog}` : "";
       progress(`waiting for SSH and ${probe.label}: ${reason}${hint}`);
+      if (message.includes("authentication methods failed")) await delay(pauseAfterRejectionMs);
       throw new Error(reason);
     }
   };
