@@ -3,16 +3,21 @@ import type { App } from "@drover/lib/marathon/types";
 import { expect, it, onTestFinished } from "vitest";
 import { parseDocument } from "yaml";
 import { configFile, outputs } from "../../cli/pulumi/stack";
-import { run, succeeded } from "../cluster/support/cli";
+import { type CommandResult, run, succeeded } from "../cluster/support/cli";
 import { ensure, until } from "../cluster/support/until";
 import { Cluster, stack } from "./support/cluster";
 import { underFault } from "./support/under-fault";
 
-async function autoscale(...options: string[]): Promise<string> {
-  return (
-    await succeeded(run("./drover", ["autoscale", stack, "--min=2", "--max=3", ...options], { timeoutSeconds: 900 }))
-  ).output;
+/** A running job keeps its slave, and the ledger's job runs every few seconds. So this repeats, as a timer would. */
+async function autoscaleBetweenJobs(options: string[]): Promise<CommandResult> {
+  return until("`autoscale` to find no running job", 1_200, async () => {
+    const result = await run("./drover", ["autoscale", stack, ...options], { timeoutSeconds: 900 });
+    return /ledger is running on/.test(result.output) ? undefined : result;
+  });
 }
+
+const autoscale = async (...options: string[]) =>
+  (await succeeded(autoscaleBetweenJobs(["--min=2", "--max=3", ...options]))).output;
 
 it("`autoscale` adds a slave for a pending task, and removes it when the task is deleted", () =>
   underFault({
@@ -38,8 +43,7 @@ it("`autoscale` adds a slave for a pending task, and removes it when the task is
     keepsTasks: true,
   }));
 
-const tryAutoscale = (...options: string[]) =>
-  run("./drover", ["autoscale", stack, "--cool-down=0", ...options], { timeoutSeconds: 900 });
+const tryAutoscale = (...options: string[]) => autoscaleBetweenJobs(["--cool-down=0", ...options]);
 
 /** Deploys an app for the duration of a test, and waits until it is up. @returns a function that lists its task ids */
 async function deploy({ frontDoor }: Cluster, id: string, definition: object): Promise<() => Promise<string[]>> {
