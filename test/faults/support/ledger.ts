@@ -115,6 +115,12 @@ docker exec -u postgres $c psql -qAtc "${statement}" 2>/dev/null && exit 0; done
     return (await Promise.all(lists)).flatMap((list) => list.split("\n").filter(Boolean));
   }
 
+  /** Why the last task of the app and of its database ended, for failure messages. */
+  async lastFailures(): Promise<string> {
+    const { apps } = await this.cluster.frontDoor.marathon<{ apps: App[] }>("/v2/apps?embed=apps.lastTaskFailure");
+    return JSON.stringify(apps.flatMap(({ lastTaskFailure }) => lastTaskFailure ?? []));
+  }
+
   /** Checks that the job keeps running. @returns the longest interval between its runs, in seconds */
   async watchJob(): Promise<number> {
     const sinceMs = Date.now();

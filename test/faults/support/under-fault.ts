@@ -81,7 +81,7 @@ export async function underFault(fault: Fault): Promise<void> {
     await inject(cluster, waitUntilHealthy);
     const faultEndedMs = Date.now();
     const after = await waitUntilHealthy();
-    if (fault.keepsTasks) expect.soft(after, "containers of tasks").toEqual(before);
+    if (fault.keepsTasks) expect.soft(after, `containers, after ${await ledger.lastFailures()}`).toEqual(before);
     recoverySeconds = (Date.now() - faultEndedMs) / 1000;
     if (fault.watchesJob) jobIntervalSeconds = await ledger.watchJob();
   } catch (error) {
