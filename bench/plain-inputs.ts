@@ -22,6 +22,7 @@ interface ContainerInputs {
   memory?: number;
   memorySwap?: number;
   cpus?: string;
+  cpuShares?: number;
   user?: string;
   stopSignal?: string;
   destroyGraceSeconds?: number;
@@ -76,6 +77,7 @@ const flags: { [Key in keyof Required<ContainerInputs>]: (value: Required<Contai
   memory: (mb) => [`--memory=${mb}m`],
   memorySwap: (mb) => [`--memory-swap=${mb < 0 ? mb : `${mb}m`}`],
   cpus: (cpus) => [`--cpus=${cpus}`],
+  cpuShares: (shares) => [`--cpu-shares=${shares}`],
   user: (user) => [`--user=${user}`],
   stopSignal: (signal) => [`--stop-signal=${signal}`],
   destroyGraceSeconds: (seconds) => [`--stop-timeout=${seconds}`],

@@ -19,6 +19,8 @@ export function zooKeeper(machine: PlannedCore, { environment }: CoreContext): S
     image: "zookeeper",
     memoryMb,
     cpus: 1,
+    // Every other service reconnects during an election. If that delays it, slaves lose their volume leases.
+    cpuShares: 16_384,
     env: {
       ZOO_MY_ID: String(machine.id),
       ZOO_SERVERS: core.map(({ id, address }) => `server.${id}=${address}:2888:3888;2181`).join(" "),

@@ -44,6 +44,12 @@ describe.each<[string, Record<string, unknown>]>([
     }
   });
 
+  it("has the default CPU weight, except ZooKeeper", () => {
+    for (const [name, container] of all) {
+      expect(container.cpuShares, name).toBe(container.name === "zookeeper" ? 16_384 : undefined);
+    }
+  });
+
   it("has bounded logs", () => {
     for (const [name, { logDriver, logOpts }] of all) {
       expect({ logDriver, ...logOpts }, name).toMatchObject({

@@ -239,6 +239,7 @@ export interface ContainerInputs {
   image: string;
   memory?: number;
   cpus?: string;
+  cpuShares?: number;
   privileged?: boolean;
   restart?: string;
   mustRun?: boolean;
