@@ -11,13 +11,19 @@ export class LeavingAgents {
   private readonly untilMs = new Map<string, number>();
 
   add(agentId: string, nowMs = Date.now()): void {
-    for (const [id, until] of this.untilMs) if (until < nowMs) this.untilMs.delete(id);
     this.untilMs.set(agentId, nowMs + validMs);
   }
 
   /** Agents are deactivated before a drain, so an offer means that the agent is back in service. */
   offered(agentId: string): void {
-    this.untilMs.delete(agentId);
+    if (this.untilMs.has(agentId)) this.untilMs.set(agentId, 0);
+  }
+
+  /** Forgets the drains that have ended. @returns whether there were any, which may have left surplus instances */
+  expire(nowMs: number): boolean {
+    const before = this.untilMs.size;
+    for (const [id, until] of this.untilMs) if (until < nowMs) this.untilMs.delete(id);
+    return this.untilMs.size < before;
   }
 
   /** Whether the instance must be replaced elsewhere. Instances with persistent volumes cannot move. */
