@@ -52,7 +52,7 @@ it("the messages in docs/troubleshooting.md occur in the source", () => {
     "components/*.ts",
     "operations/*.ts",
     "plugins/*.ts",
-    "operations/*.ts",
+    "services/mesos/executors/*.cpp",
     "stacks/*.ts",
     "lib/*.ts",
     "templates/*.ts",
