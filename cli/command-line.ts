@@ -54,6 +54,13 @@ export function needsNoEnvironmentIf(command: Command, condition: () => boolean)
   environmentless.set(command, condition);
 }
 
+const withoutDefault = new WeakSet<Command>();
+
+/** Marks a command whose `-e` is optional: without it, the action receives no environment. */
+export function hasNoDefaultEnvironment(command: Command): void {
+  withoutDefault.add(command);
+}
+
 /** The default environment, after checking that the command may use it. */
 function checkedDefault(command: Command): string {
   const { name, source } = defaultEnvironment();
@@ -88,6 +95,7 @@ export function resolveEnvironment(command: Command): void {
   for (let each: Command | null = command; each; each = each.parent) given.push(each.opts().environment);
   const names = [...new Set(given.flatMap((name) => name ?? []))];
   if (names.length > 1) command.error(`error: more than one environment is named: ${names.join(", ")}`);
+  if (names.length === 0 && withoutDefault.has(command)) return;
   const name = names[0] ?? checkedDefault(command);
   command.setOptionValue("environment", name);
   if (position >= 0) command.processedArgs[position] = name;

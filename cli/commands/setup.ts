@@ -1,25 +1,25 @@
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { cloudFacts } from "../../stacks/clouds";
-import { examples, parseEnvironment } from "../command-line";
+import { examples, hasNoDefaultEnvironment, parseEnvironment } from "../command-line";
 import { stackEnvironment } from "../pulumi/stack";
 import { setUp, setUpImages, setUpTools } from "../setup";
 
 export function addSetup(drover: Command): void {
-  drover
+  const command = drover
     .command("setup")
     .description("Install Docker and Pulumi if they are missing, and build the images. `drover up` does this too.")
-    .addOption(
-      new Option(
-        "-e, --for <environment>",
-        "build only this environment's images, and install its cloud's plugin",
-      ).argParser(parseEnvironment),
+    .option(
+      "-e, --environment <name>",
+      "build only this environment's images, and install its cloud's plugin",
+      parseEnvironment,
     )
+    .option("--for <environment>", "same as -e", parseEnvironment)
     .addHelpText("after", examples("setup", "setup --for prod"))
     .action(setup);
+  hasNoDefaultEnvironment(command);
 }
 
-async function setup(_options: unknown, command: Command): Promise<void> {
-  const options = command.optsWithGlobals<{ for?: string; environment?: string }>();
+async function setup(options: { for?: string; environment?: string }): Promise<void> {
   const name = options.for ?? options.environment;
   if (name === undefined) return setUp();
   const environment = stackEnvironment(name);
