@@ -78,6 +78,6 @@ export async function rotateAll(cluster: Cluster): Promise<void> {
   expect(await tryCredentials(old, now)).toEqual({ ssh: ["rejected"], frontDoor: 401, registry: 401 });
   expect(now.caCertificate).not.toContain(old.caCertificate);
   await expect(new PublicEndpoint(old).request("marathon", "/ping")).rejects.toThrow(/certificate/);
-  await expect(deploy(oldSeal)).rejects.toThrow("answered 422");
+  await expect(deploy(oldSeal)).rejects.toThrow("returned 422");
   await cluster.frontDoor.marathon(app, { method: "DELETE" });
 }
