@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { MockState } from "../../plugins/drover/test/mock-cluster";
@@ -72,6 +72,22 @@ describe("machines in Docker", async () => {
   it("protects a slave's volume under a targeted destroy", async () => {
     const run = () => destroy(project, "--target", slave, "--target-dependents");
     await expectRefusal(project, ":Container", run, volumeRefusal);
+  });
+
+  it("does not ask a guard again that an interrupted update has already deleted", async () => {
+    const file = join(project.folder, "state.json");
+    await expectSuccess(project.run("stack", "export", "--file", file));
+    const state = JSON.parse(readFileSync(file, "utf8"));
+    const deleted = /(Drain::slave-000-drain|Gate::zookeeper-ops100|QuorumGuard::quorum-ops100)$/;
+    const guards = state.deployment.resources.filter(({ urn }: { urn: string }) => deleted.test(urn));
+    expect(guards).toHaveLength(3);
+    for (const guard of guards) guard.pendingReplacement = true;
+    writeFileSync(file, JSON.stringify(state));
+    await expectSuccess(project.run("stack", "import", "--file", file));
+
+    // Each of them would refuse in this cluster.
+    setCluster(project, { slaves, down });
+    await expectSuccess(up(project));
   });
 
   it("recreates a named slave under --target", async () => {

@@ -72,12 +72,17 @@ class Provider {
       );
   }
 
+  /**
+   * Always asks to delete before replacing. Otherwise Pulumi, when it resumes an interrupted replacement, deletes the
+   * resource a second time after creating its successor, and a guard would act on the new machine or container.
+   */
   async diff(request: rpc.DiffRequest): Promise<rpc.DiffResponse> {
     const handler = this.handlerOf(request.getUrn());
     const [olds, news] = [fromStruct(request.getOlds()), fromStruct(request.getNews())];
     return new rpc.DiffResponse()
       .setChanges(handler.changed(olds, news) ? DIFF_SOME : DIFF_NONE)
-      .setReplacesList(handler.replacedBy?.(news, olds) ?? []);
+      .setReplacesList(handler.replacedBy?.(news, olds) ?? [])
+      .setDeletebeforereplace(true);
   }
 
   /** A resource's id is its name, since it exists only in the state. */
