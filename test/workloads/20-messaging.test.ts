@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { root } from "../../cli/host/paths";
 import { ensure, until } from "../cluster/support/until";
-import { imageOf, publish } from "./support/load";
+import { brokerTimeoutSeconds, imageOf, publish } from "./support/load";
 import { page } from "./support/smoke-tests";
 import { drover, inApp, Workloads } from "./support/workloads";
 
@@ -17,7 +17,7 @@ async function killBroker(): Promise<void> {
   const broker = async () => (await cluster.app("rabbitmq")).tasks.find(({ state }) => state === "TASK_RUNNING")?.id;
   const before = await broker();
   await inApp("rabbitmq", "kill -KILL $(cat /proc/[0-9]*/stat | awk '/beam.smp/ { print $1 }')").catch(() => {});
-  await until("another broker", 60, async () => {
+  await until("another broker", brokerTimeoutSeconds, async () => {
     const now = await broker();
     return now !== before ? now : undefined;
   });

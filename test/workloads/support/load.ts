@@ -12,6 +12,9 @@ export interface Published {
   median_ms: number;
 }
 
+/** A killed broker may restart on a slave that has to pull its image first. */
+export const brokerTimeoutSeconds = 240;
+
 /** An app's image, under the name that slaves use. */
 export async function imageOf(cluster: Workloads, app: string): Promise<string> {
   return (await cluster.app(app)).container.docker.image;
@@ -23,7 +26,8 @@ export async function imageOf(cluster: Workloads, app: string): Promise<string> 
  */
 export async function publish(cluster: Workloads, events: number, rate: number, service?: string): Promise<Published> {
   const env = service === undefined ? "" : `--env SERVICE_URL=${service} `;
-  const load = `docker run --rm ${env}${await imageOf(cluster, "rabbitworker")} load ${events} --rate ${rate}`;
-  const result = await succeeded(run("./drover", ["ssh", `${environment}/slave-000`, load], { timeoutSeconds: 300 }));
+  const options = `--rate ${rate} --patience ${brokerTimeoutSeconds}`;
+  const load = `docker run --rm ${env}${await imageOf(cluster, "rabbitworker")} load ${events} ${options}`;
+  const result = await succeeded(run("./drover", ["ssh", `${environment}/slave-000`, load], { timeoutSeconds: 600 }));
   return JSON.parse(result.stdout);
 }
