@@ -18,6 +18,11 @@ it.each(["setup -e ci", "setup --environment ci", "setup --for ci", "-e ci setup
   },
 );
 
+it.each(["setup --for ci -e local", "-e local setup --for ci"])("`%s` is rejected", async (line) => {
+  await expect(drover(line)).rejects.toThrow("more than one environment is named");
+  expect(setUpImages).not.toHaveBeenCalled();
+});
+
 it("`setup` builds all images, whatever the default environment is", async () => {
   vi.stubEnv("DROVER_ENV", "ci");
   await drover("setup").finally(() => vi.unstubAllEnvs());

@@ -19,8 +19,11 @@ export function addSetup(drover: Command): void {
   hasNoDefaultEnvironment(command);
 }
 
-async function setup(options: { for?: string; environment?: string }): Promise<void> {
+async function setup(options: { for?: string; environment?: string }, command: Command): Promise<void> {
   const name = options.for ?? options.environment;
+  if (options.environment !== undefined && options.environment !== name) {
+    command.error(`error: more than one environment is named: ${name}, ${options.environment}`);
+  }
   if (name === undefined) return setUp();
   const environment = stackEnvironment(name);
   await setUpTools(cloudFacts(environment).isSingleHost === true);
