@@ -1,6 +1,11 @@
 import { freePort } from "@drover/lib/test/port";
-import { expect, it } from "vitest";
+import { Server } from "ssh2";
+import { expect, it, vi } from "vitest";
+import { generateKeyPair } from "./key-pair";
+import { targetAt } from "./test/target";
 import { waitForSsh } from "./wait-for-ssh";
+
+vi.mock("node:timers/promises", () => import("@drover/lib/test/instant-delay"));
 
 it("reports an unreachable machine with the cause and its boot log", async () => {
   const port = await freePort();
@@ -14,4 +19,16 @@ it("reports an unreachable machine with the cause and its boot log", async () =>
     /^ops100 is not ready after 0\.5 s: SSH to drover@127.* failed: .*ECONNREFUSED.* Its boot log: openstack console log show drover-prod-ops100$/,
   );
   expect(messages[0]).toMatch(/^waiting for SSH and Docker: SSH to .* failed/);
+});
+
+it("retries a rejected login only after OpenSSH's penalty of 5 s has expired", async () => {
+  const loginTimes: number[] = [];
+  const server = new Server({ hostKeys: [generateKeyPair().private] }, (client) => {
+    loginTimes.push(Date.now());
+    client.on("error", () => {}).on("authentication", (login) => login.reject());
+  });
+  const waiting = waitForSsh(await targetAt(server), { command: "true", label: "a shell" }, "journalctl", 10, () => {});
+  await expect(waiting).rejects.toThrow("authentication methods failed");
+  expect(loginTimes).toHaveLength(2);
+  expect(loginTimes[1] - loginTimes[0]).toBeGreaterThan(5_000);
 });
