@@ -42,6 +42,9 @@ const reserving = (reserved: string) =>
     },
   });
 
+const addressOfKea = () =>
+  docker("inspect", "--format", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", kea);
+
 beforeAll(async () => {
   const image = await buildTestImage("bind");
   const bridge = await testNetwork();
@@ -55,7 +58,7 @@ beforeAll(async () => {
     ...["--cap-drop", "ALL", "--cap-add", "NET_BIND_SERVICE", "--cap-add", "NET_RAW"],
     ...["--env", `CONFIG_URLS=http://${host}:${server.port}`, "--env", "CONFIG_POLL_SECONDS=1", image, "kea"],
   );
-  address = await docker("inspect", "--format", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", kea);
+  address = await addressOfKea();
 }, 120_000);
 
 afterAll(async () => {
@@ -102,3 +105,13 @@ it("offers addresses from the pulled configuration, and keeps the last good one"
   expect(await waitFor("an offer", offered, 20_000)).toBe("192.0.2.8");
   expect(await docker("exec", kea, "bash", "-c", "kill -0 $(cat /run/kea/*.pid) && echo healthy")).toBe("healthy");
 }, 90_000);
+
+it("fetches the configuration again when the saved one does not load", async () => {
+  await publish(reserving("192.0.2.9"));
+  await waitFor("the configuration", async () => (await offered()) === "192.0.2.9", 20_000);
+  await docker("exec", kea, "sh", "-c", "echo '{ damaged' > /var/lib/kea/current/kea-dhcp4.conf");
+  await docker("restart", "--time", "5", kea);
+  address = await addressOfKea();
+  expect(await waitFor("an offer after the restart", offered, 60_000)).toBe("192.0.2.9");
+  expect(await docker("logs", kea)).toContain("the saved configuration does not load");
+});
