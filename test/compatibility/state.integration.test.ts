@@ -71,7 +71,7 @@ async function expectDataKept(project: Project, state: State): Promise<string[]>
   return names;
 }
 
-describe.each(releases)("a preview on the state of $commit", { timeout: 300_000 }, ({ commit }) => {
+describe.each(releases)("a preview on the state of $commit", { timeout: 300_000 }, ({ commit, hasInternalAuth }) => {
   it("deletes or replaces no data of a real cluster on Docker", async () => {
     const kept = await expectDataKept(await projectOn(commit), fixtureJson(commit, "state.json.br"));
     expect(kept).toEqual(expect.arrayContaining(["block-store", "ops100-data", "slave-000-data", "gv0"]));
@@ -79,7 +79,7 @@ describe.each(releases)("a preview on the state of $commit", { timeout: 300_000 
 
   it.each(cloudEnvironments)("deletes or replaces no data on %s, with mock providers", async (name) => {
     const { config, state, resources } = fixtureJson<RecordedCloud>(commit, `${name}.json.br`);
-    const project = await Project.make(name, config);
+    const project = await Project.make(name, hasInternalAuth ? config : { ...config, "drover:internalAuth": "false" });
     onTestFinished(() => project.remove());
     for (const [id, resource] of Object.entries(resources)) project.store.write(id, resource);
     expect(await expectDataKept(project, state)).toEqual(expect.arrayContaining(["ops100-data", "pgdata"]));

@@ -73,3 +73,11 @@ it("rejects skipping a rotation step", () => {
   expect(identity.check?.(at(3), at(2))).toHaveLength(1);
   expect(identity.check?.({}, at(4))).toEqual([]);
 });
+
+it("names the setting to add when a cluster from before internal authentication would gain it", () => {
+  const recorded = at(0);
+  expect(identity.check?.(recorded, { ...at(0), internalAuth: true })).toEqual([
+    { property: "internalAuth", reason: expect.stringContaining("Set drover:internalAuth to false") },
+  ]);
+  expect(identity.check?.(recorded, { ...at(0), internalAuth: false })).toEqual([]);
+});

@@ -5,6 +5,8 @@ export interface Release {
   settings: Readonly<Record<string, unknown>>;
   /** Whether it has sealed secrets and `drover:apps`. */
   hasDeclaredApps: boolean;
+  /** Whether it has `drover:internalAuth`. Environments on clouds from earlier releases must set it to false. */
+  hasInternalAuth: boolean;
   /** Whether an upgrade from it must not fail a single request. */
   upgradesUnderLoad: boolean;
   /** Whether its Marathon returned fields that upstream omits: empty ones, `ports`, and `gpus: 0` in pods. */
@@ -19,6 +21,7 @@ export const releases: readonly Release[] = [
     commit: "425fc64",
     settings: { engine: "emulator", slaves: "1", core: { ops100: { id: 1 } } },
     hasDeclaredApps: false,
+    hasInternalAuth: false,
     upgradesUnderLoad: false,
     returnsSurplusFields: true,
     jsonCommands: ["status"],
@@ -27,6 +30,7 @@ export const releases: readonly Release[] = [
     commit: "f103d6d",
     settings: { internalAuth: "true", slaves: "2" },
     hasDeclaredApps: true,
+    hasInternalAuth: true,
     upgradesUnderLoad: true,
     returnsSurplusFields: false,
     jsonCommands: ["status", "apps", "jobs", "audit", "verify"],
