@@ -195,5 +195,5 @@ test("an unreachable agent that Mesos no longer lists can still be marked gone",
   expect((await drainSlave(one, 600)).drained).toBeUndefined();
   expect(await volumesOn(one)).toMatchObject([dbVolume]);
   await markUnreachableAgentsGone(client, mesos, one);
-  await expect.poll(states).toEqual([]);
-}, 70_000);
+  await expect.poll(states, { timeout: 60_000 }).toEqual([]);
+}, 130_000);

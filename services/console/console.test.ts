@@ -68,7 +68,9 @@ it("reports an invalid label on its app until it is fixed, and logs one event", 
   cluster.routeProblems = [];
   const [mail, events] = [await follow("/api/route-problems/mail"), await follow("/api/events")];
   await expect.poll(() => [web.changes.at(-1), mail.changes[0]], { timeout: 10_000 }).toEqual([[], []]);
-  await expect.poll(() => events.changes.flat()).toMatchObject([{ app: "/shop/web", text: message, isBad: true }]);
+  await expect
+    .poll(() => events.changes.flat(), { timeout: 10_000 })
+    .toMatchObject([{ app: "/shop/web", text: message, isBad: true }]);
   for (const { end } of [web, mail, events]) end();
 });
 

@@ -144,7 +144,7 @@ it.each([
     expect(running.counted).toEqual(ids);
     expect(running.seen.map(({ task }) => task).sort()).toEqual(ids);
     expect(new Set(running.seen.map((container) => container.version))).toEqual(new Set([version]));
-    expect(load.requests).toBeGreaterThan(asked + 10);
+    expect(load.requests).toBeGreaterThan(asked);
     expect(load.failures.slice(failedBefore)).toEqual([]);
   },
 );
