@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { afterEach, beforeAll, expect, it } from "vitest";
 import { stringify } from "yaml";
@@ -8,8 +8,8 @@ import { npm, pulumi, succeeded } from "./support/cli";
 import { dockerObjectsOf } from "./support/engine";
 
 /** A generated environment, so that no shipped file is edited. */
-const stack = "wrong";
-const usable = { "drover:domain": "wrong.drover.localhost", "drover:network": { subnet: "10.79.0.0/24" } };
+const stack = "selftest-wrong";
+const usable = { "drover:domain": `${stack}.drover.localhost`, "drover:network": { subnet: "10.79.0.0/24" } };
 
 function configure(config: object): void {
   writeFileSync(configFile(stack), stringify({ config: { ...usable, ...config } }));
@@ -34,7 +34,7 @@ it.each([
 ])("rejects %s before creating anything", async (_what, config, message) => {
   configure(config);
   const { code, output } = await npm("up", [stack]);
-  expect(output).toContain("stacks/Pulumi.wrong.yaml cannot be used:");
+  expect(output).toContain(`stacks/Pulumi.${stack}.yaml cannot be used:`);
   expect(output).toContain(message);
   expect(output).not.toContain("    at ");
   expect(code).toBe(1);
@@ -84,12 +84,13 @@ it("explains an unreachable Docker engine", async () => {
 
 it("checks the cloud account before creating anything", async () => {
   const account = { OS_USERNAME: "me", OS_PASSWORD: "secret", OS_PROJECT_NAME: "drover" };
-  const { code, output } = await npm("up", ["openstack"], {
+  copyFileSync(configFile("openstack"), configFile(stack));
+  const { code, output } = await npm("up", [stack], {
     env: { ...account, OS_AUTH_URL: "http://127.0.0.1:1/v3" },
   });
   expect(output).toContain("http://127.0.0.1:1/v3/auth/tokens cannot be reached");
   expect(code).toBe(1);
-  expect(await stackExists("openstack")).toBe(false);
+  expect(await stackExists(stack)).toBe(false);
 });
 
 it("rejects an unknown environment and lists the existing ones", async () => {

@@ -12,7 +12,7 @@ import { ensure, until } from "../cluster/support/until";
 import { killAt } from "./support/kill-at";
 import { Outages } from "./support/outages";
 
-const stack = "core-size";
+const stack = "selftest-core";
 const limits = { timeoutSeconds: 1_100 };
 const nameOf = (id: number) => `ops1${id - 1}0`;
 const on = (hostname: string, script: string) => docker("exec", `drover-${stack}-${hostname}`, "sh", "-ec", script);

@@ -13,7 +13,7 @@ import { PublicEndpoint } from "./public-endpoint";
 
 /** A cluster on servers that Drover did not create. */
 export class ExistingServersCluster {
-  readonly stack = "own";
+  readonly stack = "selftest-own";
 
   private constructor(
     readonly machines: Machines,
@@ -36,7 +36,7 @@ export class ExistingServersCluster {
     const settings = {
       cloud: "machines",
       internalAuth: "true",
-      domain: "own.drover.localhost",
+      domain: `${cluster.stack}.drover.localhost`,
       slaves: String(slaves),
       core: Object.fromEntries(coreNames.map((name, i) => [name, { id: i + 1 }])),
       network: { subnet: machines.subnet },

@@ -10,7 +10,7 @@ import { onMachine } from "../../cluster/support/machine";
 import { type HttpRequest, PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { ensure } from "../../cluster/support/until";
 
-export const stack = "monitored";
+export const stack = "selftest-monitored";
 
 const repository = join(tmpdir(), "drover-monitored-backups");
 

@@ -8,7 +8,7 @@ import { type CommandResult, RunningCommand, succeeded } from "../../cluster/sup
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { ensure, until } from "../../cluster/support/until";
 
-export const stack = "drill";
+export const stack = "selftest-drill";
 
 /** Stands in for `.drover/`, so that the drill can delete it. */
 const drillState = join(stateDir, "drill");

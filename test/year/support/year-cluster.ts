@@ -5,7 +5,7 @@ import { run, succeeded } from "../../cluster/support/cli";
 import { fourLetterWord, onMachine } from "../../cluster/support/machine";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 
-const stack = "year";
+const stack = "selftest-year";
 
 export const [core, slave] = ["ops100", "slave-000"];
 
