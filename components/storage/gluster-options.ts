@@ -37,6 +37,8 @@ export function volumeOptions({ subnet, core, sharedVolume }: Environment): Reco
       // A server stops its bricks when it loses the majority of the pool.
       "cluster.server-quorum-type": "server",
       "cluster.self-heal-daemon": "on",
+      // Seconds between heals. With the default, 600, a write that misses a running brick lacks a replica for that long.
+      "cluster.heal-timeout": "10",
     }),
     ...(sharedVolume.tls && {
       "client.ssl": "on",

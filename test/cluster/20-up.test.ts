@@ -40,7 +40,8 @@ it("`pulumi up --refresh` changes nothing", async () => {
 });
 
 it("`status --json` reports the outputs without the password", async () => {
-  const { stdout } = await succeeded(npm("status", ["--json", "--timeout", "30"]));
+  // The first writes to the shared volume can miss a brick, and are then healed.
+  const { stdout } = await until("a healthy status", 90, () => succeeded(npm("status", ["--json", "--timeout", "30"])));
   const { endpoints, machines, zookeeper, dnsServers, credentials } = cluster.outputs;
   expect(JSON.parse(stdout)).toEqual({
     stack,

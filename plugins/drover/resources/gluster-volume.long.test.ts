@@ -71,6 +71,16 @@ it("a crashed client remounts by itself", async () => {
   expect(await onClient("wc -l < /mnt/gv0/a/numbers")).toBe("1000");
 });
 
+it("heals what a client wrote while it could not reach a running brick", async () => {
+  const rule = `OUTPUT -d ${machines.address(3)} -p tcp --dport 49152:61000 -j REJECT --reject-with tcp-reset`;
+  // The daemons also heal once when they start, which may cover the first write.
+  for (const folder of ["first", "second"]) {
+    await onClient(`set -e; iptables -I ${rule}; mkdir /mnt/gv0/${folder}; iptables -D ${rule}`);
+    const healed = await until("the healed folder", 45, () => machines.run(3, `ls -d ${brickFolder}/${folder}`));
+    expect(healed).toBe(`${brickFolder}/${folder}`);
+  }
+});
+
 /** Fails a second start of the running brick, which makes glusterd forget its port. */
 const failedStart = `p=$(ls /run/gluster/vols/gv0/*.pid); mv $p $p.first; mkdir $p
 gluster --mode=script volume start gv0 force; rmdir $p; mv $p.first $p`;
