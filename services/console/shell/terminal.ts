@@ -15,8 +15,21 @@ export interface Size {
   rows: number;
 }
 
+/** How long input waits for a command that prints no prompt. */
+const startTimeoutMs = 5000;
+
 /** A nested container session with a TTY. The agent kills its command when the connection closes. */
 export class Terminal {
+  private onOutput = () => {};
+  /**
+   * Mesos' launcher exits on any signal until it has started the command, including the SIGWINCH of a resize. So input
+   * waits for the first output. That includes keystrokes, whose echo would look like output.
+   */
+  private readonly started = new Promise<void>((resolve) => {
+    this.onOutput = resolve;
+    setTimeout(resolve, startTimeoutMs).unref();
+  });
+
   private constructor(
     private readonly output: IncomingMessage,
     private readonly input: ClientRequest,
@@ -46,7 +59,9 @@ export class Terminal {
     for await (const chunk of this.output as AsyncIterable<Buffer>) {
       for (const record of decoder.push(chunk)) {
         const { data } = JSON.parse(record) as { data?: { data: string } };
-        if (data) yield Buffer.from(data.data, "base64");
+        if (!data) continue;
+        this.onOutput();
+        yield Buffer.from(data.data, "base64");
       }
     }
   }
@@ -70,7 +85,7 @@ export class Terminal {
   }
 
   private process(process_io: object): void {
-    this.send({ type: "PROCESS_IO", process_io });
+    void this.started.then(() => this.send({ type: "PROCESS_IO", process_io }));
   }
 
   private send(message: object): void {
