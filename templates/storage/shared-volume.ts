@@ -9,6 +9,8 @@ export const waitForSharedVolume = `${script} wait`;
 /**
  * guard: mounts an empty read-only file system under the mount point, so that nothing, not even root or Docker, can
  * write to the bare directory while the volume is unmounted.
+ * watch: kills a client that has waited 30 s for its volume file, so that systemd restarts it. GlusterFS itself waits
+ * 30 minutes for a lost reply. Only connected time counts, because a restart would return to an unreachable first server.
  * wait: waits until a server responds for the mount. One `stat` checks both, so an unmount cannot slip in between.
  */
 const guardScript = `#!/bin/sh
@@ -24,6 +26,21 @@ guard)
   while mounted; do umount -l "$at"; done
   mkdir -p "$at"
   grep -q " $at tmpfs ro" /proc/mounts || mount -t tmpfs -o ro,size=4k,mode=0555 no-shared-volume "$at"
+  ;;
+watch)
+  (
+    waited=0
+    # The FUSE thread starts once the volume file is loaded. 5DC7 is glusterd's port, and 01 is ESTABLISHED.
+    until grep -qs fuseproc /proc/"$2"/task/*/comm; do
+      if grep -q ':5DC7 01 ' /proc/net/tcp; then waited=$((waited + 1)); else waited=0; fi
+      if [ $waited -gt 30 ]; then
+        echo "no volume file after 30 s; restarting the client"
+        kill -KILL "$2"
+        exit
+      fi
+      sleep 1
+    done
+  ) &
   ;;
 wait)
   until [ "$(timeout 10 stat -f -c %t "$at" 2>/dev/null)" = $fuse ]; do sleep 0.5; done
@@ -45,6 +62,7 @@ StartLimitIntervalSec=0
 [Service]
 ExecStartPre=${script} guard
 ExecStart=/usr/sbin/glusterfs --no-daemon --process-name=fuse --log-level=WARNING --log-file=- --fuse-mountopts=nodev,nosuid ${from}${secure} --volfile-id=/${sharedVolume.name} ${sharedVolume.mountPoint}
+ExecStartPost=${script} watch $MAINPID
 Restart=always
 RestartSec=1
 LimitNOFILE=65536

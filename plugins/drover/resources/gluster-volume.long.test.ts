@@ -71,6 +71,22 @@ it("a crashed client remounts by itself", async () => {
   expect(await onClient("wc -l < /mnt/gv0/a/numbers")).toBe("1000");
 });
 
+it("a client whose request for the volume file is never answered starts again", async () => {
+  const rule = "OUTPUT -p tcp --dport 24007 -j REDIRECT";
+  await onClient("systemd-run --unit=silent-server systemd-socket-activate --listen=0.0.0.0:24007 --accept sleep 600");
+  await until("the silent server", 20, () => onClient("ss -Htl sport = :24007 | grep ."));
+  await onClient(`iptables -t nat -I ${rule} && pkill -9 glusterfs`);
+  await until("the client's connection", 20, () => onClient("ss -Ht state established sport = :24007 | grep ."));
+  // The open connection stays with the silent server; only a new one reaches glusterd.
+  await onClient(`iptables -t nat -D ${rule}`);
+  await until("the client's mount", 120, mounted);
+  await until("the end of the start-up check", 20, () =>
+    onClient("! pgrep -f 'drover-shared-volume [w]atch' && echo ended"),
+  );
+  expect(await onClient("wc -l < /mnt/gv0/a/numbers")).toBe("1000");
+  await onClient("systemctl stop silent-server");
+});
+
 it("heals what a client wrote while it could not reach a running brick", async () => {
   const rule = `OUTPUT -d ${machines.address(3)} -p tcp --dport 49152:61000 -j REJECT --reject-with tcp-reset`;
   // The daemons also heal once when they start, which may cover the first write.

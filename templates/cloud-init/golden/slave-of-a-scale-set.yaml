@@ -167,6 +167,7 @@ write_files:
       [Service]
       ExecStartPre=/usr/local/sbin/drover-shared-volume guard
       ExecStart=/usr/sbin/glusterfs --no-daemon --process-name=fuse --log-level=WARNING --log-file=- --fuse-mountopts=nodev,nosuid --volfile-server=10.77.0.10 --volfile-server=10.77.0.11 --volfile-server=10.77.0.12 --volfile-id=/gv0 /mnt/gv0
+      ExecStartPost=/usr/local/sbin/drover-shared-volume watch $MAINPID
       Restart=always
       RestartSec=1
       LimitNOFILE=65536
@@ -497,6 +498,21 @@ write_files:
         while mounted; do umount -l "$at"; done
         mkdir -p "$at"
         grep -q " $at tmpfs ro" /proc/mounts || mount -t tmpfs -o ro,size=4k,mode=0555 no-shared-volume "$at"
+        ;;
+      watch)
+        (
+          waited=0
+          # The FUSE thread starts once the volume file is loaded. 5DC7 is glusterd's port, and 01 is ESTABLISHED.
+          until grep -qs fuseproc /proc/"$2"/task/*/comm; do
+            if grep -q ':5DC7 01 ' /proc/net/tcp; then waited=$((waited + 1)); else waited=0; fi
+            if [ $waited -gt 30 ]; then
+              echo "no volume file after 30 s; restarting the client"
+              kill -KILL "$2"
+              exit
+            fi
+            sleep 1
+          done
+        ) &
         ;;
       wait)
         until [ "$(timeout 10 stat -f -c %t "$at" 2>/dev/null)" = $fuse ]; do sleep 0.5; done
