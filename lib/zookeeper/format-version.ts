@@ -39,7 +39,7 @@ export async function assertSupportedFormat(
 }
 
 /**
- * Checks the format of the data under `path`, then records `format.version` there. A new leader calls this before its
+ * Checks the format of the data under `path`, then records `format.version` there. A service calls this before its
  * first write. Releases without format versions ignore the node's content.
  * @returns the version that the data had
  * @throws UnsupportedFormatError if the version is newer than `format.version` or unreadable
@@ -48,9 +48,14 @@ export async function claimFormat(client: ZookeeperClient, path: string, format:
   await client.mkdirp(path);
   const node = await client.get(path);
   const stored = supportedVersion(node.data, path, format);
-  // The write is conditional, so it cannot lower a version that a newer release has just recorded.
-  if (stored !== format.version)
+  if (stored === format.version) return stored;
+  try {
+    // The write is conditional, so it cannot lower a version that a newer release has just recorded.
     await client.set(path, Buffer.from(JSON.stringify({ formatVersion: format.version })), node.version);
+  } catch (error) {
+    if (!isZookeeperError(error, "BAD_VERSION")) throw error;
+    return claimFormat(client, path, format);
+  }
   return stored ?? unversioned;
 }
 

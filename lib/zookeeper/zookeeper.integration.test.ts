@@ -6,6 +6,7 @@ import { Link } from "../test/link";
 import { waitFor } from "../test/wait";
 import { startZookeeper, type TestZookeeper } from "../test/zookeeper";
 import { ZookeeperClient } from "./client";
+import { claimFormat } from "./format-version";
 import { Group } from "./group";
 import { LeaderLatch } from "./leader-latch";
 
@@ -123,12 +124,21 @@ test("fails over without waiting for session expiry when the leader exits or res
   const second = await join("second");
   await waitFor("a probe of the leader", () => probes > 0);
   await first.close();
-  await waitFor("the second to lead", () => leaders.length === 2, 5_000);
+  await waitFor("the second to lead", () => leaders.length === 2);
   await second.close();
   await join("second again", second.port);
-  await waitFor("the same address to lead", () => leaders.length === 3, 1_000);
+  await waitFor("the same address to lead", () => leaders.length === 3);
   expect(leaders).toEqual(["first", "second", "second again"]);
   await Promise.all(clients.map((client) => client.close()));
+});
+
+test("concurrent claims of a format version all succeed", async () => {
+  const client = await zookeeper.client();
+  await client.mkdirp("/format");
+  const claim = () => claimFormat(client, "/format", { service: "Test", version: 1 });
+  expect(await Promise.all([claim(), claim(), claim()])).toEqual([1, 1, 1]);
+  expect((await client.get("/format")).data.toString()).toBe('{"formatVersion":1}');
+  await client.close();
 });
 
 test("skips a server that accepts connections but never responds", async () => {

@@ -2,8 +2,11 @@ import type { AcmeAccount } from "@drover/lib/ingress-certificates";
 import { seal, unseal } from "@drover/lib/sealed-secret";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
+import { claimFormat, type DataFormat } from "@drover/lib/zookeeper/format-version";
 import { parseZookeeperUrl } from "@drover/lib/zookeeper/url";
 import type { HostCertificate } from "./host-certificate";
+
+const format: DataFormat = { service: "the route controller", version: 1 };
 
 /** The ordered certificates, by host name. */
 export type HostCertificates = Map<string, HostCertificate>;
@@ -25,6 +28,7 @@ export class SharedCertificates {
     const { path, ...server } = parseZookeeperUrl(zookeeper);
     const client = await ZookeeperClient.connect(server);
     try {
+      await claimFormat(client, path, format);
       await client.mkdirp(`${path}/hosts`);
       await work(new SharedCertificates(client, path, key, otherKey));
     } finally {
