@@ -1,5 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { workingSetMb } from "../../bench/memory";
+import { mesosPaths, missingMesosPaths } from "../compatibility/support/mesos-routes";
+import { releases } from "../upgrade/support/releases";
 import { type CommandResult, npm, pulumi, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
@@ -65,6 +67,12 @@ it("runs Mesos 1.11.0 with its web UI", async () => {
   const get = async (path: string) => (await cluster.frontDoor.request("mesos", path, { password: true })).body;
   expect(JSON.parse(await get("/version"))).toMatchObject({ version: "1.11.0" });
   expect(await get("/")).toContain("<h2>Frameworks</h2>");
+});
+
+it("serves the Mesos master routes of every release", async () => {
+  const paths = releases.flatMap(({ commit }) => mesosPaths(commit));
+  expect(paths).toContain("/state");
+  expect(await missingMesosPaths(cluster.frontDoor, paths)).toEqual([]);
 });
 
 describe("the load balancer", () => {

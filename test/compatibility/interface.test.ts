@@ -73,7 +73,7 @@ describe.each(releases)("the interface of $commit", ({ commit }) => {
     expect(missing(released.benchmarks, await benchmarks)).toEqual([]);
   });
 
-  // The routes of the Mesos master need a real one: test/upgrade requests them.
+  // The routes of the Mesos master need a real one: test/cluster requests them.
   it.each(Object.keys(released.routes).filter((service) => service !== "mesos-master"))(
     "its HTTP routes of %s exist",
     (service) => {

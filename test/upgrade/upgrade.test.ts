@@ -4,7 +4,7 @@ import { docker, dockerObjectsOf, runningContainers } from "../cluster/support/e
 import { until } from "../cluster/support/until";
 import { missing } from "../compatibility/support/fields";
 import { fixtureJson } from "../compatibility/support/fixture";
-import type { Interface } from "../compatibility/support/interface";
+import { mesosPaths, missingMesosPaths } from "../compatibility/support/mesos-routes";
 import { stack, UpgradeCluster } from "./support/cluster";
 import { installedVersion, offerUpgrade } from "./support/pending-upgrade";
 import { releases } from "./support/releases";
@@ -96,16 +96,10 @@ describe.each(releases)("a cluster created by $commit", (release) => {
       }
     });
 
-    const mesosRoutes = fixtureJson<Interface>(release.commit, "interface.json").routes["mesos-master"];
-    if (mesosRoutes) {
+    const paths = mesosPaths(release.commit);
+    if (paths.length > 0) {
       it("serves the routes of the release's Mesos master", async () => {
-        // Without /api/v1/agent, which only the emulated agents used.
-        const paths = mesosRoutes.map((route) => route.split(" ")[1] ?? "").filter((path) => !/:|\/agent/.test(path));
-        const absent: string[] = [];
-        for (const path of paths) {
-          if ((await cluster.endpoint.request("mesos", path, { password: true })).status === 404) absent.push(path);
-        }
-        expect(absent).toEqual([]);
+        expect(await missingMesosPaths(cluster.endpoint, paths)).toEqual([]);
       });
     }
 
