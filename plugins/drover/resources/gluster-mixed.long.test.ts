@@ -59,6 +59,15 @@ function converge(): Promise<unknown> {
   return glusterVolume.update(inputs as never, news, () => {});
 }
 
+// The check relies on a thread name, and would restart a working client whose version uses another.
+it("the start-up check recognizes a mounted Debian 12 client", async () => {
+  const check = () => machines.run(client, "pgrep -f 'drover-shared-volume [w]atch' || echo ended");
+  const pid = () => machines.run(client, "systemctl show --value -p MainPID drover-shared-volume");
+  const before = await pid();
+  await expect.poll(check, { timeout: 60_000, interval: 1_000 }).toBe("ended");
+  expect(await pid()).toBe(before);
+});
+
 // Its peers reject it until the update reaches the volume, but a rolling update needs only its brick.
 it("the brick of a Debian 13 server on its old disk heals from Debian 12 servers by itself", async () => {
   await replaceWithDebian13(1, false);
