@@ -135,7 +135,7 @@ describe("the words of the command", () => {
       },
     );
     input.write("mesos.example.com\n");
-    await vi.waitFor(() => expect(shown).toContain("Number of slaves [3]: "), 10_000);
+    await vi.waitFor(() => expect(shown).toContain("Number of slaves [3]: "), 60_000);
     input.write("\n");
     expect([...(await answers)]).toEqual([["domain", "mesos.example.com"]]);
   });

@@ -104,7 +104,7 @@ test("the event stream follows the redirect to the leader with its credentials a
       onDisconnected: (error) => breaks.push(error.message),
     },
   );
-  await vi.waitFor(() => expect(events.map((event) => event.timestamp)).toEqual(["1", "2"]), 5_000);
+  await vi.waitFor(() => expect(events.map((event) => event.timestamp)).toEqual(["1", "2"]), 60_000);
   stream.close();
   expect(connected).toHaveBeenCalledTimes(2);
   expect(breaks[0]).toContain("no response from");

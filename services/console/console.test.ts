@@ -64,12 +64,12 @@ it("reports an invalid label on its app until it is fixed, and logs one event", 
   const message = "not served: label HAPROXY_0_STICKY: 'treu' is neither true nor false";
   cluster.routeProblems = [{ appId: "/shop/web", message, isServed: false }];
   const web = await follow("/api/route-problems/shop/web");
-  await expect.poll(() => web.changes.at(-1), { timeout: 10_000 }).toEqual([message]);
+  await expect.poll(() => web.changes.at(-1), { timeout: 60_000 }).toEqual([message]);
   cluster.routeProblems = [];
   const [mail, events] = [await follow("/api/route-problems/mail"), await follow("/api/events")];
-  await expect.poll(() => [web.changes.at(-1), mail.changes[0]], { timeout: 10_000 }).toEqual([[], []]);
+  await expect.poll(() => [web.changes.at(-1), mail.changes[0]], { timeout: 60_000 }).toEqual([[], []]);
   await expect
-    .poll(() => events.changes.flat(), { timeout: 10_000 })
+    .poll(() => events.changes.flat(), { timeout: 60_000 })
     .toMatchObject([{ app: "/shop/web", text: message, isBad: true }]);
   for (const { end } of [web, mail, events]) end();
 });

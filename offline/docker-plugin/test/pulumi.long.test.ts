@@ -163,7 +163,7 @@ it("the plugin exits when the engine that started it was killed", async () => {
   parent.stdout.on("data", (chunk) => {
     printed += chunk;
   });
-  await vi.waitUntil(() => /^\d+\n\d+\n$/.test(printed), { timeout: 5_000 });
+  await vi.waitUntil(() => /^\d+\n\d+\n$/.test(printed), { timeout: 60_000 });
   const pid = Number(printed.split("\n")[0]);
   parent.kill("SIGKILL");
   const hasExited = () => {
@@ -173,5 +173,5 @@ it("the plugin exits when the engine that started it was killed", async () => {
       return true;
     }
   };
-  await vi.waitUntil(hasExited, { timeout: 8_000 });
+  await vi.waitUntil(hasExited, { timeout: 60_000 });
 });

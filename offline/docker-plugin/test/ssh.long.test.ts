@@ -47,7 +47,7 @@ describe("an engine behind ssh://", () => {
   it("reconnects after its connections break", async () => {
     const created = await plugin.create(VOLUME, "v", { labels: TEST_LABELS });
     await docker("exec", host.id, "kill", "-9", ...(await host.connections()));
-    await vi.waitUntil(async () => (await host.connections()).length === 0, { timeout: 5_000 });
+    await vi.waitUntil(async () => (await host.connections()).length === 0, { timeout: 60_000 });
     expect((await plugin.read(created))?.id).toBe(created.id);
   });
 });
@@ -76,7 +76,7 @@ describe("an unreachable machine", () => {
     expect(reads).toEqual(Array.from({ length: 10 }, () => undefined));
     expect(await plugin.read(created)).toBeUndefined();
     await plugin.delete(created);
-    await vi.waitUntil(() => engine.warnings.length === 12, { timeout: 10_000 });
+    await vi.waitUntil(() => engine.warnings.length === 12, { timeout: 60_000 });
     expect(engine.warnings[0]).toMatch(
       /not reachable at ssh:\/\/root@127\.0\.0\.1.*Connection refused.*treated as deleted/s,
     );

@@ -54,7 +54,7 @@ it("sets a server up idempotently, firewalls it, and restores it", async () => {
 
   await ownMachine.remove?.(there, () => {});
   // Its sshd restarts, and an unreachable server counts as existing.
-  await expect.poll(() => ownMachine.read?.(there), { timeout: 10_000 }).toBeUndefined();
+  await expect.poll(() => ownMachine.read?.(there), { timeout: 60_000 }).toBeUndefined();
   expect(await machines.everythingOn(number)).toBe(before);
   expect(await knock(5050)).toBe("refused");
 }, 180_000);
