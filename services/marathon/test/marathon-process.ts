@@ -27,9 +27,9 @@ export class MarathonProcess extends ServerProcess {
     return marathon;
   }
 
-  /** Waits until this instance leads and has loaded its state. */
+  /** Waits until this instance leads, has loaded its state and has a framework id from Mesos. */
   async waitUntilLeader(): Promise<void> {
-    await waitFor("this Marathon to lead", async () => (await this.get("/v2/deployments")).status === 200, 60_000);
+    await waitFor("this Marathon to lead", async () => (await this.get("/v2/info")).body.frameworkId, 60_000);
   }
 
   get(path: string, headers: Record<string, string> = {}): Promise<Answer> {
