@@ -151,7 +151,7 @@ async function failOver(masters: MesosMasters, size: number): Promise<number> {
     await waitFor(
       "the framework, all agents and all tasks",
       async () => {
-        const metrics = await next.json<Record<string, number>>("/metrics/snapshot");
+        const metrics = await next.metrics();
         return Object.entries(wanted).every(([name, count]) => metrics[name] === count);
       },
       LIMIT_MS,

@@ -6,6 +6,9 @@ import { freePort, portRange } from "./port";
 import { ServerProcess } from "./server-process";
 import { waitFor } from "./wait";
 
+/** Without the timeout, a request that arrives while Mesos starts can wait forever for one of the gauges. */
+const metricsPath = "/metrics/snapshot?timeout=5secs";
+
 /** A local `mesos-master` process. */
 export class MesosMaster extends ServerProcess {
   /** Starts a master on 127.0.0.1, by default on a free port, and waits until it is healthy. */
@@ -43,8 +46,12 @@ export class MesosMaster extends ServerProcess {
     });
   }
 
+  metrics(): Promise<Record<string, number>> {
+    return this.json(metricsPath);
+  }
+
   async metric(name: string): Promise<number | undefined> {
-    return (await this.json<Record<string, number>>("/metrics/snapshot"))[name];
+    return (await this.metrics())[name];
   }
 
   /** Whether it is the leader and accepts subscriptions. */
@@ -147,6 +154,12 @@ export class MesosAgent {
 
   async json<T = Record<string, unknown>>(path: string): Promise<T> {
     return JSON.parse((await this.get(path)).body) as T;
+  }
+
+  /** Undefined while the agent starts: Mesos can crash on a metrics request before it serves `/health`. */
+  async metric(name: string): Promise<number | undefined> {
+    if ((await this.get("/health")).status !== 200) return undefined;
+    return (await this.json<Record<string, number>>(metricsPath))[name];
   }
 
   async call(body: unknown, authorization?: string): Promise<{ status: number; body: string }> {

@@ -1,7 +1,8 @@
-import { poll } from "../poll";
+import { poll, withDeadline } from "../poll";
 
 /**
  * Polls until `check` returns something other than undefined or false. Errors are retried.
+ * A check that hangs counts as an error after `timeoutMs`.
  * @throws Error on timeout, with the last error as its cause
  */
 export async function waitFor<T>(
@@ -13,7 +14,7 @@ export async function waitFor<T>(
   let cause: unknown;
   const attempt = async () => {
     try {
-      return await check();
+      return await withDeadline(Promise.resolve(check()), timeoutMs, new Error("the check did not return"));
     } catch (error) {
       cause = error;
       return undefined;

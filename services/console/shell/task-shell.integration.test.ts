@@ -23,7 +23,7 @@ async function slowDownLauncher(agent) {
   writeFileSync(join(slow, launcher), `#!/bin/bash\nsleep 0.3\nexec ${original}/${launcher} "$@"\n`, { mode: 0o755 });
   await agent.end("SIGKILL");
   agent.start({ MESOS_LAUNCHER_DIR: slow });
-  await waitFor("the agent to register", async () => (await agent.json("/metrics/snapshot"))["slave/registered"] === 1);
+  await waitFor("the agent to register", async () => (await agent.metric("slave/registered")) === 1);
 }
 
 /** Resizes a terminal continuously until its shell answers, and then asks for the final size. @returns all output */
