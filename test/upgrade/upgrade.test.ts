@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { patchDate } from "../../cli/host/versions";
 import { docker, dockerObjectsOf, runningContainers } from "../cluster/support/engine";
 import { until } from "../cluster/support/until";
@@ -9,6 +9,7 @@ import { stack, UpgradeCluster } from "./support/cluster";
 import { installedVersion, offerUpgrade } from "./support/pending-upgrade";
 import { releases } from "./support/releases";
 import { type Definitions, expectedToday, fieldsOfCluster, restorable, userDefinitions } from "./support/snapshot";
+import { deployStatefulApp, readStarts, removeStatefulApp } from "./support/stateful-app";
 import { expectNoLoss, type Traffic, underLoad } from "./support/under-load";
 import {
   chronos,
@@ -35,13 +36,26 @@ describe.each(releases)("a cluster created by $commit", (release) => {
     cluster = await UpgradeCluster.prepare(release);
     await createWithData(cluster);
     before = await userDefinitions(cluster);
+    await cluster.checkout.pull();
+    await cluster.checkout.npm("setup", [], { showsProgress: true });
   });
   afterAll(() => cluster?.remove());
 
+  if (release.hasPersistentVolumes) {
+    it("is not upgraded while that would delete a persistent volume", async () => {
+      onTestFinished(() => removeStatefulApp(cluster));
+      const slave = await deployStatefulApp(cluster);
+      const containers = await runningContainers(stack);
+
+      await expect(cluster.up()).rejects.toThrow(`--delete-data slave:${slave}`);
+
+      expect(await runningContainers(stack)).toEqual(containers);
+      expect(await readStarts(cluster, slave)).toBe("started\n");
+    });
+  }
+
   it("is upgraded by `up` with the new code", async () => {
     const { credentials, caCertificate, endpoints } = cluster.outputs;
-    await cluster.checkout.pull();
-    await cluster.checkout.npm("setup", [], { showsProgress: true });
     if (release.upgradesUnderLoad) traffic = await underLoad(cluster, "upgrade", () => cluster.up());
     else await cluster.up().then(() => waitForApps(cluster));
     isUpgraded = true;

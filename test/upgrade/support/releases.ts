@@ -7,6 +7,8 @@ export interface Release {
   hasDeclaredApps: boolean;
   /** Whether it has `drover:internalAuth`. Environments on clouds from earlier releases must set it to false. */
   hasInternalAuth: boolean;
+  /** Whether its apps can have persistent volumes, which need a role other than `*`. */
+  hasPersistentVolumes: boolean;
   /** Whether an upgrade from it must not fail a single request. */
   upgradesUnderLoad: boolean;
   /** Whether its Marathon returned fields that upstream omits: empty ones, `ports`, and `gpus: 0` in pods. */
@@ -22,6 +24,7 @@ export const releases: readonly Release[] = [
     settings: { engine: "emulator", slaves: "1", core: { ops100: { id: 1 } } },
     hasDeclaredApps: false,
     hasInternalAuth: false,
+    hasPersistentVolumes: false,
     upgradesUnderLoad: false,
     returnsSurplusFields: true,
     jsonCommands: ["status"],
@@ -31,6 +34,7 @@ export const releases: readonly Release[] = [
     settings: { internalAuth: "true", slaves: "2" },
     hasDeclaredApps: true,
     hasInternalAuth: true,
+    hasPersistentVolumes: true,
     upgradesUnderLoad: true,
     returnsSurplusFields: false,
     jsonCommands: ["status", "apps", "jobs", "audit", "verify"],

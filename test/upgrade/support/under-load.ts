@@ -36,7 +36,7 @@ export async function expectNoLoss(cluster: UpgradeCluster, { name, loads, write
   console.log(
     `${name}: ${loads.map(({ requests }) => requests).join(" + ")} requests; ${acknowledged.length} rows acknowledged, ${rejected} rejected while the database moved`,
   );
-  expect.soft(loads.flatMap(({ failures }) => failures)).toEqual([]);
+  expect.soft([...loads, writer].flatMap(({ failures }) => failures)).toEqual([]);
   for (const { requests } of loads) expect(requests).toBeGreaterThan(0);
   expect(acknowledged).not.toEqual([]);
   expect(missing(acknowledged, (await sql(cluster, "SELECT id FROM rows")).split("\n"))).toEqual([]);
