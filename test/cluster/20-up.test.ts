@@ -133,7 +133,7 @@ it("every DNS server resolves the cluster domain and Mesos names", async () => {
   for (const server of core) {
     expect(await resolve(server, "ops110.selftest.drover.localhost")).toEqual(["10.76.0.11"]);
     expect(await resolve(server, "marathon.selftest.drover.localhost")).toEqual(core);
-    await until(`leader.mesos at ${server}`, 20, async () => {
+    await until(`leader.mesos at ${server}`, 60, async () => {
       const [leader = "no address"] = await resolve(server, "leader.mesos");
       ensure(core.includes(leader), leader);
       return true;

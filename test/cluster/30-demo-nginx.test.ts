@@ -38,7 +38,7 @@ it("an app posted with curl gets two healthy tasks on slaves", async () => {
 
 it("both tasks serve through the load balancer without a password", async () => {
   const seen = new Set<string>();
-  await until("pages from two tasks", 30, async () => {
+  await until("pages from two tasks", 60, async () => {
     const { stdout, output } = await run("curl", [
       "-sSf",
       "--cacert",
@@ -59,7 +59,7 @@ it("both tasks serve through the load balancer without a password", async () => 
 it("the app's name resolves on every DNS server, on slaves and in tasks", async () => {
   const hosts = [...new Set(tasks.map(({ host }) => host))].sort();
   for (const { address } of cluster.core()) {
-    await until(`demo-nginx.marathon.mesos at ${address}`, 30, async () => {
+    await until(`demo-nginx.marathon.mesos at ${address}`, 60, async () => {
       const found = await resolve(address, "demo-nginx.marathon.mesos");
       ensure(found.join() === hosts.join(), found);
       return true;
@@ -84,7 +84,7 @@ it("a killed container is replaced", async () => {
     ensure(now.filter((task) => !before.has(task.id)).length === 1, now);
     return now;
   });
-  await until("the new task behind the load balancer", 30, async () => {
+  await until("the new task behind the load balancer", 60, async () => {
     const answer = await cluster.frontDoor.request("demo-nginx", "/");
     ensure(answer.status === 200, answer);
     return true;

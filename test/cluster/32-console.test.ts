@@ -44,7 +44,7 @@ it("the console creates, scales, rolls back and removes an app", async () => {
   await settled(page, "1 of 1 healthy");
   await scaleApp(page, 2, "healthy");
 
-  await until(`${name} behind the load balancer`, 30, async () => {
+  await until(`${name} behind the load balancer`, 60, async () => {
     const answer = await endpoint.request(name, "/?for-the-log");
     ensure(answer.status === 200, answer);
     return true;

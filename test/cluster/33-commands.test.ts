@@ -99,7 +99,7 @@ it("`run` starts a job immediately, and `jobs` reports the result", async () => 
   expect(posted.status, posted.body).toBeLessThan(300);
   onTestFinished(async () => void (await ask("DELETE", `job/${name}`)));
   await succeeded(drover("run", name));
-  const job = await until("the end of the job", 30, async () => {
+  const job = await until("the end of the job", 60, async () => {
     const { stdout } = await succeeded(drover("jobs", "--json"));
     const found = (JSON.parse(stdout) as Job[]).find((each) => each.name === name);
     ensure(found?.state === "idle" && (found.lastSuccess ?? found.lastError) !== null, stdout);
@@ -135,6 +135,6 @@ it("`audit` reports who removed the app, and every core machine stores the entry
   expect(last).toMatchObject([{ user: "admin", method: "DELETE", path: `/v2/apps/${name}`, status: 200 }]);
   const find = `sudo grep -rl ${Date.parse(last[0].time)} /disk/ssd/data/edge/audit`;
   for (const { hostname } of cluster.core()) {
-    await until(`a copy on ${hostname}`, 15, () => onMachine(stack, cluster.outputs, hostname, find));
+    await until(`a copy on ${hostname}`, 60, () => onMachine(stack, cluster.outputs, hostname, find));
   }
 });

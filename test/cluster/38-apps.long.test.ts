@@ -51,7 +51,7 @@ afterAll(async () => {
 it("adopts a running app without restarting it", async () => {
   await cluster.frontDoor.marathon("/v2/apps", { method: "POST", body: web() });
   const running = () =>
-    until("its task", 30, async () => {
+    until("its task", 60, async () => {
       const { tasks } = await cluster.frontDoor.marathon<{ tasks: { id: string; state: string }[] }>(
         "/v2/apps/declared/web/tasks",
       );

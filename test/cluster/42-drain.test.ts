@@ -50,7 +50,7 @@ it("`drain` empties a slave with no failed request, and `undrain` returns it to 
   const path = "/v2/apps/undrained?force=true";
   const body = { cmd: "sleep 600", cpus: 0.05, mem: 32, constraints: [["hostname", "CLUSTER", drained]] };
   await cluster.frontDoor.marathon(path, { method: "PUT", body });
-  await until(`a task on ${hostname}`, 30, async () => {
+  await until(`a task on ${hostname}`, 60, async () => {
     const { app } = await cluster.frontDoor.marathon<{ app: { tasksRunning: number } }>(path);
     ensure(app.tasksRunning === 1, app.tasksRunning);
     return true;

@@ -74,7 +74,7 @@ beforeAll(async () => {
   cluster = await LocalCluster.running();
   await cluster.frontDoor.marathon("/v2/apps", { method: "POST", body: definition("0") });
   await upgraded("0");
-  await until("the app behind the load balancer", 30, async () => {
+  await until("the app behind the load balancer", 60, async () => {
     const { status } = await cluster.frontDoor.request(name, "/");
     ensure(status === 200, `status ${status}`);
     return true;

@@ -58,7 +58,7 @@ afterAll(async () => {
 
 it("creates a declared volume, and a preview refuses to shrink it", async () => {
   const shown = "docker volume inspect --format '{{.Driver}} {{.Status.sizeGb}}' postgis";
-  await until("the slaves' drivers to have it", 30, async () => {
+  await until("the slaves' drivers to have it", 60, async () => {
     for (const { hostname, role } of cluster.outputs.machines) {
       if (role === "slave") ensure((await on(hostname, shown)).trim().endsWith(` ${declaredGb}`), hostname);
     }

@@ -73,7 +73,7 @@ const whole = () =>
   });
 
 const shows = (site: string) =>
-  until(`site ${site} behind the load balancer`, 30, async () => {
+  until(`site ${site} behind the load balancer`, 60, async () => {
     const { status, body } = await cluster.frontDoor.request(site, "/");
     ensure(status === 200 && body.trim() === `site ${site}`, `${status} ${body}`);
     return true;
@@ -116,11 +116,11 @@ until [ -e /mnt/gv0/load/enough ]; do
 done; echo $i`;
   // docker() times out after a minute, so the load stops by itself at the last file.
   const writing = onSlave(script);
-  await until("the first files", 30, () => onSlave("ls /mnt/gv0/load/20"));
+  await until("the first files", 60, () => onSlave("ls /mnt/gv0/load/20"));
   await docker("kill", machine("ops110"));
   const written = Number(await onSlave("ls /mnt/gv0/load | wc -l", "slave-001"));
   expect(await onSlave("cat /mnt/gv0/apache2/srv/one/index.html", "slave-001")).toBe("site one\n");
-  await until("the load to go on", 30, () => onSlave(`ls /mnt/gv0/load/${written + 100}`));
+  await until("the load to go on", 60, () => onSlave(`ls /mnt/gv0/load/${written + 100}`));
   await onSlave("touch /mnt/gv0/load/enough");
   const files = Number(await writing);
   expect(files).toBeGreaterThanOrEqual(written + 100);

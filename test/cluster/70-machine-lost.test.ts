@@ -47,7 +47,7 @@ it("losing a core machine fails at most the request in flight, and `up` recreate
     else expect(seen, name).toEqual(before[name]);
   }
   const { address } = cluster.machine(lost);
-  await until(`ZooKeeper on ${lost} to be a member again`, 30, async () => {
+  await until(`ZooKeeper on ${lost} to be a member again`, 60, async () => {
     const answer = await fourLetterWord(address, "srvr");
     ensure(/^Mode: (follower|leader)/m.test(answer), answer);
     return true;

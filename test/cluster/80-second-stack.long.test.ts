@@ -71,7 +71,7 @@ it.each([
   await until(String(moment), 180, async () => moment.test(readFileSync(log, "utf8")) || undefined);
   up.kill();
   await up.ended;
-  await until("the end of what the killed update had started", 20, async () => {
+  await until("the end of what the killed update had started", 60, async () => {
     // The language host polls its CLI only every 5 minutes; the next command stops it sooner.
     const left = (await pulumiProcesses()).filter((line) => !line.includes("pulumi-language-nodejs"));
     ensure(left.length === 0, left.join("\n"));

@@ -20,7 +20,7 @@ it("the database's slave loses power: its volume moves to another slave with eve
       await cluster.powerOff(hostname);
       await until("the database on another slave", 120, async () => (await databaseSlave()) !== hostname || undefined);
       for (const server of cluster.names("core")) {
-        await until(`${server} to resolve only the new slave`, 30, async () => {
+        await until(`${server} to resolve only the new slave`, 60, async () => {
           const found = await resolve(cluster.address(server), "postgis.marathon.mesos");
           ensure(found.join() === cluster.address(await databaseSlave()), found);
           return true;

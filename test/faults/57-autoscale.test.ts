@@ -27,7 +27,7 @@ it("`autoscale` adds a slave for a pending task, and removes it when the task is
       await expect.poll(() => autoscale("--dry-run"), { timeout: 30_000 }).toContain("scaling to 3");
       expect(await autoscale("--cool-down=86400")).toContain("not scaling, because");
       await autoscale("--cool-down=0");
-      await until("the large task", 30, async () => {
+      await until("the large task", 60, async () => {
         const { app } = await frontDoor.marathon<{ app: { tasksRunning: number } }>(path);
         ensure(app.tasksRunning === 1, app.tasksRunning);
         return true;

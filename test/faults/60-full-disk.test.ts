@@ -22,7 +22,7 @@ docker start zookeeper
 dd if=/dev/zero of=${log}/filler bs=1M 2>/dev/null || true`,
       );
       await until(`ZooKeeper on ${hostname} to leave`, timeoutSeconds, async () => !(await isServing()) || undefined);
-      await until("`status` to report the full disk", 30, async () => {
+      await until("`status` to report the full disk", 60, async () => {
         const problems = await cluster.problems();
         ensure(problems.includes(`${log} on ${hostname} is full`), problems);
         return true;

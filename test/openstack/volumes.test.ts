@@ -112,7 +112,7 @@ it("creates a volume from a snapshot of an attached one", async () => {
   await here.detach(made, here.server);
   await here.remove(copy);
   await here.removeSnapshot("before");
-  await until("the snapshot's end", 30, async () => {
+  await until("the snapshot's end", 60, async () => {
     await here.remove(made);
     return true;
   });

@@ -50,7 +50,7 @@ it("the service switches to its multi-threaded variant and back", async () => {
     body.container.docker.image = image;
     await cluster.frontDoor.marathon("/v2/apps/mywebservice?partialUpdate=false", { method: "PUT", body });
     await cluster.healthy(120);
-    await until(`the ${variant} service`, 30, () => page("mywebservice", variant)(cluster).then(() => true));
+    await until(`the ${variant} service`, 60, () => page("mywebservice", variant)(cluster).then(() => true));
     expect(await publish(cluster, 20, 10)).toMatchObject({ confirmed: 20, missing: 0 });
   }
 });

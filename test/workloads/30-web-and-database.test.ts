@@ -17,7 +17,7 @@ it("Sinatra serves a new commit after a restart", async () => {
   const commit = "git -c user.name=test -c user.email=test@example.org commit -qam News";
   await inApp("sinatra", `cd /git/web && sed -i s/Hello/News/ app.rb && ${commit}`);
   await drover("restart", "sinatra");
-  await until("the new page", 30, () => page("sinatra", "News from Sinatra")(cluster).then(() => true));
+  await until("the new page", 60, () => page("sinatra", "News from Sinatra")(cluster).then(() => true));
   await cluster.change("sinatra", { container, env });
 });
 

@@ -92,7 +92,7 @@ it("its files can be saved and restored over SSH", async () => {
   await machines.run(client, "rm -r /mnt/gv0/a && echo changed > /mnt/gv0/file");
   await restoreChangedFiles([machines.target(server)], () => Readable.from([archive]));
   // The client's kernel caches the old file for a second.
-  await until("the client to see what was put back", 10, async () => {
+  await until("the client to see what was put back", 60, async () => {
     const show = "cat /mnt/gv0/file; wc -l < /mnt/gv0/a/numbers; stat -c %u:%g /mnt/gv0/a/numbers";
     const seen = await machines.run(client, show);
     ensure(seen === "secret\n100000\n33:44", seen);

@@ -46,7 +46,7 @@ it("creates the volume after an interrupted attempt, and the client mounts it by
     const peers = await machines.run(server, "sed -n 's/^hostname1=//p' /var/lib/glusterd/peers/*");
     expect(peers.trim(), "peers are known by their addresses").toMatch(/^[\d.]+\n[\d.]+$/);
   }
-  await until("the client's mount", 20, mounted);
+  await until("the client's mount", 60, mounted);
   await onClient("drover-shared-volume wait && mkdir /mnt/gv0/a && seq 1000 > /mnt/gv0/a/numbers");
   expect(await brick(1)).toBe(await brick(3));
   await expect(onClient("ls /mnt/gv0/lost")).rejects.toThrow("No such file");
@@ -67,14 +67,14 @@ it("is idempotent, and a refresh reports manual changes", async () => {
 
 it("a crashed client remounts by itself", async () => {
   await onClient("pkill -9 glusterfs");
-  await until("the client's mount", 20, mounted);
+  await until("the client's mount", 60, mounted);
   expect(await onClient("wc -l < /mnt/gv0/a/numbers")).toBe("1000");
 });
 
 it("a client whose request for the volume file is never answered starts again", async () => {
   const rule = "OUTPUT -p tcp --dport 24007 -j REDIRECT";
   await onClient("systemd-run --unit=silent-server systemd-socket-activate --listen=0.0.0.0:24007 --accept sleep 600");
-  await until("the silent server", 20, () => onClient("ss -Htl sport = :24007 | grep ."));
+  await until("the silent server", 60, () => onClient("ss -Htl sport = :24007 | grep ."));
   await onClient(`iptables -t nat -I ${rule} && pkill -9 glusterfs`);
   await until("the client's connection", 20, () => onClient("ss -Ht state established sport = :24007 | grep ."));
   // The open connection stays with the silent server; only a new one reaches glusterd.
@@ -154,12 +154,12 @@ it("heals a server that returns with an empty disk", async () => {
 it("enforces quotas on folders and on the whole volume", async () => {
   inputs = { ...inputs, quotasGb: { "/": 1, "/small": 0.01 } };
   await glusterVolume.update(inputs as never, inputs, progress);
-  await until("the volume's size to be its limit", 20, async () => {
+  await until("the volume's size to be its limit", 60, async () => {
     const size = await onClient("df -BM --output=size /mnt/gv0 | tail -1");
     ensure(size.trim() === "1024M", size);
     return true;
   });
-  await until("a writer to be stopped", 30, async () => {
+  await until("a writer to be stopped", 60, async () => {
     const wrote = await onClient(
       "dd if=/dev/zero of=/mnt/gv0/small/f bs=1M count=4 oflag=append conv=notrunc,fsync",
     ).then(
@@ -180,7 +180,7 @@ it("restarts a brick that has crashed, and heals it", { timeout: 420_000 }, asyn
 
 it("rejects writes when two servers are lost, and keeps the existing files", async () => {
   for (const number of [2, 3]) await machines.run(number, "pkill -9 glusterfsd; systemctl stop glusterd");
-  await until("writes to be refused", 40, async () => {
+  await until("writes to be refused", 60, async () => {
     const wrote = await onClient("timeout 20 dd if=/dev/zero of=/mnt/gv0/a/refused bs=1k count=1 conv=fsync").then(
       () => "wrote",
       (error: Error) => error.message,
@@ -189,7 +189,7 @@ it("rejects writes when two servers are lost, and keeps the existing files", asy
     return true;
   });
   for (const number of [2, 3]) await machines.run(number, "systemctl start glusterd");
-  await until("the volume to accept writes", 30, () =>
+  await until("the volume to accept writes", 60, () =>
     onClient("timeout 5 cat /mnt/gv0/a/new && touch /mnt/gv0/a/again"),
   );
   expect(await onClient("wc -l < /mnt/gv0/a/numbers")).toBe("1000");

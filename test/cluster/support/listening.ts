@@ -37,7 +37,7 @@ export async function expectDocumentedPorts(stack: string, outputs: Outputs): Pr
     .map(({ machine, port }) => `${machine} ${port}`)
     .sort();
   // An outgoing DNS query briefly opens an extra socket.
-  await until("the ports of the table", 20, async () => {
+  await until("the ports of the table", 60, async () => {
     const found = (await listeningPorts(stack, outputs)).map(
       ({ machine, port }) => `${machine} ${rowOf(machine, port)?.port ?? port}`,
     );

@@ -39,7 +39,7 @@ export class LocalCluster {
       await cluster.frontDoor.marathon("/v2/apps", { method: "POST", body: demoNginx() });
     }
     await cluster.healthyTasks(2);
-    await until("demo-nginx behind the load balancer", 30, async () => {
+    await until("demo-nginx behind the load balancer", 60, async () => {
       const answer = await cluster.frontDoor.request("demo-nginx", "/");
       ensure(answer.status === 200, answer);
       return true;

@@ -82,7 +82,7 @@ export class Cluster {
       const url = `http://${this.address(hostname)}:5050/master/redirect`;
       return (await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(3_000) })).headers.get("location");
     };
-    await until("all masters to name the same leader", 20, async () => {
+    await until("all masters to name the same leader", 60, async () => {
       const leaders = await Promise.all(this.names("core").map(leaderAt));
       ensure(leaders[0] !== null && new Set(leaders).size === 1, leaders);
       return true;

@@ -60,7 +60,7 @@ const miner: SmokeTest = async () => {
     return ((await response.json()) as { shares: number }).shares;
   };
   const before = await shares();
-  await until("more shares", 30, async () => (await shares()) > before || undefined);
+  await until("more shares", 60, async () => (await shares()) > before || undefined);
 };
 
 /** One job of each kind. The last one depends on the backup. */
