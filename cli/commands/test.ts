@@ -1,42 +1,15 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import type { Command } from "commander";
 import { examples, exitsWith } from "../command-line";
-import { requireCheckout, root, stateDir } from "../host/paths";
+import { requireCheckout, stateDir } from "../host/paths";
 import { localBackendUrl, usersVariables } from "../pulumi/backend";
 import { pulumiEnv, toolPath } from "../pulumi/pulumi-env";
 import { setUp } from "../setup";
 import { say } from "../terminal/progress";
 import { runInTerminal } from "../terminal/run";
-
-/** The fields of vitest's JSON report that are read here. */
-interface Report {
-  numPassedTests: number;
-  testResults: {
-    name: string;
-    status: string;
-    message: string;
-    assertionResults: { fullName: string; status: string; failureMessages: string[] }[];
-  }[];
-}
-
-/** The number of passed tests, and a line for each failure. */
-interface Result {
-  passed: number;
-  failures: string[];
-}
-
-/** A line for each test that failed, and for each file that failed outside its tests. */
-function failuresOf({ testResults }: Report): string[] {
-  return testResults.flatMap(({ name, status, message, assertionResults }) => {
-    const file = relative(root, name);
-    const failed = assertionResults.filter((test) => test.status === "failed");
-    if (failed.length === 0) return status === "failed" ? [`${file}: ${message}`] : [];
-    return failed.map(({ fullName, failureMessages }) => `${file}: ${fullName}: ${failureMessages[0]?.split("\n")[0]}`);
-  });
-}
-
-const binaries = join(root, "node_modules", ".bin");
+import { checks, npmBinary } from "../testing/checks";
+import { counts, failed, type Report, type Result, resultOf } from "../testing/results";
 
 /** Runs projects of vitest.config.mts in one worker pool. */
 async function vitest(projects: readonly string[], args: readonly string[]): Promise<Result> {
@@ -46,30 +19,14 @@ async function vitest(projects: readonly string[], args: readonly string[]): Pro
   say(`tests: ${project}`);
   const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${file}`];
   const code = await runInTerminal(
-    join(binaries, "vitest"),
+    npmBinary("vitest"),
     ["run", ...projects.flatMap((name) => ["--project", name]), "--passWithNoTests=false", ...reporters, ...args],
     { ...pulumiEnv(), PATH: toolPath() },
   );
-  if (!existsSync(file)) return { passed: 0, failures: [`${project}: vitest wrote no report`] };
-  const report = JSON.parse(readFileSync(file, "utf8")) as Report;
-  const failures = failuresOf(report);
-  if (code !== 0 && failures.length === 0) failures.push(`${project}: vitest exited with code ${code}`);
-  return { passed: report.numPassedTests, failures };
-}
-
-/** Lints and type-checks. The commands run at once, because the compiler uses only one core. */
-async function checks(): Promise<Result> {
-  const commands = {
-    "format and lint": ["biome", "check", "--error-on-warnings", "."],
-    types: ["tsc", "--noEmit"],
-    "types of the console's page": ["tsc", "--noEmit", "-p", "services/console/page"],
-  };
-  const running = Object.entries(commands).map(async ([name, [command = "", ...args]]) => {
-    say(`check: ${name}`);
-    return (await runInTerminal(join(binaries, command), args)) === 0 ? [] : [`check: ${name}`];
-  });
-  const failures = (await Promise.all(running)).flat();
-  return { passed: running.length - failures.length, failures };
+  if (!existsSync(file)) return failed(`${project}: vitest wrote no report`);
+  const result = resultOf(JSON.parse(readFileSync(file, "utf8")) as Report);
+  if (code !== 0 && result.failures.length === 0) result.failures.push(`${project}: vitest exited with code ${code}`);
+  return result;
 }
 
 type Phase = [name: string, run: () => Promise<Result>];
@@ -120,16 +77,13 @@ async function test(options: readonly string[], selection: TestOptions): Promise
   for (const [name, run] of phases) {
     const startedMs = Date.now();
     // No failure keeps the later phases from running.
-    const result = await run().catch((error: Error) => ({ passed: 0, failures: [`${name}: ${error.message}`] }));
+    const result = await run().catch((error: Error) => failed(`${name}: ${error.message}`));
     const minutes = ((Date.now() - startedMs) / 60_000).toFixed(1);
-    rows.push(`${name}: ${result.passed} passed, ${result.failures.length} failed, in ${minutes} min\n`);
+    rows.push(`${name}: ${counts([result])}, in ${minutes} min\n`);
     results.push(result);
   }
   if (rows.length > 1) process.stdout.write(`\n${rows.join("")}`);
-  const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failures = results.flatMap((result) => result.failures);
-  process.stdout.write(
-    `\n${failures.map((line) => `  ${line}\n`).join("")}${passed} passed, ${failures.length} failed\n`,
-  );
-  return failures.length === 0 && passed > 0 ? 0 : 1;
+  process.stdout.write(`\n${failures.map((line) => `  ${line}\n`).join("")}${counts(results)}\n`);
+  return failures.length === 0 && results.some(({ passed }) => passed > 0) ? 0 : 1;
 }

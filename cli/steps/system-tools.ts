@@ -2,30 +2,36 @@ import { tryExec } from "../host/exec";
 import { installPackages } from "../host/packages";
 import type { Step } from "./step";
 
-/** The Debian package of each command that Drover runs. */
-const packageOf: Readonly<Record<string, string>> = {
-  ssh: "openssh-client",
-  curl: "curl",
-  openssl: "openssl",
-  tar: "tar",
-};
-
-async function missing(): Promise<string[]> {
-  const script = Object.keys(packageOf)
-    .map((command) => `command -v ${command} >/dev/null || echo ${command}`)
-    .join("; ");
+async function missing(commands: readonly string[]): Promise<string[]> {
+  const script = commands.map((command) => `command -v ${command} >/dev/null || echo ${command}`).join("; ");
   return ((await tryExec("sh", ["-c", script])) ?? "").split("\n").filter(Boolean);
 }
 
-/** Tools that a minimal system may lack. */
-export const systemTools: Step = {
-  name: "system tools",
-  limitMinutes: 8,
-  check: async () => (await missing()).length === 0,
-  async apply(note) {
-    const commands = await missing();
-    const packages = [...commands.flatMap((command) => packageOf[command] ?? []), "ca-certificates"];
-    note(`installing ${packages.join(", ")}`);
-    await installPackages(commands.join(", "), packages, "only these");
-  },
-};
+/**
+ * A step that installs the commands that the host lacks.
+ * @param packageOf the Debian package of each command
+ * @param companions packages that are installed along with any of them
+ */
+function commandsStep(name: string, packageOf: Readonly<Record<string, string>>, companions: string[] = []): Step {
+  return {
+    name,
+    limitMinutes: 8,
+    check: async () => (await missing(Object.keys(packageOf))).length === 0,
+    async apply(note) {
+      const commands = await missing(Object.keys(packageOf));
+      const packages = [...commands.flatMap((command) => packageOf[command] ?? []), ...companions];
+      note(`installing ${packages.join(", ")}`);
+      await installPackages(commands.join(", "), packages, "only these");
+    },
+  };
+}
+
+/** Tools that Drover runs, and that a minimal system may lack. */
+export const systemTools: Step = commandsStep(
+  "system tools",
+  { ssh: "openssh-client", curl: "curl", openssl: "openssl", tar: "tar" },
+  ["ca-certificates"],
+);
+
+/** Needed only by `drover test`. */
+export const linters: Step = commandsStep("linters", { shellcheck: "shellcheck", pyflakes3: "pyflakes3" });
