@@ -46,7 +46,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      - run: sudo --preserve-env env "PATH=$PATH" ./drover test --only ${{ matrix.project }}
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/run --only ${{ matrix.project }}
       # The archives of `drover diagnose` are readable only by root.
       - if: failure()
         run: sudo find . -maxdepth 1 -name 'drover-*.tar.gz' -exec chmod a+r {} +
