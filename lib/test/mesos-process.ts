@@ -54,9 +54,14 @@ export class MesosMaster extends ServerProcess {
     return (await this.metrics())[name];
   }
 
+  /** Whether its replica of the replicated log can vote. */
+  async hasLog(): Promise<boolean> {
+    return (await this.metric("registrar/log/recovered")) === 1;
+  }
+
   /** Whether it is the leader and accepts subscriptions. */
   async isReady(): Promise<boolean> {
-    return (await this.metric("master/elected")) === 1 && (await this.metric("registrar/log/recovered")) === 1;
+    return (await this.metric("master/elected")) === 1 && (await this.hasLog());
   }
 }
 

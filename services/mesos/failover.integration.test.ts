@@ -22,6 +22,10 @@ beforeAll(async () => {
   masters = await Promise.all(
     [1, 2, 3].map((number) => MesosMaster.start(programs, { ...flags, MESOS_WORK_DIR: join(folder, `${number}`) })),
   );
+  // A new replicated log needs all three masters to initialize. Stopping one earlier can block the others forever.
+  await Promise.all(
+    masters.map((master) => waitFor(`the replicated log on port ${master.port}`, () => master.hasLog(), 60_000)),
+  );
   agent = await MesosAgent.create(programs, { MESOS_MASTER: zk });
   agent.start();
   commands = new Commands(zk);
