@@ -50,6 +50,9 @@ test("on SIGTERM the leader steps down before its session expires, and the next 
   expect(first.exitCode).toBe(0);
   const second = await leaderOf(masters, 30_000);
   expect(second).not.toBe(first);
+  // A master that is still running when it withdraws treats that as a fatal error.
+  expect(first.output).toMatch(/Master terminating.*Now cancelling the membership/s);
+  expect(first.output).not.toContain("Check failed");
   const tasks = () => second.json<{ tasks: { id: string; state: string }[] }>("/tasks").then(({ tasks }) => tasks);
   await waitFor("its task", async () => (await tasks()).length === 1, 30_000);
   expect(await tasks()).toMatchObject([{ id: "long-running", state: "TASK_RUNNING" }]);

@@ -84,9 +84,12 @@ int main(int argc, char** argv) {
 
   sem_init(&terminating, 0, 0);
   for (int signal : {SIGTERM, SIGINT}) std::signal(signal, [](int) { sem_post(&terminating); });
-  process::spawn(master, false);
+  auto pid = process::spawn(master, false);
   while (sem_wait(&terminating)) {}
   alarm(stepDownSeconds);
+  // A running master aborts when it loses its candidacy, possibly before ZooKeeper has received the withdrawal.
+  process::terminate(pid, true);
+  process::wait(pid, Duration(-1000000000));
   delete contender;  // Withdraws from the election, so that failover need not wait for the session timeout.
   std::_Exit(EXIT_SUCCESS);
 }

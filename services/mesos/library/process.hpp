@@ -121,6 +121,8 @@ void install(std::vector<Owned<FirewallRule>>&&);
 bool initialize(const Option<std::string>& delegate, const Option<std::string>& readWriteRealm,
                 const Option<std::string>& readOnlyRealm);
 UPID spawn(ProcessBase*, bool manage);
+/** With `inject`, the process skips its queued events. */
+void terminate(const UPID&, bool inject);
 bool wait(const UPID&, const Duration&);
 namespace ID { std::string generate(const std::string& prefix); }
 }  // namespace process
