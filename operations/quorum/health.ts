@@ -15,7 +15,9 @@ const probeTimeoutMs = 3_000;
 export async function masterProblem(dial: Dial, { hostname, address }: Member): Promise<string | undefined> {
   const request = (path: string) => get(dial, address, mesosMasterPort, path, probeTimeoutMs);
   try {
-    const metrics = JSON.parse((await request("/metrics/snapshot")).body) as Record<string, number>;
+    const snapshot = await request("/metrics/snapshot");
+    if (snapshot.status !== 200) return `the Mesos master on ${hostname} is not ready: HTTP ${snapshot.status}`;
+    const metrics = JSON.parse(snapshot.body) as Record<string, number>;
     const isRecovered = metrics["registrar/log/recovered"] === 1;
     if (!isRecovered) return `the Mesos master on ${hostname} has not recovered its replicated log`;
     const { status } = await request("/master/redirect");

@@ -19,6 +19,8 @@ const quiet = () => {};
 let behind: string[];
 /** Addresses whose services have no leader. */
 let leaderless: string[];
+/** Addresses whose services accept connections but have no routes yet. */
+let starting: string[];
 /** Addresses that refuse connections. */
 let stopped: string[];
 
@@ -28,6 +30,7 @@ function answer(question: string, address: string): string {
   const http = (status: number, body = {}) => `HTTP/1.0 ${status} x\r\n\r\n${JSON.stringify(body)}`;
   if (question === "srvr") return isBehind ? "not currently serving requests" : "Mode: follower";
   if (!question.includes(btoa("core:secret"))) return http(401);
+  if (starting.includes(address)) return "HTTP/1.0 404 Not Found\r\n\r\n404 Not Found.";
   if (question.includes("/metrics/snapshot")) return http(200, { "registrar/log/recovered": isBehind ? 0 : 1 });
   if (leaderless.includes(address)) return http(503);
   return http(question.includes("/redirect") ? 307 : 200);
@@ -54,7 +57,7 @@ const connection = {
 } as unknown as SshConnection;
 
 beforeEach(() => {
-  [behind, leaderless, stopped] = [[], [], []];
+  [behind, leaderless, starting, stopped] = [[], [], [], []];
   vi.spyOn(SshConnection, "connect").mockResolvedValue(connection);
 });
 
@@ -82,6 +85,11 @@ it("keeps a master while another has recovered its log but has no leader", async
   await expect(gate.remove?.(first("mesos-master", 3), quiet)).rejects.toThrow(
     /without losing quorum.*ops2 has no leader/,
   );
+});
+
+it("reports the HTTP status of a master that is still starting", async () => {
+  starting = [ops2];
+  await expect(gate.remove?.(first("mesos-master", 3), quiet)).rejects.toThrow("ops2 is not ready: HTTP 404");
 });
 
 it("does not treat a member as down when no machine can be queried", async () => {
