@@ -172,7 +172,15 @@ it("enforces quotas on folders and on the whole volume", async () => {
   await onClient("echo still > /mnt/gv0/a/writable");
 });
 
-it("restarts a brick that has crashed, and heals it", { timeout: 420_000 }, async () => {
+/** What decides whether a brick is restarted and healed. */
+const brickState = `exec 2>&1; set +e
+pgrep -a gluster; gluster peer status; timeout 20 gluster volume heal gv0 info
+journalctl --no-pager --lines 20 --unit drover-brick-guard; tail -n 20 /var/log/glusterfs/gluster{d,shd}.log; true`;
+
+it("restarts a brick that has crashed, and heals it", { timeout: 420_000 }, async ({ onTestFailed }) => {
+  onTestFailed(async () => {
+    for (const state of await Promise.all(servers.map((each) => machines.run(each, brickState)))) console.log(state);
+  }, 60_000);
   await machines.run(2, "pkill -9 glusterfsd");
   await onClient("echo missed > /mnt/gv0/a/missed");
   await until("the brick to have the file", 360, () => machines.run(2, `grep missed ${brickFolder}/a/missed`));
