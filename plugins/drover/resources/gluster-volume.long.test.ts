@@ -102,7 +102,15 @@ const failedStart = `p=$(ls /run/gluster/vols/gv0/*.pid); mv $p $p.first; mkdir 
 gluster --mode=script volume start gv0 force; rmdir $p; mv $p.first $p`;
 const copies = () => machines.run(1, "gluster volume heal gv0 info summary");
 
-it("restarts a running brick whose second start failed", { timeout: 420_000 }, async () => {
+// These two use different servers, because glusterd ignores a start while its brick is still starting.
+it("an update restarts a running brick whose second start failed", async () => {
+  await machines.run(3, failedStart);
+  expect(await copies()).toContain("not connected");
+  await glusterVolume.update(inputs as never, { ...inputs, timeoutSeconds: 40 }, progress);
+  expect(await copies()).not.toContain("not connected");
+});
+
+it("such a brick also restarts by itself", { timeout: 420_000 }, async () => {
   await machines.run(2, failedStart);
   expect(await copies()).toContain("not connected");
   await until("all bricks to be online", 360, async () => {
@@ -110,13 +118,6 @@ it("restarts a running brick whose second start failed", { timeout: 420_000 }, a
     ensure(summary.match(/Status: Connected/g)?.length === 3, summary);
     return true;
   });
-});
-
-it("an update does not wait for that restart", async () => {
-  await machines.run(2, failedStart);
-  expect(await copies()).toContain("not connected");
-  await glusterVolume.update(inputs as never, { ...inputs, timeoutSeconds: 40 }, progress);
-  expect(await copies()).not.toContain("not connected");
 });
 
 it("writes continue after the ping timeout when a server is lost, and the update heals it when it returns", async () => {
