@@ -6,6 +6,9 @@ export interface Guard {
   script: string;
 }
 
+/** A `pgrep -f` pattern for the brick in `$brick`. It is anchored so that it does not match another guard's pgrep. */
+export const brickProcess = '"^[^ ]*glusterfsd .*--brick-name $brick "';
+
 export const guardPath = ({ name }: Guard): string => `/usr/local/sbin/${name}`;
 
 export const guardUnitPath = ({ name }: Guard): string => `/etc/systemd/system/${name}.service`;

@@ -8,6 +8,7 @@ import { uninstallServices } from "../../../templates/machine-service";
 import { brickGuard } from "../../../templates/storage/brick-guard";
 import { removeGuards } from "../../../templates/storage/guard";
 import { inodeGuard } from "../../../templates/storage/inode-guard";
+import { portGuard } from "../../../templates/storage/port-guard";
 
 /** The parts of user data that are applied to an existing server. Its host name and package sources stay unchanged. */
 const cloudConfigSchema = z.object({
@@ -124,7 +125,7 @@ awk '$2 ~ "^(/mnt/gv0|/var/lib/drover)(/|$)" { print $2 }' /proc/mounts | sort -
 pkill -KILL -u ${user}
 userdel --remove --force ${user} 2>/dev/null
 ${removeSecrets}
-${removeGuards(inodeGuard, brickGuard)}
+${removeGuards(inodeGuard, brickGuard, portGuard)}
 ${uninstallServices}
 rm -f ${words(paths)}
 [ ! -s $at/folders ] || xargs rm -rf <$at/folders

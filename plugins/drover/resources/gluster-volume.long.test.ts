@@ -187,6 +187,27 @@ it("restarts a brick that has crashed, and heals it", { timeout: 420_000 }, asyn
   await until("the brick to have the file", 360, () => machines.run(2, `grep missed ${brickFolder}/a/missed`));
 });
 
+it("clients that were refused at a brick's old port find its new one", { timeout: 420_000 }, async () => {
+  const others = [1, 3, client];
+  const rule = `OUTPUT -d ${machines.address(2)} -p tcp --syn --dport 49152:61000 -j REJECT --reject-with tcp-reset`;
+  const restartBrick = `pkill -9 glusterfsd; while pgrep glusterfsd; do sleep 0.1; done
+until pgrep glusterfsd; do gluster --mode=script volume start gv0 force || sleep 1; done`;
+  for (const each of others) await machines.run(each, `iptables -I ${rule}`);
+  await machines.run(2, restartBrick);
+  // On a server, the quota daemon and the self-heal daemon take turns.
+  const refused = "iptables -L OUTPUT 1 -nvx | awk '$1 >= 4' | grep .";
+  for (const each of others) await until(`m${each} to be refused`, 60, () => machines.run(each, refused));
+  await onClient("echo refused > /mnt/gv0/a/old-port");
+  await machines.run(2, restartBrick);
+  for (const each of others) await machines.run(each, `iptables -D ${rule}`);
+
+  const healed = await until("the healed file", 180, () => machines.run(2, `grep . ${brickFolder}/a/old-port`));
+  expect(healed).toBe("refused");
+  await until("the client's connection to the brick", 60, () =>
+    machines.run(2, `ss -Htp state established dst ${machines.address(client)} | grep glusterfsd`),
+  );
+});
+
 it("rejects writes when two servers are lost, and keeps the existing files", async () => {
   for (const number of [2, 3]) await machines.run(number, "pkill -9 glusterfsd; systemctl stop glusterd");
   await until("writes to be refused", 60, async () => {

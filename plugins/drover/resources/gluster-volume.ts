@@ -18,6 +18,7 @@ import { howToAllow } from "../../../stacks/delete-data";
 import { brickGuard } from "../../../templates/storage/brick-guard";
 import { removeGuards } from "../../../templates/storage/guard";
 import { inodeGuard } from "../../../templates/storage/inode-guard";
+import { portGuard } from "../../../templates/storage/port-guard";
 import type { Failure, ResourceHandler } from "../server/resource";
 
 export interface GlusterVolumeInputs extends WantedVolume {
@@ -72,6 +73,7 @@ function converge(inputs: GlusterVolumeInputs, before: Partial<GlusterVolumeInpu
     }
     await healWholeFolders(anchor, name, info);
     if (info.started) await replaceLostBricks(anchor, bricks, name, brickFolder, info, progress);
+    await installGuard(bricks, portGuard, [brickFolder]);
     await startAndHeal(anchor, bricks, name, info, until, progress);
     await installGuard(bricks, brickGuard, [name, brickFolder]);
     await setQuotas(anchor, inputs, info, progress);
@@ -101,7 +103,7 @@ async function removeVolume(inputs: GlusterVolumeInputs, progress: Progress): Pr
     await withServers(inputs, async (servers) => {
       const [anchor] = servers;
       if (!anchor) return;
-      await Promise.all(servers.map((server) => server.root(removeGuards(inodeGuard, brickGuard))));
+      await Promise.all(servers.map((server) => server.root(removeGuards(inodeGuard, brickGuard, portGuard))));
       const info = await anchor.volume(name);
       if (info?.started) await anchor.gluster("volume", "stop", name, "force");
       if (info) await anchor.gluster("volume", "delete", name);

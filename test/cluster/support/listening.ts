@@ -16,7 +16,9 @@ async function portsOf(
   outputs: Outputs,
   { hostname, role, address }: Outputs["machines"][number],
 ): Promise<Listening[]> {
-  const sockets = (await onMachine(stack, outputs, hostname, "ss -Hltun")).trim().split("\n");
+  // The port guard's listeners exist only for a minute after a brick has restarted.
+  const command = "sudo ss -Hltunp | grep -v systemd-socket";
+  const sockets = (await onMachine(stack, outputs, hostname, command)).trim().split("\n");
   const ports = sockets.flatMap((line) => {
     const [protocol, , , , local = ""] = line.split(/\s+/);
     const [, host = "", port = ""] = /^(.*):(\d+)$/.exec(local) ?? [];
