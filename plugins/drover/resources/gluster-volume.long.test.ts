@@ -173,6 +173,15 @@ it("enforces quotas on folders and on the whole volume", async () => {
   await onClient("echo still > /mnt/gv0/a/writable");
 });
 
+it("restarts a quota daemon that does not listen, which blocks writes", { timeout: 420_000 }, async () => {
+  const listener = "ss -Hlx | grep quotad.socket";
+  await machines.run(3, "pkill -9 -F /run/gluster/quotad/quotad.pid");
+  await until("the quota daemon to stop", 20, () => machines.run(3, `! ${listener} && echo stopped`));
+  await until("a new quota daemon", 360, () => machines.run(3, listener));
+  await onClient("echo again > /mnt/gv0/a/writable");
+  expect(await machines.run(3, `cat ${brickFolder}/a/writable`)).toBe("again");
+});
+
 /** What decides whether a brick is restarted and healed. */
 const brickState = `exec 2>&1; set +e
 pgrep -a gluster; gluster peer status; timeout 20 gluster volume heal gv0 info
