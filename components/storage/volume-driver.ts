@@ -51,5 +51,8 @@ export function volumesOptions(environment: Environment): string[] {
 /** Makes the mount folder a shared mount, so that mounts propagate into and out of the driver's container. */
 export const prepareMountFolder = `mkdir -p ${mountFolder} ${pluginFolder}; mountpoint -q ${mountFolder} || mount --bind ${mountFolder} ${mountFolder}; mount --make-rshared ${mountFolder}; rm -f ${pluginFolder}/drover.sock ${pluginFolder}/rexray.sock`;
 
+/** Succeeds once the driver has adopted the mounts of its predecessor, and serves Docker. */
+export const driverListens = `[ -S ${pluginFolder}/rexray.sock ]`;
+
 /** Waits for the driver's socket. The timeout keeps a broken driver from blocking the agent. */
-export const waitForDriver = `timeout 120 sh -c "until [ -S ${pluginFolder}/rexray.sock ]; do sleep 0.2; done"`;
+export const waitForDriver = `timeout 120 sh -c "until ${driverListens}; do sleep 0.2; done"`;
