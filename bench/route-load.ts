@@ -8,7 +8,7 @@ import { waitFor } from "@drover/lib/test/wait";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { sshTarget } from "../cli/cluster/ssh-targets";
 import { root } from "../cli/host/paths";
-import { slaveProxyPort } from "../components/machines/slave";
+import { slaveProxyPort } from "../components/machines/slave-services";
 import { SshConnection } from "../operations/ssh/connection";
 import { computer } from "./computer";
 import { underLoad } from "./steady-load";

@@ -1,23 +1,29 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { PlannedPool, PlannedSlave } from "../stacks/environment";
+import type { ConfigPart } from "../templates/machine/config";
 import type { LocalSetUp } from "./local-setup";
-import type { Bastion, CoreMachine, Machine } from "./machines/machine";
+import type { Bastion, CloudParts, CoreMachine, Machine } from "./machines/machine";
 import type { PoolGuards } from "./machines/pool-guards";
-import type { MachineSecret } from "./machines/secrets";
 import type { UserData } from "./machines/user-data";
 import type { PlannedVolume } from "./storage/declared-volumes";
 
 /** The slaves of all pools. */
 export interface Slaves {
   /** The slaves that are resources of their own. Members of scale sets are not listed. */
-  machines: readonly Machine[];
+  machines: readonly (Machine & PlannedSlave)[];
   /** The configured number. */
   number: number;
   /** Changes when slaves are added, removed or replaced. */
   instances: readonly pulumi.Output<string>[];
-  /** Where the cloud upgrades slaves itself: the values of the `drover_revision` attribute that upgraded agents have. */
-  revisions?: readonly pulumi.Output<string>[];
-  /** Secret files that the cloud adds to `machines`. */
-  secrets?: readonly MachineSecret[];
+}
+
+/** What a cloud needs for pools whose slaves it creates by itself, and that are not among `Slaves.machines`. */
+export interface ScaleSetSupport {
+  guards: PoolGuards;
+  /** The secret files with which a new member fetches its configuration. */
+  fetchKeys: pulumi.Output<ConfigPart>;
+  /** Updates a pool's running members, and publishes their configuration for new ones. */
+  configure(pool: PlannedPool, added: CloudParts): pulumi.Resource;
 }
 
 /** The load balancer, which is the cluster's only public endpoint. */
@@ -31,7 +37,7 @@ export interface PublicEndpoint {
 }
 
 /**
- * What every cloud provides. Call the methods in this order: `publish`, `coreMachines`, `frontDoor`, `blockVolume`,
+ * What every cloud provides. Call the methods in this order: `publish`, `coreMachines`, `createLoadBalancer`, `blockVolume`,
  * `slaves`.
  */
 export interface Cloud extends pulumi.Resource {
@@ -41,7 +47,7 @@ export interface Cloud extends pulumi.Resource {
   readonly plansSlaves: boolean;
   /** Why the core of a running cluster cannot be resized on this cloud; undefined if it can. */
   readonly coreFixedBy?: string;
-  /** What must exist before core machines pull the published images. Default: the images are copied over SSH. */
+  /** What must exist before machines pull the published images. Default: the images are copied over SSH. */
   readonly pullAfter?: readonly pulumi.Resource[];
   /** Makes locally built images available to machines, and returns their references there. */
   publish(local: LocalSetUp, images: readonly string[]): LocalSetUp;
@@ -50,6 +56,5 @@ export interface Cloud extends pulumi.Resource {
   /** Creates a declared block volume, which the volume driver finds by name. */
   blockVolume(volume: PlannedVolume): void;
   createLoadBalancer(core: readonly CoreMachine[]): PublicEndpoint;
-  /** @param guards for pools whose slaves are not among `Slaves.machines` */
-  slaves(userData: UserData, guards: PoolGuards): Slaves;
+  slaves(userData: UserData, scaleSets: ScaleSetSupport): Slaves;
 }

@@ -1,13 +1,21 @@
 import { viewerLogin } from "@drover/lib/access";
 import * as pulumi from "@pulumi/pulumi";
-import { type CoreSize, type CoreVersion, Identity } from "../plugins/drover/sdk/resources";
+import {
+  type CoreSize,
+  type CoreVersion,
+  Identity,
+  type MachineConfig,
+  MachinesTidy,
+  PoolConfig,
+} from "../plugins/drover/sdk/resources";
 import type { Environment } from "../stacks/environment";
-import { adminUser } from "../templates/cloud-init/user-data";
+import { placeholders } from "../templates/cloud-init/placeholders";
+import { poolConfigName } from "../templates/machine/catch-up";
+import { adminUser } from "../templates/machine/ssh";
 import type { AppTarget } from "./apps/apps";
 import type { DeclaredApps } from "./apps/declared-apps";
 import { pushImages } from "./apps/push-images";
 import { Logins } from "./auth/logins";
-import { coreKeyring, slaveLogins } from "./auth/machines";
 import { setZooKeeperAcls } from "./auth/zookeeper";
 import type { Cloud, PublicEndpoint, Slaves } from "./cloud";
 import { runAppRegistry } from "./core/app-registry";
@@ -17,18 +25,17 @@ import { zooKeeperServers } from "./core/ports";
 import { guardQuorum } from "./core/quorum-guard";
 import { coreSize, coreVersion, planResize } from "./core/resize";
 import { type SecretsKeys, secretsKeys } from "./core/secrets-key";
-import { createCoreServices } from "./core/services";
+import { createCoreServices, type PlannedServices, planCoreServices } from "./core/services";
 import type { Declaration } from "./declaration";
 import { builtImages } from "./images";
 import type { LocalSetUp } from "./local-setup";
-import { type Access, type CoreHost, connectToCoreMachine } from "./machines/core-host";
-import { coreHousekeeping, slaveHousekeeping } from "./machines/housekeeping";
+import { type Access, type Configured, configureMachine } from "./machines/configure";
+import { type CoreHost, connectToCoreMachine } from "./machines/core-host";
 import type { CoreMachine } from "./machines/machine";
+import { MachineParts } from "./machines/parts";
 import { PoolGuards } from "./machines/pool-guards";
-import { copySecrets } from "./machines/secrets";
 import { drainSlaves } from "./machines/slave-drain";
 import { UserData } from "./machines/user-data";
-import { monitorMachines } from "./monitoring/machines";
 import type { ClusterOutputs } from "./outputs";
 import { authApiParts } from "./proxy/auth-api";
 import type { CertificateFiles } from "./proxy/certificate-files";
@@ -36,7 +43,7 @@ import { ingressCertificates } from "./proxy/certificates";
 import { ingressProxyConfig } from "./proxy/haproxy";
 import { createReadinessCheck } from "./ready";
 import { plannedVolumes } from "./storage/declared-volumes";
-import { createSharedVolume, storageSecrets } from "./storage/shared-volume";
+import { createSharedVolume } from "./storage/shared-volume";
 
 // The steps of Cluster's constructor. Each takes the results of the steps that must precede it.
 
@@ -55,6 +62,7 @@ export interface Foundation {
   logins: pulumi.Output<Logins> | undefined;
   keys: SecretsKeys;
   userData: UserData;
+  parts: MachineParts;
   /** Options that make a resource a child of the cluster. */
   child: { parent: pulumi.Resource };
 }
@@ -62,7 +70,7 @@ export interface Foundation {
 export interface Core extends Access {
   machines: CoreMachine[];
   hosts: CoreHost[];
-  secretFiles: pulumi.Resource[];
+  services: PlannedServices;
 }
 
 export interface ControlPlane {
@@ -72,10 +80,13 @@ export interface ControlPlane {
 }
 
 export interface Workers extends Slaves {
-  secretFiles: pulumi.Resource[];
+  /** The slaves that are resources of their own. */
+  configured: Configured[];
+  /** Of those, and of the scale sets. */
+  configs: (MachineConfig | PoolConfig)[];
 }
 
-/** Publishes the images, and creates the cluster's keys and the secrets that machines receive. */
+/** Publishes the images, and creates the cluster's keys and certificates. */
 export function createFoundation(
   { environment, planned, local: built }: Declaration,
   cloud: Cloud,
@@ -92,19 +103,6 @@ export function createFoundation(
     { parent, dependsOn: size },
   );
   const logins = internalAuth ? identity.seeds.apply((seeds) => new Logins(seeds)) : undefined;
-  const secrets = {
-    core: [
-      ...storageSecrets("server", environment, identity, child),
-      ...(logins ? [coreKeyring(logins)] : []),
-      coreHousekeeping(environment, local, identity, logins),
-    ],
-    slave: [
-      ...storageSecrets("client", environment, identity, child),
-      ...(logins ? [slaveLogins(environment, logins)] : []),
-      slaveHousekeeping(environment),
-    ],
-  };
-  const userData = new UserData(environment, local, secrets, identity);
   return {
     environment,
     prefixes: planned.settings.prefixes,
@@ -115,29 +113,34 @@ export function createFoundation(
     identity,
     logins,
     keys: secretsKeys(environment, identity),
-    userData,
+    userData: new UserData(environment, identity.authorizedKeys),
+    parts: new MachineParts(environment, local, identity, logins, child),
     child,
   };
 }
 
-/** Creates the bastion and the core machines, and connects to them. */
-export function createCoreMachines({ environment, cloud, local, identity, userData, child }: Foundation): Core {
+/** Creates and configures the bastion and the core machines, and connects to them. */
+export function createCoreMachines(foundation: Foundation, certificateFiles: CertificateFiles): Core {
+  const { environment, cloud, identity, userData, parts, child } = foundation;
   const access = { environment, identity, bastion: cloud.bastion(userData) };
+  if (access.bastion) configureMachine(access.bastion, { ...access, parts: parts.bastion() }, child);
   const machines = cloud.coreMachines(userData);
-  const images = builtImages(environment, local);
-  const hosts = machines.map((machine) =>
-    connectToCoreMachine(machine, { ...access, images, pullAfter: cloud.pullAfter }, child),
-  );
-  return { ...access, machines, hosts, secretFiles: copySecrets(machines, userData.secrets.core, access, child) };
+  const services = planServices(foundation, certificateFiles);
+  const hosts = machines.map((machine, index) => {
+    const files = [...services.values()].flatMap((members) => members[index]?.mounts.part ?? []);
+    return connectToCoreMachine(
+      machine,
+      { ...access, parts: parts.core(machine, files), after: cloud.pullAfter ?? [] },
+      child,
+    );
+  });
+  return { ...access, machines, hosts, services };
 }
 
-/** Starts the core services and the shared volume, and guards their quorum. */
-export function startControlPlane(
-  foundation: Foundation,
-  { hosts }: Core,
+function planServices(
+  { environment, cloud, identity, logins, keys }: Foundation,
   certificateFiles: CertificateFiles,
-): ControlPlane {
-  const { environment, cloud, local, identity, logins, keys, child } = foundation;
+): PlannedServices {
   const context = {
     environment,
     forwarders: environment.dns.forwarders ?? cloud.resolvers,
@@ -148,70 +151,110 @@ export function startControlPlane(
     secretsKeys: keys,
     logins,
   };
+  return planCoreServices(context, identity);
+}
+
+/** Starts the core services and the shared volume, and guards their quorum. */
+export function startControlPlane(foundation: Foundation, { hosts, services: planned }: Core): ControlPlane {
+  const { environment, local, identity, child } = foundation;
   const resize = planResize(environment, foundation, hosts, child);
-  const services = createCoreServices(context, local, hosts, { resize, identity }, child);
+  const services = createCoreServices(planned, environment, local, hosts, { resize, identity }, child);
   guardQuorum(environment, identity, hosts, services, child);
   const shared = environment.sharedVolume.enabled ? [createSharedVolume(environment, hosts, resize, child)] : [];
   return { services, settled: resize.after("core", [...services, ...shared]) };
 }
 
-/** Creates the block volumes, the slaves that use them, and the guards that drain a slave before it is deleted. */
+/** Creates the block volumes, the slaves that use them with their configurations, and the guards that drain a slave before it is deleted. */
 export function createSlaves(
-  { environment, prefixes, cloud, userData, child }: Foundation,
+  { environment, prefixes, cloud, userData, parts, child }: Foundation,
   core: Core,
   { settled }: ControlPlane,
 ): Workers {
   for (const volume of plannedVolumes(environment)) cloud.blockVolume(volume);
-  const slaves = cloud.slaves(userData.after(settled), new PoolGuards(core.hosts, core, prefixes, child));
+  const hosts = pulumi.all(core.hosts.map(({ ssh }) => ssh));
+  const after = settled.apply((resource) => [
+    resource,
+    ...(cloud.pullAfter ?? []),
+    ...core.hosts.map(({ config }) => config),
+  ]);
+  const opts = { ...child, dependsOn: after };
+  const pools: PoolConfig[] = [];
+  const slaves = cloud.slaves(userData.after(settled), {
+    guards: new PoolGuards(core.hosts, core, prefixes, child),
+    fetchKeys: parts.fetchKeys,
+    configure({ name, attributes }, added) {
+      const { hostname, address, zone } = placeholders;
+      const inputs = {
+        pool: name,
+        parts: parts.slave({ role: "slave", hostname, address, zone, attributes }, added, poolConfigName(name)),
+        core: hosts,
+        machineIds: pulumi.all(core.machines.map(({ instance }) => instance)),
+      };
+      const config = new PoolConfig(`pool-${name}-config`, inputs, opts);
+      pools.push(config);
+      return config;
+    },
+  });
   drainSlaves(slaves, core.hosts, core, child);
-  const secrets = [...userData.secrets.slave, ...(slaves.secrets ?? [])];
-  return { ...slaves, secretFiles: copySecrets(slaves.machines, secrets, core, child) };
+  const configured = slaves.machines.map((machine) =>
+    configureMachine(machine, { ...core, core: hosts, parts: parts.slave(machine, machine.added ?? {}) }, opts),
+  );
+  return { ...slaves, configured, configs: [...configured.map(({ config }) => config), ...pools] };
 }
 
 /** @returns a resource that exists once the whole cluster responds and ZooKeeper's ACLs are set */
 export function waitUntilReady(
   { environment, identity, logins, child }: Foundation,
-  { hosts, secretFiles }: Core,
+  { hosts }: Core,
   { services }: ControlPlane,
   slaves: Workers,
   endpoint: PublicEndpoint,
 ): pulumi.Resource {
-  const dependsOn = [...secretFiles, ...slaves.secretFiles];
   const ready = createReadinessCheck(
-    { environment, identity, hosts, services, endpoint, slaves },
-    { ...child, dependsOn },
+    { environment, identity, hosts, services, endpoint, slaves, configs: slaves.configs },
+    child,
   );
   return logins ? setZooKeeperAcls(logins, hosts, { ...child, dependsOn: ready }) : ready;
 }
 
-/** Installs the exporters that run directly on machines, if monitoring is on. */
-export function installExporters(
-  { environment, cloud, local, child }: Foundation,
-  core: Core,
-  slaves: Slaves,
-  ready: pulumi.Resource,
+/** Removes the images and files that the update has made obsolete. @param users whatever used them until now */
+export function tidyMachines(
+  { child }: Foundation,
+  { hosts }: Core,
+  { configured }: Workers,
+  users: pulumi.Resource[],
 ): void {
-  if (environment.monitoring) monitorMachines({ ...core, cloud, local, slaves, ready }, child);
+  const all = [...hosts, ...configured];
+  const inputs = {
+    machines: pulumi.all(all.map(({ ssh }) => ssh)),
+    serials: pulumi.all(all.map(({ config }) => config.serial)),
+  };
+  new MachinesTidy("tidy", inputs, { ...child, dependsOn: users });
 }
 
 /**
  * Starts Drover's own Marathon apps, Chronos and the registry, and pushes the images of the declared apps.
- * @returns where apps can now be deployed, and the declared apps with the pushed images
+ * @returns where apps can now be deployed, the declared apps with the pushed images, and Drover's own apps
  */
 export function prepareForApps(
   { environment, local, identity, logins, keys, child }: Foundation,
   { hosts }: Core,
   { ready, endpoint, declared }: { ready: pulumi.Resource; endpoint: PublicEndpoint; declared: DeclaredApps },
-): { target: AppTarget; apps: DeclaredApps } {
+): { target: AppTarget; apps: DeclaredApps; ownApps: pulumi.Resource[] } {
   // When the whole cluster is deleted, Marathon may no longer be there to remove its apps.
   const opts = { ...child, deletedWith: identity, dependsOn: ready };
-  if (environment.chronos.placement === "marathon") runChronosOnMarathon(environment, local, hosts, keys, opts);
+  const chronos =
+    environment.chronos.placement === "marathon" ? [runChronosOnMarathon(environment, local, hosts, keys, opts)] : [];
   const hasRegistry = environment.appRegistry && environment.slaves.length > 0;
   const registry = hasRegistry
     ? runAppRegistry({ environment, identity, local, hosts, keys, logins }, opts)
     : undefined;
   const { apps, pushed } = pushImages(declared, { environment, identity, endpoint, local, registry }, child);
-  return { target: { environment, identity, hosts, keys, logins, ready: pushed ?? ready }, apps };
+  return {
+    target: { environment, identity, hosts, keys, logins, ready: pushed ?? ready },
+    apps,
+    ownApps: [...chronos, ...(registry ? [registry] : [])],
+  };
 }
 
 export function clusterOutputs(

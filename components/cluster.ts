@@ -8,9 +8,9 @@ import {
   createCoreMachines,
   createFoundation,
   createSlaves,
-  installExporters,
   prepareForApps,
   startControlPlane,
+  tidyMachines,
   waitUntilReady,
 } from "./cluster-steps";
 import { declareCluster } from "./declaration";
@@ -44,16 +44,16 @@ export class Cluster extends pulumi.ComponentResource implements ClusterOutputs 
 
     const cloud = createCloud(declaration, this);
     const foundation = createFoundation(declaration, cloud, this);
-    const core = createCoreMachines(foundation);
-    const controlPlane = startControlPlane(foundation, core, declaration.certificateFiles);
+    const core = createCoreMachines(foundation, declaration.certificateFiles);
+    const controlPlane = startControlPlane(foundation, core);
     const endpoint = cloud.createLoadBalancer(core.machines);
     const slaves = createSlaves(foundation, core, controlPlane);
     const ready = waitUntilReady(foundation, core, controlPlane, slaves, endpoint);
-    installExporters(foundation, core, slaves, ready);
-    const { target, apps } = prepareForApps(foundation, core, { ready, endpoint, declared: declaration.apps });
+    const { target, apps, ownApps } = prepareForApps(foundation, core, { ready, endpoint, declared: declaration.apps });
+    tidyMachines(foundation, core, slaves, [ready, ...ownApps]);
     deployDeclaredApps(target, apps, args.apps, this);
     const appsFromCode = acceptAppsFromCode(this, declaration, target);
-    finishRotationStep(declaration, core, slaves, () => [this, cloud, ...appsFromCode]);
+    finishRotationStep(declaration, () => [this, cloud, ...appsFromCode]);
 
     const outputs = clusterOutputs(foundation, core, slaves, endpoint);
     Object.assign(this, outputs);

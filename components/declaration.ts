@@ -12,6 +12,7 @@ import {
   type StackConfig,
   settingsFileVariable,
   settingsType,
+  splitName,
 } from "../stacks/cluster-resources";
 import { ConfigurationError, type Environment, settingsOf } from "../stacks/environment";
 import { labelPattern } from "../stacks/patterns";
@@ -39,6 +40,8 @@ export interface Declaration {
   planned: PlannedCluster;
   /** Resolves when the data check has passed. By then the program has declared all apps. */
   checked: Promise<unknown>;
+  /** The names in the state of image disks that earlier releases named after their images. */
+  imageDisks: Promise<readonly string[]>;
   /** Options for the cluster's component. They hold it back until the data check has passed. */
   opts: pulumi.ComponentResourceOptions;
 }
@@ -63,16 +66,16 @@ export function qualifiedStack(): string {
 }
 
 /** The clusters that have been declared and not yet checked. */
-let pending: { clusters: PlannedCluster[]; checked: Promise<[]> } | undefined;
+let pending: { clusters: PlannedCluster[]; checked: Promise<CheckDataResult> } | undefined;
 
 /** Once the program has declared its clusters and apps, fails it if the update would delete data that nobody has named. */
-async function checkData(clusters: readonly PlannedCluster[]): Promise<[]> {
+async function checkData(clusters: readonly PlannedCluster[]): Promise<CheckDataResult> {
   await setImmediate();
   pending = undefined;
   const args = { stack: pulumi.getStack(), qualifiedStack: qualifiedStack(), clusters };
-  const { refusal }: CheckDataResult = await pulumi.runtime.invoke("drover:index:checkData", args);
-  if (refusal) throw new pulumi.RunError(refusal);
-  return [];
+  const result: CheckDataResult = await pulumi.runtime.invoke("drover:index:checkData", args);
+  if (result.refusal) throw new pulumi.RunError(result.refusal);
+  return result;
 }
 
 /** Whether apps can still be added to a cluster's plan. */
@@ -183,11 +186,20 @@ export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.Com
   const clusters = pending?.clusters ?? [];
   pending ??= { clusters, checked: checkData(clusters) };
   clusters.push(planned);
-  const recorded = new Settings(`${prefix}settings`, settings, { parent: opts.parent, dependsOn: pending.checked });
+  const { checked } = pending;
+  const recorded = new Settings(`${prefix}settings`, settings, {
+    parent: opts.parent,
+    dependsOn: checked.then<[], never>(() => []),
+  });
+  // A refusal is reported once, through the settings.
+  const imageDisks = checked.then(
+    ({ imageDisks: names = [] }) => names.filter((disk) => prefixes.includes(splitName(disk).prefix)),
+    () => [],
+  );
   // The policy pack needs the settings before it sees any other resource of the cluster.
   const dependsOn = pulumi.all([recorded.urn, opts.dependsOn ?? []]).apply(([, resources]) => [resources].flat());
   const aliases = adopts ? [{ name: defaultClusterName(stack), parent: pulumi.rootStackResource }] : [];
   const observers = checkRulesInPreview({ environment, prefixes, qualifiedStack: qualifiedStack() });
   const own = pulumi.mergeOptions(opts, { aliases, transformations: [formerNames(prefixes), ...observers] });
-  return { prefix, environment, ...inputs, planned, checked: pending.checked, opts: { ...own, dependsOn } };
+  return { prefix, environment, ...inputs, planned, checked, imageDisks, opts: { ...own, dependsOn } };
 }

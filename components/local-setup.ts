@@ -18,6 +18,8 @@ export interface LocalSetUp {
   cgroupVersion: 1 | 2;
   /** The reference of each of Drover's images, by name. */
   images: Readonly<Record<string, string>>;
+  /** The example apps' images that slaves on Docker have, each with the name that definitions use. */
+  examples?: Readonly<Record<string, string>>;
   /** The reference of each declared app's image, by its folder in apps/. */
   appImages: Readonly<Record<string, string>>;
 }

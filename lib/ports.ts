@@ -11,6 +11,8 @@ export const edgePort = 8091;
 export const consolePort = 8092;
 /** The volume driver's report API, on slaves. */
 export const volumesPort = 8093;
+/** Slaves fetch their configuration here, on core machines. */
+export const slaveConfigPort = 8094;
 
 // Not the usual ports of Prometheus and its exporters, which an existing server or a task may already use.
 export const prometheusPort = 8095;

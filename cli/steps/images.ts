@@ -59,6 +59,7 @@ async function describe(environment?: Environment): Promise<LocalSetUp> {
     clone: stateDir,
     cgroupVersion: runsMachines(environment) ? await cgroupVersion() : (previous.cgroupVersion ?? 2),
     images,
+    examples: Object.fromEntries(storedImages(images).flatMap(({ reference, tag }) => (tag ? [[reference, tag]] : []))),
     appImages: { ...previous.appImages, ...(await referencesOf(appImagesOf(environment))) },
   };
 }

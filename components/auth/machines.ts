@@ -1,8 +1,7 @@
-import type * as pulumi from "@pulumi/pulumi";
 import { type Keyring, keyringFile } from "../../operations/ready/keyring";
 import type { Environment } from "../../stacks/environment";
 import { appRegistryFolder } from "../../templates/cloud-init/app-registry";
-import type { MachineSecret } from "../machines/secrets";
+import { type ConfigPart, restart, secretFiles } from "../../templates/machine/config";
 import { edgeAuthEnv } from "./core-services";
 import { type Logins, loginLines, loginSetting, loginsFolder } from "./logins";
 import { agentAcls, mesosAuthEnv, mesosCredential } from "./mesos-acls";
@@ -40,17 +39,14 @@ export async function slaveFiles(environment: Environment, logins: Logins): Prom
   };
 }
 
-/** A slave's secret files, with the units that read them. */
-export function slaveLogins(environment: Environment, logins: pulumi.Output<Logins>): MachineSecret {
-  const files = logins.apply((known) => slaveFiles(environment, known));
-  return { name: "logins", files, units: ["volumes.service", "mesos-agent.service", "edge.service"] };
+/** A slave's secret files, and the units that read them. */
+export async function slaveLogins(environment: Environment, logins: Logins): Promise<ConfigPart> {
+  const files = secretFiles(await slaveFiles(environment, logins));
+  return { name: "logins", files, onChange: restart("volumes.service", "mesos-agent.service", "edge.service") };
 }
 
 /** The credentials that the command and the provider read on a core machine. */
-export function coreKeyring(logins: pulumi.Output<Logins>): MachineSecret {
-  const files = logins.apply((known) => {
-    const keyring: Keyring = { core: known.all("core"), visitor: known.of("visitor") };
-    return { [keyringFile]: JSON.stringify(keyring) };
-  });
-  return { name: "keyring", files, units: [] };
+export function coreKeyring(logins: Logins): ConfigPart {
+  const keyring: Keyring = { core: logins.all("core"), visitor: logins.of("visitor") };
+  return { name: "keyring", files: secretFiles({ [keyringFile]: JSON.stringify(keyring) }) };
 }

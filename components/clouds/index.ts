@@ -11,7 +11,7 @@ import { checkPlugin } from "./plugin";
 interface CloudClass {
   new (
     name: string,
-    args: { environment: Environment; local: LocalSetUp },
+    args: { environment: Environment; local: LocalSetUp } & Pick<Declaration, "imageDisks">,
     opts: pulumi.ComponentResourceOptions,
   ): Cloud;
   /** @throws ConfigurationError that lists the settings which this cloud cannot work with */
@@ -34,12 +34,19 @@ export function checkCloud(environment: Environment): void {
 }
 
 /** Creates the component that provides a cluster's machines, network and volumes. */
-export function createCloud({ environment, local, prefix, opts }: Declaration, cluster: pulumi.Resource): Cloud {
+export function createCloud(
+  { environment, local, imageDisks, prefix, opts }: Declaration,
+  cluster: pulumi.Resource,
+): Cloud {
   // In the default cluster it is the cluster's sibling, because users pass the URNs below it to --target.
   const placed =
     prefix === ""
       ? { ...opts, aliases: undefined }
       : { parent: cluster, aliases: [{ parent: pulumi.rootStackResource }] };
   const ChosenCloud = clouds[environment.cloud]();
-  return new ChosenCloud(`${prefix}${environment.name}-${environment.cloud}`, { environment, local }, placed);
+  return new ChosenCloud(
+    `${prefix}${environment.name}-${environment.cloud}`,
+    { environment, local, imageDisks },
+    placed,
+  );
 }

@@ -5,7 +5,7 @@ import type { Identity } from "../../plugins/drover/sdk/resources";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { type BackupSettings, repositoryFolder } from "../../stacks/settings/backup";
-import { adminUser } from "../../templates/cloud-init/user-data";
+import { adminUser } from "../../templates/machine/ssh";
 import type { ServiceFile, ServiceSpec } from "./core-service";
 import { httpHealth } from "./health";
 import { zooKeeperUrl } from "./ports";

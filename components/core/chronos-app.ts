@@ -43,10 +43,10 @@ export function runChronosOnMarathon(
   hosts: readonly CoreHost[],
   keys: SecretsKeys,
   opts: pulumi.CustomResourceOptions,
-): void {
+): MarathonApp {
   const definition = chronosApp(environment, imageOf("chronos", environment, local));
   const mailPassword = environment.alerts.email?.password;
-  new MarathonApp(
+  return new MarathonApp(
     "chronos",
     {
       core: pulumi.all(hosts.map(({ ssh }) => ssh)),

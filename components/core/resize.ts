@@ -13,14 +13,14 @@ export function coreSize({ core }: Environment, cloud: Cloud, opts: pulumi.Custo
   return new CoreSize("core-size", { members, fixedBy: cloud.coreFixedBy }, opts);
 }
 
-/** The resource that records image changes of ZooKeeper and the masters. */
+/** The resource that counts the changes that the core must finish before the slaves follow. */
 export function coreVersion(
   environment: Environment,
   local: LocalSetUp,
   opts: pulumi.CustomResourceOptions,
 ): CoreVersion {
   const images = (["zookeeper", "mesos"] as const).map((name) => imageOf(name, environment, local));
-  return new CoreVersion("core-version", { images }, opts);
+  return new CoreVersion("core-version", { images, sharedVolume: environment.sharedVolume.enabled }, opts);
 }
 
 /** Orders the steps when core machines are added, removed or upgraded. See docs/design/updates.md. */
@@ -47,7 +47,7 @@ export function planResize(
   const ensemble = { core, dataFolder, restart, timeoutSeconds: readyTimeoutSeconds };
   return {
     resizes,
-    handOver: new CoreHandOver("core-hand-over", ensemble, { ...opts, dependsOn: hosts.map(({ ready }) => ready) }),
+    handOver: new CoreHandOver("core-hand-over", ensemble, { ...opts, dependsOn: hosts.map(({ config }) => config) }),
     after(name, dependsOn) {
       const settled = new CoreSettled(`${name}-settled`, { ...ensemble, resizes }, { ...opts, dependsOn });
       return changes.apply((counts): pulumi.CustomResource => (counts.some(Boolean) ? settled : size));

@@ -16,10 +16,11 @@ import { haproxy } from "../proxy/haproxy";
 import { backup } from "./backup";
 import { chronos } from "./chronos";
 import { console } from "./console";
-import { type CoreContext, CoreService, type ServiceSpec } from "./core-service";
+import { type CoreContext, CoreService, type ServiceMember, type ServiceSpec } from "./core-service";
 import { marathon } from "./marathon";
 import { mesosMaster } from "./mesos-master";
 import type { Resize } from "./resize";
+import { serviceMounts } from "./service-mounts";
 import { zooKeeper } from "./zookeeper";
 
 /** The services of every core machine, in order of creation. */
@@ -50,26 +51,41 @@ const pairedWith: Partial<Record<ServiceName, ServiceName>> = { haproxy: "edge" 
 /** These start first. Without their quorum, the other services would start with no DNS names and no routes. */
 const quorumServices: readonly ServiceName[] = ["zookeeper", "mesos-master"];
 
-/** Creates all core services. */
+/** The members of each service, in the order of the core machines. */
+export type PlannedServices = ReadonlyMap<ServiceName, readonly ServiceMember[]>;
+
+/** Describes all core services. Their files become part of the machines' configurations. */
+export function planCoreServices(context: CoreContext, identity: Identity): PlannedServices {
+  const { environment, logins } = context;
+  const plans = Object.entries(coreServices(environment, identity)) as [ServiceName, CoreServicePlan][];
+  const member = (spec: ServiceSpec): ServiceMember => ({ spec, mounts: serviceMounts(spec, environment) });
+  return new Map(
+    plans.map(([name, plan]) => [
+      name,
+      environment.core.map((machine) => member(withLogins(plan(machine, context), environment, logins))),
+    ]),
+  );
+}
+
+/** Creates the containers of all core services. */
 export function createCoreServices(
-  context: CoreContext,
+  planned: PlannedServices,
+  environment: Environment,
   local: LocalSetUp,
   hosts: readonly CoreHost[],
   { resize, identity }: { resize: Resize; identity: Identity },
   opts: pulumi.ComponentResourceOptions,
 ): CoreService[] {
-  const { environment } = context;
   const created = new Map<string, CoreService>();
   let quorum: pulumi.Input<pulumi.Resource> = resize.handOver;
-  for (const [name, plan] of Object.entries(coreServices(environment, identity)) as [ServiceName, CoreServicePlan][]) {
-    const spec = (machine: PlannedCore) => withLogins(plan(machine, context), environment, context.logins);
+  for (const [name, members] of planned) {
     const order = {
       // Prometheus starts last, so that a new cluster raises no alerts.
       after: [quorum, ...(name === "prometheus" ? created.values() : [])],
       pairedWith: created.get(pairedWith[name] ?? ""),
       ...(quorumServices.includes(name) && { quorumUntil: identity }),
     };
-    created.set(name, new CoreService(name, { environment, local, hosts, spec, ...order }, opts));
+    created.set(name, new CoreService(name, { environment, local, hosts, members, ...order }, opts));
     if (name === quorumServices.at(-1)) quorum = resize.after("quorum", [...created.values()]);
   }
   return [...created.values()];

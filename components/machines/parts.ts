@@ -1,31 +1,198 @@
-import type { MachineFile } from "../../templates/cloud-init/user-data";
+import { dirname } from "node:path";
+import { registryPushLogin } from "@drover/lib/access";
+import { chronosPort, marathonPort } from "@drover/lib/ports";
+import { sharedVolume } from "@drover/lib/shared-volume";
+import * as pulumi from "@pulumi/pulumi";
+import type { Identity } from "../../plugins/drover/sdk/resources";
+import { coreRange } from "../../stacks/addresses";
+import { cloudFacts } from "../../stacks/clouds";
+import type { Environment, PlannedMachine, PlannedSlave } from "../../stacks/environment";
+import { type ImageName, imageNamesOf } from "../../stacks/settings/services";
+import { appRegistryClient } from "../../templates/cloud-init/app-registry";
+import { bootPart } from "../../templates/cloud-init/boot";
+import { aptProxy } from "../../templates/cloud-init/mirrors";
+import { hostFirewall } from "../../templates/firewall/host-firewall";
+import { isolatingDaemon, taskIsolation } from "../../templates/firewall/task-isolation";
+import { diskCleanUp, journalLimit, logShipper, registryCleanUp } from "../../templates/housekeeping/housekeeping";
+import { configFetcher, configServer, fetchKeys } from "../../templates/machine/catch-up";
+import type { ConfigPart } from "../../templates/machine/config";
+import { dockerPart } from "../../templates/machine/docker";
+import { resolverPart } from "../../templates/machine/resolver";
+import { authorizedKeys, sshServer } from "../../templates/machine/ssh";
+import { noUnattendedUpgrades } from "../../templates/machine/unattended-upgrades";
+import { nodeExporter } from "../../templates/monitoring/node-exporter";
+import { expectedSlaves, healMetrics, zooKeeperMetrics } from "../../templates/monitoring/textfiles";
+import { brickGuards } from "../../templates/storage/brick-guards";
+import { glusterServer } from "../../templates/storage/glusterd";
+import { sharedVolumeClient } from "../../templates/storage/shared-volume";
+import { catchUpKeys } from "../auth/catch-up-keys";
+import type { Logins } from "../auth/logins";
+import { coreKeyring, slaveLogins } from "../auth/machines";
+import { builtImages, imageOf } from "../images";
+import type { LocalSetUp } from "../local-setup";
+import { mirrorsOf } from "../mirrors";
+import { brickFolder, replicasOn, replicatedVolume } from "../storage/gluster-options";
+import { storageCertificate } from "../storage/shared-volume";
+import { mountFolder } from "../storage/volume-driver";
+import { agentPart } from "./agent";
+import type { CloudParts, CoreMachine } from "./machine";
+import { edgePart, proxyPart, volumeDriverPart } from "./slave-services";
 
-/** What a cloud or a service adds to a machine's user data. */
-export interface MachineParts {
-  /** An external DNS resolver, used until the cluster's own respond. Default: none. */
-  fallbackResolver?: string;
-  /** Possible paths of the data disk, which do not depend on the order of disks. Default: no disk. */
-  dataDisk?: readonly string[];
-  /** Cloud-specific variables for a slave's volume driver. */
-  volumesEnv?: Readonly<Record<string, string>>;
-  /** More settings for the Docker daemon. */
-  daemon?: object;
-  /** Debian packages. */
-  packages?: readonly string[];
-  /** The SSH host keys to generate. Default: only Ed25519. */
-  hostKeyTypes?: readonly string[];
-  files?: readonly MachineFile[];
-  /** systemd units by name. */
-  units?: Readonly<Record<string, string>>;
-}
+/** A machine's configuration. Units are restarted in its order. */
+export type Parts = pulumi.Input<ConfigPart>[];
 
-/** Merges parts. For single values, the last part wins. */
-export function joinParts(...all: readonly (MachineParts | undefined)[]): MachineParts {
-  const given = all.filter((parts) => parts !== undefined);
-  return {
-    ...Object.assign({}, ...given),
-    packages: given.flatMap(({ packages = [] }) => packages),
-    files: given.flatMap(({ files = [] }) => files),
-    units: Object.assign({}, ...given.map(({ units }) => units)),
-  };
+type Role = PlannedMachine["role"];
+
+const when = <T>(condition: unknown, parts: () => T[]): T[] => (condition ? parts() : []);
+
+/** Lists the parts of each machine's configuration. */
+export class MachineParts {
+  /** The parts with secrets, which are the same on all machines of a role. */
+  private readonly secrets: Record<Role, Parts>;
+  /** The keys with which slaves fetch their configuration. A scale set's members need them first. */
+  readonly fetchKeys: pulumi.Output<ConfigPart>;
+
+  /** @param local has the image references that machines use */
+  constructor(
+    private readonly environment: Environment,
+    private readonly local: LocalSetUp,
+    private readonly identity: Identity,
+    logins: pulumi.Output<Logins> | undefined,
+    opts: pulumi.CustomResourceOptions,
+  ) {
+    this.fetchKeys = identity.seeds.apply((seeds) => fetchKeys(catchUpKeys(seeds, "slave")));
+    this.secrets = {
+      core: [
+        identity.seeds.apply((seeds) => configServer(catchUpKeys(seeds, "core"))),
+        ...storageCertificate("server", environment, identity, opts),
+        ...(logins ? [logins.apply(coreKeyring)] : []),
+        // A registry of the user's own has no clean-up command.
+        ...when(environment.appRegistry && !environment.images.registry, () => [this.registryCleanUp(logins)]),
+      ],
+      slave: [
+        this.fetchKeys,
+        ...storageCertificate("client", environment, identity, opts),
+        ...(logins ? [logins.apply((known) => slaveLogins(environment, known))] : []),
+      ],
+    };
+  }
+
+  /** The bastion runs no containers. */
+  bastion(): Parts {
+    return [...this.system({}), bootPart({ engine: false })];
+  }
+
+  /** @param services the files of the core services */
+  core(machine: CoreMachine, services: Parts): Parts {
+    const { environment, local } = this;
+    const { core, slaves, sharedVolume: shared } = environment;
+    const hasBrick = shared.enabled && core.slice(0, replicasOn(core)).some(({ id }) => id === machine.id);
+    const isNamed = !cloudFacts(environment).slavesDrainThemselves;
+    const named = isNamed ? slaves.map(({ hostname }) => hostname) : [];
+    // Omit core machines with higher ids, so that resizing the core does not restart this one's Docker.
+    const resolvers = core.filter(({ id }) => id <= machine.id);
+    return [
+      ...this.common("core", resolvers, machine.added ?? {}),
+      // Slaves that catch up copy their images from here, so these are all of them.
+      { name: "images", images: builtImages(environment, local) },
+      ...when(shared.enabled, () => [glusterServer(shared.tls)]),
+      ...when(hasBrick, () => brickGuards(sharedVolume.name, brickFolder)),
+      ...when(environment.monitoring, () => [
+        expectedSlaves(named, slaves.length - named.length),
+        zooKeeperMetrics(machine.address),
+        ...when(replicatedVolume(environment), () => [healMetrics()]),
+      ]),
+      ...services,
+    ];
+  }
+
+  /** @param name under which the slave fetches its configuration */
+  slave(slave: PlannedSlave, added: CloudParts, name = slave.hostname): Parts {
+    const { environment } = this;
+    const { core, sharedVolume: shared } = environment;
+    const addresses = core.map(({ address }) => address);
+    const args = { environment, imageOf: (image: ImageName) => this.image(image) };
+    return [
+      ...this.common("slave", core, added),
+      configFetcher(name, addresses),
+      ...when(environment.internalAuth, () => [taskIsolation([dirname(sharedVolume.mountPoint), mountFolder])]),
+      ...when(shared.enabled, () => [sharedVolumeClient(addresses, shared.tls)]),
+      ...when(environment.appRegistry, () => [
+        this.identity.authorities.apply((authorities) => appRegistryClient(authorities, this.image("registry"))),
+      ]),
+      ...when(environment.chronos.placement === "marathon", () => [
+        { name: "chronos", images: [this.image("chronos")] },
+      ]),
+      pulumi.output(added.volumesEnv).apply((volumesEnv) => volumeDriverPart(slave, { ...args, volumesEnv })),
+      edgePart(slave, args),
+      proxyPart(args),
+      // Last, because an agent that has gained an attribute cannot be rolled back without losing its tasks.
+      agentPart(slave, environment, this.image("mesos")),
+    ];
+  }
+
+  private system({ isExisting }: CloudParts): Parts {
+    return [
+      sshServer(isExisting),
+      this.identity.authorizedKeys.apply(authorizedKeys),
+      noUnattendedUpgrades,
+      ...when(!isExisting, () => [aptProxy(mirrorsOf(this.environment))]),
+    ];
+  }
+
+  private common(role: Role, resolving: readonly PlannedMachine[], added: CloudParts): Parts {
+    const { environment } = this;
+    const { domain, retention, logForwarding } = environment;
+    const resolvers = resolving.map(({ address }) => address);
+    const daemon = role === "slave" && environment.internalAuth ? isolatingDaemon : undefined;
+    return [
+      ...this.system(added),
+      pulumi.output(added.dataDisk).apply((dataDisk) => bootPart({ dataDisk })),
+      resolverPart({ domain, resolvers, fallbackResolver: added.fallbackResolver }),
+      this.firewall(role),
+      dockerPart({ resolvers, mirrors: mirrorsOf(environment), hasDataDisk: added.dataDisk !== undefined, daemon }),
+      ...(added.parts ?? []),
+      ...this.secrets[role],
+      journalLimit(retention.journalMb),
+      diskCleanUp(retention),
+      ...(logForwarding ? [logShipper(logForwarding, role)] : []),
+      ...when(environment.monitoring, () => [nodeExporter(this.image("node-exporter"))]),
+    ];
+  }
+
+  private firewall(role: Role): ConfigPart {
+    const { environment } = this;
+    const { subnet, core, internalAuth, frameworks } = environment;
+    // A core machine admits every address that a new member could have, because the new one starts before it is updated.
+    const listed = role === "core" ? [subnet.cidr] : core.map(({ address }) => address);
+    return hostFirewall({
+      role,
+      inside: subnet.cidr,
+      core: cloudFacts(environment).addresses ? listed : [coreRange(subnet)],
+      internalAuth,
+      hasFrameworks: Object.keys(frameworks).length > 0,
+    });
+  }
+
+  private registryCleanUp(logins: pulumi.Output<Logins> | undefined): pulumi.Output<ConfigPart> {
+    const { core, retention, chronos } = this.environment;
+    const urls = (port: number) => core.map(({ address }) => `http://${address}:${port}`);
+    const coreLogin = pulumi.output(logins?.apply((known) => known.of("core")));
+    return pulumi
+      .all([this.identity.username, this.identity.password, coreLogin])
+      .apply(([username, password, credentials]) =>
+        registryCleanUp(this.image("registry"), {
+          retention: { days: retention.registryDays, tags: retention.registryTags },
+          marathonUrls: urls(marathonPort),
+          chronosUrls: chronos.placement === "core" ? urls(chronosPort) : undefined,
+          credentials,
+          writer: { user: username, password: registryPushLogin({ username, password }).password },
+          serviceImages: imageNamesOf(this.environment).map((name) => this.image(name)),
+        }),
+      );
+  }
+
+  private image(name: ImageName): string {
+    return imageOf(name, this.environment, this.local);
+  }
 }

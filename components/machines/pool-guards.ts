@@ -11,7 +11,8 @@ import { internalPreviewVariable, resourcesOf } from "../../stacks/cluster-resou
 import { recordedResources } from "../../stacks/recorded-state";
 import { qualifiedStack } from "../declaration";
 import { pulumiCommand } from "../pulumi-command";
-import type { Access, CoreHost } from "./core-host";
+import type { Access } from "./configure";
+import type { CoreHost } from "./core-host";
 
 const uncheckedRefusal =
   "cannot check the persistent volumes of the scale sets, because this update leaves out a core machine that does not exist yet. No scale set was changed. Run the update without --target";

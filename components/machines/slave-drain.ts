@@ -3,7 +3,8 @@ import { rollingPlan } from "../../operations/drain/rolling-update";
 import { Drain, RollingUpdate } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import type { Slaves } from "../cloud";
-import type { Access, CoreHost } from "./core-host";
+import type { Access } from "./configure";
+import type { CoreHost } from "./core-host";
 import { sshTarget } from "./ssh-target";
 
 /** Records how slaves are recreated. Each slave's `Drain` enforces it. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { hostKeyAlias } from "../../operations/ssh/known-hosts";
-import { adminUser } from "../../templates/cloud-init/user-data";
+import { adminUser } from "../../templates/machine/ssh";
 import { stateFolder } from "../local-setup";
 
 /** The SSH files of all stacks. The path is relative, so that no host-specific path gets into the state. */

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import * as pulumi from "@pulumi/pulumi";
 import type { SshTarget } from "../../operations/ssh/connection";
 import type { Identity } from "../../plugins/drover/sdk/resources";
-import { adminUser } from "../../templates/cloud-init/user-data";
+import { adminUser } from "../../templates/machine/ssh";
 import type { Bastion, Machine } from "./machine";
 import { hostKeyAlias, keyFile, knownHosts, sshArgs, sshFolder } from "./ssh-options";
 

@@ -2,10 +2,10 @@ import { sharedVolume } from "@drover/lib/shared-volume";
 import * as pulumi from "@pulumi/pulumi";
 import { Certificate, GlusterVolume, type Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
-import { tlsFiles, tlsReaders } from "../../templates/storage/glusterd";
+import type { ConfigPart } from "../../templates/machine/config";
+import { storageTls } from "../../templates/storage/glusterd";
 import type { Resize } from "../core/resize";
 import type { CoreHost } from "../machines/core-host";
-import type { MachineSecret } from "../machines/secrets";
 import {
   brickFolder,
   diskReserve,
@@ -20,19 +20,19 @@ import {
 const timeoutSeconds = 1800;
 
 /** The TLS files of the shared volume's servers or clients; none without TLS. */
-export function storageSecrets(
+export function storageCertificate(
   side: keyof typeof storageNames,
   environment: Environment,
   identity: Identity,
   opts: pulumi.CustomResourceOptions,
-): MachineSecret[] {
+): pulumi.Output<ConfigPart>[] {
   if (!environment.sharedVolume.enabled || !environment.sharedVolume.tls) return [];
   const { caCertificate, caKey } = identity;
   const issued = new Certificate(`storage-${side}`, { caCertificate, caKey, commonName: storageNames[side] }, opts);
-  const files = pulumi
+  const part = pulumi
     .all([issued.certificate, issued.key, identity.authorities])
-    .apply(([certificate, key, authority]) => tlsFiles({ certificate, key, authority }));
-  return [{ ...tlsReaders[side], files }];
+    .apply(([certificate, key, authority]) => storageTls({ certificate, key, authority }));
+  return [part];
 }
 
 /** Creates the shared volume on the core machines. */
@@ -58,6 +58,6 @@ export function createSharedVolume(
       retain: environment.purpose === "production",
       timeoutSeconds,
     },
-    { ...opts, dependsOn: [handOver, ...hosts.map(({ ready }) => ready)], deletedWith: hosts[0]?.machine.resource },
+    { ...opts, dependsOn: [handOver, ...hosts.map(({ config }) => config)], deletedWith: hosts[0]?.machine.resource },
   );
 }

@@ -1,7 +1,5 @@
 import { dirname } from "node:path/posix";
-import { inodeGuard } from "../../templates/storage/inode-guard";
 import { shellWord } from "../ssh/shell";
-import { installGuard } from "./install-guard";
 import type { VolumeInfo } from "./parse";
 import type { GlusterServer } from "./server";
 import type { WantedVolume } from "./volume";
@@ -90,7 +88,7 @@ systemctl daemon-reload
 [ -n "$(ls /var/lib/glusterd/vols 2>/dev/null)" ] || systemctl try-restart glusterd`);
 }
 
-/** Sets `storage.reserve` for the bricks' disks, and starts the inode guard on each of their servers. */
+/** Sets `storage.reserve` for the bricks' disks. */
 export async function reserveSpace(
   anchor: GlusterServer,
   bricks: readonly GlusterServer[],
@@ -101,5 +99,4 @@ export async function reserveSpace(
   const disks = await Promise.all(bricks.map((server) => readDisk(server, shellWord(dirname(brickFolder)))));
   const value = storageReserve(disks, gb);
   if (info.options["storage.reserve"] !== value) await anchor.gluster("volume", "set", name, "storage.reserve", value);
-  await installGuard(bricks, inodeGuard, [name, brickFolder, value, "/var/lib/glusterd"]);
 }

@@ -93,7 +93,6 @@ export async function electedMaster(dial: Dial, core: readonly Member[]): Promis
 
 /**
  * Checks that all named slaves, and at least `wanted` in total, are registered.
- * @param revisions if set, `wanted` slaves must have one of them as their `drover_revision` attribute
  * @returns all registered slaves. Those that the program did not name use their address as hostname.
  */
 export async function slavesRegistered(
@@ -101,13 +100,12 @@ export async function slavesRegistered(
   leader: Member,
   slaves: readonly Member[],
   wanted: number,
-  revisions?: readonly string[],
 ): Promise<Member[]> {
   const { status, body } = await get(dial, leader.address, mesosMasterPort, "/slaves", probeTimeoutMs);
   if (status !== 200)
     throw new NotReadyError(`Mesos on ${leader.hostname} returned HTTP ${status}`, leader.hostname, "mesos-master");
   const response = JSON.parse(body) as {
-    slaves: { hostname: string; active: boolean; deactivated?: boolean; attributes?: { drover_revision?: string } }[];
+    slaves: { hostname: string; active: boolean; deactivated?: boolean }[];
   };
   // A slave that was drained for maintenance counts as registered.
   const registered = response.slaves.filter(({ active, deactivated }) => active || deactivated);
@@ -121,16 +119,6 @@ export async function slavesRegistered(
   if (active.size < wanted) {
     const log = "mesos-master";
     throw new NotReadyError(`${active.size} of ${wanted} slaves are registered`, leader.hostname, log);
-  }
-  const upgraded = registered.filter(
-    ({ attributes }) => revisions?.includes(attributes?.drover_revision ?? "") ?? true,
-  );
-  if (upgraded.length < wanted) {
-    throw new NotReadyError(
-      `only ${upgraded.length} of ${wanted} slaves have the new user data. If the cloud lacked spare quota for the upgrade, raise the quota and reimage the others`,
-      leader.hostname,
-      "mesos-master",
-    );
   }
   const names = new Map(slaves.map(({ address, hostname }) => [address, hostname]));
   return [...active].map((address) => ({ address, hostname: names.get(address) ?? address }));

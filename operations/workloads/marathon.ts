@@ -21,11 +21,8 @@ async function retryDuringElection(send: () => Promise<Answer>): Promise<Answer>
   }
 }
 
-/** Connects to Marathon through an SSH tunnel. Every instance proxies to the leader. */
-export async function withMarathon<T>(
-  core: readonly SshTarget[],
-  work: (clusterAccess: ClusterAccess) => Promise<T>,
-): Promise<T> {
+/** Connects to Marathon through an SSH tunnel, on first use. Every instance proxies to the leader. Close its link when done. */
+export function connectToMarathon(core: readonly SshTarget[]): ClusterAccess & { link: ClusterLink } {
   const link = new ClusterLink(core);
   const marathon = new MarathonClient({
     urls: core.map(({ address }) => `http://${address}:${marathonPort}`),
@@ -40,9 +37,18 @@ export async function withMarathon<T>(
       ),
   });
   const machineName = (address: string) => core.find((machine) => machine.address === address)?.hostname ?? address;
+  return { marathon, link, machineName };
+}
+
+/** Connects to Marathon for as long as `work` takes. */
+export async function withMarathon<T>(
+  core: readonly SshTarget[],
+  work: (clusterAccess: ClusterAccess) => Promise<T>,
+): Promise<T> {
+  const cluster = connectToMarathon(core);
   try {
-    return await work({ marathon, link, machineName });
+    return await work(cluster);
   } finally {
-    link.close();
+    cluster.link.close();
   }
 }

@@ -8,28 +8,19 @@ import { coreHandOver, coreSettled, coreSize } from "./resources/core-size";
 import { glusterVolume } from "./resources/gluster-volume";
 import { createGuards } from "./resources/guards";
 import { identity } from "./resources/identity";
-import { installedService } from "./resources/installed-service";
-import { machineFiles } from "./resources/machine-files";
-import { machineReady } from "./resources/machine-ready";
-import { machineTrust } from "./resources/machine-trust";
+import { machinesTidy } from "./resources/machine-config";
 import { marathonApp, marathonGroup } from "./resources/marathon-workload";
 import { ownMachine } from "./resources/own-machine";
-import { coreVersion, rollingUpdate, rotationDone } from "./resources/records";
-import { serviceFiles } from "./resources/service-files";
+import { coreVersion, retired, rollingUpdate, rotationDone } from "./resources/records";
 import { zooKeeperRights } from "./resources/zookeeper-rights";
 import { type CheckDataArgs, checkData } from "./server/check-data";
 import { type AnyHandler, type Implementation, serve } from "./server/serve";
 
 const handlers: Record<string, AnyHandler> = {
   "drover:index:Identity": identity,
-  "drover:index:MachineTrust": machineTrust,
   "drover:index:RotationDone": rotationDone,
   "drover:index:Certificate": certificate,
   "drover:index:OwnMachine": ownMachine,
-  "drover:index:MachineReady": machineReady,
-  "drover:index:MachineFiles": machineFiles,
-  "drover:index:InstalledService": installedService,
-  "drover:index:ServiceFiles": serviceFiles,
   "drover:index:CoreSize": coreSize,
   "drover:index:CoreVersion": coreVersion,
   "drover:index:CoreHandOver": coreHandOver,
@@ -43,6 +34,13 @@ const handlers: Record<string, AnyHandler> = {
   "drover:index:ChronosJob": chronosJob,
   "drover:index:BlockVolume": blockVolume,
   "drover:index:GlusterVolume": glusterVolume,
+  "drover:index:MachinesTidy": machinesTidy,
+  ...Object.fromEntries(
+    ["InstalledService", "MachineFiles", "MachineReady", "MachineTrust", "ServiceFiles"].map((type) => [
+      `drover:index:${type}`,
+      retired,
+    ]),
+  ),
 };
 
 function implement(): Implementation {

@@ -1,4 +1,4 @@
-import type { MachineFile } from "../cloud-init/user-data";
+import type { ConfigPart } from "../machine/config";
 
 const program = "/usr/local/sbin/drover-registry-login";
 
@@ -51,13 +51,10 @@ OnUnitActiveSec=${renewMinutes}min
 WantedBy=timers.target
 `;
 
-/** The user-data files and units that let a machine pull from an Azure registry with its managed identity. */
-export function registryLogin(
-  server: string,
-  clientId: string,
-  proxy: Readonly<Record<string, string>>,
-): { files: MachineFile[]; units: Record<string, string> } {
+/** Lets a machine pull from an Azure registry with its managed identity. */
+export function registryLogin(server: string, clientId: string, proxy: Readonly<Record<string, string>>): ConfigPart {
   return {
+    name: "registry-login",
     files: [
       { path: program, content: text(server, clientId), permissions: "0755" },
       { path: "/etc/systemd/system/drover-registry-login.service", content: service(proxy) },

@@ -1,5 +1,5 @@
 import { marathonPort, mesosAgentPort, mesosMasterPort } from "@drover/lib/ports";
-import type { MachineFile } from "../cloud-init/user-data";
+import type { ConfigPart } from "../machine/config";
 import { releaseVolumesCommand } from "../storage/release-volumes";
 
 const program = "/usr/local/sbin/drover-leave";
@@ -158,14 +158,12 @@ WantedBy=multi-user.target
 `;
 
 /**
- * The user-data files and units that drain a slave on Azure's scheduled events.
+ * Drains a slave on Azure's scheduled events.
  * @param core addresses of the core machines
  */
-export function terminationNotice(
-  core: readonly string[],
-  metadata = metadataService,
-): { files: MachineFile[]; units: Record<string, string> } {
+export function terminationNotice(core: readonly string[], metadata = metadataService): ConfigPart {
   return {
+    name: "termination-notice",
     files: [{ path: program, content: text(core, metadata), permissions: "0755" }],
     units: { "drover-leave.service": unit },
   };

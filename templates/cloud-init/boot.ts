@@ -1,12 +1,11 @@
-import { renderPlaceholderLines } from "./placeholders";
+import type { ConfigPart } from "../machine/config";
 
-export const bootScriptPath = "/usr/local/sbin/drover-boot";
+const bootScriptPath = "/usr/local/sbin/drover-boot";
 
-/** The cluster's resolver configuration, installed at every boot. */
-export const resolverFile = "/etc/drover/resolv.conf";
+export const bootUnitName = "drover-boot.service";
 
 /** Runs the boot script at every boot, so that an interrupted first boot resumes. */
-export const bootUnit = `[Unit]
+const bootUnit = `[Unit]
 Description=Finish setting up this machine
 After=network-online.target
 Wants=network-online.target
@@ -24,16 +23,10 @@ WantedBy=multi-user.target
 `;
 
 export interface BootArgs {
-  engine: boolean;
-  /** Debian packages in addition to Docker. */
-  packages?: readonly string[];
+  /** False on machines that run no containers. Default: true. */
+  engine?: boolean;
+  /** Candidate device paths of the /disk/ssd disk. Default: it is on the root disk, or already mounted. */
   dataDisk?: readonly string[];
-  /** Names of the units of the machine's role. */
-  units: readonly string[];
-  /** Files that contain placeholders. */
-  placeholderFiles: readonly string[];
-  /** The addresses of the cluster's resolvers. */
-  resolvers: readonly string[];
 }
 
 /** How long to wait for a disk that the cloud attaches after boot. */
@@ -76,24 +69,18 @@ fi
 `;
 }
 
-/** The script that runs at every boot, after all files are written. It is idempotent. */
-export function renderBootScript(args: BootArgs): string {
-  const packages = args.packages ?? [];
-  return `#!/bin/sh
+/** Prepares the kernel, the data disk and Docker at every boot. It is in the user data, and in the configuration too. */
+export function bootPart({ engine = true, dataDisk }: BootArgs): ConfigPart {
+  const script = `#!/bin/sh
 set -eu
-${args.engine ? kernelLines : ""}${args.dataDisk ? diskLines(args.dataDisk) : ""}mkdir -p /disk/ssd/data /disk/ssd/log
-${renderPlaceholderLines(args.placeholderFiles, args.resolvers[0] ?? "")}${args.engine ? engineLines : ""}${packages.length > 0 ? packageLines(packages) : ""}${unitLines(args)}`;
-}
-
-/** Passes all units to one call, because each systemctl call reloads every unit. */
-function unitLines({ engine, units }: BootArgs): string {
-  const first = engine ? ["drover-resolver.service", "docker.service"] : [];
-  const all = [...first, ...units];
-  return [
-    ...(all.length > 0 ? [`systemctl enable ${all.join(" ")}\n`] : []),
-    ...(engine ? [`systemctl start ${first.join(" ")}\n`] : []),
-    ...(units.length > 0 ? [`systemctl start --no-block ${units.join(" ")}\n`] : []),
-  ].join("");
+${engine ? kernelLines : ""}${dataDisk ? diskLines(dataDisk) : ""}mkdir -p /disk/ssd/data /disk/ssd/log
+${engine ? engineLines : ""}`;
+  return {
+    name: "boot",
+    files: [{ path: bootScriptPath, content: script, permissions: "0755" }],
+    units: { [bootUnitName]: bootUnit },
+    onChange: [],
+  };
 }
 
 /** Waits for the lock, which unattended upgrades may hold after a first boot. */
@@ -105,12 +92,3 @@ command -v dockerd >/dev/null && command -v docker >/dev/null || {
   ${aptInstall} docker.io $(grep -qs '^12' /etc/debian_version || echo docker-cli)
 }
 `;
-
-function packageLines(packages: readonly string[]): string {
-  const names = packages.join(" ");
-  return `dpkg -s ${names} >/dev/null 2>&1 || {
-  apt-get update -q
-  ${aptInstall} ${names}
-}
-`;
-}

@@ -1,4 +1,5 @@
-import type { MachineFile } from "./user-data";
+import type { ConfigPart } from "../machine/config";
+import { daemonFile } from "../machine/docker";
 
 const program = "/usr/local/sbin/drover-docker-mtu";
 
@@ -21,12 +22,15 @@ mv "$1.new" "$1"
  * Lowers the MTU of Docker's bridge to the machine's before Docker starts. Docker assumes 1500, so on an overlay network
  * large transfers hang wherever ICMP is blocked.
  */
-export const dockerMtu: { files: MachineFile[] } = {
+export const dockerMtu: ConfigPart = {
+  name: "mtu",
   files: [
     { path: program, content: script, permissions: "0755" },
     {
       path: "/etc/systemd/system/docker.service.d/30-mtu.conf",
-      content: `[Service]\nExecStartPre=-${program} /etc/docker/daemon.json\n`,
+      content: `[Service]\nExecStartPre=-${program} ${daemonFile}\n`,
     },
   ],
+  // The file on the machine has the MTU too, so the new one would always differ.
+  prepare: `sh "$stage${program}" "$stage${daemonFile}"`,
 };

@@ -1,4 +1,4 @@
-import type { MachineFile } from "./user-data";
+import type { ConfigPart } from "../machine/config";
 
 const program = "/usr/local/sbin/drover-grow-data-disk";
 
@@ -31,7 +31,8 @@ WantedBy=timers.target
 `;
 
 /** Grows a core machine's file system after the cloud has enlarged its data disk. */
-export const growDataDisk: { files: MachineFile[]; units: Record<string, string> } = {
+export const growDataDisk: ConfigPart = {
+  name: "grow-data-disk",
   files: [
     { path: program, content: script, permissions: "0755" },
     { path: "/etc/systemd/system/drover-grow-data-disk.service", content: service },

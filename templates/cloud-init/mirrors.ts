@@ -1,3 +1,5 @@
+import type { ConfigPart } from "../machine/config";
+
 /** Mirrors and a proxy, for a network without internet access. */
 export interface Mirrors {
   /** URL of a mirror of Docker's public registry. */
@@ -32,4 +34,10 @@ export function aptConfig({ aptMirror, httpProxy }: Mirrors): { apt?: object } {
       ...(httpProxy && { http_proxy: httpProxy, https_proxy: httpProxy }),
     },
   };
+}
+
+/** apt's proxy, in the file that cloud-init writes it to. Without one, the file overrides what an earlier boot wrote. */
+export function aptProxy({ httpProxy }: Mirrors): ConfigPart {
+  const lines = httpProxy ? ["http", "https"].map((scheme) => `Acquire::${scheme}::Proxy "${httpProxy}";\n`) : [];
+  return { name: "apt-proxy", files: [{ path: "/etc/apt/apt.conf.d/90cloud-init-aptproxy", content: lines.join("") }] };
 }

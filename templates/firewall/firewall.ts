@@ -1,3 +1,5 @@
+import { type ConfigPart, reload } from "../machine/config";
+
 export interface FirewallArgs {
   /** The cluster's network in CIDR form. It may reach every port. */
   inside: string;
@@ -50,6 +52,7 @@ Before=docker.service
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=${script} up
+ExecReload=${script} up
 ExecStop=${script} down
 
 [Install]
@@ -57,10 +60,10 @@ WantedBy=multi-user.target
 `;
 
 /**
- * User data for a firewall on existing servers, which have no cloud security group. Only the cluster's machines reach
+ * A firewall on existing servers, which have no cloud security group. Only the cluster's machines reach
  * the services, and nobody does over IPv6.
  */
-export function firewall({ inside, open, from }: FirewallArgs) {
+export function firewall({ inside, open, from }: FirewallArgs): ConfigPart {
   const four = [
     `-s ${inside}`,
     "-p icmp",
@@ -69,6 +72,7 @@ export function firewall({ inside, open, from }: FirewallArgs) {
   ];
   const six = ["-p ipv6-icmp", "-p udp --dport 546"];
   return {
+    name: "firewall",
     packages: ["iptables"],
     files: [
       { path: script, content: controlScript, permissions: "0755" },
@@ -76,5 +80,6 @@ export function firewall({ inside, open, from }: FirewallArgs) {
       { path: `${rulesFolder}/ip6tables.rules`, content: renderRules(six) },
     ],
     units: { "drover-firewall.service": unit },
+    onChange: reload("drover-firewall.service"),
   };
 }

@@ -1,5 +1,6 @@
 import { unprivilegedUser } from "@drover/lib/framework/confinement";
 import { mesosAgentPort } from "@drover/lib/ports";
+import { type ConfigPart, reload } from "../machine/config";
 import { type OpenPort, openPorts } from "./open-ports";
 
 export interface HostFirewallArgs {
@@ -154,6 +155,7 @@ Before=docker.service glusterd.service mesos-agent.service
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=${script} up
+ExecReload=${script} up
 ExecStop=${script} down
 Restart=on-failure
 RestartSec=10
@@ -162,10 +164,13 @@ RestartSec=10
 WantedBy=multi-user.target
 `;
 
-/** User data that enforces the table of open ports and blocks tasks from the metadata service. */
-export function hostFirewall(args: HostFirewallArgs) {
+/** Enforces the table of open ports and blocks tasks from the metadata service. */
+export function hostFirewall(args: HostFirewallArgs): ConfigPart {
   return {
+    name: "host-firewall",
     files: [{ path: script, content: renderScript(args), permissions: "0755" }],
     units: { [hostFirewallUnit]: unit },
+    // A restart would leave the machine open for a moment.
+    onChange: reload(hostFirewallUnit),
   };
 }

@@ -27,6 +27,7 @@ const rows = [
   ["core", ports.configServerPort, "config-server", "core"],
   ["core", ports.edgePort, "edge", "core"],
   ["core", ports.consolePort, "console", "core"],
+  ["core", ports.slaveConfigPort, "slave-config", "machines"],
   ["core", ports.prometheusPort, "prometheus", "core"],
   ["core", ports.alertmanagerPort, "alertmanager", "core"],
   ["core", ports.alertmanagerGossipPort, "alertmanager", "core"],
@@ -68,7 +69,7 @@ export function rowOf(machine: string, port: string): OpenPort | undefined {
 
 /**
  * Whether a port is open only with `drover:monitoring`. The firewall always covers it, so that switching monitoring
- * changes no user data.
+ * reloads no firewall.
  */
 export function needsMonitoring({ port }: OpenPort): boolean {
   const number = Number.parseInt(port, 10);

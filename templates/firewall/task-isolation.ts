@@ -1,3 +1,4 @@
+import { type ConfigPart, restart } from "../machine/config";
 import { hostFirewallUnit } from "./host-firewall";
 
 /** The `docker run` option that makes the firewall treat a container as a system service. */
@@ -54,21 +55,25 @@ WantedBy=multi-user.target
 `;
 }
 
+/** The Docker settings that {@link taskIsolation} needs. */
+export const isolatingDaemon = {
+  // On cgroup v2 the default is systemd.
+  "exec-opts": ["native.cgroupdriver=cgroupfs"],
+  runtimes: { walled: { path: runtime } },
+  "default-runtime": "walled",
+};
+
 /**
- * User data that separates a slave's tasks from its system services, so that the firewall can match them by cgroup.
+ * Separates a slave's tasks from its system services, so that the firewall can match them by cgroup.
  * @param volumeFolders below which volumes are mounted
  */
-export function taskIsolation(volumeFolders: readonly string[]) {
+export function taskIsolation(volumeFolders: readonly string[]): ConfigPart {
+  const agentFile = "/etc/systemd/system/mesos-agent.service.d/walls.conf";
   return {
-    daemon: {
-      // On cgroup v2 the default is systemd.
-      "exec-opts": ["native.cgroupdriver=cgroupfs"],
-      runtimes: { walled: { path: runtime } },
-      "default-runtime": "walled",
-    },
+    name: "task-isolation",
     files: [
-      { path: runtime, content: runtimeScript, permissions: "0755" },
-      { path: "/etc/systemd/system/mesos-agent.service.d/walls.conf", content: agentSettings },
+      { path: runtime, content: runtimeScript, permissions: "0755", onChange: [] },
+      { path: agentFile, content: agentSettings, onChange: restart("mesos-agent.service") },
     ],
     units: { "drover-hide-volumes.service": hidingUnit(volumeFolders.join(" ")) },
   };

@@ -1,4 +1,5 @@
 import { appRegistry } from "../cloud-init/app-registry";
+import { configFolder } from "../machine/config";
 import { stateFolder } from "./units";
 
 export interface CleanUpArgs {
@@ -59,8 +60,8 @@ echo "$images" | while read -r id repository tag digest; do
   [ -e "$stamps/$id" ] || touch "$stamps/$id" || continue
   name=$repository:$tag
   [ "$tag" != '<none>' ] || name=$repository@$digest
-  # A slave's units name the images of its services.
-  if was_pulled "$repository" "$digest" && ! grep -qsF " $name" /etc/systemd/system/*.service; then
+  # The machine's configuration names the images of its services.
+  if was_pulled "$repository" "$digest" && ! grep -qsF " $name" ${configFolder}/current/manifest; then
     echo "$((now - $(stat -c %Y "$stamps/$id"))) $name $repository@$digest"
   fi
 done | sort -rn | uniq | while read -r age name source; do

@@ -1,5 +1,5 @@
 import { type RegistryCleanUpSettings, registryProgram } from "@drover/lib/registry-clean-up";
-import { markerDirectory } from "../cloud-init/secret-files";
+import { type ConfigPart, restart, secretFiles, unitPath } from "../machine/config";
 import { type CleanUpArgs, renderCleanUp } from "./clean-up";
 import {
   type LogForwarding,
@@ -10,93 +10,55 @@ import {
 } from "./log-forwarding";
 import { housekeepingFolder, periodicUnits } from "./units";
 
-export interface HousekeepingArgs extends CleanUpArgs {
-  role: "core" | "slave";
-  journalMb: number;
-  sandboxDays: number;
-  logForwarding?: LogForwarding | undefined;
-  /** Set on core machines, if the cluster has a registry. */
-  registry?: { image: string; settings: RegistryCleanUpSettings } | undefined;
+/** Files in the housekeeping folder, by name. */
+function inFolder(contents: Readonly<Record<string, string>>) {
+  return secretFiles(contents).map((file) => ({ ...file, path: `${housekeepingFolder}/${file.path}` }));
 }
 
-/** Mesos' default. An agent that has it needs no restart. */
-const defaultSandboxDays = 7;
-
-const enabledUnits = ["drover-clean-up.timer", "drover-clean-registry.timer", "drover-log-forwarding.service"];
-const units = [...enabledUnits, "drover-clean-up.service", "drover-clean-registry.service"];
-
-const journalFile = "/etc/systemd/journald.conf.d/50-drover.conf";
-const sandboxFile = "/etc/systemd/system/mesos-agent.service.d/sandboxes.conf";
-
-/** Listed among the delivered files, so that an existing server deletes them when it leaves the cluster. */
-const installedPaths = [
-  journalFile,
-  sandboxFile,
-  ...units.map((unit) => `/etc/systemd/system/${unit}`),
-  ...enabledUnits.map(
-    (unit) => `/etc/systemd/system/${unit.endsWith(".timer") ? "timers" : "multi-user"}.target.wants/${unit}`,
-  ),
-];
-
-/** Installs the delivered files, or uninstalls those that are empty. It may run during boot, so it waits for no unit. */
-const applyScript = `set -eu
-cd ${housekeepingFolder}
-place() { if [ -s "$1" ]; then install -D -m 0644 "$1" "$2"; else rm -f "$2"; fi; }
-printf '%s\\n' ${installedPaths.join(" ")} | install -D -m 0600 /dev/stdin ${markerDirectory}/housekeeping-installed
-enabled=
-for unit in ${enabledUnits.join(" ")}; do
-  if [ -s $unit ]; then enabled="$enabled $unit"
-  elif [ -e /etc/systemd/system/$unit ]; then systemctl disable --quiet --now $unit
-  fi
-done
-[ -s rsyslog.conf ] || rm -rf ${shipperFolder}
-for unit in ${units.join(" ")}; do place $unit /etc/systemd/system/$unit; done
-place journald.conf ${journalFile}
-changed=
-[ "$(cat sandboxes.conf)" = "$(cat ${sandboxFile} 2>/dev/null)" ] || changed=mesos-agent.service
-place sandboxes.conf ${sandboxFile}
-[ -e /etc/systemd/system/mesos-agent.service ] || changed=
-systemctl enable --quiet $enabled
-systemctl restart --no-block $enabled
-systemctl try-restart --no-block systemd-journald.service $changed
-`;
-
-/** The command that applies {@link housekeepingFiles}. */
-export const applyHousekeeping = `sh ${housekeepingFolder}/apply`;
-
-/** The settings have passwords, so they go through standard input. */
-function registryCommand(image: string): string {
-  const options = "--rm -i --network=host --user=nobody --cap-drop=ALL --read-only --memory=512m --log-driver=none";
-  return `docker run ${options} --entrypoint=node ${image} ${registryProgram} clean-up <${housekeepingFolder}/registry.json`;
-}
-
-/**
- * A machine's disk limits and log forwarding, by path. They are delivered to running machines, so a change replaces none.
- * The paths never change: a feature that is off has empty files.
- */
-export function housekeepingFiles(args: HousekeepingArgs): Record<string, string> {
-  const { role, journalMb, sandboxDays, logForwarding, registry } = args;
-  const machine = periodicUnits("Remove unused images and old logs", `sh ${housekeepingFolder}/clean-up`, "1h");
-  const images =
-    registry && periodicUnits("Delete expired images from the registry", registryCommand(registry.image), "1d");
-  const changesSandboxes = role === "slave" && sandboxDays !== defaultSandboxDays;
-  const files = {
-    apply: applyScript,
-    "clean-up": renderCleanUp(args),
-    "drover-clean-up.service": machine.service,
-    "drover-clean-up.timer": machine.timer,
-    "drover-clean-registry.service": images?.service,
-    "drover-clean-registry.timer": images?.timer,
-    "registry.json": registry && JSON.stringify(registry.settings),
-    "journald.conf": `[Journal]\nSystemMaxUse=${journalMb}M\nRuntimeMaxUse=${Math.min(journalMb, 64)}M\n`,
-    "sandboxes.conf":
-      changesSandboxes && `[Service]\nEnvironment=MESOS_GC_DELAY=${Math.ceil(sandboxDays * 86_400)}secs\n`,
-    "drover-log-forwarding.service": logForwarding && shipperUnit,
-    "install-rsyslog": logForwarding && renderShipperInstall(logForwarding),
-    "rsyslog.conf": logForwarding && renderShipperConfig(logForwarding, role),
-    "syslog-ca.pem": logForwarding?.caCertificate,
+/** A command that a timer runs. It reads its files at each run, so a change restarts nothing. */
+function periodic(name: string, units: ReturnType<typeof periodicUnits>, files: Record<string, string>): ConfigPart {
+  return {
+    name,
+    files: [...inFolder(files), { path: unitPath(`drover-${name}.service`), content: units.service }],
+    units: { [`drover-${name}.timer`]: units.timer },
+    onChange: [],
   };
-  return Object.fromEntries(
-    Object.entries(files).map(([name, content]) => [`${housekeepingFolder}/${name}`, content || ""]),
-  );
+}
+
+/** Limits the size of the journal. */
+export function journalLimit(megabytes: number): ConfigPart {
+  const content = `[Journal]\nSystemMaxUse=${megabytes}M\nRuntimeMaxUse=${Math.min(megabytes, 64)}M\n`;
+  return {
+    name: "journal",
+    files: [{ path: "/etc/systemd/journald.conf.d/50-drover.conf", content }],
+    onChange: restart("systemd-journald.service"),
+  };
+}
+
+/** Removes unused images and old logs every hour. */
+export function diskCleanUp(args: CleanUpArgs): ConfigPart {
+  const units = periodicUnits("Remove unused images and old logs", `sh ${housekeepingFolder}/clean-up`, "1h");
+  return periodic("clean-up", units, { "clean-up": renderCleanUp(args) });
+}
+
+/** Deletes expired images from the registry every day. The settings have passwords, so they go through standard input. */
+export function registryCleanUp(image: string, settings: RegistryCleanUpSettings): ConfigPart {
+  const options = "--rm -i --network=host --user=nobody --cap-drop=ALL --read-only --memory=512m --log-driver=none";
+  const command = `docker run ${options} --entrypoint=node ${image} ${registryProgram} clean-up <${housekeepingFolder}/registry.json`;
+  const units = periodicUnits("Delete expired images from the registry", command, "1d");
+  return periodic("clean-registry", units, { "registry.json": JSON.stringify(settings) });
+}
+
+/** Forwards the logs of tasks and services to syslog. */
+export function logShipper(settings: LogForwarding, role: "core" | "slave"): ConfigPart {
+  return {
+    name: "log-forwarding",
+    files: inFolder({
+      "install-rsyslog": renderShipperInstall(settings),
+      "rsyslog.conf": renderShipperConfig(settings, role),
+      ...(settings.caCertificate && { "syslog-ca.pem": settings.caCertificate }),
+    }),
+    units: { "drover-log-forwarding.service": shipperUnit },
+    creates: [shipperFolder],
+  };
 }

@@ -1,4 +1,4 @@
-import { housekeepingFolder, stateFolder, stopWithCluster } from "./units";
+import { housekeepingFolder, stateFolder } from "./units";
 
 /** See `drover:logForwarding`. */
 export interface LogForwarding {
@@ -93,7 +93,6 @@ DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends ${pac
 export const shipperUnit = `[Unit]
 Description=Forward logs to syslog
 After=network.target
-${stopWithCluster}
 StartLimitIntervalSec=0
 
 [Service]

@@ -1,10 +1,7 @@
-/** Holds the delivered scripts and settings. */
+/** Holds the scripts and settings. */
 export const housekeepingFolder = "/etc/drover/housekeeping";
 
 export const stateFolder = "/var/lib/drover";
-
-/** Stops a unit when an existing server leaves the cluster, whichever release wrote its uninstall script. */
-export const stopWithCluster = "PartOf=drover-boot.service";
 
 /** A service that runs a shell command an hour after boot and then periodically. */
 export function periodicUnits(description: string, command: string, interval: string) {
@@ -18,10 +15,7 @@ Type=oneshot
 ExecStart=/bin/sh -c '${command}'
 TimeoutStartSec=3h
 `,
-    timer: `[Unit]
-${stopWithCluster}
-
-[Timer]
+    timer: `[Timer]
 OnActiveSec=1h
 OnUnitInactiveSec=${interval}
 RandomizedDelaySec=10min

@@ -1,6 +1,6 @@
 import { nodeExporterPort } from "@drover/lib/ports";
 import { unitWord } from "../cloud-init/unit";
-import type { MachineService } from "../machine-service";
+import type { ConfigPart } from "../machine/config";
 
 const folder = "/opt/drover/node-exporter";
 
@@ -42,7 +42,7 @@ const flags = [
  * node-exporter as a process of the machine. In a container it would need more memory, and would keep block volumes
  * mounted. Its user is not `nobody`, who runs tasks and could stop it.
  */
-export function nodeExporter(image: string): MachineService {
+export function nodeExporter(image: string): ConfigPart {
   const unit = `[Unit]
 Description=Prometheus node-exporter
 After=docker.service
@@ -67,6 +67,7 @@ WantedBy=multi-user.target
     name: "node-exporter",
     files: [{ path: script, content: extractScript, permissions: "0755" }],
     units: { "drover-node-exporter.service": unit },
+    images: [image],
     creates: [folder],
   };
 }

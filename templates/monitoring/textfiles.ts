@@ -1,6 +1,6 @@
 import { zooKeeperPort } from "@drover/lib/ports";
 import { sharedVolume } from "@drover/lib/shared-volume";
-import type { MachineService } from "../machine-service";
+import type { ConfigPart } from "../machine/config";
 import { textfileFolder } from "./node-exporter";
 
 /**
@@ -8,18 +8,18 @@ import { textfileFolder } from "./node-exporter";
  * restarts nothing.
  * @param inScaleSets the number of slaves whose names the cloud chooses
  */
-export function expectedSlaves(hostnames: readonly string[], inScaleSets: number): MachineService {
+export function expectedSlaves(hostnames: readonly string[], inScaleSets: number): ConfigPart {
   const content = `# HELP drover_slave_expected A slave that the environment configures.
 # TYPE drover_slave_expected gauge
 ${hostnames.map((name) => `drover_slave_expected{slave="${name}"} 1\n`).join("")}# HELP drover_scale_set_slaves_expected The configured capacity of all scale sets.
 # TYPE drover_scale_set_slaves_expected gauge
 drover_scale_set_slaves_expected ${inScaleSets}
 `;
-  return { name: "expected-slaves", files: [{ path: `${textfileFolder}/slaves.prom`, content }], units: {} };
+  return { name: "expected-slaves", files: [{ path: `${textfileFolder}/slaves.prom`, content }] };
 }
 
 /** A unit that runs a script periodically, and publishes its output. A timer would log every run. */
-function collector(name: string, script: string, args: string, seconds: number): MachineService {
+function collector(name: string, script: string, args: string, seconds: number): ConfigPart {
   const [program, file] = [`/usr/local/sbin/drover-${name}`, `${textfileFolder}/${name}.prom`];
   const unit = `[Unit]
 Description=Drover's ${name} for node-exporter
@@ -64,7 +64,7 @@ echo "$summary" | awk -v success=$success '${awkFunctions}
 `;
 
 /** The shared volume's heal status. Reading it starts a GlusterFS client, so it is read only every 5 minutes. */
-export const healMetrics = (): MachineService => collector("heal-metrics", healScript, sharedVolume.name, 300);
+export const healMetrics = (): ConfigPart => collector("heal-metrics", healScript, sharedVolume.name, 300);
 
 /** Prints a ZooKeeper member's response to "mntr" as metrics. The arguments are its address and port. */
 export const zooKeeperScript = `#!/bin/sh
@@ -86,5 +86,5 @@ timeout 10 bash -c 'exec 3<>/dev/tcp/$0/$1 && printf mntr >&3 && cat <&3' "$1" "
 `;
 
 /** ZooKeeper's own statistics. Debian builds it without the Prometheus provider. */
-export const zooKeeperMetrics = (address: string): MachineService =>
+export const zooKeeperMetrics = (address: string): ConfigPart =>
   collector("zookeeper-metrics", zooKeeperScript, `${address} ${zooKeeperPort}`, 15);

@@ -1,4 +1,4 @@
-import type { MachineFile } from "../cloud-init/user-data";
+import { type ConfigPart, type MachineFile, secretFiles } from "../machine/config";
 
 /** A machine's PEM certificate, key and CA certificate. */
 export interface StorageTls {
@@ -7,24 +7,20 @@ export interface StorageTls {
   authority: string;
 }
 
-/** The folder is compiled into GlusterFS: /usr/lib/ssl on Debian 12, and /etc/ssl on Debian 13. */
-export function tlsFiles({ certificate, key, authority }: StorageTls): Record<string, string> {
-  return Object.fromEntries(
-    ["/usr/lib/ssl", "/etc/ssl"].flatMap((folder) => [
-      [`${folder}/glusterfs.pem`, certificate],
-      [`${folder}/glusterfs.key`, key],
-      [`${folder}/glusterfs.ca`, authority],
-    ]),
-  );
-}
-
 /**
- * The units that wait for those files. GlusterFS rereads them per connection, and a client restart would break tasks.
+ * A server's or client's TLS files. GlusterFS rereads them for each connection, so nothing restarts. Their folder is
+ * compiled in: /usr/lib/ssl on Debian 12, and /etc/ssl on Debian 13.
  */
-export const tlsReaders = {
-  server: { name: "storage", units: ["glusterd.service"], reread: true },
-  client: { name: "storage", units: ["drover-shared-volume.service"], reread: true },
-};
+export function storageTls({ certificate, key, authority }: StorageTls): ConfigPart {
+  const files = ["/usr/lib/ssl", "/etc/ssl"].flatMap((folder) =>
+    secretFiles({
+      [`${folder}/glusterfs.pem`]: certificate,
+      [`${folder}/glusterfs.key`]: key,
+      [`${folder}/glusterfs.ca`]: authority,
+    }),
+  );
+  return { name: "storage-tls", files };
+}
 
 /** Enables TLS for management connections, between servers and to clients. */
 export const secureAccess: MachineFile = {
@@ -67,14 +63,17 @@ LimitNOFILE=65536
 WantedBy=multi-user.target
 `;
 
-/** The user-data packages, files and units of a GlusterFS server. */
-export function glusterServer(tls: boolean) {
+export const glusterdUnit = "glusterd.service";
+
+/** A GlusterFS server. */
+export function glusterServer(tls: boolean): ConfigPart {
   return {
+    name: "glusterd",
     packages: ["glusterfs-server"],
     files: [
-      { path: "/usr/local/sbin/drover-glusterd-state", content: stateScript, permissions: "0755" },
+      { path: "/usr/local/sbin/drover-glusterd-state", content: stateScript, permissions: "0755", onChange: [] },
       ...(tls ? [secureAccess] : []),
     ],
-    units: { "glusterd.service": unit },
+    units: { [glusterdUnit]: unit },
   };
 }

@@ -1,3 +1,5 @@
+import type { ConfigPart } from "../machine/config";
+
 /** A script that a server with a brick runs repeatedly while glusterd is running. */
 export interface Guard {
   /** The name of its executable and of its unit. */
@@ -9,29 +11,27 @@ export interface Guard {
 /** A `pgrep -f` pattern for the brick in `$brick`. It is anchored so that it does not match another guard's pgrep. */
 export const brickProcess = '"^[^ ]*glusterfsd .*--brick-name $brick "';
 
-export const guardPath = ({ name }: Guard): string => `/usr/local/sbin/${name}`;
-
-export const guardUnitPath = ({ name }: Guard): string => `/etc/systemd/system/${name}.service`;
-
-/** Runs a guard as often as GlusterFS checks the free space. A timer would log every run. */
-export function guardUnit(guard: Guard, args: readonly string[]): string {
-  return `[Unit]
-Description=${guard.description}
+/**
+ * Runs a guard as often as GlusterFS checks the free space. A timer would log every run.
+ * @param args the script's arguments
+ */
+export function guardPart({ name, description, script }: Guard, args: readonly string[]): ConfigPart {
+  const path = `/usr/local/sbin/${name}`;
+  const unit = `[Unit]
+Description=${description}
 After=glusterd.service
 PartOf=glusterd.service
 
 [Service]
-ExecStart=/bin/sh -c 'while sleep 5; do ${guardPath(guard)} ${args.join(" ")}; done'
+ExecStart=/bin/sh -c 'while sleep 5; do ${path} ${args.join(" ")}; done'
 Restart=always
 
 [Install]
 WantedBy=glusterd.service
 `;
-}
-
-/** Shell commands that uninstall guards, if they are installed. */
-export function removeGuards(...guards: readonly Guard[]): string {
-  const remove = (guard: Guard) => `systemctl disable --quiet --now ${guard.name}.service 2>/dev/null || true
-rm -f ${guardUnitPath(guard)} ${guardPath(guard)}`;
-  return guards.map(remove).join("\n");
+  return {
+    name: name.replace(/^drover-/, ""),
+    files: [{ path, content: script, permissions: "0755", onChange: [] }],
+    units: { [`${name}.service`]: unit },
+  };
 }

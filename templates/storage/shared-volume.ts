@@ -1,4 +1,5 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
+import type { ConfigPart } from "../machine/config";
 import { secureAccess } from "./glusterd";
 
 const script = "/usr/local/sbin/drover-shared-volume";
@@ -72,11 +73,14 @@ WantedBy=multi-user.target
 `;
 }
 
-/** The user-data packages, files and units that mount the shared volume on a slave. */
-export function sharedVolumeClient(servers: readonly string[], tls: boolean) {
+/** Mounts the shared volume on a slave. */
+export function sharedVolumeClient(servers: readonly string[], tls: boolean): ConfigPart {
   return {
+    name: "shared-volume",
     packages: ["glusterfs-client"],
     files: [{ path: script, content: guardScript, permissions: "0755" }, ...(tls ? [secureAccess] : [])],
     units: { "drover-shared-volume.service": unit(servers, tls) },
+    // A restart would take the mount from every task, and a running client learns of new bricks by itself.
+    onChange: [],
   };
 }

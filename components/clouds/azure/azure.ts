@@ -8,13 +8,12 @@ import { invalidSetting } from "../../../stacks/invalid-setting";
 import { dropProbeResets } from "../../../templates/azure/probe-resets";
 import { registryLogin } from "../../../templates/azure/registry-login";
 import { terminationNotice } from "../../../templates/azure/termination-notice";
-import { bypassResolved } from "../../../templates/cloud-init/bypass-resolved";
 import { proxyVariables } from "../../../templates/cloud-init/mirrors";
-import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
+import type { ConfigPart } from "../../../templates/machine/config";
+import { bypassResolved } from "../../../templates/machine/resolver";
+import type { Cloud, PublicEndpoint, ScaleSetSupport, Slaves } from "../../cloud";
 import type { LocalSetUp } from "../../local-setup";
 import type { Bastion, CoreMachine } from "../../machines/machine";
-import { joinParts, type MachineParts } from "../../machines/parts";
-import type { PoolGuards } from "../../machines/pool-guards";
 import type { UserData } from "../../machines/user-data";
 import { mirrorsOf } from "../../mirrors";
 import { importable, keptIf } from "../../retention";
@@ -24,11 +23,10 @@ import { commonProblems, resourceName, sectionOf, tagsOf } from "../settings";
 import { allowVolumes, type Identities, identities, type OwnRegistry, ownRegistry, volumesRole } from "./access";
 import { type PublicBalancer, publicBalancer, slaveBalancer } from "./balancers";
 import { managedDisk } from "./block-volume";
-import { azureResolver, bastionMachine, coreAvailabilitySet, coreMachine, guestAgent } from "./machines";
+import { azureResolver, bastionMachine, coreAvailabilitySet, coreMachine } from "./machines";
 import { type ClusterNetwork, clusterNetwork, longestPrefix, slaveAddressCount } from "./network";
 import { slavePools } from "./scale-set";
 import type { Scope } from "./scope";
-import { awaitExtension } from "./secrets-extension";
 
 export interface AzureCloudArgs {
   environment: Environment;
@@ -112,7 +110,7 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
     this.blockVolumes.push(managedDisk(this.slaveScope, volume));
   }
 
-  slaves(userData: UserData, guards: PoolGuards): Slaves {
+  slaves(userData: UserData, support: ScaleSetSupport): Slaves {
     const machines = this.core.map(({ resource }) => resource);
     const volumes = allowVolumes(
       this.slaveScope,
@@ -125,33 +123,30 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
       subnetId: this.network.slaves,
       balancer: slaveBalancer(this.slaveScope, this.network.slaves),
       identity: this.identities.slaves.id,
-      guards,
+      support,
       after: [...this.pullAfter, ...this.blockVolumes, ...volumes],
     };
     const { clientId } = this.identities.slaves;
     const notice = terminationNotice(this.environment.core.map(({ address }) => address));
     // Probes come from the resolver's address.
     const probe = dropProbeResets(azureResolver);
-    const parts = pulumi.all([this.registryLogin("slaves"), clientId]).apply(([login, id]) =>
-      joinParts(guestAgent, bypassResolved, login, notice, probe, awaitExtension(userData.secrets.slave), {
-        volumesEnv: { VOLUMES_AZURE_CLIENT_ID: id },
-      }),
-    );
-    const pools = slavePools(this.slaveScope, base, userData, parts);
+    const pools = slavePools(this.slaveScope, base, userData, {
+      parts: [bypassResolved, ...this.registryLogin("slaves"), notice, probe],
+      volumesEnv: clientId.apply((id) => ({ VOLUMES_AZURE_CLIENT_ID: id })),
+    });
     return {
       machines: [],
       number: this.environment.slaves.length,
-      instances: pools.map(({ scaleSet }) => scaleSet.id),
-      revisions: pools.map(({ revision }) => revision),
+      instances: pools.map(({ id }) => id),
     };
   }
 
   /** Logs the machines of a role in to the stack's registry. */
-  private registryLogin(role: keyof Identities): pulumi.Output<MachineParts> {
+  private registryLogin(role: keyof Identities): pulumi.Output<ConfigPart>[] {
     const { registry, environment } = this;
-    if (!registry) return pulumi.output({});
+    if (!registry) return [];
     const proxy = proxyVariables(mirrorsOf(environment));
-    return this.identities[role].clientId.apply((clientId) => registryLogin(registry.server, clientId, proxy));
+    return [this.identities[role].clientId.apply((clientId) => registryLogin(registry.server, clientId, proxy))];
   }
 }
 

@@ -4,13 +4,12 @@ import type * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { defaultSizes } from "../../../stacks/clouds/azure";
 import type { PlannedCore } from "../../../stacks/environment";
-import { bypassResolved } from "../../../templates/cloud-init/bypass-resolved";
 import { growDataDisk } from "../../../templates/cloud-init/grow-data-disk";
-import { adminUser } from "../../../templates/cloud-init/user-data";
+import type { ConfigPart } from "../../../templates/machine/config";
+import { bypassResolved } from "../../../templates/machine/resolver";
+import { adminUser } from "../../../templates/machine/ssh";
 import type { Bastion, CoreMachine } from "../../machines/machine";
-import { joinParts, type MachineParts } from "../../machines/parts";
-import type { UserData } from "../../machines/user-data";
-import { encodedUserData } from "../../machines/user-data-limit";
+import { base64, type UserData } from "../../machines/user-data";
 import { importable, keepData } from "../../retention";
 import { resourceName } from "../settings";
 import { allZones, placed, type Scope } from "./scope";
@@ -19,7 +18,7 @@ import { allZones, placed, type Scope } from "./scope";
 export const azureResolver = "168.63.129.16";
 
 /** Azure's guest agent waits 30 minutes for an RSA host key, runs no extension meanwhile, and then reports a failure. */
-export const guestAgent: MachineParts = { hostKeyTypes: ["ed25519", "rsa"] };
+export const guestAgent = { hostKeyTypes: ["ed25519", "rsa"] };
 
 /** The data disk at LUN 0. The second link, for NVMe, comes from azure-vm-utils, which Debian has from 13 on. */
 const firstDataDisk = ["/dev/disk/azure/scsi1/lun0", "/dev/disk/azure/data/by-lun/0"];
@@ -98,7 +97,7 @@ function virtualMachine(scope: Scope, machine: SingleMachine): compute.VirtualMa
       osProfile: {
         computerName: hostname,
         adminUsername: adminUser,
-        customData: machine.userData.apply(encodedUserData),
+        customData: machine.userData.apply(base64),
         linuxConfiguration: linuxProfile(machine.sshPublicKey),
       },
       storageProfile: {
@@ -144,7 +143,7 @@ export function bastionMachine(scope: Scope, subnetId: pulumi.Output<string>, us
     subnetId,
     publicAddress,
     sshPublicKey: userData.sshPublicKey,
-    userData: userData.bastion(hostname, guestAgent),
+    userData: userData.of(hostname, { ...guestAgent, engine: false }),
   });
   const address = publicAddress.ipAddress.apply((text) => text ?? "");
   return { hostname, address, instance: machine.vmId };
@@ -164,7 +163,7 @@ export function coreMachine(
   base: CoreBase,
   planned: PlannedCore,
   userData: UserData,
-  login: pulumi.Output<MachineParts>,
+  login: readonly pulumi.Output<ConfigPart>[],
 ): CoreMachine {
   const { environment, settings, opts } = scope;
   const { hostname } = planned;
@@ -192,20 +191,17 @@ export function coreMachine(
     address: planned.address,
     poolId: base.poolId,
     sshPublicKey: userData.sshPublicKey,
-    userData: userData.core(
-      planned,
-      login.apply((parts) =>
-        joinParts(guestAgent, bypassResolved, parts, growDataDisk, {
-          dataDisk: firstDataDisk,
-          fallbackResolver: azureResolver,
-        }),
-      ),
-    ),
+    userData: userData.of(hostname, { ...guestAgent, dataDisk: firstDataDisk }),
     disk,
     identity: base.identity,
     availabilitySet: base.availabilitySet,
   });
-  return { ...planned, instance: machine.vmId, resource: machine };
+  const added = {
+    parts: [bypassResolved, ...login, growDataDisk],
+    dataDisk: firstDataDisk,
+    fallbackResolver: azureResolver,
+  };
+  return { ...planned, added, instance: machine.vmId, resource: machine };
 }
 
 /** Spreads the core machines over fault domains in a region without zones. */

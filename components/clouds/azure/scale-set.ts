@@ -1,20 +1,19 @@
-import { createHash } from "node:crypto";
 import * as compute from "@pulumi/azure-native/compute";
 import type * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { defaultSizes, ephemeralPlacement, upgradeBatchPercent } from "../../../stacks/clouds/azure";
-import type { PlannedPool, PlannedSlave } from "../../../stacks/environment";
+import type { PlannedPool } from "../../../stacks/environment";
 import { placeholders } from "../../../templates/cloud-init/placeholders";
-import { adminUser } from "../../../templates/cloud-init/user-data";
-import type { MachineParts } from "../../machines/parts";
-import type { PoolGuards } from "../../machines/pool-guards";
-import type { UserData } from "../../machines/user-data";
-import { encodedUserData } from "../../machines/user-data-limit";
+import { awaitFetchKeys, configFetcher, poolConfigName } from "../../../templates/machine/catch-up";
+import type { ConfigPart } from "../../../templates/machine/config";
+import { adminUser } from "../../../templates/machine/ssh";
+import type { ScaleSetSupport } from "../../cloud";
+import type { CloudParts } from "../../machines/machine";
+import { base64, type UserData } from "../../machines/user-data";
 import { resourceName } from "../settings";
 import type { SlaveBalancer } from "./balancers";
-import { diagnosticsProfile, linuxProfile, securityProfile } from "./machines";
+import { diagnosticsProfile, guestAgent, linuxProfile, securityProfile } from "./machines";
 import { placed, type Scope } from "./scope";
-import { secretsExtension } from "./secrets-extension";
 
 /** What the pools share. */
 export interface PoolBase {
@@ -23,7 +22,7 @@ export interface PoolBase {
   identity: pulumi.Output<string>;
   /** What must exist before the first slave boots. */
   after: pulumi.Resource[];
-  guards: PoolGuards;
+  support: ScaleSetSupport;
 }
 
 /** When the model changes, Azure adds a batch of new slaves, waits until they are healthy, and deletes as many old ones. */
@@ -51,21 +50,25 @@ const terminationNotice = "PT10M";
 /** How long automatic repair ignores a new slave's health. */
 const repairGrace = "PT30M";
 
-/** Any member of the scale set, with placeholders that it fills in at boot. */
-function anyMember({ attributes }: PlannedPool, revision?: string): PlannedSlave {
-  const { hostname, address, zone } = placeholders;
+/**
+ * Delivers the keys with which a member fetches its configuration. Azure encrypts an extension's protected settings and
+ * never returns them. The content goes only to shell builtins, so it never appears in a process list.
+ */
+function keysExtension(keys: pulumi.Output<ConfigPart>) {
+  const script = keys.apply(({ files = [] }) => {
+    const lines = files.map(
+      ({ path, content }) => `echo ${base64(content)} | base64 -d | install -D -m 0600 /dev/stdin ${path}\n`,
+    );
+    return base64(`#!/bin/sh\nset -eu\n${lines.join("")}`);
+  });
   return {
-    role: "slave",
-    hostname,
-    address,
-    zone,
-    attributes: { ...attributes, ...(revision && { drover_revision: revision }) },
+    name: "secrets",
+    publisher: "Microsoft.Azure.Extensions",
+    type: "CustomScript",
+    typeHandlerVersion: "2.1",
+    autoUpgradeMinorVersion: true,
+    protectedSettings: { script },
   };
-}
-
-/** The prefix keeps Mesos from parsing the hash as a number. */
-function revisionOf(userData: string): string {
-  return `r${createHash("sha256").update(userData).digest("hex").slice(0, 12)}`;
 }
 
 /** Ephemeral where the size allows it. */
@@ -88,12 +91,13 @@ function scaleSetArgs(
   pool: PlannedPool,
   base: PoolBase,
   userData: UserData,
-  customData: pulumi.Output<string>,
 ): compute.VirtualMachineScaleSetArgs {
   const { environment, settings } = scope;
   const part = partOf(pool);
   const size = pool.size ?? environment.machines.slave.size ?? defaultSizes.slave;
-  const secrets = userData.secrets.slave;
+  // The first machines are the last to be removed, so most resizes of the core leave the model as it is.
+  const core = environment.core.slice(0, 3).map(({ address }) => address);
+  const parts = [awaitFetchKeys, configFetcher(poolConfigName(pool.name), core)];
   return {
     ...placed(scope, part),
     vmScaleSetName: resourceName(environment, part),
@@ -114,7 +118,7 @@ function scaleSetArgs(
       osProfile: {
         computerNamePrefix: `${pool.name}-`,
         adminUsername: adminUser,
-        customData: customData.apply(encodedUserData),
+        customData: userData.of(placeholders.hostname, { ...guestAgent, parts }).apply(base64),
         linuxConfiguration: linuxProfile(userData.sshPublicKey),
       },
       storageProfile: {
@@ -142,35 +146,30 @@ function scaleSetArgs(
       scheduledEventsProfile: pool.spot
         ? undefined
         : { terminateNotificationProfile: { enable: true, notBeforeTimeout: terminationNotice } },
-      extensionProfile: { extensions: secrets.length > 0 ? [secretsExtension(secrets)] : [] },
+      extensionProfile: { extensions: [keysExtension(base.support.fetchKeys)] },
       securityProfile,
       diagnosticsProfile,
     },
   };
 }
 
-/**
- * Creates a scale set for each pool. Its agents report a hash of their user data as the attribute `drover_revision`, because
- * Azure reports success even when an upgrade has not applied the new user data.
- */
+/** Creates a scale set for each pool. A change of the model replaces all members, so it holds only the bootstrap. */
 export function slavePools(
   scope: Scope,
   base: PoolBase,
   userData: UserData,
-  parts: pulumi.Output<MachineParts>,
-): { scaleSet: compute.VirtualMachineScaleSet; revision: pulumi.Output<string> }[] {
-  const planned = scope.environment.pools.map((pool) => {
-    const revision = userData.slave(anyMember(pool), parts).apply(revisionOf);
-    const customData = revision.apply((value) => userData.slave(anyMember(pool, value), parts));
-    return { pool, revision, args: scaleSetArgs(scope, pool, base, userData, customData) };
-  });
-  const checked = base.guards.checkChanges(Object.fromEntries(planned.map(({ pool, args }) => [pool.name, args])));
-  const dependsOn = checked.apply(() => base.after);
-  return planned.map(({ pool, revision, args }) => {
+  added: CloudParts,
+): compute.VirtualMachineScaleSet[] {
+  const { guards, configure } = base.support;
+  const planned = scope.environment.pools.map((pool) => ({ pool, args: scaleSetArgs(scope, pool, base, userData) }));
+  const checked = guards.checkChanges(Object.fromEntries(planned.map(({ pool, args }) => [pool.name, args])));
+  return planned.map(({ pool, args }) => {
+    const config = configure(pool, added);
+    const dependsOn = checked.apply(() => [...base.after, config]);
     // Its name is fixed, so a replacement that was created first would overwrite it before its guard runs.
     const opts = { ...scope.opts, dependsOn, deleteBeforeReplace: true, customTimeouts: { update: upgradeTimeout } };
     const scaleSet = new compute.VirtualMachineScaleSet(childName(scope.opts, partOf(pool)), args, opts);
-    base.guards.guardDeletion(pool.name, scaleSet);
-    return { scaleSet, revision };
+    guards.guardDeletion(pool.name, scaleSet);
+    return scaleSet;
   });
 }

@@ -5,6 +5,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { gatewayAddress, loadBalancerAddress } from "../../../stacks/addresses";
+import { splitName } from "../../../stacks/cluster-resources";
 import { ConfigurationError, type Environment, type PlannedMachine } from "../../../stacks/environment";
 import { invalidSetting } from "../../../stacks/invalid-setting";
 import { repositoryFolder } from "../../../stacks/settings/backup";
@@ -14,7 +15,7 @@ import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import { engineLimits } from "../../confinement";
 import { imageOf } from "../../images";
 import type { LocalSetUp } from "../../local-setup";
-import type { CoreMachine } from "../../machines/machine";
+import type { CloudParts, CoreMachine } from "../../machines/machine";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
 import { keepData, keptIf } from "../../retention";
@@ -26,6 +27,8 @@ import { seedScript } from "./seed-script";
 export interface DockerCloudArgs {
   environment: Environment;
   local: LocalSetUp;
+  /** The names in the state of image disks that earlier releases named after their images. */
+  imageDisks: Promise<readonly string[]>;
 }
 
 /** What systemd, Docker and FUSE need inside a container. Not every host can grant --privileged. */
@@ -55,17 +58,22 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   readonly plansSlaves = true;
 
   private readonly network: docker.Network;
-  /** The block volumes, whose files slaves use, and the rolling update plan. */
+  /** The volume that holds all block volumes. */
   private readonly blockStore: docker.Volume;
   /** The block volumes that slaves use, and their order. */
   private readonly beforeSlaves: pulumi.Resource[] = [];
   private readonly environment: Environment;
   private readonly local: LocalSetUp;
+  private readonly imageDisks: DockerCloudArgs["imageDisks"];
+  private readonly added: CloudParts;
 
   constructor(name: string, args: DockerCloudArgs, opts?: pulumi.ComponentResourceOptions) {
     super("drover:clouds:DockerCloud", name, {}, opts);
     this.environment = args.environment;
     this.local = args.local;
+    this.imageDisks = args.imageDisks;
+    const tags = args.local.examples ?? {};
+    this.added = { parts: [{ name: "examples", images: Object.keys(tags), tags }] };
     const { subnet } = args.environment;
     this.network = new docker.Network(
       childName({ parent: this }, "network"),
@@ -95,18 +103,17 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
 
   coreMachines(userData: UserData): CoreMachine[] {
     return this.environment.core.map((planned) => {
-      const resource = this.machine(planned, "images", userData.core(planned), userData.hash(planned));
-      return { ...planned, instance: resource.id, resource };
+      const resource = this.machine(planned, userData);
+      return { ...planned, added: this.added, instance: resource.id, resource };
     });
   }
 
   slaves(userData: UserData): Slaves {
     this.beforeSlaves.push(rollingUpdate(this.environment, { parent: this }));
-    // A slave's image disk is named after the set of images, so new images replace the slave.
-    const store = this.local.store.split("-").pop() ?? "";
     const machines = this.environment.slaves.map((planned) => ({
       ...planned,
-      instance: this.machine(planned, `images-${store}`, userData.slave(planned), userData.hash(planned)).id,
+      added: this.added,
+      instance: this.machine(planned, userData).id,
     }));
     return { machines, number: machines.length, instances: machines.map(({ instance }) => instance) };
   }
@@ -159,16 +166,11 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   }
 
   /** Creates a machine: an image disk, a data disk, and the container that boots from them. */
-  private machine(
-    planned: PlannedMachine,
-    imageDisk: string,
-    userData: pulumi.Input<string>,
-    userDataHash: pulumi.Input<string>,
-  ): docker.Container {
+  private machine(planned: PlannedMachine, userData: UserData): docker.Container {
     const { hostname } = planned;
-    const images = this.disk(hostname, imageDisk);
+    const images = this.disk(hostname, "images", this.adoptImageDisk(hostname));
     const data = this.disk(hostname, "data", planned.role === "core" ? keepData(this.environment) : {});
-    const seed = this.seed(hostname, imageDisk, images);
+    const seed = this.seed(hostname, images);
     const backups = planned.role === "core" ? repositoryFolder(this.environment.backup) : undefined;
     return new docker.Container(
       childName({ parent: this }, hostname),
@@ -197,10 +199,8 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         networksAdvanced: [{ name: this.network.name, ipv4Address: planned.address }],
         restart: "always",
         stopSignal: "SIGRTMIN+3",
-        // Nothing reads this variable. It triggers the replacement, because changes to `uploads` are ignored.
-        envs: [pulumi.interpolate`DROVER_RECIPE=${userDataHash}`],
         uploads: [
-          { file: "/var/lib/cloud/seed/nocloud/user-data", content: userData, permissions: "0600" },
+          { file: "/var/lib/cloud/seed/nocloud/user-data", content: userData.of(hostname), permissions: "0600" },
           { file: "/var/lib/cloud/seed/nocloud/meta-data", content: renderMetaData(hostname, hostname) },
         ],
         labels: this.labels(hostname),
@@ -210,7 +210,8 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         parent: this,
         // Slaves must be deleted before the volumes that they use.
         dependsOn: planned.role === "slave" ? [seed, ...this.beforeSlaves] : seed,
-        ignoreChanges: [...ignoreLabels, "uploads"],
+        // A running machine is updated in place. Those of earlier releases have a hash of their user data in `envs`.
+        ignoreChanges: [...ignoreLabels, "uploads", "image", "envs"],
         deleteBeforeReplace: true,
       },
     );
@@ -223,17 +224,25 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         name: purpose === "data" ? dataDisk(this.environment.name, hostname) : this.nameOf(`${hostname}-${purpose}`),
         labels: this.labels(hostname),
       },
-      { ...opts, parent: this, ignoreChanges: ignoreLabels },
+      pulumi.mergeOptions(opts, { parent: this, ignoreChanges: ignoreLabels }),
     );
   }
 
+  /** Earlier releases named a slave's image disk after its images. It keeps that name, because a new disk needs a new machine. */
+  private adoptImageDisk(hostname: string, suffix = ""): pulumi.CustomResourceOptions {
+    const own = childName({ parent: this }, `${hostname}-images`);
+    const isFormer = (disk: string) => splitName(disk).name.replace(/-\w+$/, "") === `${hostname}-images`;
+    const name = this.imageDisks.then((disks) => `${disks.findLast(isFormer) ?? own}${suffix}`);
+    return { aliases: [{ name }], ignoreChanges: ["name"] };
+  }
+
   /** Fills a new image disk, once. */
-  private seed(hostname: string, diskName: string, disk: docker.Volume): docker.Container {
+  private seed(hostname: string, disk: docker.Volume): docker.Container {
     const volumes = disk.mountpoint.apply((mountpoint) => dirname(dirname(mountpoint)));
     return new docker.Container(
-      childName({ parent: this }, `${hostname}-${diskName}-seed`),
+      childName({ parent: this }, `${hostname}-images-seed`),
       {
-        name: this.nameOf(`${hostname}-${diskName}-seed`),
+        name: this.nameOf(`${hostname}-images-seed`),
         image: this.machineImage(),
         command: ["sh", "-c", seedScript, "seed", this.local.store, disk.name],
         networkMode: "none",
@@ -244,7 +253,11 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         labels: this.labels(hostname),
         ...boundedLogs,
       },
-      { parent: this, deleteBeforeReplace: true, ignoreChanges: [...ignoreLabels, "image", "command"] },
+      pulumi.mergeOptions(this.adoptImageDisk(hostname, "-seed"), {
+        parent: this,
+        deleteBeforeReplace: true,
+        ignoreChanges: [...ignoreLabels, "image", "command"],
+      }),
     );
   }
 

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { leavePart } from "../../../plugins/drover/own-machine/scripts";
 import { OwnMachine } from "../../../plugins/drover/sdk/resources";
 import { cloudFacts } from "../../../stacks/clouds";
 import type { Environment, PlannedMachine } from "../../../stacks/environment";
@@ -7,10 +8,8 @@ import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { firewall } from "../../../templates/firewall/firewall";
 import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
-import { builtImages } from "../../images";
 import type { LocalSetUp } from "../../local-setup";
-import type { CoreMachine } from "../../machines/machine";
-import { joinParts, type MachineParts } from "../../machines/parts";
+import type { CloudParts, CoreMachine } from "../../machines/machine";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
 import { Problems } from "../settings";
@@ -18,7 +17,6 @@ import { ownLogin } from "./login";
 
 export interface MachinesCloudArgs {
   environment: Environment;
-  local: LocalSetUp;
 }
 
 const { ports } = loadBalancerPolicy;
@@ -32,12 +30,10 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
     "the slaves' firewalls admit only the current core machines. Restore drover:core. To resize the core, create a new environment and move there with `drover backup` and `drover restore`";
 
   private readonly environment: Environment;
-  private readonly local: LocalSetUp;
 
-  constructor(name: string, { environment, local }: MachinesCloudArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, { environment }: MachinesCloudArgs, opts?: pulumi.ComponentResourceOptions) {
     super("drover:clouds:MachinesCloud", name, {}, opts);
     this.environment = environment;
-    this.local = local;
     this.resolvers = environment.dns.forwarders ?? [];
   }
 
@@ -53,13 +49,12 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
 
   coreMachines(userData: UserData): CoreMachine[] {
     const [fallbackResolver = ""] = this.resolvers;
-    const parts = pulumi.output({ ...this.parts([ports.http, ports.https]), fallbackResolver });
+    const added = { ...this.parts([ports.http, ports.https]), fallbackResolver };
     return this.environment.core.map((planned) => {
-      // A core machine holds data, so it is set up again only on request, with `pulumi up --target-replace`.
-      const resource = this.machine(planned, userData.core(planned, parts), {
+      const resource = this.machine(planned, userData, {
         protect: this.environment.purpose === "production",
       });
-      return { ...planned, instance: resource.instance, resource };
+      return { ...planned, added, instance: resource.instance, resource };
     });
   }
 
@@ -74,47 +69,36 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
   }
 
   slaves(userData: UserData): Slaves {
-    const parts = pulumi.output(this.parts([]));
+    const added = this.parts([]);
     const order = rollingUpdate(this.environment, { parent: this });
     const machines = this.environment.slaves.map((planned) => {
-      const { instance } = this.machine(
-        planned,
-        userData.slave(planned, parts),
-        { dependsOn: order },
-        userData.hash(planned, parts),
-      );
-      return { ...planned, instance };
+      const { instance } = this.machine(planned, userData, { dependsOn: order });
+      return { ...planned, added, instance };
     });
     return { machines, number: machines.length, instances: machines.map(({ instance }) => instance) };
   }
 
-  private machine(
-    planned: PlannedMachine,
-    userData: pulumi.Output<string>,
-    opts: pulumi.CustomResourceOptions,
-    userDataHash?: pulumi.Output<string>,
-  ): OwnMachine {
+  private machine(planned: PlannedMachine, userData: UserData, opts: pulumi.CustomResourceOptions): OwnMachine {
     const { environment } = this;
-    const built = builtImages(environment, this.local);
     return new OwnMachine(
       planned.hostname,
       {
         login: pulumi.secret(ownLogin(environment, planned)),
-        userData,
-        recipe: userDataHash,
-        images: userData.apply((text) => built.filter((image) => text.includes(image))),
+        userData: userData.of(planned.hostname),
         keepsData: environment.purpose === "production",
         bootLog: cloudFacts(environment).bootLog(environment.name, planned.hostname),
-        timeoutSeconds: environment.readyTimeoutSeconds,
       },
       { parent: this, deleteBeforeReplace: true, ignoreChanges: ["userData"], ...opts },
     );
   }
 
   /** Docker's MTU, and a host firewall instead of security groups. `open` lists the ports for the users' networks. */
-  private parts(open: readonly number[]): MachineParts {
+  private parts(open: readonly number[]): CloudParts {
     const { subnet, access } = this.environment;
-    return joinParts(dockerMtu, firewall({ inside: subnet.cidr, open, from: access.webFrom }));
+    return {
+      isExisting: true,
+      parts: [dockerMtu, firewall({ inside: subnet.cidr, open, from: access.webFrom }), leavePart()],
+    };
   }
 }
 

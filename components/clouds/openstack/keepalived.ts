@@ -2,7 +2,7 @@ import { loadBalancerAddress } from "../../../stacks/addresses";
 import type { Environment, PlannedCore } from "../../../stacks/environment";
 import { placeholders } from "../../../templates/cloud-init/placeholders";
 import { renderCheckScript, renderKeepalivedConf } from "../../../templates/keepalived/keepalived-conf";
-import type { MachineParts } from "../../machines/parts";
+import { type ConfigPart, reload } from "../../../templates/machine/config";
 
 const checkScript = "/usr/local/sbin/drover-front-proxy-healthy";
 
@@ -10,7 +10,7 @@ const checkScript = "/usr/local/sbin/drover-front-proxy-healthy";
 const highestPriority = 200;
 
 /** Runs keepalived on a core machine. */
-export function keepalivedParts(machine: PlannedCore, environment: Environment): MachineParts {
+export function keepalivedPart(machine: PlannedCore, environment: Environment): ConfigPart {
   const conf = renderKeepalivedConf(
     {
       address: machine.address,
@@ -22,7 +22,10 @@ export function keepalivedParts(machine: PlannedCore, environment: Environment):
     checkScript,
   );
   return {
+    name: "keepalived",
     packages: ["keepalived"],
+    enables: ["keepalived.service"],
+    onChange: reload("keepalived.service"),
     files: [
       { path: "/etc/keepalived/keepalived.conf", content: conf, permissions: "0600" },
       { path: checkScript, content: renderCheckScript(machine.address), permissions: "0755" },

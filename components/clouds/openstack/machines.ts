@@ -6,16 +6,14 @@ import { childName } from "../../../plugins/drover/sdk/names";
 import { bastionAddress, loadBalancerAddress } from "../../../stacks/addresses";
 import { volumeZones } from "../../../stacks/clouds/openstack";
 import type { PlannedCore, PlannedPool, PlannedSlave } from "../../../stacks/environment";
-import { bypassResolved } from "../../../templates/cloud-init/bypass-resolved";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { growDataDisk } from "../../../templates/cloud-init/grow-data-disk";
+import { bypassResolved } from "../../../templates/machine/resolver";
 import type { Bastion, CoreMachine } from "../../machines/machine";
-import { joinParts } from "../../machines/parts";
-import type { UserData } from "../../machines/user-data";
-import { encodedUserData } from "../../machines/user-data-limit";
+import { base64, type UserData } from "../../machines/user-data";
 import { importable, keepData } from "../../retention";
 import { resourceName, tagsOf } from "../settings";
-import { keepalivedParts } from "./keepalived";
+import { keepalivedPart } from "./keepalived";
 import type { ClusterNetwork } from "./network";
 import { type Scope, tagsOfStack } from "./scope";
 
@@ -83,7 +81,7 @@ export function bastionMachine(scope: Scope, base: MachineBase, userData: UserDa
     {
       ...instanceArgs(scope, base, { hostname }, hostname),
       flavorName: environment.machines.bastion.size,
-      userData: userData.bastion(hostname).apply(encodedUserData),
+      userData: userData.of(hostname, { engine: false }).apply(base64),
       blockDevices: [rootDisk(scope, base.imageId)],
       networks: [{ port: port.id }],
     },
@@ -139,18 +137,19 @@ export function coreMachine(
     },
     { ...opts, ...keepData(environment), ...importable },
   );
-  const parts = volume.id.apply((id) =>
-    joinParts(dockerMtu, bypassResolved, growDataDisk, keepalived ? keepalivedParts(planned, environment) : undefined, {
-      dataDisk: devicePaths(id),
-      fallbackResolver: resolver,
-    }),
-  );
+  const dataDisk = volume.id.apply(devicePaths);
+  const parts = [
+    dockerMtu,
+    bypassResolved,
+    growDataDisk,
+    ...(keepalived ? [keepalivedPart(planned, environment)] : []),
+  ];
   const resource = new compute.Instance(
     childName(opts, hostname),
     {
       ...instanceArgs(scope, base, planned, "core"),
       flavorName: environment.machines.core.size,
-      userData: userData.core(planned, parts).apply(encodedUserData),
+      userData: dataDisk.apply((paths) => userData.of(hostname, { dataDisk: paths })).apply(base64),
       blockDevices: [
         rootDisk(scope, base.imageId),
         { uuid: volume.id, sourceType: "volume", destinationType: "volume", bootIndex: -1, deleteOnTermination: false },
@@ -161,7 +160,7 @@ export function coreMachine(
     // Another flavor would restart all core machines at once.
     { ...opts, deleteBeforeReplace: true, ignoreChanges: [...pinned, "flavorName"], dependsOn: network.router },
   );
-  return { ...planned, instance: resource.id, resource };
+  return { ...planned, added: { parts, dataDisk, fallbackResolver: resolver }, instance: resource.id, resource };
 }
 
 /** A slave is a single resource, because Nova creates and deletes its port. */
@@ -170,19 +169,17 @@ export function slaveMachine(
   base: MachineBase & { group: compute.ServerGroup },
   pool: PlannedPool,
   planned: PlannedSlave,
-  userData: Record<"text" | "hash", pulumi.Output<string>>,
+  userData: UserData,
   after: pulumi.Resource[],
 ): compute.Instance {
   const { environment, opts } = scope;
   const { network, group } = base;
-  const args = instanceArgs(scope, base, planned, `pool-${pool.name}`);
   return new compute.Instance(
     childName(opts, planned.hostname),
     {
-      ...args,
-      metadata: { ...args.metadata, recipe: userData.hash },
+      ...instanceArgs(scope, base, planned, `pool-${pool.name}`),
       flavorName: pool.size ?? environment.machines.slave.size,
-      userData: userData.text.apply(encodedUserData),
+      userData: userData.of(planned.hostname).apply(base64),
       blockDevices: [rootDisk(scope, base.imageId)],
       networks: [{ uuid: network.network.id, fixedIpV4: planned.address }],
       securityGroups: [network.cluster.name],
@@ -193,7 +190,7 @@ export function slaveMachine(
       ...opts,
       deleteBeforeReplace: true,
       ignoreChanges: pinned,
-      replaceOnChanges: ["metadata.recipe", "flavorName"],
+      replaceOnChanges: ["flavorName"],
       dependsOn: after,
     },
   );

@@ -9,13 +9,12 @@ import { childName } from "../../../plugins/drover/sdk/names";
 import { cinderFiles, serverGroups, usesPlugin3 } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
 import { invalidSetting } from "../../../stacks/invalid-setting";
-import { bypassResolved } from "../../../templates/cloud-init/bypass-resolved";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
-import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
+import { type ConfigPart, restart, secretFiles } from "../../../templates/machine/config";
+import { bypassResolved } from "../../../templates/machine/resolver";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import type { LocalSetUp } from "../../local-setup";
-import type { Bastion, CoreMachine } from "../../machines/machine";
-import type { MachineParts } from "../../machines/parts";
+import type { Bastion, CloudParts, CoreMachine } from "../../machines/machine";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
 import type { PlannedVolume } from "../../storage/declared-volumes";
@@ -31,11 +30,9 @@ import { volumeCredential } from "./volume-credential";
 
 /**
  * How many slaves are created or wait for replacement at once. It is half of Pulumi's parallelism
- * (cli/pulumi/pulumi-env.ts), which leaves the other half to deliver secrets to new slaves.
+ * (cli/pulumi/pulumi-env.ts), which leaves the other half to configure new slaves.
  */
 const slavesAtOnce = 16;
-
-const credential = { name: "cinder", units: ["volumes.service"] };
 
 export interface OpenStackCloudArgs {
   environment: Environment;
@@ -117,7 +114,7 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     const order = rollingUpdate(this.environment, { parent: this });
     const after = [this.network.router, ...this.pullAfter, ...this.blockVolumes, order];
     const instances: compute.Instance[] = [];
-    const parts = this.slaveParts();
+    const added = this.slaveParts();
     const machines = this.environment.pools.flatMap((pool) =>
       serverGroups(pool.slaves).flatMap((slaves, i) => {
         // Soft, so that slaves share hypervisors when there are too few.
@@ -125,38 +122,33 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
         const base = { ...this.base(userData), group };
         return slaves.map((planned) => {
           const before = instances.at(-slavesAtOnce);
-          const data = { text: userData.slave(planned, parts), hash: userData.hash(planned, parts) };
-          const instance = slaveMachine(this.scope, base, pool, planned, data, before ? [...after, before] : after);
+          const instance = slaveMachine(this.scope, base, pool, planned, userData, before ? [...after, before] : after);
           instances.push(instance);
-          return { ...planned, instance: instance.id };
+          return { ...planned, added, instance: instance.id };
         });
       }),
     );
-    const { id, secret } = this.volumeCredential;
-    const files = pulumi.all({ [cinderFiles.credentialId]: id, [cinderFiles.credentialSecret]: secret });
-    return {
-      machines,
-      number: machines.length,
-      instances: machines.map(({ instance }) => instance),
-      secrets: [{ ...credential, files }],
-    };
+    return { machines, number: machines.length, instances: machines.map(({ instance }) => instance) };
   }
 
   /** Configures a slave's volume driver, MTU and name resolution. */
-  private slaveParts(): pulumi.Output<MachineParts> {
+  private slaveParts(): CloudParts {
     const { caFile, volumeType } = this.scope.settings;
-    const authority = caFile && { path: cinderFiles.authority, content: readFileSync(caFile, "utf8") };
+    const authority = caFile ? [{ path: cinderFiles.authority, content: readFileSync(caFile, "utf8") }] : [];
+    const { id, secret } = this.volumeCredential;
+    const cinder = pulumi.secret({ [cinderFiles.credentialId]: id, [cinderFiles.credentialSecret]: secret }).apply(
+      (files): ConfigPart => ({
+        name: "cinder",
+        files: [...secretFiles(files), ...authority],
+        onChange: restart("volumes.service"),
+      }),
+    );
     // The plugin may have taken the region from its variables or clouds.yaml, which slaves do not have.
     const login = identity.getAuthScopeOutput({ name: "drover" }, this.scope.opts);
-    return login.apply(({ serviceCatalogs, region }) => ({
-      files: [
-        ...dockerMtu.files,
-        ...bypassResolved.files,
-        ...awaitSecrets([credential]),
-        ...(authority ? [authority] : []),
-      ],
-      volumesEnv: cinderEnv(keystoneUrl(serviceCatalogs, region), { region, volumeType }, authority !== undefined),
-    }));
+    const volumesEnv = login.apply(({ serviceCatalogs, region }) =>
+      cinderEnv(keystoneUrl(serviceCatalogs, region), { region, volumeType }, authority.length > 0),
+    );
+    return { parts: [dockerMtu, bypassResolved, cinder], volumesEnv };
   }
 
   /** What all machines share. The first call creates the key pair. */

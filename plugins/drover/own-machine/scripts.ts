@@ -2,13 +2,9 @@ import { dirname } from "node:path";
 import { parse } from "yaml";
 import * as z from "zod";
 import { shellCommand, shellWord } from "../../../operations/ssh/shell";
-import { removeSecrets } from "../../../templates/cloud-init/secret-files";
-import { sshdConfigFile, sshdLimits } from "../../../templates/cloud-init/user-data";
-import { uninstallServices } from "../../../templates/machine-service";
-import { brickGuard } from "../../../templates/storage/brick-guard";
-import { removeGuards } from "../../../templates/storage/guard";
-import { inodeGuard } from "../../../templates/storage/inode-guard";
-import { portGuard } from "../../../templates/storage/port-guard";
+import { bootPart, bootUnitName } from "../../../templates/cloud-init/boot";
+import { type ConfigPart, configFolder, filesOf } from "../../../templates/machine/config";
+import { adminHome, adminUser, sshdConfigFile, sshdLimits } from "../../../templates/machine/ssh";
 
 /** The parts of user data that are applied to an existing server. Its host name and package sources stay unchanged. */
 const cloudConfigSchema = z.object({
@@ -35,7 +31,7 @@ export const instanceFile = `${stateFolder}/instance`;
 /** Removes the cluster from the server. Its owner may run it too. */
 export const leaveScript = "/usr/local/sbin/drover-leave";
 
-const unitFolder = "/etc/systemd/system/";
+const sudoersFile = `/etc/sudoers.d/${adminUser}`;
 
 const words = (list: readonly string[]) => [...new Set(list)].map(shellWord).join(" ");
 
@@ -53,11 +49,11 @@ export function setUpScript(userData: string): string {
   const { groups, users, write_files, runcmd } = cloudConfigSchema.parse(parse(userData));
   const [user] = users;
   const [key] = user.ssh_authorized_keys;
-  const sudoers = { path: `/etc/sudoers.d/${user.name}`, content: `${user.name} ${user.sudo}\n`, permissions: "0440" };
+  const sudoers = { path: sudoersFile, content: `${user.name} ${user.sudo}\n`, permissions: "0440" };
   // Other users' logins are left to the server's owner.
   const given = write_files.map((file) => (file.path === sshdConfigFile ? { ...file, content: sshdLimits } : file));
   const paths = [...given.map(({ path }) => path), sudoers.path, leaveScript];
-  const leave = { path: leaveScript, content: renderLeaveScript(user.name, paths), permissions: "0755" };
+  const leave = leaveFile();
   const files = [...given, sudoers, leave].map(
     ({ path, content, permissions }) =>
       `printf %s ${shellWord(content)} | install -D -m ${permissions} /dev/stdin ${shellWord(path)}\n`,
@@ -88,7 +84,7 @@ elif [ "$(cat $at/owner)" != "$owner" ]; then
   exit 1
 fi
 for group in ${words(groups)}; do getent group "$group" >/dev/null || groupadd --system "$group"; done
-id -u ${user.name} >/dev/null 2>&1 || useradd --create-home --shell ${user.shell} ${user.name}
+id -u ${user.name} >/dev/null 2>&1 || useradd --create-home --home-dir ${adminHome} --shell ${user.shell} ${user.name}
 usermod --append --groups ${user.groups.join(",")} ${user.name}
 home=$(getent passwd ${user.name} | cut -d: -f6)
 install -d -m 0700 -o ${user.name} -g ${user.name} "$home/.ssh"
@@ -99,35 +95,36 @@ ${runcmd.map((command) => `${shellCommand(command)} >&2\n`).join("")}cat ${insta
 `;
 }
 
+const leaveFile = () => ({ path: leaveScript, content: renderLeaveScript(), permissions: "0755" });
+
+/** Keeps the uninstall script current. */
+export const leavePart = (): ConfigPart => ({ name: "leave", files: [leaveFile()] });
+
 /**
- * Undoes {@link setUpScript}, and deletes what the cluster stored. It continues after errors, because parts may be
- * missing. Debian packages stay installed.
- * @param paths the files that set-up wrote
+ * Undoes {@link setUpScript} and the machine's configuration, and deletes what the cluster stored. It continues after
+ * errors, because parts may be missing. Debian packages stay installed.
  */
-function renderLeaveScript(user: string, paths: readonly string[]): string {
-  const units = paths
-    .filter((path) => dirname(path) === dirname(`${unitFolder}x`))
-    .map((path) => path.slice(unitFolder.length));
+function renderLeaveScript(): string {
+  const bootstrap = [...filesOf(bootPart({})).map(({ path }) => path), sshdConfigFile, sudoersFile, leaveScript];
   return `#!/bin/sh
 # Removes the Drover cluster from this machine. --keep-data keeps /disk/ssd/data.
 at=${stateFolder}
 [ -e ${instanceFile} ] || exit 0
+listed() { cat ${configFolder}/current/manifest ${configFolder}/undo/manifest 2>/dev/null | awk -v kind="$1" '$1 == kind { print $2 }'; }
+units="${bootUnitName} $(listed unit | grep -vx docker.service)"
 # Stopping some services leaves their processes running.
-systemctl kill --signal=KILL ${words(units)} 2>/dev/null
-systemctl stop ${words(units)} 2>/dev/null
+systemctl kill --signal=KILL $units 2>/dev/null
+systemctl stop $units 2>/dev/null
 # systemd may have restarted one meanwhile.
-systemctl kill --signal=KILL ${words(units)} 2>/dev/null
-systemctl disable ${words(units)} 2>/dev/null
+systemctl kill --signal=KILL $units 2>/dev/null
+systemctl disable $units 2>/dev/null
 systemctl start docker
 docker ps -aq | xargs -r docker rm --force --volumes >/dev/null
 docker system prune --all --force --volumes >/dev/null
 awk '$2 ~ "^(/mnt/gv0|/var/lib/drover)(/|$)" { print $2 }' /proc/mounts | sort -r | xargs -r -n 1 umount -l
-pkill -KILL -u ${user}
-userdel --remove --force ${user} 2>/dev/null
-${removeSecrets}
-${removeGuards(inodeGuard, brickGuard, portGuard)}
-${uninstallServices}
-rm -f ${words(paths)}
+pkill -KILL -u ${adminUser}
+userdel --remove --force ${adminUser} 2>/dev/null
+{ listed file; listed creates; } | xargs rm -rf ${words(bootstrap)}
 [ ! -s $at/folders ] || xargs rm -rf <$at/folders
 if [ -L /var/lib/glusterd ]; then
   # Delete the peers' entries. Write in place, because the file may be a mount.
@@ -138,7 +135,7 @@ if [ -L /var/lib/glusterd ]; then
   cp -a /disk/ssd/data/glusterd/groups /disk/ssd/data/glusterd/hooks /var/lib/glusterd
 fi
 [ "\${1:-}" = --keep-data ] || rm -rf /disk/ssd/data /disk/ssd/log
-rm -rf /var/lib/docker/drover-files /opt/drover /run/drover-* /run/docker/plugins/drover.sock /run/docker/plugins/rexray.sock
+rm -rf /var/lib/docker/drover-files /etc/drover /opt/drover /run/drover-* /run/docker/plugins/drover.sock /run/docker/plugins/rexray.sock
 if [ -e /etc/default/grub.d/90-drover.cfg ]; then
   rm /etc/default/grub.d/90-drover.cfg
   update-grub

@@ -29,12 +29,10 @@ export interface ClusterReadyInputs {
   slaves: Member[];
   /** The expected number of slaves, including members of scale sets. */
   slaveCount: number;
-  /** Where the cloud upgrades slaves itself: the `drover_revision` attributes of upgraded agents. */
-  revisions?: string[];
   frontDoor: PublicEndpoint;
   /** The core machines' instance ids. */
   machineIds: string[];
-  /** The ids of slaves and containers. Any change repeats the check. */
+  /** The ids of slaves and containers, and the serial numbers of configurations. Any change repeats the check. */
   triggers: string[];
   timeoutSeconds: number;
 }
@@ -54,7 +52,7 @@ async function checkCluster(inputs: ClusterReadyInputs, link: ClusterLink): Prom
   const leader = await electedMaster(link.dial, core);
   await marathonLeader(link.dial, core);
   if (inputs.chronos === "core") await chronosLeader(link.dial, core);
-  const slaves = await slavesRegistered(link.dial, leader, inputs.slaves, inputs.slaveCount, inputs.revisions);
+  const slaves = await slavesRegistered(link.dial, leader, inputs.slaves, inputs.slaveCount);
   await checkSlaveProxies(link.dial, slaves);
   await checkDns(link.dial, core, inputs.frontDoor.domain);
   await checkLoadBalancer(inputs.frontDoor);
@@ -116,8 +114,8 @@ async function waitUntilInSync({ core, timeoutSeconds }: ClusterReadyInputs, pro
 /** Completes when the whole cluster responds, so that its dependents find a working cluster. */
 export const clusterReady: ResourceHandler<ClusterReadyInputs, ClusterReadyOutputs> = {
   changed: (olds, news) =>
-    JSON.stringify([olds.machineIds, olds.triggers, olds.slaves, olds.slaveCount, olds.chronos, olds.revisions]) !==
-    JSON.stringify([news.machineIds, news.triggers, news.slaves, news.slaveCount, news.chronos, news.revisions]),
+    JSON.stringify([olds.machineIds, olds.triggers, olds.slaves, olds.slaveCount, olds.chronos]) !==
+    JSON.stringify([news.machineIds, news.triggers, news.slaves, news.slaveCount, news.chronos]),
   create: waitReady,
   async update(olds, news, progress) {
     const ready = await waitReady(news, progress);

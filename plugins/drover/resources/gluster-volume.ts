@@ -1,5 +1,4 @@
 import { replaceLostBricks, startAndHeal } from "../../../operations/gluster/heal";
-import { installGuard } from "../../../operations/gluster/install-guard";
 import { formPool } from "../../../operations/gluster/pool";
 import { type Reserve, reserveBlocks, reserveSpace } from "../../../operations/gluster/reserve";
 import { detachOthers, setBricks } from "../../../operations/gluster/resize";
@@ -15,10 +14,6 @@ import { mayDelete } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
 import type { SshTarget } from "../../../operations/ssh/connection";
 import { howToAllow } from "../../../stacks/delete-data";
-import { brickGuard } from "../../../templates/storage/brick-guard";
-import { removeGuards } from "../../../templates/storage/guard";
-import { inodeGuard } from "../../../templates/storage/inode-guard";
-import { portGuard } from "../../../templates/storage/port-guard";
 import type { Failure, ResourceHandler } from "../server/resource";
 
 export interface GlusterVolumeInputs extends WantedVolume {
@@ -73,9 +68,7 @@ function converge(inputs: GlusterVolumeInputs, before: Partial<GlusterVolumeInpu
     }
     await healWholeFolders(anchor, name, info);
     if (info.started) await replaceLostBricks(anchor, bricks, name, brickFolder, info, progress);
-    await installGuard(bricks, portGuard, [brickFolder]);
     await startAndHeal(anchor, bricks, name, info, until, progress);
-    await installGuard(bricks, brickGuard, [name, brickFolder]);
     await setQuotas(anchor, inputs, info, progress);
     return {};
   });
@@ -103,7 +96,6 @@ async function removeVolume(inputs: GlusterVolumeInputs, progress: Progress): Pr
     await withServers(inputs, async (servers) => {
       const [anchor] = servers;
       if (!anchor) return;
-      await Promise.all(servers.map((server) => server.root(removeGuards(inodeGuard, brickGuard, portGuard))));
       const info = await anchor.volume(name);
       if (info?.started) await anchor.gluster("volume", "stop", name, "force");
       if (info) await anchor.gluster("volume", "delete", name);
@@ -115,7 +107,7 @@ async function removeVolume(inputs: GlusterVolumeInputs, progress: Progress): Pr
   }
 }
 
-/** Servers with and without TLS cannot communicate, and core machines on clouds keep their user data. */
+/** Servers with and without TLS cannot communicate, and machines are updated one at a time. */
 function changedTls(olds: Partial<GlusterVolumeInputs>, news: GlusterVolumeInputs): Failure[] {
   const [had, has] = [olds, news].map(({ options }) => options?.["server.ssl"] === "on");
   if (olds.options === undefined || had === has) return [];

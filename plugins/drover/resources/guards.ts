@@ -2,15 +2,19 @@ import { CoreRoutes } from "../../../operations/quorum/core-routes";
 import type { Implementation } from "../server/serve";
 import { drainBeforeRemoval } from "./drain";
 import { gate } from "./gate";
+import { configHandlers } from "./machine-config";
 import { type CheckPoolsArgs, checkPools, poolGuard } from "./pool-guard";
 import { coreGuards } from "./quorum-guard";
 
-/** The guards of the quorum and of the slaves for one Pulumi run. */
+/** The resources that change machines in turns, for one Pulumi run. */
 export function createGuards(): Implementation {
   const routes = new CoreRoutes();
   const { quorumGuard, earlyGuard } = coreGuards(routes);
+  const { machineConfig, poolConfig } = configHandlers(routes);
   return {
     handlers: {
+      "drover:index:MachineConfig": machineConfig,
+      "drover:index:PoolConfig": poolConfig,
       "drover:index:Gate": gate(routes),
       "drover:index:QuorumGuard": quorumGuard,
       "drover:index:EarlyGuard": earlyGuard,

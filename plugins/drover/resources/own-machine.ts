@@ -2,7 +2,6 @@ import { Readable } from "node:stream";
 import { isDeepStrictEqual } from "node:util";
 import type { Progress } from "../../../operations/progress";
 import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
-import { copyImages } from "../../../operations/ssh/copy-images";
 import { copyPins, hostKeyAlias } from "../../../operations/ssh/known-hosts";
 import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import { instanceFile, leaveScript, setUpScript } from "../own-machine/scripts";
@@ -11,18 +10,12 @@ import type { ResourceHandler } from "../server/resource";
 export interface OwnMachineInputs {
   /** The owner's SSH login. */
   login: SshTarget;
-  /** The cloud-init user data to apply. */
+  /** The bootstrap, as cloud-init user data. */
   userData: string;
-  /** The user-data hash, whose change repeats the set-up. Without one, set-up is repeated only on request. */
-  recipe?: string;
-  /** The locally built images that its units run. */
-  images: string[];
   /** Whether to keep /disk/ssd/data when the server leaves the cluster. */
   keepsData: boolean;
   /** The command that shows the set-up's log. */
   bootLog: string;
-  /** The set-up's timeout, including a reboot. */
-  timeoutSeconds: number;
 }
 
 export interface OwnMachineOutputs {
@@ -49,19 +42,8 @@ async function runScript(connection: SshConnection, script: string): Promise<str
   }
 }
 
-/** Succeeds when everything is installed and Docker runs; otherwise it prints the pending step. */
-function booted(sudo: string) {
-  const boot = "drover-boot.service";
-  const last = `${sudo}journalctl --quiet --lines 1 --output cat --unit ${boot}`;
-  const isBooted = `test "$(systemctl is-system-running)" != stopping && systemctl is-active --quiet ${boot}`;
-  return {
-    command: `{ ${isBooted} && ${sudo}docker version >/dev/null; } || { ${last} >&2; exit 1; }`,
-    label: "its set-up to finish",
-  };
-}
-
 async function setUp(inputs: OwnMachineInputs, progress: Progress): Promise<OwnMachineOutputs> {
-  const { login, userData, images, bootLog, timeoutSeconds } = inputs;
+  const { login, userData, bootLog } = inputs;
   const first = await waitForSsh(login, { command: "true", label: "a shell" }, bootLog, answerLimitSeconds, progress);
   let instance: string;
   try {
@@ -71,13 +53,6 @@ async function setUp(inputs: OwnMachineInputs, progress: Progress): Promise<OwnM
     first.close();
   }
   copyPins(login.knownHostsFile, login.hostKeyAlias, hostKeyAlias(login.hostname, instance));
-  const sudo = asRoot(login);
-  const second = await waitForSsh(login, booted(sudo), bootLog, timeoutSeconds, progress);
-  try {
-    await copyImages(second, images, progress, `${sudo}docker`);
-  } finally {
-    second.close();
-  }
   return { instance };
 }
 
@@ -88,20 +63,9 @@ export const ownMachine: ResourceHandler<OwnMachineInputs, OwnMachineOutputs> = 
       const property = key as keyof OwnMachineInputs;
       return !isDeepStrictEqual(olds[property], news[property]);
     }),
-  replacedBy: (news, olds) => [
-    ...(olds.login.address === news.login.address ? [] : ["login"]),
-    ...(olds.recipe === news.recipe ? [] : ["recipe"]),
-  ],
+  replacedBy: (news, olds) => (olds.login.address === news.login.address ? [] : ["login"]),
   create: setUp,
-  async update({ instance }, { login, images }, progress) {
-    const connection = await SshConnection.connect(login);
-    try {
-      await copyImages(connection, images, progress, `${asRoot(login)}docker`);
-    } finally {
-      connection.close();
-    }
-    return { instance };
-  },
+  update: async ({ instance }) => ({ instance }),
   async read(olds) {
     // A server that is switched off still belongs to the cluster.
     const connection = await SshConnection.connect(olds.login).catch(() => undefined);

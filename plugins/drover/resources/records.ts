@@ -6,16 +6,18 @@ import type { ResourceHandler } from "../server/resource";
 export interface CoreVersionInputs {
   /** The images of ZooKeeper and the masters. */
   images: string[];
+  /** Whether there is a shared volume. Agents wait for it, so it must exist before they are restarted. */
+  sharedVolume?: boolean;
 }
 
 export interface CoreVersionOutputs {
-  /** The number of image changes. */
+  /** The number of changes. */
   upgrades: number;
 }
 
 /** Lets the program distinguish an upgrade from a first start. */
 export const coreVersion: ResourceHandler<CoreVersionInputs, CoreVersionOutputs> = {
-  changed: (olds, news) => String(olds.images) !== String(news.images),
+  changed: (olds, news) => String(olds.images) !== String(news.images) || olds.sharedVolume !== news.sharedVolume,
   create: async () => ({ upgrades: 0 }),
   update: async ({ upgrades }) => ({ upgrades: upgrades + 1 }),
 };
@@ -35,6 +37,13 @@ export interface RotationDoneInputs {
 /** Comes last in an update, so that the state records which rotation step the whole cluster has applied. */
 export const rotationDone: ResourceHandler<RotationDoneInputs, object> = {
   changed: (olds, news) => olds.rotation !== news.rotation,
+  create: async () => ({}),
+  update: async () => ({}),
+};
+
+/** A type of an earlier release, which a state may still have. `MachineConfig` has adopted its files, so a delete leaves them. */
+export const retired: ResourceHandler<object, object> = {
+  changed: () => false,
   create: async () => ({}),
   update: async () => ({}),
 };

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { RollingPlan } from "../../../operations/drain/rolling-update";
 import type { Ensemble } from "../../../operations/quorum/hand-over";
+import type { ConfigPart } from "../../../templates/machine/config";
 import type { AppImageInputs } from "../resources/app-image";
 import type { BlockVolumeInputs } from "../resources/block-volume";
 import type { CertificateInputs, CertificateOutputs } from "../resources/certificate";
@@ -11,16 +12,12 @@ import type { DrainInputs } from "../resources/drain";
 import type { GateInputs } from "../resources/gate";
 import type { GlusterVolumeInputs } from "../resources/gluster-volume";
 import type { IdentityInputs, IdentityOutputs } from "../resources/identity";
-import type { InstalledServiceInputs } from "../resources/installed-service";
-import type { MachineFilesInputs } from "../resources/machine-files";
-import type { MachineReadyInputs } from "../resources/machine-ready";
-import type { MachineTrustInputs } from "../resources/machine-trust";
+import type { ConfigOutputs, MachineConfigInputs, PoolConfigInputs, TidyInputs } from "../resources/machine-config";
 import type { MarathonWorkloadInputs } from "../resources/marathon-workload";
 import type { OwnMachineInputs, OwnMachineOutputs } from "../resources/own-machine";
 import type { PoolGuardInputs } from "../resources/pool-guard";
 import type { QuorumGuardInputs } from "../resources/quorum-guard";
 import type { CoreVersionInputs, CoreVersionOutputs, RotationDoneInputs } from "../resources/records";
-import type { ServiceFilesInputs } from "../resources/service-files";
 import type { ZooKeeperRightsInputs } from "../resources/zookeeper-rights";
 import { childName } from "./names";
 
@@ -75,9 +72,6 @@ export class Identity extends resource<IdentityInputs>("Identity", secretOutputs
   declare readonly generations: pulumi.Output<IdentityOutputs["generations"]>;
 }
 
-/** The SSH keys and CAs that a running machine trusts. */
-export class MachineTrust extends resource<MachineTrustInputs>("MachineTrust") {}
-
 /** Records the rotation step that all its dependencies have applied. */
 export class RotationDone extends resource<RotationDoneInputs>("RotationDone") {}
 
@@ -93,17 +87,25 @@ export class OwnMachine extends resource<OwnMachineInputs>("OwnMachine", ["login
   declare readonly instance: pulumi.Output<OwnMachineOutputs["instance"]>;
 }
 
-/** Waits until a machine accepts connections and has its images. */
-export class MachineReady extends resource<MachineReadyInputs>("MachineReady") {}
+/** Parts are inputs one by one, so that a secret or unknown one does not hide the others from previews and policies. */
+type WithParts<Inputs> = Omit<Inputs, "parts"> & { parts: readonly pulumi.Input<ConfigPart>[] };
 
-/** Secret files, which are copied over SSH to keep them out of user data. */
-export class MachineFiles extends resource<MachineFilesInputs>("MachineFiles") {}
+const configOutputs = ["serial", "behind"];
 
-/** Files and systemd units that are added to a running machine over SSH. */
-export class InstalledService extends resource<InstalledServiceInputs>("InstalledService") {}
+/** Everything on a machine that can change while it runs. It is applied in place, behind a health gate. */
+export class MachineConfig extends resource<WithParts<MachineConfigInputs>>("MachineConfig", [], configOutputs) {
+  declare readonly serial: pulumi.Output<ConfigOutputs["serial"]>;
+  declare readonly behind: pulumi.Output<ConfigOutputs["behind"]>;
+}
 
-/** The files and folders that a core service mounts, on its machine. */
-export class ServiceFiles extends resource<ServiceFilesInputs>("ServiceFiles") {}
+/** The same for all members of a scale set. New members fetch it from the core machines. */
+export class PoolConfig extends resource<WithParts<PoolConfigInputs>>("PoolConfig", [], configOutputs) {
+  declare readonly serial: pulumi.Output<ConfigOutputs["serial"]>;
+  declare readonly behind: pulumi.Output<ConfigOutputs["behind"]>;
+}
+
+/** Removes what the machines' earlier configurations needed. */
+export class MachinesTidy extends resource<TidyInputs>("MachinesTidy") {}
 
 /** A health gate: it holds a change back until the previously changed member is healthy. */
 export class Gate extends resource<GateInputs>("Gate") {}

@@ -24,6 +24,8 @@ export interface CheckDataArgs {
 export interface CheckDataResult {
   /** Why the update must not start; empty when it may. */
   refusal: string;
+  /** The names of the slaves' image disks that earlier releases named after their images. */
+  imageDisks?: string[];
 }
 
 type Recorded = RecordedResource & { parent?: string };
@@ -77,5 +79,8 @@ export async function checkData(args: CheckDataArgs): Promise<CheckDataResult> {
       refusal: `cannot check whether this update deletes data, so nothing was changed. The state of ${args.stack} is unreadable: ${resources.message}`,
     };
   }
-  return { refusal: refusalOf(resources, args) };
+  const imageDisks = resources
+    .map(({ urn }) => parseUrn(urn).name)
+    .filter((name) => /-images-[0-9a-f]{12}$/.test(name));
+  return { refusal: refusalOf(resources, args), imageDisks };
 }

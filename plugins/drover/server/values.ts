@@ -8,6 +8,12 @@ export const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
 export const isUnknown = (value: unknown): boolean => value === unknown;
 
+/** Whether any part of a value is not known yet. An unknown output unwraps to undefined. */
+export function hasUnknown(value: unknown): boolean {
+  if (typeof value === "object" && value !== null) return Object.values(value).some(hasUnknown);
+  return value === undefined || isUnknown(value);
+}
+
 /** Unwraps secrets and outputs. The resource's class declares which outputs are secret. */
 export function plain(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(plain);

@@ -1,5 +1,6 @@
 import { brickFolder, diskReserve, poolOptions, volumeOptions } from "../../../components/storage/gluster-options";
 import { environmentOf } from "../../../stacks/environment";
+import { brickGuards } from "../../../templates/storage/brick-guards";
 import { glusterServer } from "../../../templates/storage/glusterd";
 import { sharedVolumeClient } from "../../../templates/storage/shared-volume";
 import { until } from "../../../test/cluster/support/until";
@@ -14,7 +15,7 @@ export const client = 4;
 export async function bootServersAndClient(machines: Machines): Promise<GlusterVolumeInputs> {
   const addresses = servers.map((number) => machines.address(number));
   await Promise.all([
-    ...servers.map((number) => machines.boot(number, glusterServer(false))),
+    ...servers.map((number) => machines.boot(number, [glusterServer(false), ...brickGuards("gv0", brickFolder)])),
     machines.boot(client, sharedVolumeClient(addresses, false)),
   ]);
   for (const number of servers) {

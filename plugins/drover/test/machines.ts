@@ -3,9 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { stringify } from "yaml";
+import { booted, MachineConfigurator } from "../../../operations/machine-config/machine";
 import type { SshTarget } from "../../../operations/ssh/connection";
 import { generateKeyPair } from "../../../operations/ssh/key-pair";
-import { adminUser, renderMetaData, renderUserData, type UserDataArgs } from "../../../templates/cloud-init/user-data";
+import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
+import { bootPart } from "../../../templates/cloud-init/boot";
+import { renderMetaData, renderUserData } from "../../../templates/cloud-init/user-data";
+import type { ConfigPart } from "../../../templates/machine/config";
+import { dockerPart } from "../../../templates/machine/docker";
+import { resolverPart } from "../../../templates/machine/resolver";
+import { adminUser } from "../../../templates/machine/ssh";
 
 const suiteLabel = "drover.test=gluster";
 
@@ -22,8 +29,17 @@ const thirdOctets = {
   housekeeping: 31,
 } as const;
 
-/** A test machine's user data, except its name and key. */
-export type Role = Pick<UserDataArgs, "packages" | "files" | "units">;
+/** What a test machine has in addition to {@link baseParts}. */
+export type Role = Partial<ConfigPart> | readonly ConfigPart[];
+
+const resolvers = ["127.0.0.11"];
+
+/** The configuration of every test machine. */
+export const baseParts: readonly ConfigPart[] = [
+  bootPart({}),
+  resolverPart({ domain: "drover.test", resolvers }),
+  dockerPart({ resolvers }),
+];
 
 /** The account on machines that simulate existing servers. */
 const owner = "admin";
@@ -84,15 +100,29 @@ export class Machines {
     };
   }
 
-  /** Boots a machine as a cloud does, on its previous disk if it has one. */
-  boot(number: number, role: Role, dockerOptions: readonly string[] = []): Promise<void> {
-    return this.start(number, this.userData(number, role), dockerOptions);
+  /** Boots a machine as a cloud does, on its previous disk if it has one, and gives it its first configuration. */
+  async boot(number: number, role: Role, dockerOptions: readonly string[] = []): Promise<void> {
+    await this.start(number, this.userData(number), dockerOptions);
+    await this.setUp(number, [...baseParts, ...(Array.isArray(role) ? role : [{ name: "role", ...role }])]);
+  }
+
+  /** Gives a machine that has only its bootstrap a configuration. */
+  async setUp(number: number, parts: readonly ConfigPart[]): Promise<void> {
+    const target = this.target(number);
+    const connection = await waitForSsh(target, booted, `docker logs ${this.name(number)}`, 180, () => {});
+    const machine = new MachineConfigurator(target, 180, () => {}, connection);
+    const images = parts.flatMap(({ images = [] }) => images);
+    try {
+      await machine.prepare({ parts, serial: 1, neighbour: this.address(number) }, images);
+      await machine.setUp(images);
+    } finally {
+      machine.close();
+    }
   }
 
   /** A machine's user data. */
-  userData(number: number, role: Role): string {
-    const args = { domain: "drover.test", resolvers: ["127.0.0.11"], sshPublicKey: this.key.public };
-    return renderUserData({ hostname: `m${number}`, ...args, ...role });
+  userData(number: number, parts: readonly ConfigPart[] = []): string {
+    return renderUserData({ hostname: `m${number}`, sshPublicKey: this.key.public.trim(), parts });
   }
 
   /** A file with the private key of all machines. */
@@ -124,7 +154,8 @@ cat /etc/passwd /etc/group /etc/resolv.conf`,
     return this.target(number, owner);
   }
 
-  private async start(number: number, userData: string, dockerOptions: readonly string[] = []): Promise<void> {
+  /** Boots a machine with this user data, and does not configure it. */
+  async start(number: number, userData: string, dockerOptions: readonly string[] = []): Promise<void> {
     const hostname = `m${number}`;
     const seed = join(this.folder, hostname, "cloud", "seed", "nocloud");
     mkdirSync(seed, { recursive: true });
