@@ -5,6 +5,7 @@ import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { type Outputs, stackEnvironment } from "../pulumi/stack";
 import type { Finding } from "../terminal/format";
 import { backupFinding } from "./backups";
+import { configurationFindings, slavesBehind } from "./configurations";
 import { checkCoreMachines, coreFindings, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";
 import { checkLoadBalancer, loadBalancerFindings } from "./load-balancer";
@@ -39,6 +40,8 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     // Containers have no kernel of their own.
     cloudFacts(environment).isSingleHost ? [] : checkOtherMachines(cluster, timeoutMs),
   ]);
+  const slaves = outputs.machines.filter(({ role }) => role === "slave").map(({ hostname }) => hostname);
+  const behind = slavesBehind(machines.map(({ configurations }) => configurations ?? "").join("\n"), slaves);
   return [
     ...loadBalancerFindings(stack, loadBalancer, new Date()),
     // All route controllers have the same certificates.
@@ -46,6 +49,7 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     ...coreFindings(machines),
     ...vitalsFindings(machines),
     ...services,
+    ...configurationFindings(stack, behind),
     ...routeFindings(machines.flatMap(({ edge }) => edge?.problems ?? [])),
     ...(volume ? [volumeFinding(volume, (address) => cluster.machineName(address))] : []),
     ...(backup ? [backup] : []),

@@ -5,6 +5,7 @@ import { zooKeeperMode } from "../../operations/ready/checks";
 import { credentialsAt, readKeyring } from "../../operations/ready/keyring";
 import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
 import type { Finding } from "../terminal/format";
+import { configurationsCommand } from "./configurations";
 import { type EdgeState, edgeState } from "./edge";
 import { type PatchState, parsePatchState, patchStateCommand } from "./patches";
 import { parseVitals, type Vitals, vitalsCommand } from "./vitals";
@@ -22,6 +23,8 @@ export interface CoreMachine {
   edge?: EdgeState;
   vitals?: Vitals;
   patches?: PatchState;
+  /** The output of `configurationsCommand`. */
+  configurations?: string;
 }
 
 const listContainers = "docker ps --all --format '{{.Names}}\t{{.State}}\t{{.Status}}'";
@@ -42,14 +45,15 @@ async function checkMachine(hostname: string, connecting: Promise<SshConnection>
     const dial: Dial = (...to) => connection.dial(...to);
     dial.credentialsFor = async (port) => credentialsAt(port, await readKeyring(connection));
     const startedAt = Date.now();
-    const [zooKeeper, edge, list, vitals, patches] = await Promise.all([
+    const [zooKeeper, edge, list, vitals, patches, configurations] = await Promise.all([
       zooKeeperMode(dial, { hostname, address }).catch(() => undefined),
       edgeState(dial, address, until - Date.now()).catch(() => undefined),
       connection.exec(listContainers, until - Date.now()),
       connection.exec(vitalsCommand, until - startedAt).then((printed) => parseVitals(printed, startedAt, Date.now())),
       connection.exec(patchStateCommand, until - startedAt).then(parsePatchState, () => undefined),
+      connection.exec(configurationsCommand, until - startedAt).catch(() => undefined),
     ]);
-    return { hostname, zooKeeper, edge, vitals, patches, failing: failingContainers(list) };
+    return { hostname, zooKeeper, edge, vitals, patches, configurations, failing: failingContainers(list) };
   } catch (error) {
     return { hostname, problem: (error as Error).message };
   }
