@@ -9,6 +9,7 @@ import {
   PoolConfig,
 } from "../plugins/drover/sdk/resources";
 import type { Environment } from "../stacks/environment";
+import { recordedClusterName, stateFormat } from "../stacks/state-format";
 import { placeholders } from "../templates/cloud-init/placeholders";
 import { poolConfigName } from "../templates/machine/catch-up";
 import { adminUser } from "../templates/machine/ssh";
@@ -99,7 +100,7 @@ export function createFoundation(
   const { name, domain, internalAuth, rotation } = environment;
   const identity = new Identity(
     "identity",
-    { cluster: `drover-${name}`, domain, internalAuth, rotation },
+    { cluster: recordedClusterName(name), format: stateFormat, domain, internalAuth, rotation },
     { parent, dependsOn: size },
   );
   const logins = internalAuth ? identity.seeds.apply((seeds) => new Logins(seeds)) : undefined;
@@ -227,7 +228,7 @@ export function tidyMachines(
   const all = [...hosts, ...configured];
   const inputs = {
     machines: pulumi.all(all.map(({ ssh }) => ssh)),
-    serials: pulumi.all(all.map(({ config }) => config.serial)),
+    serials: pulumi.all(all.map(({ config }) => pulumi.interpolate`${config.id} ${config.serial}`)),
   };
   new MachinesTidy("tidy", inputs, { ...child, dependsOn: users });
 }

@@ -9,11 +9,14 @@ import {
   keysOf,
 } from "../../../operations/rotation/generation";
 import { generationsAt, stepProblem } from "../../../operations/rotation/steps";
+import { clusterNameIn } from "../../../stacks/state-format";
 import type { ResourceHandler } from "../server/resource";
 
 export interface IdentityInputs {
-  /** Name of the cluster, for the certificates' subjects. */
+  /** Name of the cluster, for the certificates' subjects. See `recordedClusterName`. */
   cluster: string;
+  /** The state's format version. Releases up to 0.2.0 omit it. */
+  format?: number;
   /** The load balancer's certificate covers this domain and its direct subdomains. */
   domain: string;
   /** The rotation step: see {@link generationsAt}. */
@@ -53,7 +56,7 @@ function generationsIn(olds: IdentityOutputs, rotation: number): Generation[] {
 /** The secrets of a rotation step. Existing ones are kept, and missing ones are generated. */
 async function secretsAt({ cluster, rotation }: IdentityInputs, known: readonly Generation[]) {
   const take = (wanted: number) =>
-    known.find(({ generation }) => generation === wanted) ?? createGeneration(cluster, wanted);
+    known.find(({ generation }) => generation === wanted) ?? createGeneration(clusterNameIn(cluster), wanted);
   const [first, ...others] = generationsAt(rotation);
   const generations = await Promise.all([take(first), ...others.map(take)]);
   const [inUse, other = inUse] = generations;

@@ -54,8 +54,8 @@ export interface ConfigOutputs {
 
 export interface TidyInputs {
   machines: SshTarget[];
-  /** The serial numbers of their configurations. */
-  serials: number[];
+  /** Their names with the serial numbers of their configurations. */
+  serials: string[];
 }
 
 /** How long a running slave may take to respond before it counts as down. */
@@ -171,7 +171,7 @@ export function configHandlers(routes: CoreRoutes): {
     // A new pool has no members, and those of an earlier release are replaced, because their model changes.
     const slaves = olds ? await registeredSlaves(core) : [];
     const members = slaves.filter(({ hostname }) => hostname.slice(0, -memberSuffixLength) === `${pool}-`);
-    const [behind, updated] = [[] as string[], [] as MachineConfigurator[]];
+    const behind: string[] = [];
     const configure = async (member: SshTarget) => {
       const report: Progress = (text, level) =>
         progress(text.startsWith(member.hostname) ? text : `${member.hostname}: ${text}`, level);
@@ -182,7 +182,6 @@ export function configHandlers(routes: CoreRoutes): {
       const machine = new MachineConfigurator(member, environment.readyTimeoutSeconds, report, connection);
       const gate = slaveGate(machine, { environment, core, slaves }, report);
       await rolloutOf("slave", environment).configure(machine, configuration, [], gate, report);
-      updated.push(machine);
     };
     const failures = (await Promise.allSettled(members.map(configure))).filter((each) => each.status === "rejected");
     const reasons = failures.map(({ reason }) => (reason as Error).message);
@@ -219,8 +218,13 @@ async function registeredSlaves(core: readonly SshTarget[]): Promise<SshTarget[]
   });
 }
 
-async function tidy({ machines }: TidyInputs, progress: Progress): Promise<object> {
-  const queue = [...machines];
+/** @param tidied the entries of `serials` that an earlier update has handled */
+async function tidy(
+  { machines, serials }: TidyInputs,
+  tidied: ReadonlySet<string>,
+  progress: Progress,
+): Promise<object> {
+  const queue = machines.filter((_, index) => !tidied.has(serials[index] ?? ""));
   const work = async () => {
     for (let target = queue.shift(); target; target = queue.shift()) {
       const machine = new MachineConfigurator(target, 120, progress);
@@ -236,6 +240,6 @@ async function tidy({ machines }: TidyInputs, progress: Progress): Promise<objec
 /** Removes old images and files from the machines. It comes last, because services use them until they are replaced. */
 export const machinesTidy: ResourceHandler<TidyInputs, object> = {
   changed: (olds, news) => String(olds.serials) !== String(news.serials),
-  create: tidy,
-  update: (_olds, news, progress) => tidy(news, progress),
+  create: (news, progress) => tidy(news, new Set(), progress),
+  update: (olds, news, progress) => tidy(news, new Set(olds.serials), progress),
 };

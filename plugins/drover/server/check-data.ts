@@ -3,6 +3,7 @@ import type { DataPlan } from "../../../operations/data/plan";
 import { type ClusterSettings, environmentOfSettings, parseUrn, resourcesOf } from "../../../stacks/cluster-resources";
 import { allowsDeleting } from "../../../stacks/delete-data";
 import { recordedResources } from "../../../stacks/recorded-state";
+import { clusterNameIn, stateFormat } from "../../../stacks/state-format";
 
 /** A cluster that the program declares. */
 export interface CheckedCluster {
@@ -34,13 +35,16 @@ type Recorded = RecordedResource & { parent?: string };
 function clusterProblem(identity: Recorded, { stack, clusters }: CheckDataArgs): string | undefined {
   const { prefix } = parseUrn(identity.urn);
   const name = parseUrn(identity.parent ?? "").name;
+  if (Number(identity.inputs?.format) > stateFormat) {
+    return `a newer release of Drover has updated the cluster ${name}, and this one cannot read its state. Install that release`;
+  }
   const cluster = clusters.find(({ settings }) => settings.prefixes.includes(prefix));
   if (!cluster) {
     const target = prefix ? ` --target '**::${prefix}**' --target-dependents` : "";
     return `the program no longer declares the cluster ${name}, so the update would delete it with all its data. If you renamed it, add \`aliases: [{ name: "${name}" }]\` to its options. To delete it, run: pulumi destroy --stack ${stack}${target}`;
   }
   const { environment, prefixes } = cluster.settings;
-  const recorded = String(identity.inputs?.cluster).replace(/^drover-/, "");
+  const recorded = clusterNameIn(String(identity.inputs?.cluster)).replace(/^drover-/, "");
   if (recorded !== environment) {
     return `the cluster ${name} was created with the environment name ${recorded}, and ${environment} would replace all its machines and disks. ${prefix ? `Set \`environment: "${recorded}"\` in its arguments` : `Rename the stack back to ${recorded}`}`;
   }

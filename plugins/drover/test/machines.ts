@@ -22,6 +22,7 @@ const thirdOctets = {
   tls: 8,
   bench: 9,
   secrets: 10,
+  config: 41,
   own: 11,
   cluster: 12,
   reserve: 13,
