@@ -122,6 +122,16 @@ async function repair(
 const pendingIn = (state: State): PendingOperation[] => state.deployment?.pending_operations ?? [];
 
 /**
+ * The configurations that an interrupted update was applying. Their machines match neither the old nor the new one, so
+ * they are applied again even if the change has been reverted.
+ */
+export function halfConfigured(state: State): string[] {
+  return pendingIn(state).flatMap(({ type, resource }) =>
+    type === "updating" && resource.type === "drover:index:MachineConfig" ? resource.urn : [],
+  );
+}
+
+/**
  * Makes the state and the Docker engines agree before an update. Containers and networks that the state does not know are
  * removed. Resources that no longer exist leave the state, so that the update recreates them. Volumes are never removed.
  * @returns the repaired state
@@ -134,6 +144,7 @@ export async function repairBeforeUpdate(stack: string, exported: State): Promis
     const leftovers = [{ engine: host, objects: unrecorded.filter(({ kind }) => kind !== "volume") }];
     // On a cloud the host has no objects, and containers disappear with their machine.
     const gone = new Set(host.known.size === 0 ? withoutMachine(state) : missing);
+    for (const urn of halfConfigured(state)) gone.add(urn);
     // A missing machine's disk brings its containers back when the machine is recreated.
     const skipped = new Set([...missing.map((urn) => nameOf({ urn })), ...unreachable]);
     const inspectMachine = async (engine: Engine) => {

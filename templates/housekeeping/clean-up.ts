@@ -5,11 +5,6 @@ import { stateFolder } from "./units";
 export interface CleanUpArgs {
   imageDays: number;
   glusterLogMb: number;
-  /**
-   * On a core machine: the images of the current release, which stay. Drover's other images are removed even though they
-   * were not pulled, because `up` copies them again.
-   */
-  release?: readonly string[];
 }
 
 /** Above this share of Docker's disk, pulled images are removed early, including those whose registry requires a login. */
@@ -26,26 +21,24 @@ function glusterLines(megabytes: number): string {
 }
 
 /** Docker does not record when an image was last used, so each run touches a file for every image that a container has. */
-function imageLines({ imageDays, release }: CleanUpArgs): string {
+function imageLines({ imageDays }: CleanUpArgs): string {
   return `stamps=${stateFolder}/image-use
 mkdir -p $stamps
 images=$(docker image ls --no-trunc --digests --format '{{.ID}} {{.Repository}} {{.Tag}} {{.Digest}}')
 containers=$(docker ps --all --quiet)
 used=$(echo "$containers" | xargs -r docker container inspect --format '{{.Image}}' 2>/dev/null || true)
-used="$used $(echo ${(release ?? []).join(" ")} | xargs -r docker image inspect --format '{{.Id}}' 2>/dev/null || true)"
 engine=$(docker info --format '{{.DockerRootDir}} {{.DriverStatus}}')
 now=$(date +%s)
 
 # Only pulled images have a digest, except in containerd's image store.
 was_pulled() {
-  ${release ? "case $1 in drover/*) return 0 ;; esac" : ":"}
   case "$1 $engine" in ${appRegistry.host}:${appRegistry.port}/*) ;; *io.containerd.snapshotter*) return 1 ;; esac
   [ "$2" != '<none>' ]
 }
 is_full() { [ "$(df --output=pcent "\${engine%% *}" | tr -dc 0-9)" -ge ${fullPercent} ]; }
 # The cluster's registry keeps every image that a definition names. Another may have deleted it.
 is_available() {
-  case $1 in drover/*|${appRegistry.host}:${appRegistry.port}/*) return 0 ;; esac
+  case $1 in ${appRegistry.host}:${appRegistry.port}/*) return 0 ;; esac
   answer=$(timeout 30 docker manifest inspect "$1" 2>&1 </dev/null) && return 0
   # Only tasks have the login of a private registry, so its images cannot be checked.
   case $answer in *unauthorized:*|*denied:*|*'no basic auth credentials'*) is_full ;; *) return 1 ;; esac
@@ -73,7 +66,10 @@ done
 `;
 }
 
+/** An earlier proxy uses its image until its last connection closes, which may be long after the update. */
+const tidy = `[ ! -e ${configFolder}/current ] || ${configFolder}/current/configure tidy\n`;
+
 /** The hourly script that truncates GlusterFS's logs and removes unused images that can be pulled again. */
 export function renderCleanUp(args: CleanUpArgs): string {
-  return `set -eu\n${glusterLines(args.glusterLogMb)}\n${imageLines(args)}`;
+  return `set -eu\n${glusterLines(args.glusterLogMb)}\n${imageLines(args)}${tidy}`;
 }

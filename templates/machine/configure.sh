@@ -387,7 +387,8 @@ commit() {
   sync $at
 }
 
-# Removes Drover's images and the core services' files that neither the configuration nor a container needs.
+# Removes Drover's images and the core services' files that no container and no configuration needs, not even one that
+# is waiting for its turn.
 tidy() {
   local used folder
   [ ! -e $undo ] && has_line "$here/manifest" "unit docker.service" || return 0
@@ -397,7 +398,7 @@ tidy() {
     [[ $used$(listed file) == *"$folder/"* ]] || rm -rf "$folder"
   done
   docker image ls --format '{{.Repository}}:{{.Tag}}' | { grep -E '(^|/)drover/[a-z-]+:[0-9a-f]{12}$' || true; } |
-    { grep -vxFf <(echo "$used"; listed image) || true; } | xargs -r docker image rm >/dev/null 2>&1 || true
+    { grep -vxFf <(echo "$used"; listed image <(cat $at/*/manifest)) || true; } | xargs -r docker image rm >/dev/null 2>&1 || true
 }
 
 has_tasks() { pgrep -f '^/opt/drover/mesos/libexec/mesos-[a-z-]*executor' >/dev/null; }
