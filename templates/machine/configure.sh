@@ -200,6 +200,12 @@ has_survived() {
   [[ $detail != auto-restart* ]] && { [ -n "$job" ] || { [ "$restarts" = 0 ] && [[ $active != failed && $active != inactive ]]; }; }
 }
 
+# systemd refuses to start a unit that has failed too often.
+restart() {
+  systemctl reset-failed "$1" 2>/dev/null || true
+  systemctl restart --no-block "$1"
+}
+
 await_unit() {
   local deadline=$((SECONDS + timeout)) part
   part=$(part_of "$1")
@@ -298,7 +304,7 @@ take_action() {
     say "${method/drain/restart} ${unit%.service}"
   else
     echo "restart $unit" >>$undo/taken
-    systemctl restart --no-block "$unit"
+    restart "$unit"
     return
   fi
   echo "$method $unit" >>$undo/taken
@@ -306,7 +312,7 @@ take_action() {
     timeout "$timeout" systemctl reload-or-restart "$unit" || { report_failure "$unit" "cannot be reloaded"; return 1; }
   else
     echo "$unit" >>$undo/watched
-    systemctl restart --no-block "$unit" && await_unit "$unit"
+    restart "$unit" && await_unit "$unit"
   fi
 }
 
@@ -365,7 +371,7 @@ roll_back() {
   done
   while read -r method unit; do
     if [ "$method" = reload ]; then timeout "$timeout" systemctl reload-or-restart "$unit" || status=1
-    elif ! systemctl restart --no-block "$unit"; then status=1
+    elif ! restart "$unit"; then status=1
     elif has_line $undo/watched "$unit"; then await_unit "$unit" || status=1
     fi
   done < <(lines $undo/taken | tac | awk '!seen[$2]++')

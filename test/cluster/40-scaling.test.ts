@@ -24,6 +24,10 @@ async function preview(): Promise<string[]> {
     .map(({ op, urn }) => `${op} ${urn.split("::")[2]?.split("$").pop()} ${urn.split("::")[3]}`);
 }
 
+const bookkeeping = ["ClusterReady ready", "MachinesTidy tidy", "Settings settings"].map(
+  (each) => `update drover:index:${each}`,
+);
+
 let before: Record<string, ContainerStart>;
 
 beforeAll(async () => {
@@ -42,7 +46,7 @@ describe("slaves 2 -> 3", () => {
     const steps = await preview();
     expect(steps).toContain("create docker:index/container:Container slave-002");
     const others = steps.filter((step) => !/^create \S+ slave-002/.test(step));
-    expect(others.sort()).toEqual(["update drover:index:ClusterReady ready", "update drover:index:Settings settings"]);
+    expect(others.sort()).toEqual(bookkeeping);
   });
 
   it("no existing machine is restarted or replaced", async () => {
@@ -66,7 +70,7 @@ describe("slaves 3 -> 2", () => {
     const steps = await preview();
     expect(steps).toContain("delete docker:index/container:Container slave-002");
     const others = steps.filter((step) => !/^delete \S+ slave-002/.test(step));
-    expect(others.sort()).toEqual(["update drover:index:ClusterReady ready", "update drover:index:Settings settings"]);
+    expect(others.sort()).toEqual(bookkeeping);
   });
 
   it("the slave is drained with no failed request, and the other machines are unchanged", async () => {

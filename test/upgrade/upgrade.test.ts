@@ -1,6 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { patchDate } from "../../cli/host/versions";
-import { docker, dockerObjectsOf, runningContainers } from "../cluster/support/engine";
+import { dockerObjectsOf, runningContainers } from "../cluster/support/engine";
+import { inventory, placement } from "../cluster/support/in-place";
 import { until } from "../cluster/support/until";
 import { missing } from "../compatibility/support/fields";
 import { fixtureJson } from "../compatibility/support/fixture";
@@ -9,7 +10,7 @@ import { stack, UpgradeCluster } from "./support/cluster";
 import { installedVersion, offerUpgrade } from "./support/pending-upgrade";
 import { releases } from "./support/releases";
 import { type Definitions, expectedToday, fieldsOfCluster, restorable, userDefinitions } from "./support/snapshot";
-import { deployStatefulApp, readStarts, removeStatefulApp } from "./support/stateful-app";
+import { deployStatefulApp, readStarts } from "./support/stateful-app";
 import { expectNoLoss, type Traffic, underLoad } from "./support/under-load";
 import {
   chronos,
@@ -23,7 +24,7 @@ import {
   writeRow,
 } from "./support/workloads";
 
-/** The default timeout of `status` is too short for a host that has just replaced every machine. */
+/** The default timeout of `status` is too short for a host that has just updated every machine. */
 const patientStatus = ["--timeout", "30"];
 
 describe.each(releases)("a cluster created by $commit", (release) => {
@@ -31,28 +32,21 @@ describe.each(releases)("a cluster created by $commit", (release) => {
   let before: Definitions;
   let isUpgraded = false;
   let traffic: Traffic;
+  let statefulSlave: string;
+  let running: Awaited<ReturnType<typeof whatRuns>>;
+
+  const whatRuns = async () => ({ ...(await placement(cluster.endpoint)), machines: await runningContainers(stack) });
 
   beforeAll(async () => {
     cluster = await UpgradeCluster.prepare(release);
     await createWithData(cluster);
+    if (release.hasPersistentVolumes) statefulSlave = await deployStatefulApp(cluster);
     before = await userDefinitions(cluster);
+    if (release.upgradesInPlace) running = await whatRuns();
     await cluster.checkout.pull();
     await cluster.checkout.npm("setup", [], { showsProgress: true });
   });
   afterAll(() => cluster?.remove());
-
-  if (release.hasPersistentVolumes) {
-    it("is not upgraded while that would delete a persistent volume", async () => {
-      onTestFinished(() => removeStatefulApp(cluster));
-      const slave = await deployStatefulApp(cluster);
-      const containers = await runningContainers(stack);
-
-      await expect(cluster.up()).rejects.toThrow(`--delete-data slave:${slave}`);
-
-      expect(await runningContainers(stack)).toEqual(containers);
-      expect(await readStarts(cluster, slave)).toBe("started\n");
-    });
-  }
 
   it("is upgraded by `up` with the new code", async () => {
     const { credentials, caCertificate, endpoints } = cluster.outputs;
@@ -72,6 +66,16 @@ describe.each(releases)("a cluster created by $commit", (release) => {
 
     if (release.upgradesUnderLoad) {
       it("has failed no request and lost no row", () => expectNoLoss(cluster, traffic));
+    }
+
+    if (release.upgradesInPlace) {
+      it("has the same machines, agents and tasks", async () => expect(await whatRuns()).toEqual(running));
+    }
+
+    if (release.hasPersistentVolumes) {
+      it("keeps the persistent volume on its slave", async () => {
+        expect(await readStarts(cluster, statefulSlave)).toMatch(/^started\n/);
+      });
     }
 
     it("has the same apps, pods, groups, versions and jobs", async () => {
@@ -124,20 +128,54 @@ describe.each(releases)("a cluster created by $commit", (release) => {
       expect(await runningContainers(stack)).toEqual(containers);
     });
 
+    if (release.rejectsNewerState) {
+      it("is not taken back by the release, which says why and changes nothing", async () => {
+        const exported = async () =>
+          JSON.parse(await cluster.checkout.pulumi("stack", "export", "--stack", stack)).deployment.resources;
+        const urns = (resources: { urn: string; id?: string }[]) =>
+          resources.map(({ urn, id }) => `${urn} ${id}`).sort();
+        const [state, now] = [await exported(), await whatRuns()];
+        await cluster.checkout.revertTo(release.commit);
+        try {
+          await expect(cluster.up()).rejects.toThrow(
+            /newer than 0\.2\.0; going back is not possible.*Nothing was changed/s,
+          );
+          expect(urns(await exported())).toEqual(urns(state));
+          expect(await whatRuns()).toEqual(now);
+        } finally {
+          await cluster.checkout.pull();
+          await cluster.checkout.npm("setup", [], { showsProgress: true });
+        }
+      });
+    }
+
+    if (release.hasSameMachines) {
+      it("has slaves with the same files, units, firewall rules and images as a new one", async () => {
+        await cluster.checkout.pulumi("config", "set", "slaves", "3", "--stack", stack);
+        await cluster.up();
+        await cluster.on("slave-001", "systemctl start drover-clean-up.service");
+        expect(await inventory(`drover-${stack}-slave-001`)).toEqual(await inventory(`drover-${stack}-slave-002`));
+        await cluster.checkout.pulumi("config", "set", "slaves", "2", "--stack", stack);
+        await cluster.up();
+      });
+    }
+
     if (release.upgradesUnderLoad) {
       const patch = () => drover("patch", stack, "--keep-level");
 
-      it("gets new images and machines from `patch` without a failed request or a lost row", async () => {
+      it("gets new images from `patch` without a failed request, a lost row or a restarted task", async () => {
         // The host's base images satisfy this level, so the build reuses its layers. All tags and image ids still change.
         const level = `${patchDate}T00:00:01Z`;
         await cluster.checkout.write("stacks/patch-level", `${level}\n`);
+        const now = await whatRuns();
         await expectNoLoss(cluster, await underLoad(cluster, "patch", patch));
-        await cluster.readOutputs();
+        expect(await whatRuns()).toEqual(now);
         const label = '{{.Label "drover.patch-level"}}';
         for (const { hostname } of cluster.outputs.machines) {
-          const machine = await docker("ps", "--filter", `name=drover-${stack}-${hostname}$`, "--format", label);
-          const containers = await cluster.on(hostname, `docker ps --format '${label}'`);
-          expect(new Set(`${machine}${containers}`.trimEnd().split("\n")), hostname).toEqual(new Set([level]));
+          const services = `docker ps --filter label=drover.service --format '${label}'; docker ps --filter name='^(edge|haproxy|volumes)$' --format '${label}'`;
+          expect(new Set((await cluster.on(hostname, services)).trimEnd().split("\n")), hostname).toEqual(
+            new Set([level]),
+          );
         }
       });
 

@@ -79,6 +79,12 @@ export class Checkout {
     await this.copyNodeModules(root);
   }
 
+  /** Does what `git checkout` of a release does. */
+  async revertTo(commit: string): Promise<void> {
+    await this.removeCode("");
+    await exportCommit(commit, this.folder);
+  }
+
   /** Saves the `npm ci` that the first command would run. It still runs if the copy does not match the lock file. */
   private async copyNodeModules(from: string): Promise<void> {
     const copy = async (flags: string) => {

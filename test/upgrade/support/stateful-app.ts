@@ -1,4 +1,4 @@
-import { ensure, until } from "../../cluster/support/until";
+import { until } from "../../cluster/support/until";
 import type { UpgradeCluster } from "./cluster";
 
 const app = {
@@ -21,14 +21,4 @@ export async function deployStatefulApp(cluster: UpgradeCluster): Promise<string
 
 export function readStarts(cluster: UpgradeCluster, slave: string): Promise<string> {
   return cluster.on(slave, "cat /disk/ssd/data/mesos-agent/volumes/roles/books/*/starts");
-}
-
-/** Deletes the app, and waits until Mesos has destroyed its volume. */
-export async function removeStatefulApp({ endpoint }: UpgradeCluster): Promise<void> {
-  await endpoint.marathon("/v2/groups/books?force=true", { method: "DELETE" });
-  await until("the persistent volume to be destroyed", 180, async () => {
-    const slaves = JSON.stringify(await endpoint.mesos("/slaves"));
-    ensure(!slaves.includes('"persistence"'), slaves);
-    return true;
-  });
 }
