@@ -5,6 +5,7 @@ import { withZooKeeper } from "../../../operations/zookeeper/access";
 import { stack, type UpgradeCluster } from "../../upgrade/support/cluster";
 import { definitionsOf, fieldsOfCluster } from "../../upgrade/support/snapshot";
 import { fixturePath, portableJson, save } from "./fixture";
+import { shrinkBackup } from "./shrink-backup";
 import { readTree } from "./zookeeper-trees";
 
 /** Records everything that a running cluster and its checkout have stored. */
@@ -13,6 +14,7 @@ export async function recordCluster(cluster: UpgradeCluster): Promise<void> {
   const { commit } = release;
 
   await cp(cluster.backupFolder, fixturePath(commit, "backup"), { recursive: true });
+  await shrinkBackup(fixturePath(commit, "backup"), checkout.folder);
   await save(commit, "definitions.json", await definitionsOf(cluster));
   const knownHostsFile = checkout.path(knownHosts(stack));
   const core = coreTargets(stack, outputs).map((target) => ({ ...target, knownHostsFile }));

@@ -39,4 +39,14 @@ export const releases: readonly Release[] = [
     returnsSurplusFields: false,
     jsonCommands: ["status", "apps", "jobs", "audit", "verify"],
   },
+  {
+    commit: "b46b9ed6",
+    settings: { internalAuth: "true", slaves: "2" },
+    hasDeclaredApps: true,
+    hasInternalAuth: true,
+    hasPersistentVolumes: true,
+    upgradesUnderLoad: true,
+    returnsSurplusFields: false,
+    jsonCommands: ["status", "apps", "jobs", "audit", "verify"],
+  },
 ];
