@@ -55,11 +55,14 @@ export function coreMaintenance(context: PatchContext, machine: SshTarget): Main
     );
     if (status !== 200) throw new Error(`the ingress proxy on ${machine.hostname} returns HTTP ${status}`);
   };
+  const waitForOthers = async () => {
+    if (context.core.length > 1) await healthGate(context, machine, () => quorumProblems(context, machine.hostname));
+  };
   return {
     isInService: async () => true,
-    async takeOut() {
-      if (context.core.length > 1) await healthGate(context, machine, () => quorumProblems(context, machine.hostname));
-    },
+    // An upgrade of keepalived restarts it, which moves the public address to another core machine.
+    beforeUpgrade: waitForOthers,
+    takeOut: waitForOthers,
     beforeReboot: stopCoreServices,
     async putBack() {
       await rootShell(machine)(startCoreServices, context.readyTimeoutSeconds * 1000);

@@ -28,6 +28,8 @@ const thirdOctets = {
   reserve: 13,
   mixed: 14,
   housekeeping: 31,
+  patch: 41,
+  images: 42,
 } as const;
 
 /** What a test machine has in addition to {@link baseParts}. */
