@@ -11,9 +11,12 @@ import { allSlaves } from "../cluster/slave";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitsWith } from "../command-line";
 import { root } from "../host/paths";
-import { patchLevel, patchLevelFile, raisePatchLevel } from "../images/patch-level";
+import { updateAtNewLevel } from "../images/new-level";
+import { patchLevel, patchLevelFile } from "../images/patch-level";
+import { exportState } from "../pulumi/deployment";
 import { withStackLock } from "../pulumi/lock";
 import { stackEnvironment } from "../pulumi/stack";
+import { releaseUnusedStores } from "../steps/images";
 import { say } from "../terminal/progress";
 import { deleteDataOption, type UpOptions, up } from "./up";
 
@@ -21,7 +24,7 @@ export function addPatch(drover: Command): void {
   drover
     .command("patch")
     .description(
-      "Install Debian's current packages. Raises the project's patch level, rebuilds the images and rolls them out as `drover up` does. Then upgrades and reboots the machines that need it, one at a time.",
+      "Install Debian's current packages. Raises the project's patch level, rebuilds the images and rolls them out as `drover up` does. Then upgrades the machines' packages, one machine at a time. A machine is drained and rebooted only for the kernel, Docker, GlusterFS or Debian's reboot flag.",
     )
     .addArgument(environmentArgument())
     .option("--keep-level", "apply the project's patch level without raising it")
@@ -50,22 +53,42 @@ async function patch(stack: string, options: PatchOptions): Promise<number> {
   if (options.loadBalancer && !cloudFacts(stackEnvironment(stack)).isSingleHost) {
     throw new Error(`${stack} has no load balancer container. Omit --load-balancer. Nothing was changed.`);
   }
-  const now = new Date();
-  if (shouldRaise(patchLevel(), now, options)) {
-    say(`raised the patch level to ${raisePatchLevel(now)}; commit ${relative(root, patchLevelFile)}`);
-  } else say(`keeping the patch level ${patchLevel()}${options.keepLevel ? "" : "; --force raises it"}`);
-  const code = await up(stack, {
-    check: false,
-    deleteData: options.deleteData,
-    replacesLoadBalancer: options.loadBalancer,
-  });
-  if (code !== 0) {
-    process.stderr.write(`To finish patching, run: drover patch ${stack} --keep-level\n`);
-    return code;
-  }
+  const code = await rollOutImages(stack, options);
+  if (code !== 0) return code;
   await withCluster(stack, patchMachines);
   process.stdout.write(`${stack} is at patch level ${patchLevel()}\n`);
   return 0;
+}
+
+async function rollOutImages(stack: string, options: PatchOptions): Promise<number> {
+  const update = (beforeUpdate?: () => Promise<void>) =>
+    up(stack, {
+      check: false,
+      deleteData: options.deleteData,
+      replacesLoadBalancer: options.loadBalancer,
+      beforeUpdate,
+    });
+  const resumable = (code: number) => {
+    if (code !== 0) process.stderr.write(`To finish patching, run: drover patch ${stack} --keep-level\n`);
+    return code;
+  };
+  const now = new Date();
+  if (!shouldRaise(patchLevel(), now, options)) {
+    say(`keeping the patch level ${patchLevel()}${options.keepLevel ? "" : "; --force raises it"}`);
+    return resumable(await update());
+  }
+  const stateVersion = async () => (await exportState(stack, { encrypted: true })).deployment?.manifest?.time;
+  const announced = (raise: () => Promise<void>) => async () => {
+    await raise();
+    say(`raised the patch level to ${patchLevel()}; commit ${relative(root, patchLevelFile)}`);
+  };
+  const { code, isRaised } = await updateAtNewLevel(now, { update: (raise) => update(announced(raise)), stateVersion });
+  if (!isRaised) {
+    process.stderr.write(`The patch level is still ${patchLevel()}. Fix the cause, then run \`drover patch\` again.\n`);
+    return code;
+  }
+  if (cloudFacts(stackEnvironment(stack)).isSingleHost) await releaseUnusedStores();
+  return resumable(code);
 }
 
 async function patchMachines(cluster: Cluster): Promise<void> {

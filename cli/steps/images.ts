@@ -13,13 +13,14 @@ import { cacheDir, imagesFile, root, stateDir } from "../host/paths";
 import { buildImages, hasImages } from "../images/build";
 import { appImage, catalogue, type ImageSpec } from "../images/catalogue";
 import { keptImageDays, removeOldImages } from "../images/old-images";
+import { isPatchLevelProposed } from "../images/patch-level";
 import { referencesOf } from "../images/references";
 import { ensureStore, type StoredImage, storeCreatedAt, storeName } from "../images/store";
 import { claimStore, releaseOtherStores } from "../images/store-claims";
 import type { Step } from "./step";
 
 /** Names the store that was last seen complete, so that the check need not start a container. */
-const storeStamp = join(stateDir, "image-store");
+export const storeStamp = join(stateDir, "image-store");
 
 /** Whether machines are containers on this host. Without an environment, everything is set up. */
 const runsMachines = (environment?: Environment) => !environment || cloudFacts(environment).isSingleHost === true;
@@ -90,6 +91,12 @@ function claimImages(setUp: LocalSetUp): Promise<void> {
   });
 }
 
+/** Removes the image stores of earlier patch levels. */
+export async function releaseUnusedStores(): Promise<void> {
+  const { store } = readRecorded();
+  if (store) await releaseOtherStores(store);
+}
+
 /** Writes the image tags for a preview, without building anything. */
 export async function recordImages(environment: Environment): Promise<void> {
   record(await describe(environment), []);
@@ -120,7 +127,8 @@ export async function imagesStep(environment?: Environment): Promise<Step> {
       await claimStore(setUp.store);
       await ensureStore(setUp.images.machine ?? "", storedImages(setUp.images), note);
       writeAtomically(storeStamp, await storeIdentity());
-      await releaseOtherStores(setUp.store);
+      // A refused `drover patch` returns to the previous store.
+      if (!isPatchLevelProposed()) await releaseOtherStores(setUp.store);
     },
   };
 }
