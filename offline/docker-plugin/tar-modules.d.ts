@@ -1,11 +1,19 @@
 /** Types for the parts that are used of three untyped packages. */
 
 declare module "tar-stream" {
-  import type { Readable } from "node:stream";
+  import type { Readable, Writable } from "node:stream";
   export interface Pack extends Readable {
     entry(header: { name: string; mode: number; uid?: number; gid?: number }, content: Buffer): void;
+    entry(header: { name: string; type: "symlink"; linkname: string }): void;
     finalize(): void;
   }
+  export interface Header {
+    name: string;
+    type: string;
+    linkname: string | null;
+  }
+  /** It emits "entry" with a header, the content, and a callback to continue. */
+  export function extract(): Writable;
   export function pack(): Pack;
 }
 
