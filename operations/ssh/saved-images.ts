@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { appendFileSync } from "node:fs";
 import { type FileHandle, open, unlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, posix } from "node:path";
@@ -57,7 +58,8 @@ async function unpack(archive: Readable, store: FileHandle): Promise<(name: stri
     if (type === "symlink") links.set(name, posix.join(posix.dirname(name), linkname ?? ""));
     const offset = end;
     for await (const chunk of content as AsyncIterable<Buffer>) {
-      await store.appendFile(chunk);
+      // A pipe delivers thousands of small chunks. On a busy host, the thread pool takes longer than the write.
+      appendFileSync(store.fd, chunk);
       end += chunk.length;
     }
     blobs.set(name, { store, offset, size: end - offset });
