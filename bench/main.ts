@@ -19,6 +19,7 @@ import { routeLoad } from "./route-load";
 import { routes } from "./routes";
 import { scaling } from "./scaling";
 import { sharedVolume } from "./shared-volume";
+import { upgrade } from "./upgrade";
 import { volume } from "./volume";
 
 /** Each benchmark prints a table, and returns 1 if a target is missed. */
@@ -43,6 +44,9 @@ const benches: Record<string, () => Promise<number>> = {
   "route-load": routeLoad,
   routes,
   scaling,
+  upgrade: () => upgrade(),
+  "upgrade-baseline": () => upgrade("baseline"),
+  "upgrade-current": () => upgrade("current"),
   volume,
   "shared-volume": sharedVolume,
 };
