@@ -18,12 +18,14 @@ const EVENT_TYPES = [
 /** Marathon sends a blank line every 10 s. */
 const IDLE_TIMEOUT_MS = 25_000;
 const RETRY_MS = 1_000;
+const REPLACEMENT_POLL_MS = 500;
 
 /** Keeps the proxy in sync with Marathon. Rereads an app after each event about it, and all apps on every poll. */
 export class Edge {
   private readonly apps: MarathonApps;
   private stream: EventStream | undefined;
   private poll: NodeJS.Timeout | undefined;
+  private replacementPoll: NodeJS.Timeout | undefined;
   private retry: NodeJS.Timeout | undefined;
   private running: Promise<void> | undefined;
   /** The app ids to read next, "all", or undefined if no sync is pending. */
@@ -77,6 +79,9 @@ export class Edge {
       },
     );
     this.poll = setInterval(() => this.requestSync(), this.settings.pollSeconds * 1000);
+    this.replacementPoll = setInterval(async () => {
+      if ((await this.proxy.isReplaced()) && this.running === undefined) this.requestSync();
+    }, REPLACEMENT_POLL_MS);
     this.requestSync();
   }
 
@@ -85,6 +90,7 @@ export class Edge {
     this.isStopped = true;
     this.stream?.close();
     clearInterval(this.poll);
+    clearInterval(this.replacementPoll);
     await this.running;
     clearTimeout(this.retry);
   }

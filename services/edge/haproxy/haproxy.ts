@@ -17,6 +17,8 @@ export interface Applied {
 /** Applies routes to the local HAProxy with as little disruption as the change allows. */
 export class Haproxy {
   private applied: AppRoutes[] | undefined;
+  /** The HAProxy that has {@link applied}. */
+  private instance: string | undefined;
   private readonly filter: AppFilter;
   /** Disabled servers that cannot be deleted yet because they still have connections. */
   private draining = new Set<string>();
@@ -31,6 +33,9 @@ export class Haproxy {
 
   /** @throws Error if the routes cannot be applied; the files then still match the running configuration */
   async apply(wanted: readonly AppRoutes[]): Promise<Applied> {
+    const instance = await this.master.instance();
+    if (instance !== this.instance) this.applied = undefined;
+    this.instance = instance;
     const free = await this.withoutTakenPorts(wanted, await this.ownFrontends());
     const known = this.filter.known(free.apps);
     const changes = this.applied && runtimeChanges(this.applied, known.apps);
@@ -39,6 +44,11 @@ export class Haproxy {
     const { apps, problems } = await this.filter.accepted(free.apps);
     await this.reload(apps);
     return { by: "reload", problems: [...free.problems, ...problems] };
+  }
+
+  /** Whether another HAProxy has taken over since the last {@link apply}. It may have read the files before a change. */
+  async isReplaced(): Promise<boolean> {
+    return this.applied !== undefined && (await this.master.instance()) !== this.instance;
   }
 
   /** Saves routes for an HAProxy that is not running. The next {@link apply} reloads it. */

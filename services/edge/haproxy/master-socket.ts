@@ -1,3 +1,4 @@
+import { readlink } from "node:fs/promises";
 import { createConnection } from "node:net";
 import { poll } from "@drover/lib/poll";
 
@@ -7,6 +8,11 @@ const RELOAD_TIMEOUT_MS = 20_000;
 /** A client for HAProxy's master socket (`haproxy -S`). */
 export class MasterSocket {
   constructor(private readonly path: string) {}
+
+  /** Identifies the HAProxy behind the socket. On a slave the path is a link, which changes when HAProxy is replaced. */
+  instance(): Promise<string> {
+    return readlink(this.path).catch(() => "");
+  }
 
   /** Runs commands in order on the current worker and returns the trimmed output. */
   worker(...commands: string[]): Promise<string> {
@@ -30,10 +36,11 @@ export class MasterSocket {
    * @throws Error if the new configuration fails to load; the old worker keeps running
    */
   async reload(): Promise<void> {
+    const instance = await this.instance();
     const before = parseMaster(await this.send("show proc"));
     // From HAProxy 2.7 on, the response comes when the configuration is loaded.
     await this.send("reload", RELOAD_TIMEOUT_MS);
-    const after = await this.afterReload(before.reloads);
+    const after = await this.afterReload(instance, before.reloads);
     if (after.failed > before.failed) {
       throw new Error("HAProxy could not load the new configuration and kept the old one; see its log");
     }
@@ -58,13 +65,15 @@ export class MasterSocket {
   }
 
   /** The master re-executes itself during a reload, and briefly refuses connections. */
-  private async afterReload(reloads: number): Promise<MasterState> {
+  private async afterReload(instance: string, reloads: number): Promise<MasterState> {
     const check = async () => {
+      if ((await this.instance()) !== instance) return "replaced" as const;
       const state = await this.send("show proc").then(parseMaster, () => undefined);
       return state !== undefined && state.reloads > reloads && state;
     };
     const state = await poll(check, { timeoutMs: RELOAD_TIMEOUT_MS, intervalMs: 50 });
     if (!state) throw new Error(`HAProxy did not finish its reload within ${RELOAD_TIMEOUT_MS} ms`);
+    if (state === "replaced") throw new Error("HAProxy was replaced during its reload");
     return state;
   }
 

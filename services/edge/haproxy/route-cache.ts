@@ -21,9 +21,13 @@ export class RouteCache {
     private readonly log: Logger,
   ) {}
 
-  /** Run at startup: another release may have written the files, or a power cut may have damaged them. */
+  /**
+   * Run at startup: another release may have written the files, or a power cut may have damaged them. The files of a
+   * running HAProxy are kept. The error may be in a haproxy.cfg or an edge image that is about to be rolled back.
+   */
   async prepare(): Promise<void> {
     await this.files.prepare();
+    if (await this.master.isRunning()) return;
     await this.discardFor(await this.check(this.files.configPath()));
   }
 

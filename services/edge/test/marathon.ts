@@ -1,5 +1,5 @@
 import type { ServerResponse } from "node:http";
-import { json } from "@drover/lib/http/reply";
+import { json, text } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import type { App, Task } from "@drover/lib/marathon/types";
@@ -14,6 +14,7 @@ export class TestMarathon {
 
   async start(host: string, port = 0): Promise<string> {
     const router = new Router()
+      .on("GET", "/ping", () => text("pong"))
       .on("GET", "/v2/apps", () => json({ apps: this.apps }))
       .on("GET", "/v2/apps/*id", ({ params }) => {
         const app = this.apps.find(({ id }) => id === `/${params.id}`);
