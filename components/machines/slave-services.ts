@@ -1,8 +1,9 @@
-import { edgePort } from "@drover/lib/ports";
+import { edgePort, marathonPort } from "@drover/lib/ports";
 import type { Environment, PlannedSlave } from "../../stacks/environment";
 import type { ImageName, ServiceName } from "../../stacks/settings/services";
 import { renderEnvFile } from "../../templates/cloud-init/env-file";
 import { renderContainerUnit } from "../../templates/cloud-init/unit";
+import { proxyHandover } from "../../templates/haproxy/handover";
 import { HEALTH_PATH, proxyCpus, proxyMemoryMb } from "../../templates/haproxy/settings";
 import { renderSlaveProxy } from "../../templates/haproxy/slave-proxy";
 import { type ConfigPart, restart } from "../../templates/machine/config";
@@ -11,13 +12,14 @@ import { confinedOptions } from "../confinement";
 import {
   edgeEnv,
   proxyCapabilities,
-  proxyCommand,
+  proxyCommandWith,
   proxyConfigFile,
   proxyFolders,
+  proxyMachinePaths,
   proxyPaths,
   waitForRoutes,
 } from "../proxy/edge";
-import { driverListens, prepareMountFolder, volumesEnv, volumesOptions, waitForDriver } from "../storage/volume-driver";
+import { driverListens, prepareMountFolder, volumesEnv, volumesOptions } from "../storage/volume-driver";
 
 export interface SlaveServiceArgs {
   environment: Environment;
@@ -28,6 +30,8 @@ export interface SlaveServiceArgs {
 
 /** The port at which apps reach each other by host name, on their own slave. */
 export const slaveProxyPort = 80;
+
+const trialTimeoutSeconds = 30;
 
 const proxyConfig = "/etc/drover/haproxy.cfg";
 
@@ -54,11 +58,13 @@ export function volumeDriverPart(slave: PlannedSlave, args: SlaveServiceArgs): C
         image,
         options: [...volumesOptions(environment), ...(auth?.options ?? [])],
         prepare: [prepareMountFolder],
-        ready: waitForDriver,
+        ready: driverListens,
         ...limitsOf(environment, "volumes", 256, 0.5),
         after: ["drover-resolver.service"],
       }),
     },
+    // Nothing renews the leases while a broken driver is rolled back. This command only reads an empty folder.
+    prepare: `if ${runsOtherImage("volumes", image)}; then ${trialRun("volumes", [image, "store show trial"], "^null$")}; fi`,
     check: driverListens,
   };
 }
@@ -68,6 +74,10 @@ export function edgePart(slave: PlannedSlave, { environment, imageOf }: SlaveSer
   const image = imageOf("edge");
   const auth = authOf(environment);
   const env = { ...edgeEnv(slave.address, "slave", environment), ...auth?.edge };
+  const ping = (status: string) => httpCheck(slave.address, edgePort, "/ping", status);
+  const marathonAnswers = environment.core
+    .map(({ address }) => httpCheck(address, marathonPort, "/ping", "200"))
+    .join(" || ");
   return {
     name: "edge",
     images: [image],
@@ -88,8 +98,8 @@ export function edgePart(slave: PlannedSlave, { environment, imageOf }: SlaveSer
         ...limitsOf(environment, "edge", 256, 0.5),
       }),
     },
-    // 503 means that it has not synced yet, which depends on Marathon and HAProxy.
-    check: httpCheck(slave.address, edgePort, "/ping", "200|503"),
+    // It returns 503 until it has synced, which is excused while HAProxy or Marathon is down.
+    check: `${ping("200")} || { ${ping("503")} && ! { systemctl is-active --quiet haproxy && { ${marathonAnswers}; }; }; }`,
   };
 }
 
@@ -97,10 +107,28 @@ export function edgePart(slave: PlannedSlave, { environment, imageOf }: SlaveSer
 export function proxyPart({ environment, imageOf }: SlaveServiceArgs): ConfigPart {
   const image = imageOf("haproxy");
   const limits = limitsOf(environment, "haproxy", proxyMemoryMb, proxyCpus);
+  const { unit, script } = proxyHandover({
+    description: "Service ports of Marathon's apps",
+    image,
+    options: ["--network=host", "--user=root", ...confinedOptions(proxyCapabilities), ...proxyMounts],
+    command: proxyCommandWith,
+    paths: proxyPaths,
+    machinePaths: proxyMachinePaths,
+    prepare: [waitForRoutes],
+    ...limits,
+    after: ["edge.service"],
+  });
+  const staged = `"$stage${proxyConfig}"`;
+  const isChanged = `${runsOtherImage("haproxy", image)} || { [ -n "$running" ] && [ "$(cat ${staged})" != "$(cat ${proxyConfig})" ]; }`;
+  const validate = [
+    `--volume=${staged}:${proxyConfigFile}:ro --volume=${proxyMachinePaths.routesDir}:${proxyPaths.routesDir}:ro`,
+    `--user=root ${image} haproxy -c -V -f ${proxyConfigFile}`,
+  ];
   return {
     name: "haproxy",
     images: [image],
     files: [
+      script,
       {
         path: proxyConfig,
         content: renderSlaveProxy({ ...proxyPaths, httpPort: slaveProxyPort, cpus: limits.cpus }),
@@ -108,20 +136,28 @@ export function proxyPart({ environment, imageOf }: SlaveServiceArgs): ConfigPar
         onChange: restart("edge.service", "haproxy.service"),
       },
     ],
-    units: {
-      "haproxy.service": renderContainerUnit({
-        name: "haproxy",
-        description: "Service ports of Marathon's apps",
-        image,
-        options: ["--network=host", "--user=root", ...confinedOptions(proxyCapabilities), ...proxyMounts],
-        command: proxyCommand,
-        prepare: [waitForRoutes],
-        ...limits,
-        after: ["edge.service"],
-      }),
-    },
+    units: { "haproxy.service": unit },
+    // A rollback to a unit without the handover would close connections, so find what can be found beforehand.
+    prepare: `if ${isChanged}; then ${trialRun("haproxy", validate, "^Configuration file is valid")}; fi`,
     check: httpCheck("127.0.0.1", slaveProxyPort, HEALTH_PATH, "200"),
   };
+}
+
+/** A shell condition: the container runs, with another image. It sets `$running` to that image. */
+function runsOtherImage(container: string, image: string): string {
+  return `{ running=$(docker container inspect --format '{{.Config.Image}}' ${container} 2>/dev/null) && [ "$running" != ${image} ]; }`;
+}
+
+/**
+ * Shell commands that run a container without network or privileges, and exit unless it prints the expected line.
+ * @param words the shell words of `docker run`, with the image
+ */
+function trialRun(service: ServiceName, words: readonly string[], expected: string): string {
+  const name = `trial-${service}`;
+  const remove = `docker rm --force ${name} >/dev/null 2>&1 || true`;
+  const run = `docker run --rm --name ${name} --network=none ${confinedOptions().join(" ")} ${words.join(" ")}`;
+  const fail = `${remove}; printf 'the new ${service} failed a trial run: %s\\n' "\${output:-no output}" >&2; exit 1`;
+  return `${remove}; output=$(timeout -s KILL ${trialTimeoutSeconds} ${run} 2>&1) && echo "$output" | grep -q '${expected}' || { ${fail}; }`;
 }
 
 function authOf(environment: Environment) {
@@ -135,8 +171,8 @@ function limitsOf(environment: Environment, service: ServiceName, memoryMb: numb
   };
 }
 
-/** A shell command that requests a path with bash, because a machine may have no curl. @param statuses such as "200|503" */
-function httpCheck(address: string, port: number, path: string, statuses: string): string {
+/** A shell command that requests a path with bash, because a machine may have no curl. */
+function httpCheck(address: string, port: number, path: string, status: string): string {
   const request = `exec 3<>/dev/tcp/${address}/${port} && printf "GET ${path} HTTP/1.0\\r\\n\\r\\n" >&3`;
-  return `timeout 3 bash -c '${request} && read -r _ status _ <&3 && [[ $status =~ ^(${statuses})$ ]]'`;
+  return `timeout 3 bash -c '${request} && read -r _ status _ <&3 && [ "$status" = ${status} ]' 2>/dev/null`;
 }

@@ -17,31 +17,29 @@ export const auditScriptFile: ServiceFile = {
   content: auditScript(proxyPaths),
 };
 
+const masterSocket = `${proxyPaths.socketDir}/master.sock`;
+
 /** Starts HAProxy with its configuration and the routes. It is reloaded through the master socket. */
-export const proxyCommand = [
-  "haproxy",
-  "-W",
-  "-db",
-  "-S",
-  `${proxyPaths.socketDir}/master.sock,mode,660`,
-  "-f",
-  proxyConfigFile,
-  "-f",
-  `${proxyPaths.routesDir}/current/routes.cfg`,
-];
+export function proxyCommandWith(socket: string): string[] {
+  const routes = `${proxyPaths.routesDir}/current/routes.cfg`;
+  return ["haproxy", "-W", "-db", "-S", `${socket},mode,660`, "-f", proxyConfigFile, "-f", routes];
+}
+
+export const proxyCommand = proxyCommandWith(masterSocket);
 
 /** The master process runs as root, and needs KILL to stop old workers, which run as `haproxy`. */
 export const proxyCapabilities = ["KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"];
 
-const routesFolder = `${dataFolder}/edge`;
+/** {@link proxyPaths} on the machine. */
+export const proxyMachinePaths = { socketDir: "/run/drover-haproxy", routesDir: `${dataFolder}/edge` };
 
 /** A shell command that waits until the route controller has written the files that HAProxy needs. */
-export const waitForRoutes = `timeout 120 sh -c "until [ -e ${routesFolder}/current ]; do sleep 0.2; done"`;
+export const waitForRoutes = `timeout 120 sh -c "until [ -e ${proxyMachinePaths.routesDir}/current ]; do sleep 0.2; done"`;
 
 /** The shared folders on the machine. Routes survive a reboot, so apps are served before Marathon responds. */
 export const proxyFolders = {
-  "/run/drover-haproxy": proxyPaths.socketDir,
-  [routesFolder]: proxyPaths.routesDir,
+  [proxyMachinePaths.socketDir]: proxyPaths.socketDir,
+  [proxyMachinePaths.routesDir]: proxyPaths.routesDir,
 };
 
 /** The route controller's variables, on core machines and slaves. */
@@ -52,7 +50,7 @@ export function edgeEnv(address: string, role: "front" | "slave", environment: E
     EDGE_DOMAIN: environment.domain,
     EDGE_ROUTES_DIR: proxyPaths.routesDir,
     EDGE_HAPROXY_CONFIG: proxyConfigFile,
-    EDGE_MASTER_SOCKET: `${proxyPaths.socketDir}/master.sock`,
+    EDGE_MASTER_SOCKET: masterSocket,
     EDGE_LISTEN: `${address}:${edgePort}`,
   };
 }

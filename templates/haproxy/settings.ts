@@ -49,7 +49,6 @@ export const ingressProxyTimeouts: Timeouts = {
  */
 export const httpsClientTimeout = "60s";
 
-/** These are in the slaves' user data, so changing a value replaces every slave. */
 export const slaveProxyTimeouts: Timeouts = {
   connect: "2s",
   check: "1500ms",

@@ -11,8 +11,8 @@ import { build } from "esbuild";
 const tag = "drover-test/volumes-slave";
 const root = join(__dirname, "../../..");
 
-/** Builds the driver's image the way set-up does, and on top of it one with a Docker engine. */
-async function buildSlaveImage(): Promise<void> {
+/** Builds the driver's image the way set-up does, and one with only its tools. Returns the driver's tag. */
+export async function buildDriverImage(): Promise<string> {
   const context = await mkdtemp(join(tmpdir(), "volumes-image-"));
   try {
     await copyFile(process.execPath, join(context, "node"));
@@ -30,10 +30,15 @@ async function buildSlaveImage(): Promise<void> {
       entryPoints: [join(root, "services/volumes/main.ts")],
       ...{ bundle: true, platform: "node", target: "node20", outfile: join(context, "volumes.cjs"), logLevel: "error" },
     });
-    await buildTestImage("volumes", context);
+    return await buildTestImage("volumes", context);
   } finally {
     await rm(context, { recursive: true });
   }
+}
+
+/** Builds an image with the driver and a Docker engine. */
+async function buildSlaveImage(): Promise<void> {
+  await buildDriverImage();
   await docker("build", "--quiet", "--network", "host", "--tag", tag, join(__dirname, "slave"));
 }
 
