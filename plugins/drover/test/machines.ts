@@ -22,7 +22,7 @@ const thirdOctets = {
   tls: 8,
   bench: 9,
   secrets: 10,
-  config: 41,
+  config: 45,
   own: 11,
   cluster: 12,
   reserve: 13,

@@ -11,6 +11,12 @@ export interface Release {
   hasPersistentVolumes: boolean;
   /** Whether an upgrade from it must not fail a single request. */
   upgradesUnderLoad: boolean;
+  /** Whether an upgrade from it keeps every machine, agent and task. */
+  upgradesInPlace: boolean;
+  /** Whether its machines run the Debian release of new ones, so that they can be compared. */
+  hasSameMachines: boolean;
+  /** Whether it refuses to update a state of today's format. */
+  rejectsNewerState: boolean;
   /** Whether its Marathon returned fields that upstream omits: empty ones, `ports`, and `gpus: 0` in pods. */
   returnsSurplusFields: boolean;
   /** Its commands that accept `--json`. */
@@ -26,6 +32,9 @@ export const releases: readonly Release[] = [
     hasInternalAuth: false,
     hasPersistentVolumes: false,
     upgradesUnderLoad: false,
+    upgradesInPlace: false,
+    hasSameMachines: false,
+    rejectsNewerState: false,
     returnsSurplusFields: true,
     jsonCommands: ["status"],
   },
@@ -36,6 +45,9 @@ export const releases: readonly Release[] = [
     hasInternalAuth: true,
     hasPersistentVolumes: true,
     upgradesUnderLoad: true,
+    upgradesInPlace: true,
+    hasSameMachines: false,
+    rejectsNewerState: false,
     returnsSurplusFields: false,
     jsonCommands: ["status", "apps", "jobs", "audit", "verify"],
   },
@@ -46,6 +58,9 @@ export const releases: readonly Release[] = [
     hasInternalAuth: true,
     hasPersistentVolumes: true,
     upgradesUnderLoad: true,
+    upgradesInPlace: true,
+    hasSameMachines: true,
+    rejectsNewerState: true,
     returnsSurplusFields: false,
     jsonCommands: ["status", "apps", "jobs", "audit", "verify"],
   },
