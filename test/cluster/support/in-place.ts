@@ -40,7 +40,7 @@ export async function deployEveryKind(endpoint: PublicEndpoint): Promise<void> {
         {
           containerPath: "/data",
           mode: "RW",
-          external: { name: "blocks", provider: "dvdi", options: { "dvdi/driver": "rexray", "dvdi/size": "1" } },
+          external: { name: "blocks", provider: "dvdi", options: { "dvdi/driver": "rexray" } },
         },
       ],
     },
