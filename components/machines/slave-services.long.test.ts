@@ -6,7 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { loopControl, loopDeviceRule } from "@drover/lib/block-volume";
 import { marathonPort, volumesPort } from "@drover/lib/ports";
-import { buildTestImage } from "@drover/lib/test/image";
+import { buildTestImage, docker } from "@drover/lib/test/image";
 import { Link } from "@drover/lib/test/link";
 import { waitFor } from "@drover/lib/test/wait";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
@@ -276,6 +276,15 @@ describe("haproxy", () => {
     await onlyOneProxy();
   });
 
+  it("leaves one proxy when a rollback to an earlier release's unit interrupts a handover", async () => {
+    await run(`${place(partOf("haproxy", "hangs"))}systemctl daemon-reload; systemctl restart --no-block haproxy`);
+    await waitFor("the new container", async () => (await proxies()).includes("haproxy haproxy:hangs"));
+    await apply({ ...partOf("haproxy"), units: { "haproxy.service": unitWithoutHandover } });
+    expect(await proxies()).toEqual(["haproxy haproxy:1"]);
+    await apply(partOf("haproxy"));
+    await onlyOneProxy();
+  });
+
   it("rejects a broken image or configuration before anything changes", async () => {
     await expect(prepare(partOf("haproxy", "exits"))).rejects.toThrow("the new haproxy failed a trial run");
     await expect(prepare(invalidProxy())).rejects.toThrow("unknown keyword 'unknown-keyword'");
@@ -325,6 +334,14 @@ describe("haproxy", () => {
     const running = await run("docker ps --quiet");
     expect(ids.filter((id) => running.includes(id))).toEqual([]);
     await run("systemctl start haproxy");
+    await served();
+    await onlyOneProxy();
+  });
+
+  it("serves from one container after a reboot", async () => {
+    await openEcho(servicePort);
+    await apply(partOf("haproxy"));
+    await docker("restart", "--time=90", machines.name(1));
     await served();
     await onlyOneProxy();
   });

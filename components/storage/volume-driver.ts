@@ -53,6 +53,3 @@ export const prepareMountFolder = `mkdir -p ${mountFolder} ${pluginFolder}; moun
 
 /** Succeeds once the driver has adopted the mounts of its predecessor, and serves Docker. */
 export const driverListens = `[ -S ${pluginFolder}/rexray.sock ]`;
-
-/** Waits for the driver's socket. The timeout keeps a broken driver from blocking the agent. */
-export const waitForDriver = `timeout 120 sh -c "until ${driverListens}; do sleep 0.2; done"`;

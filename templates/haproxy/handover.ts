@@ -80,21 +80,30 @@ retire() {
   if docker rename "$1" "$name"; then docker kill --signal=USR1 "$name" >/dev/null || true; fi
 }
 
+# Docker may already be removing the container, and frees its name only afterwards.
+remove() {
+  docker rm --force haproxy >/dev/null 2>&1 || true
+  timeout 20 sh -c 'while docker container inspect haproxy >/dev/null 2>&1; do sleep 0.1; done'
+}
+
 # Completes or undoes an interrupted handover. It counts as done once master.sock leads to the new container.
 settle() {
   containers=$(list)
   current=$(field haproxy 2)
   id=$(field haproxy 3)
   if [ -n "$current" ] && [ "$current" != running ]; then
-    docker rm --force haproxy >/dev/null || true
+    remove
     current=
   elif [ -n "$id" ] && [ "$(readlink "$sockets/master.sock")" != "master-$id.sock" ]; then
-    if query "master-$id.sock" 'show info' | grep -q ^Pid; then retire haproxy; else docker rm --force haproxy >/dev/null; fi
+    if query "master-$id.sock" 'show info' | grep -q ^Pid; then retire haproxy; else remove; fi
     current=
   fi
   [ -n "$(field haproxy-previous 2)" ] || return 0
   if [ -n "$current" ]; then retire haproxy-previous; else docker rename haproxy-previous haproxy; current=running; fi
 }
+
+# Only a rollback to a unit without this script sends TERM. That unit would leave haproxy-previous accepting for ever.
+trap 'settle; exit 1' TERM
 
 case $1 in
 begin)
