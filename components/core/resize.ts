@@ -20,7 +20,11 @@ export function coreVersion(
   opts: pulumi.CustomResourceOptions,
 ): CoreVersion {
   const images = (["zookeeper", "mesos"] as const).map((name) => imageOf(name, environment, local));
-  return new CoreVersion("core-version", { images, sharedVolume: environment.sharedVolume.enabled }, opts);
+  return new CoreVersion(
+    "core-version",
+    { images, sharedVolume: environment.sharedVolume.enabled, rotation: environment.rotation },
+    opts,
+  );
 }
 
 /** Orders the steps when core machines are added, removed or upgraded. See docs/design/updates.md. */

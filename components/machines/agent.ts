@@ -38,6 +38,8 @@ export function agentPart(slave: PlannedSlave, environment: Environment, image: 
     MESOS_CONTAINERIZERS: "docker,mesos",
     // Time to pull a large image.
     MESOS_EXECUTOR_REGISTRATION_TIMEOUT: "5mins",
+    // A restarted agent kills the executors that have not reconnected by then. The default, 2 s, fails on a busy slave.
+    MESOS_EXECUTOR_REREGISTRATION_TIMEOUT: "5secs",
     // At start, Docker waits 15 s for the volume driver for each exited container with a volume.
     MESOS_DOCKER_REMOVE_DELAY: "1mins",
     MESOS_RESOURCES: mesosResources(environment.slave),

@@ -153,7 +153,7 @@ async function startTask(): Promise<string> {
 }
 
 beforeAll(async () => {
-  machines = await Machines.make("bench");
+  machines = await Machines.make("services");
   host = machines.subnet.replace("0/24", "1");
   await machines.boot(1, {}, [`--device=${loopControl}`, `--device-cgroup-rule=${loopDeviceRule}`]);
   const images = {

@@ -6,7 +6,7 @@ import { renderContainerUnit } from "../../templates/cloud-init/unit";
 import { proxyHandover } from "../../templates/haproxy/handover";
 import { HEALTH_PATH, proxyCpus, proxyMemoryMb } from "../../templates/haproxy/settings";
 import { renderSlaveProxy } from "../../templates/haproxy/slave-proxy";
-import { type ConfigPart, restart } from "../../templates/machine/config";
+import { type ConfigPart, httpCheck, restart } from "../../templates/machine/config";
 import { slaveAuth } from "../auth/machines";
 import { confinedOptions } from "../confinement";
 import {
@@ -169,10 +169,4 @@ function limitsOf(environment: Environment, service: ServiceName, memoryMb: numb
     memoryMb: environment.limits[service]?.memoryMb ?? memoryMb,
     cpus: environment.limits[service]?.cpus ?? cpus,
   };
-}
-
-/** A shell command that requests a path with bash, because a machine may have no curl. */
-function httpCheck(address: string, port: number, path: string, status: string): string {
-  const request = `exec 3<>/dev/tcp/${address}/${port} && printf "GET ${path} HTTP/1.0\\r\\n\\r\\n" >&3`;
-  return `timeout 3 bash -c '${request} && read -r _ status _ <&3 && [ "$status" = ${status} ]' 2>/dev/null`;
 }

@@ -101,6 +101,8 @@ export function slaveGate(
 
   return {
     async before(plan) {
+      // A volume driver that starts without ZooKeeper stops its tasks. An elected master shows that ZooKeeper works.
+      if (plan.actions.some(({ unit }) => unit === "volumes.service")) await mesos.agentOf(slave);
       if (!needsDrain(plan)) return;
       staysDrained = !plan.isDrained && (await mesos.agentOf(slave))?.isDeactivated === true;
       await assertNotLastActiveSlave(mesos, slave, slaves);

@@ -100,8 +100,8 @@ export const configFolder = "/var/lib/drover/config";
 /** The files that core services mount. They are on the containers' disk, which outlives a machine on Docker. */
 export const mountedFolder = "/var/lib/docker/drover-files";
 
-/** A `check` that requests a path with bash, because a machine may have no curl. @param statuses such as "200|503" */
-export function httpCheck(address: string, port: number, path: string, statuses: string): string {
+/** A `check` that requests a path with bash, because a machine may have no curl. */
+export function httpCheck(address: string, port: number, path: string, status: string): string {
   const request = `exec 3<>/dev/tcp/${address}/${port} && printf "GET ${path} HTTP/1.0\\r\\n\\r\\n" >&3`;
-  return `timeout 3 bash -c '${request} && read -r _ status _ <&3 && [[ $status =~ ^(${statuses})$ ]]'`;
+  return `timeout 3 bash -c '${request} && read -r _ status _ <&3 && [ "$status" = ${status} ]' 2>/dev/null`;
 }

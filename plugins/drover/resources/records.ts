@@ -8,6 +8,8 @@ export interface CoreVersionInputs {
   images: string[];
   /** Whether there is a shared volume. Agents wait for it, so it must exist before they are restarted. */
   sharedVolume?: boolean;
+  /** A rotation restarts ZooKeeper, and a volume driver that starts without ZooKeeper stops its tasks. */
+  rotation?: number;
 }
 
 export interface CoreVersionOutputs {
@@ -17,7 +19,8 @@ export interface CoreVersionOutputs {
 
 /** Lets the program distinguish an upgrade from a first start. */
 export const coreVersion: ResourceHandler<CoreVersionInputs, CoreVersionOutputs> = {
-  changed: (olds, news) => String(olds.images) !== String(news.images) || olds.sharedVolume !== news.sharedVolume,
+  changed: (olds, news) =>
+    String([olds.images, olds.sharedVolume, olds.rotation]) !== String([news.images, news.sharedVolume, news.rotation]),
   create: async () => ({ upgrades: 0 }),
   update: async ({ upgrades }) => ({ upgrades: upgrades + 1 }),
 };

@@ -23,6 +23,7 @@ const thirdOctets = {
   bench: 9,
   secrets: 10,
   config: 45,
+  services: 46,
   own: 11,
   cluster: 12,
   reserve: 13,

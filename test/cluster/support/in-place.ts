@@ -59,6 +59,7 @@ export async function deployEveryKind(endpoint: PublicEndpoint): Promise<void> {
     containers: ["one", "two"].map((name) => ({
       name,
       resources: small,
+      image: { kind: "DOCKER", id: "nginx:latest" },
       exec: { command: { shell: "exec sleep infinity" } },
     })),
   });
