@@ -32,10 +32,10 @@ beforeAll(async () => {
   connections = await Promise.all(cluster.slaves().map((slave) => OpenConnection.to(cluster.machine(slave).address)));
   before = await placement(cluster.frontDoor);
 });
-afterAll(async () => {
+afterAll(() => {
   for (const connection of connections ?? []) connection.close();
   writeFileSync(configFile(stack), config);
-  await images?.restore();
+  images?.restore();
 });
 
 async function expectNothingInterrupted(load: Load): Promise<void> {

@@ -39,3 +39,11 @@ export async function runningContainers(stack: string): Promise<Record<string, C
   });
   return Object.fromEntries(found.sort(([a], [b]) => a.localeCompare(b)));
 }
+
+/** Starts the tags of the images that tests build on top of Drover's. */
+export const derivedTag = "eeeeeeee";
+
+export async function removeDerivedImages(): Promise<void> {
+  const images = lines(await docker("image", "ls", "--format", "{{.Repository}}:{{.Tag}}", `drover/*:${derivedTag}*`));
+  if (images.length > 0) await docker("image", "rm", ...images);
+}

@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { exec } from "../../../cli/host/exec";
 import { imagesFile } from "../../../cli/host/paths";
 import type { LocalSetUp } from "../../../components/local-setup";
-import { docker } from "./engine";
+import { derivedTag, docker } from "./engine";
 import type { PublicEndpoint } from "./public-endpoint";
 import { ensure, until } from "./until";
 
@@ -155,7 +155,7 @@ docker image ls --format 'image {{.Repository}}:{{.Tag}} {{.ID}}' | grep -E '^im
 /** Gives plain `pulumi up` other images, as set-up does after a new release. */
 export class ImageEdits {
   private readonly original = readFileSync(imagesFile, "utf8");
-  private readonly built: string[] = [];
+  private built = 0;
 
   get current(): LocalSetUp["images"] {
     return (JSON.parse(readFileSync(imagesFile, "utf8")) as LocalSetUp).images;
@@ -165,9 +165,8 @@ export class ImageEdits {
   async derive(name: string, command: string): Promise<string> {
     const base = this.current[name] ?? "";
     const user = (await docker("image", "inspect", "--format", "{{.Config.User}}", base)).trim() || "root";
-    const reference = `drover/${name}:${String(this.built.length).padStart(12, "e")}`;
+    const reference = `drover/${name}:${derivedTag}${String(this.built++).padStart(4, "0")}`;
     const input = `FROM ${base}\nUSER root\nRUN ${command}\nUSER ${user}\n`;
-    this.built.push(reference);
     await exec("docker", ["build", "--quiet", "--force-rm", "--network=none", "--tag", reference, "-"], {
       input,
       timeoutMs: 120_000,
@@ -179,8 +178,8 @@ export class ImageEdits {
     writeFileSync(imagesFile, JSON.stringify({ ...JSON.parse(this.original), images: { ...this.current, ...images } }));
   }
 
-  async restore(): Promise<void> {
+  /** The images stay, because deleting the cluster needs them. */
+  restore(): void {
     writeFileSync(imagesFile, this.original);
-    if (this.built.length > 0) await docker("image", "rm", "--force", ...this.built);
   }
 }

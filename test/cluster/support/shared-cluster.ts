@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { stateDir } from "../../../cli/host/paths";
 import { configFile } from "../../../cli/pulumi/stack";
 import { npm, succeeded } from "./cli";
+import { removeDerivedImages } from "./engine";
 import { environmentFile, stack } from "./environment";
 
 /** With `DROVER_TEST_KEEP=1` the cluster is reused and kept. An environment named by `DROVER_TEST_ENV` is the caller's. */
@@ -20,5 +21,6 @@ export async function resetCluster(internalAuth = process.env.DROVER_TEST_INTERN
   const salt = exists ? (/^encryptionsalt: .*\n/m.exec(readFileSync(file, "utf8"))?.[0] ?? "") : "";
   writeFileSync(file, salt + environmentFile(internalAuth));
   if (exists) await succeeded(npm("down", [stack, "--yes"], { timeoutSeconds: 540 }));
+  await removeDerivedImages();
   rmSync(unfinishedMarker, { force: true });
 }
