@@ -65,9 +65,25 @@ export interface InstanceVolumes {
   persistenceIds: string[];
   /**
    * `idle`: kept for the app's next task. `unknown`: belongs to no app, and is kept until it is released.
-   * `releasing`: will be destroyed when its agent offers it.
+   * `releasing`: will be destroyed when its agent offers it. `moving`: the target of a running move.
+   * `moved`: the source of a move, kept until the task serves on the target.
    */
-  status: "in-use" | "idle" | "unknown" | "releasing";
+  status: "in-use" | "idle" | "unknown" | "releasing" | "moving" | "moved";
+}
+
+/** A move of an instance's persistent volumes, as `/v2/volume-moves` reports it. */
+export interface VolumeMove {
+  /** The instance's id after the move. */
+  id: string;
+  instanceId: string;
+  /** The instance's current or last task. */
+  taskId: string;
+  /** The data can be copied in the state `stopped`. */
+  state: "reserving" | "reserved" | "stopping" | "stopped";
+  /** Why offers did not fit. */
+  declined: RejectReason[];
+  /** The new volumes, in the order of the instance's. */
+  target?: { host: string; role: string; volumes: { containerPath: string; persistenceId: string }[] };
 }
 
 export interface TaskFailure {

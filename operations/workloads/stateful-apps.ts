@@ -50,7 +50,8 @@ export function assertMayDelete(apps: readonly Member[], operation: Operation | 
 export async function releaseVolumes(marathon: MarathonClient, apps: readonly Member[]): Promise<void> {
   if (apps.length === 0) return;
   for (const { instanceId, appId, status } of (await marathon.persistentVolumes()) ?? []) {
-    if (status === "releasing" || !apps.some(({ id }) => id === appId)) continue;
+    // The copies of a move are destroyed with their instance.
+    if (["releasing", "moving", "moved"].includes(status) || !apps.some(({ id }) => id === appId)) continue;
     if (status === "unknown") await marathon.releasePersistentVolume(instanceId);
     else await marathon.call("DELETE", `/v2/apps${appId}/tasks/${instanceId}`, { query: { wipe: "true" } });
   }

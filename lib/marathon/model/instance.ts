@@ -30,6 +30,25 @@ export interface ReservedVolume {
   uuid: string;
 }
 
+/** The reservation to which an instance's volumes are copied. */
+export interface MoveTarget extends AgentProperties {
+  agentId: string;
+  role: string;
+  hostPorts: (number | null)[];
+  volumes: ReservedVolume[];
+}
+
+/** A move of an instance's volumes to another agent, until it is committed. */
+export interface Move {
+  /** Also the instance id that the target is reserved for. */
+  id: string;
+  /** The hosts that may become the target. */
+  hosts: string[];
+  target?: MoveTarget;
+  /** Set once the client has requested the stop. No task is launched on the instance from then on. */
+  hold?: { hadTask: boolean };
+}
+
 /** `RESERVED`: the task has exited, and its volumes stay on the agent for the next task. */
 export type InstanceState = TaskState | "RESERVED";
 
@@ -65,6 +84,9 @@ export interface Instance extends AgentProperties {
   volumes?: ReservedVolume[];
   /** Destroy the volumes once the task has exited. */
   wipe?: boolean;
+  move?: Move;
+  /** The instances that the volumes were copied from. Theirs are kept until this one's task serves. */
+  movedFrom?: { id: string; role: string }[];
 }
 
 export function taskIdsOf({ taskId, containers }: Instance): string[] {

@@ -24,6 +24,7 @@ import { addSecretRoutes } from "./secret-routes";
 import { Standby } from "./standby";
 import { addSystemRoutes } from "./system-routes";
 import { addTaskRoutes } from "./task-routes";
+import { addVolumeMoveRoutes } from "./volume-move-routes";
 
 export interface ApiOptions {
   settings: Settings;
@@ -106,6 +107,7 @@ function leaderRouter({ settings, address, leadership, log, abdicate }: ApiOptio
   addQueueRoutes(router, leaderOf);
   addLeavingAgentRoutes(router, leaderOf);
   addPersistentVolumeRoutes(router, leaderOf);
+  addVolumeMoveRoutes(router, leaderOf);
   addSecretRoutes(router, rules);
   addSystemRoutes(router, { leaderOf, settings, address, abdicate });
   return router;

@@ -16,7 +16,7 @@ export function addPersistentVolumeRoutes(router: Router, leaderOf: () => Leader
 }
 
 /** The volumes of Marathon's instances, also on unreachable agents, and those that only Mesos knows. */
-async function listVolumes({ framework, instances, releases }: Leader): Promise<InstanceVolumes[]> {
+async function listVolumes({ framework, instances, releases, moves }: Leader): Promise<InstanceVolumes[]> {
   const agents = await framework.agents().catch((error: Error) => {
     throw new ApiError(503, `cannot list persistent volumes: the query to the Mesos master failed: ${error.message}`);
   });
@@ -33,7 +33,7 @@ async function listVolumes({ framework, instances, releases }: Leader): Promise<
       .filter(({ instanceId, persistenceIds }) => persistenceIds.length > 0 && !instances.get(instanceId))
       .map(({ instanceId, role, persistenceIds }): InstanceVolumes => {
         const appId = ownerOf(taskIdOf(instanceId)).runSpecId;
-        const status = releases.has(instanceId) ? "releasing" : "unknown";
+        const status = releases.has(instanceId) ? "releasing" : (moves.statusOf(instanceId) ?? "unknown");
         return { instanceId, appId, role, agentId, host, attributes, persistenceIds, status };
       }),
   );
@@ -49,6 +49,12 @@ async function releaseVolumes(leader: Leader, id: string): Promise<InstanceVolum
     throw new ApiError(
       409,
       `The volumes of ${id} belong to the app ${found.appId}. To destroy them, send DELETE /v2/apps${found.appId}/tasks/${id}?wipe=true.`,
+    );
+  }
+  if (found.status === "moving") {
+    throw new ApiError(
+      409,
+      `The volumes of ${id} are the target of a move. To cancel it, send DELETE /v2/volume-moves/${id}.`,
     );
   }
   await leader.releases.request({ id, role: found.role });

@@ -41,7 +41,7 @@ export class AppController {
   }
 
   private advance(): void {
-    const { state, instances, queue, interest, releases, volumeLocks } = this.context;
+    const { state, instances, queue, interest, releases, volumeLocks, moves } = this.context;
     for (const deployment of [...state.deployments.values()]) this.step(deployment);
     for (const id of new Set([...state.root.specs.keys(), ...instances.appIds()])) {
       const [deployment] = state.deploymentsOf(id);
@@ -55,7 +55,11 @@ export class AppController {
       if (holder) this.stopIfGivingUpVolume(holder, app);
       else ready.push(app.id);
     }
-    interest.update([...ready, ...releases.pending()], state.deployments.size > 0);
+    // Only an offer shows that the agent of an unreachable task has returned under a new id.
+    const stranded = instances
+      .all()
+      .flatMap((each) => (each.volumes && each.state === "TASK_UNREACHABLE" ? each.id : []));
+    interest.update([...ready, ...releases.pending(), ...moves.waiting(), ...stranded], state.deployments.size > 0);
   }
 
   /** Stops a task early if a later deployment step would free its volume, because that step may depend on `waiting`. */

@@ -17,6 +17,7 @@ import type { LaunchQueue } from "./launch-queue";
 import type { LeavingAgents } from "./leaving-agents";
 import type { ReleaseList } from "./release-list";
 import type { VolumeLocks } from "./volume-locks";
+import type { VolumeMoves } from "./volume-moves";
 
 /** The leader's components. They reference each other through this, but only after all are constructed. */
 export interface LeaderContext {
@@ -33,6 +34,7 @@ export interface LeaderContext {
   readonly releases: ReleaseList;
   readonly leaving: LeavingAgents;
   readonly volumeLocks: VolumeLocks;
+  readonly moves: VolumeMoves;
   readonly health: HealthMonitor;
   readonly readiness: ReadinessMonitor;
   readonly killer: KillService;

@@ -14,7 +14,7 @@ import type { TaskStatus } from "@drover/lib/mesos/types";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
 import { type StoredFailure, withFailure } from "./failure-history";
-import { hasEmptyVolumes, reservedAfter } from "./reservations";
+import { copiesOf, hasEmptyVolumes, reservedAfter } from "./reservations";
 import { exitOf, failureStates } from "./task-failure";
 import { isDueForExpunge } from "./timeouts";
 
@@ -114,6 +114,18 @@ export class InstanceTracker {
     await this.end(instance, { task_id: { value: taskId }, agent_id: { value: agentId }, state: "TASK_LOST", message });
   }
 
+  /**
+   * Notes that an instance's volumes are offered under another agent id. An agent that registers anew keeps its volumes,
+   * but not its tasks, and Mesos never reports the end of those that were unreachable.
+   */
+  async followAgent(instance: Instance, agentId: string): Promise<void> {
+    const followed = { ...instance, agentId };
+    if (instance.state === "TASK_UNREACHABLE") return this.expunge(followed, "its agent registered under a new id");
+    if (instance.state !== "RESERVED") return;
+    this.context.instances.put(followed);
+    await this.context.store.saveInstance(followed);
+  }
+
   /** Forgets an instance that only holds volumes. They are destroyed only if it has `wipe` or a release request. */
   async removeReserved(instance: Instance): Promise<void> {
     const { instances, store } = this.context;
@@ -127,9 +139,11 @@ export class InstanceTracker {
   private async releaseOrKeepVolumes(instance: Instance, areEmpty = false): Promise<void> {
     const { releases, state } = this.context;
     const { id, appId, host, volumes, wipe } = instance;
-    if (volumes === undefined || releases.has(id)) return;
-    if (wipe || areEmpty) await releases.request(instance);
-    else if (!state.root.specs.has(appId))
+    if (volumes === undefined) return;
+    if (wipe || areEmpty || releases.has(id)) {
+      const doomed = [instance, ...copiesOf(instance)].filter((each) => !releases.has(each.id));
+      await Promise.all(doomed.map((each) => releases.request(each)));
+    } else if (!state.root.specs.has(appId))
       releases.reportKept(
         id,
         host,

@@ -22,7 +22,9 @@ import { LaunchQueue } from "./launch-queue";
 import { LeavingAgents } from "./leaving-agents";
 import { OfferMatcher } from "./offer-matcher";
 import { ReleaseList } from "./release-list";
+import { copiesOf } from "./reservations";
 import { VolumeLocks } from "./volume-locks";
+import { VolumeMoves } from "./volume-moves";
 import { Watchdog } from "./watchdog";
 
 export interface LeaderOptions {
@@ -50,6 +52,7 @@ export class Leader implements LeaderContext {
   readonly releases: ReleaseList = new ReleaseList(this);
   readonly leaving = new LeavingAgents();
   readonly volumeLocks: VolumeLocks = new VolumeLocks(this);
+  readonly moves: VolumeMoves = new VolumeMoves(this);
   readonly health: HealthMonitor = new HealthMonitor(new HealthReactions(this));
   readonly readiness = new ReadinessMonitor(() => this.controller.advanceSoon());
   readonly killer: KillService;
@@ -82,7 +85,11 @@ export class Leader implements LeaderContext {
     this.framework = new Framework({
       ...options,
       ...(stored.frameworkId ? { frameworkId: stored.frameworkId } : {}),
-      roles: [...stored.root.specs.values(), ...stored.instances, ...stored.releases].map(({ role }) => role),
+      roles: [
+        ...stored.root.specs.values(),
+        ...stored.instances.flatMap((instance) => [instance, ...copiesOf(instance)]),
+        ...stored.releases,
+      ].map(({ role }) => role),
       listener: {
         onSubscribed: (id) => this.onSubscribed(id),
         onEvent: (event) => this.onEvent(event),
@@ -123,6 +130,7 @@ export class Leader implements LeaderContext {
     const { log } = this;
     this.releases.restore(stored.releases);
     this.tracker.restore(stored.instances, stored.failures);
+    this.moves.restore();
     this.deployments.resume(stored.deployments);
     this.watch(this.deployments.keepVolumesOf([...stored.root.specs.keys()]));
     const { instances, deployments, lostDeployments } = stored;

@@ -26,7 +26,7 @@ export class LeavingAgents {
     return this.untilMs.size < before;
   }
 
-  /** Whether the instance must be replaced elsewhere. Instances with persistent volumes cannot move. */
+  /** Whether the instance must be replaced elsewhere. One with persistent volumes needs a copy of its data instead. */
   mustMove({ agentId, volumes }: Pick<Instance, "agentId" | "volumes">, nowMs = Date.now()): boolean {
     return volumes === undefined && (this.untilMs.get(agentId) ?? 0) >= nowMs;
   }

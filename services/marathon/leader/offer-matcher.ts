@@ -4,12 +4,13 @@ import { isResident } from "@drover/lib/marathon/model/residency";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { Offer, Operation } from "@drover/lib/mesos/types";
-import { release, reservationsIn } from "../placement/reservation";
+import { release, reservationsIn, reservedFor } from "../placement/reservation";
 import { agentOf } from "../placement/resource-matcher";
 import { type Candidate, lessLoadedThan, rankCandidates, zoneOf } from "../placement/spreading";
 import type { LeaderContext } from "./context";
 import { ExpectedAgents } from "./expected-agents";
 import { type Launch, type LaunchRules, launchOn, type Siblings } from "./launch";
+import type { TargetOffer } from "./volume-moves";
 
 /** How long offers are declined for while deployments are running. */
 const busyRefuseMs = 1_000;
@@ -21,8 +22,7 @@ const spreadWaitMs = busyRefuseMs + 500;
 const fallbackRefuseMs = 250;
 
 /** An offer during a matching round. */
-interface OpenOffer extends Candidate {
-  offer: Offer;
+interface OpenOffer extends TargetOffer {
   launches: Launch[];
   /** An instance fits, but is waiting for another agent's offer. */
   isFallback?: true;
@@ -37,7 +37,7 @@ export class OfferMatcher {
 
   /** Matches a batch of offers together, so that instances are spread over them. */
   onOffers(offers: readonly Offer[]): void {
-    const { queue, instances, leaving, watch } = this.context;
+    const { queue, instances, leaving, moves, watch } = this.context;
     queue.beginRound();
     if (this.isFirstRound) for (const instance of instances.all()) this.agents.add(instance);
     this.isFirstRound = false;
@@ -46,9 +46,25 @@ export class OfferMatcher {
       this.agents.add(agentOf(offer));
     }
     const rules = this.rules();
-    const open = offers.map((offer) => ({ offer, agent: agentOf(offer), left: offer.resources, launches: [] }));
-    if (rules) for (const spec of queue.ready(Date.now())) this.place(spec, open, rules);
+    const open = offers.map(
+      (offer): OpenOffer => ({ offer, agent: agentOf(offer), left: offer.resources, launches: [], reservations: [] }),
+    );
+    if (rules) {
+      for (const offer of offers) this.followAgent(offer, rules.owner.frameworkId);
+      moves.reserveTargets(open, rules);
+      for (const spec of queue.ready(Date.now())) this.place(spec, open, rules);
+    }
     for (const each of open) watch(this.respond(each, rules));
+  }
+
+  /** Updates the instances whose volumes a new agent offers. */
+  private followAgent({ resources, agent_id }: Offer, frameworkId: string): void {
+    const { instances, tracker, watch } = this.context;
+    for (const { instanceId } of reservationsIn(resources, frameworkId)) {
+      const instance = instances.get(instanceId);
+      if (instance && instance.agentId !== agent_id.value && reservedFor(instance, resources))
+        watch(tracker.followAgent(instance, agent_id.value));
+    }
   }
 
   /** Assigns each pending instance of an app or pod to its best offer. */
@@ -129,9 +145,13 @@ export class OfferMatcher {
   }
 
   /** Stores the instances before launching them, so that a new leader knows every task. */
-  private async respond({ offer, launches, isFallback }: OpenOffer, rules: LaunchRules | undefined): Promise<void> {
+  private async respond(
+    { offer, launches, reservations, isFallback }: OpenOffer,
+    rules: LaunchRules | undefined,
+  ): Promise<void> {
     const { tracker, instances, framework, log } = this.context;
     await Promise.all(launches.map(({ instance }) => tracker.launch(instance)));
+    const targets = await Promise.all(reservations);
     // Mesos reports a task that was killed before its launch as gone, so it would overlap with its replacement.
     const wanted = launches.filter(({ instance }) => {
       const current = instances.withTask(instance.taskId);
@@ -139,6 +159,7 @@ export class OfferMatcher {
     });
     const operations = [
       ...(rules ? this.releasesIn(offer, rules.owner.frameworkId) : []),
+      ...targets.flat(),
       ...mergeLaunches(wanted.flatMap((launch) => launch.operations)),
     ];
     const refuseMs = isFallback ? fallbackRefuseMs : this.refuseMs();
@@ -158,7 +179,12 @@ export class OfferMatcher {
     // Tasks that are being killed pass their volumes to their replacements.
     const leaving = siblings.filter(({ goal, wipe }) => goal === "stop" && !wipe);
     const previousInstance = this.context.queue.reusableInstanceOf(spec);
-    return { alike, reserved, mayReserve: wanted > reserved.length + leaving.length, previousInstance };
+    // A moving instance keeps its place, which an idle one with older data would otherwise take.
+    const awaited = siblings.filter(
+      (each) => (reserved.includes(each) || leaving.includes(each)) && (each.move?.hold?.hadTask || each.movedFrom),
+    );
+    const usable = reserved.filter((each) => !each.move?.hold && (wanted > awaited.length || awaited.includes(each)));
+    return { alike, reserved: usable, mayReserve: wanted > reserved.length + leaving.length, previousInstance };
   }
 
   /** Undefined before the master has given this framework an id. */
@@ -190,12 +216,12 @@ export class OfferMatcher {
 
   /** Releases the reservations of instances that no longer exist. Volumes are destroyed only on request. */
   private releasesIn(offer: Offer, frameworkId: string): Operation[] {
-    const { instances, releases, log } = this.context;
+    const { instances, releases, moves, log } = this.context;
     return reservationsIn(offer.resources, frameworkId).flatMap(({ instanceId, persistenceIds }) => {
       if (instances.get(instanceId)) return [];
       if (releases.has(instanceId)) releases.sent(instanceId);
       else if (persistenceIds.length > 0) {
-        releases.reportKept(instanceId, offer.hostname, persistenceIds);
+        if (!moves.statusOf(instanceId)) releases.reportKept(instanceId, offer.hostname, persistenceIds);
         return [];
       }
       log.info({ instanceId, host: offer.hostname, persistenceIds }, "releasing a reservation");

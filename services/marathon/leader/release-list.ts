@@ -2,9 +2,6 @@ import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { ReleaseRequest } from "../state/store";
 import type { LeaderContext } from "./context";
 
-/** How long Marathon requests offers for a release. An unreachable agent may never offer its volumes again. */
-const offerWaitMs = 60_000;
-
 /** How long a request stays valid while its agent does not offer the volumes. */
 const validMs = 30 * 24 * 3_600_000;
 
@@ -13,7 +10,7 @@ const repeatMs = 3_600_000;
 
 /** The instances whose persistent volumes a user has asked to destroy. Marathon destroys no others. */
 export class ReleaseList {
-  private readonly requests = new Map<string, { expiresAtMs: number; needsOffersUntilMs: number }>();
+  private readonly requests = new Map<string, { expiresAtMs: number; isSent: boolean }>();
   private readonly reported = new Set<string>();
 
   constructor(private readonly context: Pick<LeaderContext, "store" | "log" | "watch" | "instances">) {}
@@ -41,17 +38,16 @@ export class ReleaseList {
 
   /** The operations that destroy the volumes are being sent to Mesos. */
   sent(instanceId: string): void {
-    this.requests.set(instanceId, { expiresAtMs: Date.now() + repeatMs, needsOffersUntilMs: 0 });
+    this.requests.set(instanceId, { expiresAtMs: Date.now() + repeatMs, isSent: true });
     this.context.watch(this.context.store.removeRelease(instanceId));
   }
 
-  /** The instances whose volumes need an offer now. Also drops expired requests. */
+  /** The instances whose volumes need an offer, however long their agent is away. Also drops expired requests. */
   pending(nowMs = Date.now()): string[] {
     const pending: string[] = [];
     for (const [id, request] of this.requests) {
       if (request.expiresAtMs < nowMs) this.context.watch(this.cancel(id));
-      else if (this.context.instances.get(id)) request.needsOffersUntilMs = nowMs + offerWaitMs;
-      else if (request.needsOffersUntilMs >= nowMs) pending.push(id);
+      else if (!request.isSent && !this.context.instances.get(id)) pending.push(id);
     }
     return pending;
   }
@@ -68,6 +64,6 @@ export class ReleaseList {
 
   private remember({ instanceId, requestedAt }: ReleaseRequest): void {
     const expiresAtMs = Date.parse(requestedAt) + validMs;
-    this.requests.set(instanceId, { expiresAtMs, needsOffersUntilMs: Date.now() + offerWaitMs });
+    this.requests.set(instanceId, { expiresAtMs, isSent: false });
   }
 }

@@ -22,6 +22,11 @@ export function hasEmptyVolumes(instance: Instance, state: TaskState): boolean {
   return hasNeverRun(instance) && (state === "TASK_ERROR" || state === "TASK_DROPPED");
 }
 
+/** The other reservations that hold an instance's data: the target of its move, and the sources of earlier ones. */
+export function copiesOf({ move, movedFrom = [] }: Instance): Pick<Instance, "id" | "role">[] {
+  return move?.target ? [...movedFrom, { id: move.id, role: move.target.role }] : movedFrom;
+}
+
 function hasNeverRun({ taskId, startedAt }: Instance): boolean {
   return launchOf(taskId) === 1 && startedAt === undefined;
 }

@@ -20,8 +20,9 @@ export class Watchdog {
   }
 
   private tick(nowMs: number): void {
-    const { instances, killer, queue, controller, leaving } = this.context;
+    const { instances, killer, queue, controller, leaving, moves } = this.context;
     killer.send(nowMs);
+    moves.tick(nowMs);
     if (leaving.expire(nowMs)) controller.advanceSoon();
     let hasUnreachable = false;
     for (const instance of instances.all()) {

@@ -28,7 +28,7 @@ export class SimulatedMesos {
   /** Called before a task is added. */
   onLaunch: (task: SimulatedTask) => void = () => {};
   driver: SchedulerDriver | undefined;
-  /** What was reserved for the first task of each resident instance. */
+  /** The volumes of each resident instance. */
   reservations: { agentId: string; resources: Resource[] }[] = [];
 
   get volumeIds(): string[] {
@@ -100,17 +100,17 @@ export class SchedulerDriver {
     this.mesos.driver = undefined;
   }
 
-  async accept(_offers: Value[], operations: Operation[]): Promise<void> {
+  async accept([offer]: Value[], operations: Operation[]): Promise<void> {
     const { mesos } = this;
     const destroyed = operations.flatMap((each) => (each.type === "DESTROY" ? volumeIdsIn(each.destroy.volumes) : []));
-    const created = operations.flatMap((each) => (each.type === "CREATE" ? volumeIdsIn(each.create.volumes) : []));
     mesos.reservations = mesos.reservations.filter(
       ({ resources }) => !destroyed.includes(volumeIdsIn(resources)[0] ?? ""),
     );
+    for (const each of operations)
+      if (each.type === "CREATE")
+        mesos.reservations.push({ agentId: offer?.value ?? "", resources: each.create.volumes });
     for (const info of operations.flatMap((each) => (each.type === "LAUNCH" ? each.launch.task_infos : []))) {
       const task: SimulatedTask = { id: info.task_id.value, agentId: info.agent_id.value, info, state: "TASK_STAGING" };
-      if (created.includes(volumeIdsIn(info.resources)[0] ?? ""))
-        mesos.reservations.push({ agentId: task.agentId, resources: info.resources ?? [] });
       mesos.onLaunch(task);
       mesos.tasks.push(task);
     }

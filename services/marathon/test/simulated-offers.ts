@@ -27,6 +27,7 @@ export class SimulatedOffers {
     settings: readSettings({ MARATHON_MASTER: "m" }).settings,
     log: createLogger("marathon", "silent"),
     volumeLocks: { holderFor: () => undefined },
+    moves: { reserveTargets() {} },
     state: { deployments: new Map() },
     tracker: { launch: async (instance: Instance) => this.instances.put(instance) },
     framework: { id: "f", accept: async () => {}, decline: async (_: Offer, ms: number) => (this.declinedMs = ms) },
