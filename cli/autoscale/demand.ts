@@ -10,19 +10,16 @@ interface MesosState {
 }
 
 /**
- * How many slaves must stay. Slaves are removed from the end, and never with persistent volumes. While any slave is
- * drained or unreachable all stay: its volumes are unknown, and the others may be the only working ones.
+ * How many slaves must stay. While any slave is drained or unreachable all stay: its volumes cannot move, and the others
+ * may be the only working ones.
  */
 async function minimumSlaveCount({ name, outputs, link }: Cluster, slaves: readonly Member[]): Promise<number> {
   const mesos = new MesosOperator(link.dial, coreTargets(name, outputs));
   const active = await mesos.activeAgents();
   const out = slaves.filter(({ address }) => !active.has(address)).map(({ hostname }) => hostname);
-  if (out.length > 0) {
-    say(`${name}: not scaling in while slaves are inactive: ${out.join(", ")}`);
-    return slaves.length;
-  }
-  const withVolumes = await mesos.withVolumes();
-  return slaves.findLastIndex(({ address }) => withVolumes.has(address)) + 1;
+  if (out.length === 0) return 0;
+  say(`${name}: not scaling in while slaves are inactive: ${out.join(", ")}`);
+  return slaves.length;
 }
 
 /** Measures what the slaves offer, what tasks use and what Marathon waits for. */

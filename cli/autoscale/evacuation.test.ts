@@ -23,8 +23,8 @@ const volumeOn = (host: string) => async () => [{ persistenceIds: ["db#data#1"],
 
 it("keeps a slave that is switched off and has a suspended app's volume", async () => {
   const evacuation = evacuationWith(volumeOn(slave.address));
-  const problem = 'slave-001 has the persistent volume "data" of app /db (db#data#1)';
-  expect(await evacuation.problems()).toEqual([problem]);
+  const problem = '"data" of app /db (db#data#1) cannot move: slave-001 is unreachable';
+  expect(await evacuation.problems()).toEqual([expect.stringContaining(problem)]);
   await expect(evacuation.run(0)).rejects.toThrow(problem);
 });
 

@@ -1,27 +1,24 @@
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
-import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import { poll } from "@drover/lib/poll";
 import { MesosOperator } from "../../operations/drain/mesos-operator";
 import { moveApps, tasksOn } from "../../operations/drain/tasks";
 import { describeVolume, readVolumeInventory, volumesOnSlave } from "../../operations/drain/volume-inventory";
-import { type AgentEntry, strandedWorkloads, type Workload, workloadsOf } from "../../operations/placement/relocation";
+import {
+  type AgentEntry,
+  describeReasons,
+  residentWorkloads,
+  strandedWorkloads,
+  type Workload,
+  workloadsOf,
+} from "../../operations/placement/relocation";
 import type { Member } from "../../operations/ready/checks";
+import { evacuateVolumes, obstacleToMoving } from "../../operations/volumes/evacuate";
 import type { Cluster } from "../cluster/cluster";
+import { moveContext } from "../cluster/move-volumes";
 import { coreTargets } from "../cluster/ssh-targets";
 import { say } from "../terminal/progress";
 
-/** Completes "no other slave …". */
-const lacking: Partial<Record<RejectReason, string>> = {
-  UnfulfilledRole: "offers resources to its role",
-  UnfulfilledConstraint: "meets its constraints",
-  InsufficientCpus: "has enough free CPUs",
-  InsufficientMemory: "has enough free memory",
-  InsufficientDisk: "has enough free disk",
-  InsufficientGpus: "has enough free GPUs",
-  InsufficientPorts: "has its ports free",
-};
-
-/** Empties slaves before a scale-in. Unlike a drain it never kills a task, and it can be undone. */
+/** Empties slaves before a scale-in. Unlike a drain it kills no task that cannot move, and it can be undone. */
 export class Evacuation {
   private readonly mesos: MesosOperator;
   private readonly addresses: ReadonlySet<string>;
@@ -45,26 +42,27 @@ export class Evacuation {
       readVolumeInventory(this.mesos, this.cluster.marathon),
     ]);
     // Of all slaves: one that is switched off is not present, and still has its volumes.
-    const volumes = this.slaves.flatMap((slave) =>
-      volumesOnSlave(inventory, slave).map(
-        (volume) => `${slave.hostname} has the persistent volume ${describeVolume(volume)}`,
-      ),
-    );
+    const volumes = this.slaves.flatMap((slave) => {
+      const obstacle = obstacleToMoving(inventory, slave);
+      const names = volumesOnSlave(inventory, slave).map(describeVolume).join(", ");
+      return obstacle ? `the persistent volumes ${names} cannot move: ${obstacle}` : [];
+    });
+    const resident = residentWorkloads(await this.cluster.marathon.apps(), inventory.instances ?? []);
+    const all = [...resident, ...workloads.filter(({ spec }) => !resident.some((each) => each.spec.id === spec.id))];
     const pinned = await Promise.all(
       present.map(async ({ slave }) => {
         const others = (await tasksOn(this.cluster.link.dial, slave)).filter((t) => t.frameworkId !== frameworkId);
         return others.map(({ name }) => `${name} is running on ${slave.hostname}, and only Marathon's tasks can move`);
       }),
     );
-    const stranded = strandedWorkloads(get_agents.agents ?? [], workloads, this.addresses).map(({ id, reasons }) => {
-      const why = reasons.map((reason) => lacking[reason] ?? `accepts it (${reason})`).join(" and ");
-      return `${id} cannot move: no other slave ${why || "is in service"}`;
-    });
+    const stranded = strandedWorkloads(get_agents.agents ?? [], all, this.addresses).map(
+      ({ id, reasons }) => `${id} cannot move: no other slave ${describeReasons(reasons)}`,
+    );
     return [...volumes, ...pinned.flat(), ...stranded];
   }
 
   /**
-   * Moves all tasks to other slaves. The slaves stay out of service, also after an error, until {@link undo}.
+   * Moves all persistent volumes and tasks to other slaves. The slaves stay out of service, also after an error, until {@link undo}.
    * @throws Error when a task cannot move, or is not up elsewhere in time
    */
   async run(timeoutSeconds: number): Promise<void> {
@@ -76,6 +74,11 @@ export class Evacuation {
     const moving = (await this.workloads()).filter(({ instances }) =>
       instances.some(({ host }) => this.addresses.has(host)),
     );
+    // Volumes go first, because other tasks could take their room.
+    for (const { slave, agent } of present) {
+      if (agent.volumes.length === 0) continue;
+      await evacuateVolumes(await moveContext(this.cluster, slave.address, (address) => !this.addresses.has(address)));
+    }
     let reported = "";
     const isEmpty = async () => {
       const tasks = await Promise.all(

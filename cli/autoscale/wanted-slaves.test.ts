@@ -13,7 +13,7 @@ it.each([
   ["no more than allowed", { waiting: { cpus: 400, mem: 0 } }, 9],
   ["as many as there are, where one less would be too full", {}, 4],
   ["one less at a time, where little is used", { used: { cpus: 1, mem: 100 } }, 3],
-  ["as many as there are, where the last has persistent volumes", { used: { cpus: 1, mem: 100 }, held: 4 }, 4],
+  ["as many as there are, while one is inactive", { used: { cpus: 1, mem: 100 }, held: 4 }, 4],
   ["no less than allowed", { slaves: 2, used: { cpus: 0, mem: 0 } }, 2],
 ])("%s", (_what, change, wanted) => {
   expect(wantedSlaves(demand(change), { min: 2, max: 9 })).toBe(wanted);

@@ -1,5 +1,7 @@
+import type { App } from "@drover/lib/marathon/types";
 import { MesosOperator } from "../../operations/drain/mesos-operator";
 import { deletesMembers, poolOf } from "../../operations/drain/scale-set-change";
+import { howToLeavePool } from "../../operations/drain/volume-guard";
 import {
   type PersistentVolume,
   readVolumeInventory,
@@ -7,8 +9,13 @@ import {
   volumesInPool,
   volumesOnSlave,
 } from "../../operations/drain/volume-inventory";
+import { type AgentEntry, residentWorkloads, strandedWorkloads } from "../../operations/placement/relocation";
+import type { Member } from "../../operations/ready/checks";
+import { obstacleToMoving } from "../../operations/volumes/evacuate";
+import { noRoom } from "../../operations/volumes/move";
 import { withMarathon } from "../../operations/workloads/marathon";
 import type { DataName } from "../../stacks/delete-data";
+import type { Environment } from "../../stacks/environment";
 import { nameOf } from "../pulumi/deployment";
 import type { Outputs } from "../pulumi/stack";
 import { coreTargets } from "./ssh-targets";
@@ -27,6 +34,8 @@ export interface PreviewStep {
 export interface SlaveVolumes {
   name: DataName;
   volumes: PersistentVolume[];
+  /** Why they cannot move, with the fix. Undefined when the update moves them. */
+  obstacle?: string;
 }
 
 const isOfType = ({ urn }: PreviewStep, type: RegExp): boolean => type.test(urn.split("::")[2] ?? "");
@@ -38,20 +47,25 @@ function deletesPoolMembers(step: PreviewStep): boolean {
   return diffReasons.includes("virtualMachineProfile") || deletesMembers(oldState?.inputs, newState?.inputs);
 }
 
+function slavesDeletedBy(steps: readonly PreviewStep[], machines: Outputs["machines"]): Member[] {
+  const deleted = steps
+    .filter((step) => isOfType(step, /:(Container|Instance|OwnMachine)$/) && deletes(step))
+    .map(nameOf);
+  return machines.filter(({ role, hostname }) => role === "slave" && deleted.includes(hostname));
+}
+
 /** The volumes on the slaves and in the pools that the steps delete or recreate. @throws Error when they are unknown */
 export function volumesLostBy(
   steps: readonly PreviewStep[],
   machines: Outputs["machines"],
   inventory: VolumeInventory,
 ): SlaveVolumes[] {
-  const deleted = steps
-    .filter((step) => isOfType(step, /:(Container|Instance|OwnMachine)$/) && deletes(step))
-    .map(nameOf);
   const pools = steps.filter(deletesPoolMembers).flatMap(({ urn }) => poolOf(urn) ?? []);
   const all: SlaveVolumes[] = [
-    ...machines
-      .filter(({ role, hostname }) => role === "slave" && deleted.includes(hostname))
-      .map((slave) => ({ name: `slave:${slave.hostname}` as const, volumes: volumesOnSlave(inventory, slave) })),
+    ...slavesDeletedBy(steps, machines).map((slave) => ({
+      name: `slave:${slave.hostname}` as const,
+      volumes: volumesOnSlave(inventory, slave),
+    })),
     ...[...new Set(pools)].map((pool) => ({ name: `pool:${pool}` as const, volumes: volumesInPool(inventory, pool) })),
   ];
   return all.filter(({ volumes }) => volumes.length > 0);
@@ -60,40 +74,84 @@ export function volumesLostBy(
 /** An update may be what repairs the cluster, so it does not wait for a leader. */
 const leaderTimeoutMs = 0;
 
-/** The volumes that are known now; undefined for a cluster that does not exist yet or does not answer. */
-async function tryReadInventory(stack: string, values: Outputs): Promise<VolumeInventory | undefined> {
+/** What decides whether volumes can move. */
+export interface VolumeFacts {
+  inventory: VolumeInventory;
+  agents: AgentEntry[];
+  apps: App[];
+}
+
+/** The volumes that are known now; undefined for a cluster that does not exist yet, does not answer, or has none. */
+async function tryReadFacts(stack: string, values: Outputs): Promise<VolumeFacts | undefined> {
   if (!values.ssh || !values.machines) return undefined;
   const core = coreTargets(stack, values);
   return withMarathon(core, async ({ marathon, link }) => {
-    const { volumes, registered } = await readVolumeInventory(
-      new MesosOperator(link.dial, core, leaderTimeoutMs),
-      marathon,
-    );
-    return { volumes, registered };
+    const mesos = new MesosOperator(link.dial, core, leaderTimeoutMs);
+    const { marathonError: _, ...inventory } = await readVolumeInventory(mesos, marathon);
+    if (inventory.volumes.length === 0) return undefined;
+    const [agents, apps] = await Promise.all([mesos.agentEntries(), marathon.apps().catch(() => [])]);
+    return { inventory, agents, apps };
   }).catch(() => undefined);
 }
 
-/** The persistent volumes on a slave, or none if the cluster does not respond. */
+/**
+ * Why the volumes of one of the deleted slaves cannot move, with the fix. Undefined when they can, or when only the update
+ * can find out.
+ * @param deleted the slaves that the update deletes or recreates
+ */
+export function obstacleInUpdate(
+  { inventory, agents, apps }: VolumeFacts,
+  slave: Member,
+  deleted: readonly Member[],
+  { slaves, images }: Pick<Environment, "slaves" | "images">,
+): string | undefined {
+  const obstacle = obstacleToMoving(inventory, slave, images.marathon === undefined);
+  if (obstacle) return obstacle;
+  const others = slaves.filter(({ address }) => address !== slave.address);
+  if (others.length === 0) return "there is no other slave. Add one to drover:slaves";
+  const leaving = new Set(deleted.map(({ address }) => address));
+  // The room on a slave that this update creates or recreates is not known yet.
+  if (others.some(({ address }) => leaving.has(address) || !inventory.registered.has(address))) return undefined;
+  const own = volumesOnSlave(inventory, slave).map(({ app }) => app);
+  const stranded = strandedWorkloads(agents, residentWorkloads(apps, inventory.instances ?? []), leaving).find(
+    ({ id }) => own.includes(id),
+  );
+  return stranded && `for ${stranded.id}, ${noRoom(stranded.reasons)}`;
+}
+
+/** The persistent volumes on a slave that is to be replaced, or none if the cluster does not respond. */
 export async function persistentVolumesOn(
-  stack: string,
+  environment: Environment,
   values: Outputs,
-  slave: { address: string },
-): Promise<PersistentVolume[]> {
-  const inventory = await tryReadInventory(stack, values);
-  return inventory ? volumesOnSlave(inventory, slave) : [];
+  slave: Member,
+): Promise<Omit<SlaveVolumes, "name">> {
+  const facts = await tryReadFacts(environment.name, values);
+  const volumes = facts ? volumesOnSlave(facts.inventory, slave) : [];
+  return {
+    volumes,
+    obstacle: facts && volumes.length > 0 ? obstacleInUpdate(facts, slave, [slave], environment) : undefined,
+  };
 }
 
 /**
- * The persistent volumes that an update would lose, so that `drover up` can ask first. Volumes that cannot be determined
- * now are left out: the provider checks again before it deletes a slave, and refuses without an answer.
- * @param steps previews the update; called only when the cluster has persistent volumes
+ * The persistent volumes that an update has to move or delete, so that `drover up` can ask first. Volumes that cannot be
+ * determined now are left out: the provider checks again before it deletes a slave, and refuses without an answer.
+ * @param preview previews the update; called only when the cluster has persistent volumes
  */
 export async function persistentVolumesAtRisk(
-  stack: string,
+  environment: Environment,
   values: Outputs,
-  steps: () => Promise<readonly PreviewStep[]>,
+  preview: () => Promise<readonly PreviewStep[]>,
 ): Promise<SlaveVolumes[]> {
-  const inventory = await tryReadInventory(stack, values);
-  if (!inventory || inventory.volumes.length === 0) return [];
-  return volumesLostBy(await steps(), values.machines, inventory);
+  const facts = await tryReadFacts(environment.name, values);
+  if (!facts) return [];
+  const steps = await preview();
+  const deleted = slavesDeletedBy(steps, values.machines);
+  return volumesLostBy(steps, values.machines, facts.inventory).map((found) => {
+    const slave = deleted.find(({ hostname }) => found.name === `slave:${hostname}`);
+    const obstacle = slave
+      ? obstacleInUpdate(facts, slave, deleted, environment)
+      : `Azure deletes the slaves itself. To keep the data, ${howToLeavePool}`;
+    return { ...found, obstacle };
+  });
 }

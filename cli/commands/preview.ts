@@ -7,7 +7,6 @@ import { accountOf } from "../init/clouds";
 import { renderCost } from "../init/report";
 import { dataAtRisk } from "../pulumi/data-at-risk";
 import { withDeleteData } from "../pulumi/delete-data";
-import { nameOf } from "../pulumi/deployment";
 import { loadStack } from "../pulumi/load-stack";
 import { readProgramSettings, withScratchStack } from "../pulumi/preview";
 import { machineToReplace, replaceArgs } from "../pulumi/replacement";
@@ -52,8 +51,8 @@ async function preview(stack: string, options: PreviewOptions): Promise<number> 
   const environment = stackEnvironment(stack);
   await setUpPreview(environment);
   const replaced = state && machineToReplace(stack, state);
-  const losses = state ? await dataAtRisk(environment, state, replaceArgs(replaced)) : [];
-  const named = [...(options.deleteData ?? []), ...(replaced ? [`slave:${nameOf(replaced)}` as const] : [])];
+  const named = options.deleteData ?? [];
+  const losses = state ? await dataAtRisk(environment, state, replaceArgs(replaced), named) : [];
   const args = [
     ...["preview", "--stack", stack, "--suppress-outputs", ...replaceArgs(replaced)],
     ...[policyPack, ...(options.policyPack ?? [])].map((pack) => `--policy-pack=${pack}`),

@@ -2,6 +2,7 @@ import { rmSync } from "node:fs";
 import { Command } from "commander";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
 import { SshConnection } from "../../operations/ssh/connection";
+import { persistentVolumesOn } from "../cluster/slave-volumes";
 import { stateDir } from "../host/paths";
 import { exportState, type State, type StateResource } from "../pulumi/deployment";
 import { forgetReplacement, machineToReplace } from "../pulumi/replacement";
@@ -12,14 +13,23 @@ vi.mock("../host/paths", async (original) => ({
   ...(await original<object>()),
   stateDir: (await import("node:fs")).mkdtempSync(`${(await import("node:os")).tmpdir()}/replace-`),
 }));
-vi.mock("./up");
+vi.mock("./up", async (original) => ({ ...(await original<object>()), up: vi.fn() }));
+vi.mock("../cluster/slave-volumes");
 vi.mock("../terminal/progress");
 vi.mock("../cluster/ssh-targets", () => ({ sshTarget: () => ({}) }));
 vi.mock("../../components/storage/gluster-options");
-vi.mock("../pulumi/stack", () => ({ environments: () => ["ci"], stackEnvironment: () => ({}) }));
+vi.mock("../pulumi/stack", () => ({
+  environments: () => ["ci"],
+  stackEnvironment: () => ({ policy: { deleteData: [] } }),
+}));
 vi.mock("../pulumi/deployment", async (original) => ({ ...(await original<object>()), exportState: vi.fn() }));
 vi.mock("../cluster/outputs", () => ({
-  runningOutputs: async () => ({ machines: [{ hostname: "ops110", role: "core", instance: "old" }] }),
+  runningOutputs: async () => ({
+    machines: [
+      { hostname: "ops110", role: "core", instance: "old" },
+      { hostname: "slave-000", role: "slave" },
+    ],
+  }),
 }));
 vi.mock("../../operations/quorum/stability", () => ({ waitUntilStable: async () => {} }));
 
@@ -70,4 +80,21 @@ it.each([
   };
   expect(await leftBy(begin)).toEqual({ isRequested: true, isMarked: true });
   expect(await leftBy(async () => 1)).toEqual({ isRequested: true, isMarked: true });
+});
+
+const named = ["--delete-data", "slave:slave-000"];
+
+it.each([
+  ["does not permit deleting volumes that can move", undefined, [], [[]]],
+  ["changes nothing when they cannot move", "no room", [], []],
+  ["deletes the volumes of a named slave", undefined, named, [["slave:slave-000"]]],
+])("the replacement of a slave %s", async (_, obstacle, args, permissions) => {
+  vi.mocked(persistentVolumesOn).mockResolvedValue({ volumes: [{ id: "db#data#1", app: "/db", path: "data" }], obstacle });
+  vi.mocked(up).mockReset().mockResolvedValue(0);
+  const drover = new Command();
+  addReplace(drover);
+  await drover.parseAsync(["replace", "slave-000", "-e", "ci", "--yes", ...args], { from: "user" });
+  expect(vi.mocked(up).mock.calls.map(([, options]) => options.deleteData)).toEqual(permissions);
+  expect(process.exitCode).toBe(obstacle ? 2 : 0);
+  process.exitCode = 0;
 });

@@ -5,6 +5,7 @@ import { type Quorum, quorumProblems } from "../../operations/quorum/health";
 import { waitUntilStable } from "../../operations/quorum/stability";
 import { eraseMarkerFile } from "../../operations/quorum/stores";
 import { execOn, type SshTarget } from "../../operations/ssh/connection";
+import { allowsDeleting, type DataName } from "../../stacks/delete-data";
 import { runningOutputs } from "../cluster/outputs";
 import { findMachine } from "../cluster/slave";
 import { persistentVolumesOn } from "../cluster/slave-volumes";
@@ -18,24 +19,31 @@ import { syncRecords } from "../pulumi/shared-records";
 import { type Outputs, stackEnvironment } from "../pulumi/stack";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
-import { up } from "./up";
+import { deleteDataOption, up } from "./up";
 
 export function addReplace(drover: Command): void {
   const command = drover.command("replace");
   command
     .description(
-      "Recreate a machine and erase its data. A slave is drained first. A core machine is replaced only while the others are healthy without it. Lists what is lost, and prompts.",
+      "Recreate a machine and erase its data. A slave is drained first, and its persistent volumes move to other slaves. A core machine is replaced only while the others are healthy without it. Lists what is lost, and prompts.",
     )
     .argument("<machine>", "the machine's name")
     .addOption(environmentOption())
     .option("-y, --yes", "do not prompt")
+    .addOption(deleteDataOption("delete a slave's persistent volumes instead of moving them: slave:<machine>"))
     .addHelpText("after", examples("replace slave-001", "replace ops110 --yes"))
-    .action(async (hostname: string, { environment, yes = false }: { environment: string; yes?: boolean }) => {
-      if (!yes && !process.stdin.isTTY) {
+    .action(async (hostname: string, options: ReplaceOptions) => {
+      if (!options.yes && !process.stdin.isTTY) {
         command.error(`error: cannot prompt without a terminal; pass --yes to replace ${hostname}`);
       }
-      await exitsWith(() => withStackLock(environment, () => replace(environment, hostname, yes)))();
+      await exitsWith(() => withStackLock(options.environment, () => replace(hostname, options)))();
     });
+}
+
+interface ReplaceOptions {
+  environment: string;
+  yes?: boolean;
+  deleteData?: readonly DataName[];
 }
 
 type Machine = Outputs["machines"][number];
@@ -43,10 +51,11 @@ type Machine = Outputs["machines"][number];
 /** What a replacement deletes. */
 const losses = {
   core: "its copies of ZooKeeper's data, of the Mesos log and of the shared volume, which it then copies from the other core machines",
-  slave: "its sandboxes and local volumes; its tasks move to other slaves first",
+  slave: "its sandboxes; its tasks move to other slaves first",
 };
 
-async function replace(stack: string, hostname: string, skipsPrompt: boolean): Promise<number> {
+async function replace(hostname: string, options: ReplaceOptions): Promise<number> {
+  const { environment: stack, yes: skipsPrompt, deleteData = [] } = options;
   const outputs = await runningOutputs(stack);
   const machine = findMachine(stack, outputs, hostname);
   const isCore = machine.role === "core";
@@ -59,14 +68,24 @@ async function replace(stack: string, hostname: string, skipsPrompt: boolean): P
     });
   }
   say(`${hostname}: this deletes ${losses[machine.role]}`);
-  for (const volume of isCore ? [] : await persistentVolumesOn(stack, outputs, machine)) {
-    say(`${hostname}: the persistent volume ${describeVolume(volume)} is deleted`);
+  const name = `slave:${hostname}` as const;
+  const permission = { ...environment.policy, deleteData: [...environment.policy.deleteData, ...deleteData] };
+  const { volumes = [], obstacle } = isCore ? {} : await persistentVolumesOn(environment, outputs, machine);
+  const fate = obstacle || permission.deleteData.includes(name) ? "is deleted" : "moves to another slave";
+  if (obstacle && !permission.deleteData.includes(name))
+    say(`${hostname}: its persistent volumes cannot move: ${obstacle}`);
+  if (obstacle && skipsPrompt && !allowsDeleting(permission, name)) {
+    process.stderr.write(
+      `Nothing was changed. To delete ${volumes.map(describeVolume).join(", ")}, run: drover replace ${hostname} -e ${stack} --delete-data ${name}\n`,
+    );
+    return exitCodes.refused;
   }
+  for (const volume of volumes) say(`${hostname}: the persistent volume ${describeVolume(volume)} ${fate}`);
   if (!skipsPrompt && !(await isConfirmed(`Replace ${hostname} of ${stack}?`))) {
     process.stderr.write("Nothing was changed.\n");
     return exitCodes.failed;
   }
-  const code = await recreate(stack, outputs, machine);
+  const code = await recreate(stack, outputs, machine, obstacle ? [...deleteData, name] : deleteData);
   if (code !== 0 || !isCore) return code;
   const now = await runningOutputs(stack);
   // The guard removes the marker last. It lets a machine be deleted even if erasing failed, since that may be dead.
@@ -89,7 +108,12 @@ async function replace(stack: string, hostname: string, skipsPrompt: boolean): P
  * an unrelated update would otherwise carry it out days later.
  * @returns the exit code
  */
-async function recreate(stack: string, outputs: Outputs, machine: Machine): Promise<number> {
+async function recreate(
+  stack: string,
+  outputs: Outputs,
+  machine: Machine,
+  deleteData: readonly DataName[],
+): Promise<number> {
   const { hostname } = machine;
   const marked = machine.role === "core" ? sshTarget(stack, outputs, machine) : undefined;
   const before = await exportState(stack);
@@ -100,7 +124,7 @@ async function recreate(stack: string, outputs: Outputs, machine: Machine): Prom
   try {
     await syncRecords(stack);
     if (marked) await markForErase(marked);
-    code = await up(stack, { check: false });
+    code = await up(stack, { check: false, deleteData });
     return code;
   } finally {
     if (code !== 0 && !wasRequested && !hasRemovalStarted(before, await exportState(stack), hostname)) {

@@ -48,8 +48,9 @@ export function addUp(drover: Command): void {
     .action(exitsWith(up));
 }
 
-export function deleteDataOption(): Option {
-  const description = "allow deleting this data, such as volume:pgdata or app:/db (repeatable)";
+export function deleteDataOption(
+  description = "allow deleting this data, such as volume:pgdata or app:/db (repeatable)",
+): Option {
   return new Option("--delete-data <name>", description).argParser((text, names: readonly DataName[] = []) => {
     if (isDataName(text)) return [...names, text];
     throw new InvalidArgumentError(`it must be ${dataNameForms}`);
@@ -107,9 +108,8 @@ async function update(stack: string, options: UpOptions): Promise<number> {
 
   removeStaleLocks(stack);
   const ordered = machineToReplace(stack, state);
-  const named = [...deleteData, ...(ordered ? [`slave:${nameOf(ordered)}` as const] : [])];
-  const permission = { ...environment.policy, deleteData: [...environment.policy.deleteData, ...named] };
-  const losses = await dataAtRisk(environment, state, replaceArgs(ordered));
+  const permission = { ...environment.policy, deleteData: [...environment.policy.deleteData, ...deleteData] };
+  const losses = await dataAtRisk(environment, state, replaceArgs(ordered), deleteData);
   const decision = await confirmDeletion(stack, losses, permission, !neverAsk);
   if ("exitCode" in decision) return decision.exitCode;
 
@@ -124,7 +124,7 @@ async function update(stack: string, options: UpOptions): Promise<number> {
   say(`${stack}: pulumi up`);
   if (replaced) say(`${stack}: ${nameOf(replaced)} is recreated, as \`drover replace\` requested`);
   const args = [...updateArgs(environment, hasCustomProgram()), ...replaceArgs(replaced), ...replaceArgs(loadBalancer)];
-  const code = await withDeleteData(configFile(stack), [...named, ...decision.names], (more) =>
+  const code = await withDeleteData(configFile(stack), [...deleteData, ...decision.names], (more) =>
     runUpdate(stack, [...args, ...more]),
   );
   await handOverState(environment);

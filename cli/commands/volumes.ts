@@ -5,7 +5,8 @@ import type { Command } from "commander";
 import { execOn } from "../../operations/ssh/connection";
 import { shellCommand } from "../../operations/ssh/shell";
 import { notFound } from "../apps/find";
-import { withCluster, withClusterApi } from "../cluster/cluster";
+import { type Cluster, withCluster, withClusterApi } from "../cluster/cluster";
+import { type MoveRequest, moveRequested } from "../cluster/move-volumes";
 import { slaveLogin } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
@@ -22,8 +23,11 @@ interface Options {
 export function addVolumes(drover: Command): void {
   const volumes = drover
     .command("volumes")
-    .description("List volumes, manage snapshots of block volumes, and release orphaned persistent volumes.")
-    .addHelpText("after", examples("volumes", "volumes snapshot pgdata before-upgrade"));
+    .description("List volumes, manage snapshots of block volumes, and move or release persistent volumes.")
+    .addHelpText(
+      "after",
+      examples("volumes", "volumes snapshot pgdata before-upgrade", "volumes move shop/db --to slave-002"),
+    );
   const add = (usage: string, description: string, isDefault = false): Command =>
     volumes.command(usage, { isDefault }).description(description).addOption(environmentOption());
   add("list", "List block volumes, snapshots, the shared volume and persistent volumes.", true)
@@ -35,6 +39,19 @@ export function addVolumes(drover: Command): void {
   add("remove-snapshot <name>", "Delete a snapshot.")
     .option("-y, --yes", "do not prompt")
     .action(exitsWith(removeSnapshot));
+  const move = add(
+    "move [app]",
+    "Move the persistent volumes of an app, an instance or a slave to another slave. Each task is stopped while its data is copied and verified.",
+  )
+    .option("--from <slave>", "move the volumes on this slave")
+    .option("--to <slave>", "the target (default: any slave with room)")
+    .addHelpText("after", examples("volumes move shop/db", "volumes move --from slave-001 --to slave-002"))
+    .action(async (name: string | undefined, { environment, from, to }: Options & MoveRequest) => {
+      if (name === undefined && from === undefined) move.error("error: name an app, or a slave with --from");
+      if (from !== undefined && from === to) move.error("error: --from and --to must be different slaves");
+      const run = (cluster: Cluster) => moveRequested(cluster, { name, from, to }).then(() => 0);
+      await exitsWith(() => withCluster(environment, run))();
+    });
   add("release <instance>", "Destroy the persistent volumes of an instance that belongs to no app.")
     .option("-y, --yes", "do not prompt")
     .action(exitsWith(release));
@@ -45,6 +62,8 @@ const persistentStates: Record<InstanceVolumes["status"], string> = {
   idle: "reserved for the app's next task",
   unknown: "orphaned",
   releasing: "being destroyed",
+  moving: "receiving a copy",
+  moved: "old copy, kept until the moved task is healthy,",
 };
 
 async function list({ environment, json }: Options): Promise<number> {

@@ -17,7 +17,7 @@ async function listOf(answer: { status?: number; body: unknown }): Promise<strin
 
 it("lists declared volumes, volumes that tasks created, and persistent volumes", async () => {
   const volumes = [{ id: "db#data#1", app: "/db", path: "data" }];
-  vi.mocked(readVolumeInventory).mockResolvedValue({ volumes, registered: new Set() });
+  vi.mocked(readVolumeInventory).mockResolvedValue({ volumes, registered: new Set(), connected: new Set() });
   const block = [
     { name: "pgdata", sizeGb: 20 },
     { name: "cache", sizeGb: 1 },

@@ -1,6 +1,7 @@
 import { beforeEach, expect, it, vi } from "vitest";
 import { declaredApps } from "../../components/apps/declared-apps";
 import { withMarathon } from "../../operations/workloads/marathon";
+import type { DataName } from "../../stacks/delete-data";
 import { environmentOf } from "../../stacks/environment";
 import { persistentVolumesAtRisk } from "../cluster/slave-volumes";
 import { dataAtRisk } from "./data-at-risk";
@@ -16,12 +17,21 @@ const database = (id: string) => ({ id, container: { volumes: [{ containerPath: 
 const shop = (...apps: object[]) => ({ id: "shop", apps });
 const urn = "urn:pulumi:ci::drover::drover:index:Cluster$drover:index:MarathonGroup::shop";
 
-async function namesAtRisk(recorded: object, wanted: ReturnType<typeof shop>[]): Promise<string[]> {
+async function namesAtRisk(
+  recorded: object,
+  wanted: ReturnType<typeof shop>[],
+  named: DataName[] = [],
+): Promise<string[]> {
   const groups = wanted.map((definition) => ({ name: "shop", definition, settings: {} as never }));
   vi.mocked(declaredApps).mockReturnValue({ apps: [], groups, jobs: [] });
   const root = { urn: "", type: "pulumi:pulumi:Stack", outputs: { ssh: {}, machines: [] } };
   const resources = [root, { urn, type: "drover:index:MarathonGroup", inputs: { definition: recorded } }];
-  const losses = await dataAtRisk(environmentOf("ci", { "drover:cloud": "docker" }), { deployment: { resources } }, []);
+  const losses = await dataAtRisk(
+    environmentOf("ci", { "drover:cloud": "docker" }),
+    { deployment: { resources } },
+    [],
+    named,
+  );
   return losses.map(({ name }) => name);
 }
 
@@ -51,8 +61,12 @@ it("lists an app deployed into a group by hand only when the update changes or d
   expect(await namesAtRisk(shop(), [])).toEqual(["app:/shop/manual"]);
 });
 
-it("lists slaves whose persistent volumes would be lost", async () => {
+it("lists slaves whose persistent volumes cannot move or are named, and no others", async () => {
   const volumes = [{ id: "db#data#1", app: "/db", path: "data" }];
-  vi.mocked(persistentVolumesAtRisk).mockResolvedValue([{ name: "slave:slave-001", volumes }]);
-  expect(await namesAtRisk(shop(), [shop()])).toEqual(["slave:slave-001"]);
+  vi.mocked(persistentVolumesAtRisk).mockResolvedValue([
+    { name: "slave:slave-001", volumes, obstacle: "no room" },
+    { name: "slave:slave-002", volumes },
+    { name: "slave:slave-003", volumes },
+  ]);
+  expect(await namesAtRisk(shop(), [shop()], ["slave:slave-003"])).toEqual(["slave:slave-001", "slave:slave-003"]);
 });

@@ -7,8 +7,9 @@ import { withMarathon } from "../../operations/workloads/marathon";
 import { type Member, persistentPaths, type Tree } from "../../operations/workloads/members";
 import { lostByDeploying, lostByRemoving } from "../../operations/workloads/stateful-apps";
 import { mainResources } from "../../stacks/cluster-resources";
+import type { DataName } from "../../stacks/delete-data";
 import type { Environment } from "../../stacks/environment";
-import { type PreviewStep, persistentVolumesAtRisk } from "../cluster/slave-volumes";
+import { type PreviewStep, persistentVolumesAtRisk, type SlaveVolumes } from "../cluster/slave-volumes";
 import { coreTargets } from "../cluster/ssh-targets";
 import { say } from "../terminal/progress";
 import { withDeleteData } from "./delete-data";
@@ -44,8 +45,14 @@ function lostByKey(
 /**
  * Everything that an update would delete. A preview runs only when the cluster has persistent volumes that might be lost.
  * @param args what the update passes to Pulumi besides the usual, such as `--replace`
+ * @param named data that the command line permits deleting. A named slave's volumes are deleted instead of moved.
  */
-export async function dataAtRisk(environment: Environment, state: State, args: readonly string[]): Promise<DataLoss[]> {
+export async function dataAtRisk(
+  environment: Environment,
+  state: State,
+  args: readonly string[],
+  named: readonly DataName[] = [],
+): Promise<DataLoss[]> {
   const { name: stack } = environment;
   const resources = mainResources(resourcesIn(state));
   const wanted = declaredApps(environment);
@@ -56,7 +63,7 @@ export async function dataAtRisk(environment: Environment, state: State, args: r
   let preview: Promise<PreviewStep[] | undefined> | undefined;
   const steps = (): Promise<PreviewStep[] | undefined> => {
     if (preview) return preview;
-    say(`${stack}: checking whether the update deletes persistent volumes`);
+    say(`${stack}: checking whether the update affects persistent volumes`);
     // Without the permission, the provider would reject the preview.
     const names = known.map(({ name }) => name);
     preview = withDeleteData(configFile(stack), names, (more) => previewSteps(stack, [...args, ...more])).catch(() => {
@@ -69,7 +76,7 @@ export async function dataAtRisk(environment: Environment, state: State, args: r
   const hasApps =
     plan.apps.length + plan.groups.length > 0 || recorded.some(({ urn }) => urn.includes("MarathonGroup"));
   const [onSlaves, running] = await Promise.all([
-    persistentVolumesAtRisk(stack, outputsIn(state), () => machineSteps(environment, state, args, steps)),
+    persistentVolumesAtRisk(environment, outputsIn(state), () => machineSteps(environment, state, args, steps)),
     hasApps ? runningApps(stack, outputsIn(state)) : [],
   ]);
   const suspected = lostByKey(running, recorded, wanted, new Declared().addPlan(plan)).filter(
@@ -81,9 +88,17 @@ export async function dataAtRisk(environment: Environment, state: State, args: r
   return distinct([
     ...known,
     ...suspected.filter(({ key }) => changed.some((step) => nameOf(step) === key)).map(({ loss }) => loss),
-    ...onSlaves.map(({ name, volumes }) => ({
-      name,
-      what: `the persistent volumes ${volumes.map(describeVolume).join(", ")}`,
-    })),
+    ...lostWithSlaves(onSlaves, [...environment.policy.deleteData, ...named]),
   ]);
+}
+
+/** The volumes that are named or cannot move. Announces the moves of the others. */
+function lostWithSlaves(onSlaves: readonly SlaveVolumes[], named: readonly string[]): DataLoss[] {
+  return onSlaves.flatMap(({ name, volumes, obstacle }) => {
+    const what = `the persistent volumes ${volumes.map(describeVolume).join(", ")}`;
+    if (named.includes(name)) return { name, what };
+    if (obstacle) return { name, what: `${what}. They cannot move: ${obstacle}.` };
+    say(`${name.replace("slave:", "")}: ${what} will move to other slaves; their tasks stop during the copy`);
+    return [];
+  });
 }

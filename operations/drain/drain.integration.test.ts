@@ -167,7 +167,6 @@ test("an app with a persistent volume moves only after its agent is marked gone"
   });
   expect(await hostsOf("/db", 1)).toEqual([two.address]);
   await mesos.reactivate((await mesos.agentOf(one))?.id ?? "");
-  expect(await mesos.withVolumes()).toEqual(new Set([two.address]));
   expect(await volumesOn(one)).toEqual([]);
   expect(await volumesOn(two)).toMatchObject([dbVolume]);
 

@@ -2,6 +2,7 @@ import { type Dial, tunnelRequest } from "@drover/lib/http/tunnel";
 import type { Attribute, Resource } from "@drover/lib/mesos/types";
 import { poll, retry } from "@drover/lib/poll";
 import { mesosMasterPort } from "@drover/lib/ports";
+import type { AgentEntry } from "../placement/relocation";
 import { electedMaster, type Member } from "../ready/checks";
 
 /** An agent as the leading master reports it. */
@@ -12,6 +13,8 @@ export interface Agent {
   /** A deactivated agent gets no new tasks. */
   isDeactivated: boolean;
   isDrained: boolean;
+  /** False while a registered agent is down. Mesos does not show that for a deactivated one. */
+  isConnected: boolean;
   /** The ids of its persistent volumes, whether or not a task uses them. Marathon's ids start with the app's name. */
   volumes: string[];
 }
@@ -32,13 +35,14 @@ const volumesOf = ({ total_resources = [] }: { total_resources?: Resource[] }) =
   total_resources.flatMap(({ disk }) => disk?.persistence?.id ?? []);
 
 function toAgent(listed: NonNullable<AgentsResponse["agents"]>[number]): Agent {
-  const { agent_info, deactivated = false, drain_info } = listed;
+  const { agent_info, active = false, deactivated = false, drain_info } = listed;
   return {
     id: agent_info.id.value,
     address: agent_info.hostname,
     attributes: agent_info.attributes ?? [],
     isDeactivated: deactivated,
     isDrained: drain_info?.state === "DRAINED",
+    isConnected: active || deactivated,
     volumes: volumesOf(listed),
   };
 }
@@ -92,10 +96,14 @@ export class MesosOperator {
     return new Map(active.map(({ agent_info }) => [agent_info.hostname, agent_info.id.value]));
   }
 
-  /** Addresses of the slaves that have persistent volumes. */
-  async withVolumes(): Promise<ReadonlySet<string>> {
-    const agents = (await this.agents()).filter((agent) => volumesOf(agent).length > 0);
-    return new Set(agents.map(({ agent_info }) => agent_info.hostname));
+  /** The agents with their resources, to simulate a placement. */
+  async agentEntries(): Promise<AgentEntry[]> {
+    return this.agents();
+  }
+
+  /** @throws Error unless a leading master responds */
+  async assertHasLeader(): Promise<void> {
+    await this.call("GET_HEALTH");
   }
 
   /** How many agents accept new tasks. */

@@ -8,11 +8,13 @@ import { type Member, withTimeout } from "../ready/checks";
 
 /** A task as its agent reports it. */
 export interface AgentTask {
+  id: string;
   name: string;
   frameworkId: string;
 }
 
 interface MesosTask {
+  task_id: { value: string };
   name: string;
   framework_id: { value: string };
 }
@@ -27,7 +29,7 @@ export async function tasksOn(dial: Dial, { hostname, address }: Member): Promis
   const { get_tasks } = JSON.parse(body) as { get_tasks: Record<string, MesosTask[] | undefined> };
   return ["pending_tasks", "queued_tasks", "launched_tasks"]
     .flatMap((kind) => get_tasks[kind] ?? [])
-    .map(({ name, framework_id }) => ({ name, frameworkId: framework_id.value }));
+    .map(({ task_id, name, framework_id }) => ({ id: task_id.value, name, frameworkId: framework_id.value }));
 }
 
 /**

@@ -4,6 +4,7 @@ import { type DataName, howToAllow } from "../../stacks/delete-data";
 import { mayDelete, type Operation } from "../operation";
 import type { Progress } from "../progress";
 import type { SshTarget } from "../ssh/connection";
+import { obstacleToMoving } from "../volumes/evacuate";
 import type { MesosOperator } from "./mesos-operator";
 import {
   describeVolume,
@@ -29,16 +30,16 @@ interface Subject {
   stack: string;
   /** Completes "cannot …". */
   action: string;
-  select(inventory: VolumeInventory): PersistentVolume[];
 }
 
 const pollMs = 2_000;
 
 /** @throws Error when the volumes are still unknown after the timeout */
-async function findVolumes(
+async function inspect<T>(
   sources: VolumeSources,
-  { name, stack, action, select }: Subject,
-): Promise<PersistentVolume[]> {
+  { name, stack, action }: Subject,
+  select: (inventory: VolumeInventory) => T,
+): Promise<T> {
   const { mesos, marathon, timeoutSeconds, progress } = sources;
   const read = async () => {
     try {
@@ -57,11 +58,23 @@ async function findVolumes(
   });
 }
 
-function assertNoneLost({ name, stack, action }: Subject, volumes: readonly PersistentVolume[]): void {
+/** @param remedy how to keep the data */
+function assertNoneLost({ name, stack, action }: Subject, volumes: readonly PersistentVolume[], remedy: string): void {
   if (volumes.length === 0) return;
   throw new Error(
-    `cannot ${action} without losing persistent volumes: ${volumes.map(describeVolume).join(", ")}. It was not changed. To keep the data, undo the change. ${howToAllow(stack, [name])}`,
+    `cannot ${action} without losing persistent volumes: ${volumes.map(describeVolume).join(", ")}. It was not changed. ${remedy}. ${howToAllow(stack, [name])}`,
   );
+}
+
+function subjectOf({ hostname, stack }: SshTarget): Subject {
+  return { name: `slave:${hostname}`, stack, action: `delete or recreate ${hostname}` };
+}
+
+/** @throws Error while Marathon is unavailable, because only it knows which of the volumes have moved */
+function confirmedVolumes(inventory: VolumeInventory, slave: SshTarget): PersistentVolume[] {
+  const [volumes, { marathonError }] = [volumesOnSlave(inventory, slave), inventory];
+  if (volumes.length > 0 && marathonError) throw new Error(`Marathon is not responding (${marathonError.message})`);
+  return volumes;
 }
 
 /** Protects the persistent volumes of the slaves that one run deletes or recreates, even unreachable ones. */
@@ -70,25 +83,51 @@ export class SlaveVolumeGuard {
   private readonly abandoned = new Map<string | undefined, ReadonlySet<string | undefined>>();
 
   /**
+   * Naming a slave deletes its volumes. `confirmRemoval` names none, so it permits deleting only those that cannot move.
+   * @returns whether the slave has volumes to move
+   * @throws Error when they cannot move or are unknown, and the update does not permit their deletion
+   */
+  async assertCanEmpty(sources: VolumeSources, slave: SshTarget, operation?: Operation): Promise<boolean> {
+    const subject = subjectOf(slave);
+    if (operation?.kind === "update" && operation.environment.policy.deleteData.includes(subject.name)) {
+      await this.abandon(sources, slave);
+      return false;
+    }
+    const { volumes, obstacle } = await inspect(sources, subject, (inventory) => ({
+      volumes: confirmedVolumes(inventory, slave),
+      obstacle: obstacleToMoving(inventory, slave),
+    }));
+    // A destroy runs no program, so the other slaves are unknown.
+    const reason =
+      obstacle ??
+      (operation?.kind === "update"
+        ? undefined
+        : `only an update moves them. Run \`drover volumes move --from ${slave.hostname}\` first`);
+    if (reason === undefined) return volumes.length > 0;
+    if (!mayDelete(operation, subject.name))
+      assertNoneLost(subject, this.withoutSubstitutes(volumes), `They cannot move: ${reason}`);
+    return false;
+  }
+
+  /**
+   * The last check, once the volumes have moved and no new one can arrive.
    * @returns the volumes that are lost with the slave, as far as they are known
    * @throws Error when the update does not name the slave, and volumes would be lost or are unknown
    */
   async check(sources: VolumeSources, slave: SshTarget, operation?: Operation): Promise<PersistentVolume[]> {
-    const name = `slave:${slave.hostname}` as const;
-    if (mayDelete(operation, name)) return this.abandon(sources, slave);
-    const select = (inventory: VolumeInventory) => volumesOnSlave(inventory, slave);
-    const subject = { name, stack: slave.stack, action: `delete or recreate ${slave.hostname}`, select };
-    const volumes = await findVolumes(sources, subject);
-    assertNoneLost(
-      subject,
-      volumes.filter((volume) => !this.isSubstitute(volume)),
-    );
+    const subject = subjectOf(slave);
+    if (mayDelete(operation, subject.name)) return this.abandon(sources, slave);
+    const volumes = await inspect(sources, subject, (inventory) => confirmedVolumes(inventory, slave));
+    const remedy = `To keep the data, run \`drover volumes move --from ${slave.hostname}\` and retry`;
+    assertNoneLost(subject, this.withoutSubstitutes(volumes), remedy);
     return volumes;
   }
 
   private async abandon({ mesos, marathon }: VolumeSources, slave: SshTarget): Promise<PersistentVolume[]> {
-    const { volumes } = await readVolumeInventory(mesos, marathon);
+    const { volumes, instances, marathonError } = await readVolumeInventory(mesos, marathon);
     const lost = volumes.filter(({ address }) => address === slave.address);
+    // A move gives a volume a new id, so it would pass for a substitute. Real substitutes can simply move too.
+    if (instances || marathonError) return lost;
     for (const { app } of lost) {
       if (app === undefined || this.abandoned.has(app)) continue;
       this.abandoned.set(app, new Set(volumes.filter((volume) => volume.app === app).map(({ id }) => id)));
@@ -97,13 +136,17 @@ export class SlaveVolumeGuard {
   }
 
   /**
-   * An app that loses its volume restarts on an empty one, often on a slave whose turn comes next. If that volume
-   * counted, no rolling update with a persistent volume could finish.
+   * An app that loses its volume restarts on an empty one, often on a slave whose turn comes next. With a Marathon
+   * that cannot move volumes, no rolling update could finish if that volume counted.
    */
-  private isSubstitute({ app, id }: PersistentVolume): boolean {
-    return this.abandoned.get(app)?.has(id) === false;
+  private withoutSubstitutes(volumes: readonly PersistentVolume[]): PersistentVolume[] {
+    return volumes.filter(({ app, id }) => this.abandoned.get(app)?.has(id) !== false);
   }
 }
+
+/** Completes "to keep the data, …". */
+export const howToLeavePool =
+  "first move the volumes to a slave of another pool with `drover volumes move <app> --to <slave>`";
 
 /**
  * Azure chooses which members of a scale set it deletes, so any volume in the pool is at risk.
@@ -116,7 +159,7 @@ export async function assertPoolHasNoVolumes(
 ): Promise<void> {
   const name = `pool:${pool}` as const;
   if (mayDelete(operation, name)) return;
-  const select = (inventory: VolumeInventory) => volumesInPool(inventory, pool);
-  const subject = { name, stack, action: `delete or recreate slaves of the pool ${pool}`, select };
-  assertNoneLost(subject, await findVolumes(sources, subject));
+  const subject = { name, stack, action: `delete or recreate slaves of the pool ${pool}` };
+  const volumes = await inspect(sources, subject, (inventory) => volumesInPool(inventory, pool));
+  assertNoneLost(subject, volumes, `To keep the data, ${howToLeavePool}`);
 }

@@ -1,10 +1,10 @@
 import type { MarathonClient } from "@drover/lib/marathon/client";
-import type { App, Task } from "@drover/lib/marathon/types";
+import type { App, InstanceVolumes, Task } from "@drover/lib/marathon/types";
 import type { Attribute } from "@drover/lib/mesos/types";
 import type { Member } from "../ready/checks";
 import type { Agent, MesosOperator } from "./mesos-operator";
 
-/** A persistent volume. It cannot leave its slave: without the slave, its app restarts elsewhere on an empty one. */
+/** A persistent volume. If its slave is lost, its app restarts elsewhere on an empty one. */
 export interface PersistentVolume {
   /** The persistence id in Mesos; undefined for a volume that only its app's definition reveals. */
   id?: string;
@@ -24,6 +24,10 @@ export interface VolumeInventory {
   volumes: PersistentVolume[];
   /** Addresses of the agents that Mesos lists. It knows all volumes on those. */
   registered: ReadonlySet<string>;
+  /** Those of the registered agents that are not known to be down. */
+  connected: ReadonlySet<string>;
+  /** Marathon's list by instance; undefined when it has none. */
+  instances?: InstanceVolumes[];
   /** Set when Marathon is unavailable. Only Marathon knows the volumes of unreachable agents. */
   marathonError?: Error;
 }
@@ -71,7 +75,7 @@ async function volumesByTasks(
 async function mergeWithMarathon(
   marathon: MarathonClient,
   inMesos: readonly PersistentVolume[],
-): Promise<PersistentVolume[]> {
+): Promise<Pick<VolumeInventory, "volumes" | "instances">> {
   const listed = await marathon.persistentVolumes();
   const inMarathon =
     listed?.flatMap(({ persistenceIds, host, agentId, attributes }) =>
@@ -81,18 +85,19 @@ async function mergeWithMarathon(
     ?.filter(({ status }) => status === "releasing")
     .flatMap(({ persistenceIds }) => persistenceIds);
   const more = inMarathon.filter(({ id }) => !inMesos.some((volume) => volume.id === id));
-  return [...inMesos, ...more].filter(({ id = "" }) => !released?.includes(id));
+  return { volumes: [...inMesos, ...more].filter(({ id = "" }) => !released?.includes(id)), instances: listed };
 }
 
 /** Lists the persistent volumes without contacting any slave. @throws Error when Mesos is unavailable */
 export async function readVolumeInventory(mesos: MesosOperator, marathon: MarathonClient): Promise<VolumeInventory> {
   const agents = await mesos.registeredAgents();
   const registered = new Set(agents.map(({ address }) => address));
+  const connected = new Set(agents.flatMap(({ address, isConnected }) => (isConnected ? address : [])));
   const inMesos = agents.flatMap((agent) => volumesAt(agent, agent.volumes));
   try {
-    return { volumes: await mergeWithMarathon(marathon, inMesos), registered };
+    return { ...(await mergeWithMarathon(marathon, inMesos)), registered, connected };
   } catch (error) {
-    return { volumes: inMesos, registered, marathonError: error as Error };
+    return { volumes: inMesos, registered, connected, marathonError: error as Error };
   }
 }
 

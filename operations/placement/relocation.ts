@@ -1,8 +1,9 @@
 import { readPod } from "@drover/lib/marathon/model/pod-request";
+import { persistentVolumes } from "@drover/lib/marathon/model/residency";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
-import type { App, Task } from "@drover/lib/marathon/types";
+import type { App, InstanceVolumes, Task } from "@drover/lib/marathon/types";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
 import { demandOf } from "../../services/marathon/placement/demand";
@@ -30,6 +31,22 @@ export interface Stranded {
   reasons: RejectReason[];
 }
 
+/** Completes "no other slave …". */
+const lacking: Partial<Record<RejectReason, string>> = {
+  UnfulfilledRole: "offers resources to its role",
+  UnfulfilledConstraint: "meets its constraints",
+  InsufficientCpus: "has enough free CPUs",
+  InsufficientMemory: "has enough free memory",
+  InsufficientDisk: "has enough free disk",
+  InsufficientGpus: "has enough free GPUs",
+  InsufficientPorts: "has its ports free",
+};
+
+/** Why no slave takes an instance; completes "no other slave …". */
+export function describeReasons(reasons: readonly RejectReason[]): string {
+  return reasons.map((reason) => lacking[reason] ?? `accepts it (${reason})`).join(" and ") || "is in service";
+}
+
 /** The rules only complete a pod that Marathon has already accepted. */
 const podRules = { role: "*", features: new Set(["task_killing", "external_volumes", "secrets"]) };
 
@@ -47,6 +64,20 @@ export function workloadsOf(apps: readonly App[], pods: readonly PodStatus[]): W
       instances: instances.map(({ agentHostname, status }) => ({ host: agentHostname, isUp: status === "STABLE" })),
     })),
   ];
+}
+
+/**
+ * The apps with persistent volumes, as a move sees them: with idle instances too, and with the volumes' disk space.
+ * @param instances Marathon's list of persistent volumes
+ */
+export function residentWorkloads(apps: readonly App[], instances: readonly InstanceVolumes[]): Workload[] {
+  return apps.flatMap((app) => {
+    const own = instances.filter(({ appId, status }) => appId === app.id && ["in-use", "idle"].includes(status));
+    const disk = persistentVolumes(app).reduce((sum, { persistent }) => sum + persistent.size, app.disk);
+    return own.length === 0
+      ? []
+      : { spec: { ...app, disk }, instances: own.map(({ host }) => ({ host, isUp: false })) };
+  });
 }
 
 /** Resources can be subtracted from each other when this is equal. */

@@ -1,10 +1,12 @@
 import type { SshTarget } from "../ssh/connection";
+import { CoreOutages } from "./core-outages";
 
 /**
  * The SSH targets of the core machines, from the inputs that one run has seen. A delete receives only the state, whose
  * host keys are stale for machines that were recreated since. A guard that has no route fails safe.
  */
 export class CoreRoutes {
+  readonly outages = new CoreOutages();
   private readonly newest = new Map<string, SshTarget>();
 
   /** Records a machine from the program's inputs. */

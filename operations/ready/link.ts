@@ -13,7 +13,8 @@ export class ClusterLink {
   private current: Promise<SshConnection> | undefined;
   private cached: { keyring: Promise<Keyring | undefined>; expiresMs: number } | undefined;
 
-  constructor(private readonly machines: readonly SshTarget[]) {}
+  /** @param machines a function is called for each new connection, for machines that may be replaced meanwhile */
+  constructor(private readonly machines: readonly SshTarget[] | (() => readonly SshTarget[])) {}
 
   /** The shared connection, opened on first use. @throws the last machine's error when none is reachable */
   private connection(): Promise<SshConnection> {
@@ -26,7 +27,7 @@ export class ClusterLink {
 
   private async connect(): Promise<SshConnection> {
     let lastError = new Error("there is no core machine to connect to");
-    for (const machine of this.machines) {
+    for (const machine of typeof this.machines === "function" ? this.machines() : this.machines) {
       try {
         const connection = await SshConnection.connect(machine);
         connection.onClose(() => {

@@ -21,12 +21,16 @@ async function retryDuringElection(send: () => Promise<Answer>): Promise<Answer>
   }
 }
 
-/** Connects to Marathon through an SSH tunnel. Every instance proxies to the leader. */
+/**
+ * Connects to Marathon through an SSH tunnel. Every instance proxies to the leader.
+ * @param routes the machines to tunnel through, if they can change while `work` runs
+ */
 export async function withMarathon<T>(
   core: readonly SshTarget[],
   work: (clusterAccess: ClusterAccess) => Promise<T>,
+  routes?: () => readonly SshTarget[],
 ): Promise<T> {
-  const link = new ClusterLink(core);
+  const link = new ClusterLink(routes ?? core);
   const marathon = new MarathonClient({
     urls: core.map(({ address }) => `http://${address}:${marathonPort}`),
     exchange: ({ hostname, pathname, search }, { method, body, timeoutMs }) =>

@@ -7,8 +7,12 @@ import { type MockSlave, type MockState, mockConnection } from "../test/mock-clu
 import { updateOf } from "../test/operation";
 import { drainBeforeRemoval } from "./drain";
 import { poolGuard } from "./pool-guard";
+import { coreGuards } from "./quorum-guard";
 
-vi.mock("node:timers/promises", () => ({ setTimeout: () => new Promise(setImmediate) }));
+// Pauses advance the clock instead of taking time.
+vi.mock("node:timers/promises", () => ({
+  setTimeout: (ms: number) => new Promise((resolve) => setImmediate(() => resolve(vi.setSystemTime(Date.now() + ms)))),
+}));
 
 const update = updateOf();
 const permitting = (...deleteData: string[]) => updateOf(3, { deleteData });
@@ -21,6 +25,7 @@ let cluster: MockState;
 let first: MockSlave;
 let second: MockSlave;
 let calls: string[];
+let routes: CoreRoutes;
 let drain: ReturnType<typeof drainBeforeRemoval>;
 
 beforeEach(() => {
@@ -29,7 +34,8 @@ beforeEach(() => {
   first.volumes = ["shop_db#data#1"];
   cluster = { slaves };
   calls = [];
-  drain = drainBeforeRemoval(new CoreRoutes());
+  routes = new CoreRoutes();
+  drain = drainBeforeRemoval(routes);
   vi.spyOn(SshConnection, "connect").mockResolvedValue(
     mockConnection(
       () => cluster,
@@ -40,16 +46,21 @@ beforeEach(() => {
 
 const remove = (slave: MockSlave, operation?: Operation) =>
   drain.remove?.({ core, slave: target(slave), machineId: "a", timeoutSeconds: 0 }, quiet, operation);
-const changes = () => calls.filter((call) => /DEACTIVATE_AGENT|DRAIN_AGENT|MARK_AGENT_GONE|systemctl/.test(call));
+const changes = () =>
+  calls.filter((call) => /ACTIVATE_AGENT|DRAIN_AGENT|MARK_AGENT_GONE|systemctl|rm -rf|DELETE/.test(call));
 
 describe("a slave with a persistent volume", () => {
-  it.each([
-    ["Mesos still lists it", true],
-    ["Mesos has marked it unreachable", false],
-  ])("is kept when it does not answer and %s", async (_, isRegistered) => {
-    first.isRegistered = isRegistered;
+  it("is kept, and stays in service, when Mesos still lists it but it does not answer", async () => {
+    first.isRegistered = true;
     await expect(remove(first, update)).rejects.toThrow(
-      /slave-000 without losing persistent volumes: "data" of app \/shop\/db \(shop_db#data#1\).*`drover up test --delete-data slave:slave-000`.*drover:policy.deleteData/,
+      /shop\/db from slave-000: its agent does not respond.*Start the slave.*--delete-data slave:slave-000/,
+    );
+    expect(changes().map((call) => JSON.parse(call).type)).toEqual(["DEACTIVATE_AGENT", "REACTIVATE_AGENT"]);
+  });
+
+  it("is kept when Mesos has marked it unreachable", async () => {
+    await expect(remove(first, update)).rejects.toThrow(
+      /slave-000 without losing persistent volumes: "data" of app \/shop\/db \(shop_db#data#1\).*slave-000 is unreachable.*`drover up test --delete-data slave:slave-000`.*drover:policy.deleteData/,
     );
     expect(changes()).toEqual([]);
   });
@@ -65,9 +76,14 @@ describe("a slave with a persistent volume", () => {
   it.each([
     ["its name", permitting("slave:slave-000")],
     ["confirmRemoval", updateOf(3, { confirmRemoval: true })],
-  ])("is deleted with %s, and its agent is marked gone", async (_, operation) => {
+  ])("is deleted with %s: its volume is released and erased, and its agent is marked gone", async (_, operation) => {
     await remove(first, operation);
-    expect(changes()).toEqual([expect.stringMatching(/MARK_AGENT_GONE.*slave-000-agent/)]);
+    expect(changes()).toEqual([
+      "DELETE /v2/apps/shop/db/tasks/on-slave-000?wipe=true",
+      "sudo systemctl stop mesos-agent",
+      expect.stringMatching(/rm -rf \S+\/volumes \S+\/meta\/resources /),
+      expect.stringMatching(/MARK_AGENT_GONE.*slave-000-agent/),
+    ]);
   });
 
   it("is deleted when the volume's deletion was already requested", async () => {
@@ -105,17 +121,29 @@ it("keeps a slave that receives a volume while it waits its turn", async () => {
   const slave = target(second);
   const waiting = () => {
     first.isRegistered = true;
-    second.volumes = ["late#data#1"];
+    second.volumes = ["late"];
   };
   const removal = drain.remove?.({ core, slave, machineId: "a", timeoutSeconds: 0 }, waiting, update);
-  await expect(removal).rejects.toThrow("late#data#1");
+  await expect(removal).rejects.toThrow("late of another framework");
 });
 
 describe("after a permitted slave was deleted", () => {
-  it("the empty volume that its app received does not stop the update", async () => {
+  it("the empty volume that its app received does not stop the update, if Marathon cannot move it", async () => {
+    const taskOn = ({ address: host }: MockSlave, persistenceId: string) => ({
+      host,
+      slaveId: host,
+      localVolumes: [{ persistenceId }],
+    });
+    cluster.upstreamMarathon = { apps: [], tasks: [taskOn(first, "shop_db#data#1")] };
+    await remove(first, permitting("slave:slave-000"));
+    cluster.upstreamMarathon.tasks = [taskOn(second, "shop_db#data#2")];
+    await expect(remove(second, permitting("slave:slave-000"))).resolves.toBeUndefined();
+  });
+
+  it("a volume with a new id is protected, because it may be a sibling's that has moved", async () => {
     await remove(first, permitting("slave:slave-000"));
     second.volumes = ["shop_db#data#2"];
-    await expect(remove(second, permitting("slave:slave-000"))).resolves.toBeUndefined();
+    await expect(remove(second, permitting("slave:slave-000"))).rejects.toThrow("shop_db#data#2");
   });
 
   it("the app's other volumes are still protected", async () => {
@@ -142,6 +170,39 @@ describe("with a Marathon that lists volumes only by task", () => {
   });
 });
 
+describe("an update that also replaces the only core machine", () => {
+  const single = updateOf(1);
+  const old = { ...(core[0] as SshTarget), hostKeyAlias: "ops1.old" };
+  const guarded = { core: [old], hostname: old.hostname, machineId: "a", timeoutSeconds: 0 };
+  const removeSlave = (progress: (line: string) => void = quiet) =>
+    drain.remove?.({ core: [old], slave: target(second), machineId: "a", timeoutSeconds: 0 }, progress, single);
+
+  it("drains a slave once the machine is back, through its new host key", async () => {
+    const { quorumGuard, earlyGuard } = coreGuards(routes);
+    await quorumGuard.remove?.(guarded, quiet, single);
+    vi.mocked(SshConnection.connect).mockClear();
+    const recreated = { ...guarded, core: [{ ...old, hostKeyAlias: "ops1.new" }] };
+    await removeSlave((line) => {
+      if (!line.includes("waiting for the core")) return;
+      earlyGuard.check?.({}, recreated);
+      void earlyGuard.create(recreated, quiet);
+    });
+    expect(vi.mocked(SshConnection.connect).mock.calls).toEqual([recreated.core]);
+  });
+
+  it("stops the machine only after a running drain", async () => {
+    second.isRegistered = true;
+    cluster.slaves = [{ ...first, volumes: [], isRegistered: true }, second];
+    let stopped: Promise<void> | undefined;
+    await removeSlave((line) => {
+      if (line.includes("deactivated")) stopped = coreGuards(routes).quorumGuard.remove?.(guarded, quiet, single);
+    });
+    await stopped;
+    const steps = calls.flatMap((call) => /MARK_AGENT_GONE|docker stop -t/.exec(call) ?? []);
+    expect(steps).toEqual(["MARK_AGENT_GONE", "docker stop -t"]);
+  });
+});
+
 describe("a scale set", () => {
   const removePool = (pool: string, operation: Operation) =>
     poolGuard(new CoreRoutes()).remove?.(
@@ -152,7 +213,9 @@ describe("a scale set", () => {
 
   it.each([true, false])("is kept for a member's volume (registered in Mesos: %s)", async (isRegistered) => {
     Object.assign(first, { hostname: "big-data-00000A", isRegistered });
-    await expect(removePool("big-data", update)).rejects.toThrow(/app \/shop\/db.*--delete-data pool:big-data`/);
+    await expect(removePool("big-data", update)).rejects.toThrow(
+      /app \/shop\/db.*drover volumes move.*--delete-data pool:big-data`/,
+    );
     await removePool("big", update);
     await removePool("big-data", permitting("pool:big-data"));
   });

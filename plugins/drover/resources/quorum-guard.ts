@@ -90,6 +90,7 @@ export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard
     replacedBy: ({ machineId }) => (machineId === unknown ? ["machineId"] : []),
     // After an interrupted removal the machine's services are stopped. Other resources check the cluster's health.
     async create(news, progress) {
+      routes.outages.end(news.hostname);
       await onMachine(withRoutes(news, routes), startScript).catch((error: Error) => progress(error.message));
       return {};
     },
@@ -110,6 +111,7 @@ export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard
           `cannot replace or delete ${hostname} without losing quorum: ${(error as Error).message}. ${hostname} was not changed`,
         );
       }
+      await routes.outages.begin(hostname, () => progress(`${hostname}: waiting for the drain of a slave`));
       await onMachine(withRoutes(olds, routes), stopScript).catch((error: Error) =>
         progress(`${hostname}: ${error.message}`),
       );
@@ -134,6 +136,7 @@ export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard
     },
     async create({ hostname }) {
       order.release(hostname);
+      routes.outages.end(hostname);
       return {};
     },
   };

@@ -49,11 +49,14 @@ function masterReply({ slaves }: MockState, path: string, body: string): Reply {
 
 function marathonReply({ slaves, upstreamMarathon }: MockState, path: string): Reply {
   if (path === "/v2/tasks") return [200, { tasks: upstreamMarathon?.tasks ?? [] }];
+  if (path.includes("/tasks/")) return [200, {}];
   if (path === "/v2/apps") return [200, { apps: upstreamMarathon?.apps ?? [] }];
   if (path !== "/v2/persistent-volumes" || upstreamMarathon) return [404, { message: "Not Found" }];
   const volumes = slaves
     .filter((slave) => slave.volumes.length > 0)
     .map((slave) => ({
+      instanceId: `on-${slave.hostname}`,
+      appId: "/shop/db",
       host: slave.address,
       agentId: `${slave.hostname}-agent`,
       attributes: attributesOf(slave),
@@ -66,12 +69,13 @@ function marathonReply({ slaves, upstreamMarathon }: MockState, path: string): R
 /**
  * Stands in for an SSH connection into a cluster. Its tunnels stay in memory, so no address is ever contacted.
  * @param state read anew for every request
- * @param log receives the commands and the bodies of Mesos calls
+ * @param log receives the commands, the bodies of requests, and the paths of deletions
  */
 export function mockConnection(state: () => MockState, log: (line: string) => void = () => {}): SshConnection {
   const reply = async (port: number, request: IncomingMessage): Promise<Reply> => {
     const [path = "", body] = [request.url?.split("?")[0], await text(request)];
     if (body) log(body);
+    if (request.method === "DELETE") log(`DELETE ${request.url}`);
     if (port === mesosMasterPort) return masterReply(state(), path, body);
     return port === marathonPort ? marathonReply(state(), path) : [200];
   };
