@@ -52,6 +52,12 @@ async function removeJobs(): Promise<void> {
 
 it("Marathon", async ({ task }) => {
   const taskId = "a.instance-0b6e5f0e-7c1d-11ee-b962-0242ac120002._app.1";
+  const volumeMove = z.object({
+    instanceId: z.string(),
+    hosts: z.array(z.string()),
+    stop: z.boolean(),
+    taskId: z.string(),
+  });
   const api: Partial<Api> = {
     names: words(`a a a g/b g/b c g g g/* p p p::status p::versions p::instances 2026-01-01T00:00:00.000Z ${taskId}`),
     queries: words(`${"force=true ".repeat(12)}partialUpdate=false dryRun=true scale=true wipe=true host=a cmd=t id=a
@@ -65,6 +71,7 @@ it("Marathon", async ({ task }) => {
       [/^DELETE \/v2\/pods/, bodies(z.array(z.string()), [taskId])],
       [/tasks\/delete/, bodies(z.object({ ids: z.array(z.string()) }), { ids: [taskId] })],
       [/secrets/, bodies(z.object({ value: z.string() }), { value: "a" })],
+      [/^P.*volume-moves/, bodies(volumeMove, { instanceId: "a", hosts: ["a"], stop: true, taskId })],
     ],
     // This Marathon has no Mesos master.
     expected5xx: /^503 .*cannot list persistent volumes/,

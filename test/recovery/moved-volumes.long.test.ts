@@ -6,7 +6,7 @@ import { sshTarget } from "../../cli/cluster/ssh-targets";
 import { configFile, outputs } from "../../cli/pulumi/stack";
 import { execOn } from "../../operations/ssh/connection";
 import { agentFolder } from "../../operations/volumes/copy";
-import { pulumi, run, succeeded } from "../cluster/support/cli";
+import { pulumi, RunningCommand, run, succeeded } from "../cluster/support/cli";
 import { ensure, until } from "../cluster/support/until";
 import { killAt } from "../faults/support/kill-at";
 
@@ -24,8 +24,8 @@ const environmentFile = `config:
   drover:slaves: "2"
   drover:domain: ${stack}.drover.localhost
   drover:core: { ops100: { id: 1 } }
-  drover:network: { subnet: 10.69.0.0/24 }
-  drover:frontDoor: { httpPort: 8069, httpsPort: 8469 }
+  drover:network: { subnet: 10.68.0.0/24 }
+  drover:frontDoor: { httpPort: 8068, httpsPort: 8468 }
   drover:readyTimeoutSeconds: "600"
   drover:sharedVolume: { enabled: false }
 `;
@@ -57,6 +57,10 @@ function ledger(): Promise<{ slave: string; token: string }> {
 }
 
 const otherThan = (slave: string) => (slave === "slave-000" ? "slave-001" : "slave-000");
+const replaceAll = [
+  ...["up", "--yes", "--skip-preview", "--non-interactive", "-s", stack],
+  ...["ops100", "slave-000", "slave-001"].flatMap((name) => ["--replace", `**:Container::${name}`]),
+];
 const instances = async () => (await outputs(stack)).machines.map(({ instance }) => instance);
 
 describe("a persistent volume", { timeout: 2 * timeoutSeconds * 1000 }, () => {
@@ -100,16 +104,46 @@ describe("a persistent volume", { timeout: 2 * timeoutSeconds * 1000 }, () => {
 
   it("survives an update that replaces the core machine and all slaves", async () => {
     const [{ token }, before] = [await ledger(), await instances()];
-    const replace = ["ops100", "slave-000", "slave-001"].flatMap((name) => ["--replace", `**:Container::${name}`]);
-    await succeeded(pulumi(["up", "--yes", "--skip-preview", "-s", stack, ...replace], options));
+    await succeeded(pulumi(replaceAll, options));
     expect((await instances()).filter((instance) => before.includes(instance))).toEqual([]);
     expect((await ledger()).token).toBe(token);
+  });
+
+  it("survives such an update when it is killed and resumed", async () => {
+    const [{ token }, [before]] = [await ledger(), await instances()];
+    const update = new RunningCommand("pulumi", replaceAll, options);
+    await until("a new core machine", timeoutSeconds, async () => (await instances())[0] !== before || undefined);
+    update.kill();
+    await update.ended;
+    const values = await outputs(stack);
+    const core = sshTarget(stack, values, findMachine(stack, values, "ops100"));
+    expect(await until("SSH with the new host key", 180, () => execOn(core, "hostname -s", 30_000))).toBe("ops100\n");
+    await succeeded(drover("up", stack));
+    expect((await ledger()).token).toBe(token);
+  });
+
+  it("is kept while its slave is lost, and gone from the slave's disk once that is permitted", async () => {
+    const { slave, token } = await ledger();
+    await succeeded(run("docker", ["rm", "--force", findMachine(stack, await outputs(stack), slave).instance]));
+    const refused = await drover("up", stack);
+    expect(refused.output).toContain(`--delete-data slave:${slave}`);
+    expect(refused.code).not.toBe(0);
+    await succeeded(drover("up", stack, "--delete-data", `slave:${slave}`));
+    expect((await ledger()).token).not.toBe(token);
   });
 
   it("is gone from the disk after its slave is replaced with permission to delete it", async () => {
     const { slave, token } = await ledger();
     await succeeded(drover("replace", slave, "--yes", "--delete-data", `slave:${slave}`));
     expect((await ledger()).token).not.toBe(token);
+  });
+
+  it("moves when autoscale removes its slave", async () => {
+    const { token } = await ledger();
+    await succeeded(drover("volumes", "move", "books/ledger", "--to", "slave-001"));
+    await succeeded(drover("autoscale", "--min=1", "--max=1", "--cool-down=0"));
+    expect(await ledger()).toEqual({ slave: "slave-000", token });
+    await succeeded(drover("autoscale", "--min=2", "--max=2", "--cool-down=0"));
   });
 
   it("moves when the pool shrinks, and then keeps the last slave", async () => {
