@@ -153,8 +153,11 @@ class SlaveRemoval {
       }).catch((error: Error) => {
         const name = `slave:${slave.hostname}` as const;
         if (error instanceof CannotMove && mayDelete(operation, name)) return progress(error.message);
+        // Pulumi does not show the provider the slaves that `--target` leaves out.
+        const seesNoSlave = targets.candidates(0).length === 0 && active.size > 0;
+        const hint = seesNoSlave ? ` With --target, first run \`drover volumes move --from ${slave.hostname}\`.` : "";
         throw new Error(
-          `cannot delete or recreate ${slave.hostname}: ${error.message}. The slave was not changed. A targeted update moves volumes only to slaves that it includes; use \`drover volumes move\` then. ${howToAllow(slave.stack, [name])}`,
+          `cannot delete or recreate ${slave.hostname}: ${error.message}. The slave was not changed.${hint} ${howToAllow(slave.stack, [name])}`,
         );
       });
     } catch (error) {
