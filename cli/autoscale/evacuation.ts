@@ -62,7 +62,8 @@ export class Evacuation {
   }
 
   /**
-   * Moves all persistent volumes and tasks to other slaves. The slaves stay out of service, also after an error, until {@link undo}.
+   * Moves all persistent volumes and tasks to other slaves. The slaves stay out of service, also after an error, until
+   * {@link undo}.
    * @throws Error when a task cannot move, or is not up elsewhere in time
    */
   async run(timeoutSeconds: number): Promise<void> {

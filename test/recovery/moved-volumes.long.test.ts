@@ -119,16 +119,19 @@ describe("a persistent volume", { timeout: 2 * timeoutSeconds * 1000 }, () => {
     const core = sshTarget(stack, values, findMachine(stack, values, "ops100"));
     expect(await until("SSH with the new host key", 180, () => execOn(core, "hostname -s", 30_000))).toBe("ops100\n");
     await succeeded(drover("up", stack));
+    // Pulumi does not remember `--replace`, so a slave whose drain had begun is neither replaced nor back in service.
+    for (const slave of ["slave-000", "slave-001"]) await succeeded(drover("undrain", slave));
     expect((await ledger()).token).toBe(token);
   });
 
-  it("is kept while its slave is lost, and gone from the slave's disk once that is permitted", async () => {
+  it("is kept while its slave is unreachable, and gone from the slave's disk once that is permitted", async () => {
     const { slave, token } = await ledger();
-    await succeeded(run("docker", ["rm", "--force", findMachine(stack, await outputs(stack), slave).instance]));
-    const refused = await drover("up", stack);
-    expect(refused.output).toContain(`--delete-data slave:${slave}`);
-    expect(refused.code).not.toBe(0);
-    await succeeded(drover("up", stack, "--delete-data", `slave:${slave}`));
+    const { instance } = findMachine(stack, await outputs(stack), slave);
+    await succeeded(run("docker", ["exec", instance, "systemctl", "stop", "ssh.socket", "ssh", "mesos-agent"]));
+    const refused = await drover("replace", slave, "--yes");
+    expect(refused.output).toMatch(/is unreachable.*--delete-data slave:/s);
+    expect(refused.code).toBe(2);
+    await succeeded(drover("replace", slave, "--yes", "--delete-data", `slave:${slave}`));
     expect((await ledger()).token).not.toBe(token);
   });
 
@@ -141,7 +144,8 @@ describe("a persistent volume", { timeout: 2 * timeoutSeconds * 1000 }, () => {
   it("moves when autoscale removes its slave", async () => {
     const { token } = await ledger();
     await succeeded(drover("volumes", "move", "books/ledger", "--to", "slave-001"));
-    await succeeded(drover("autoscale", "--min=1", "--max=1", "--cool-down=0"));
+    const { output } = await succeeded(drover("autoscale", "--min=1", "--max=1", "--cool-down=0"));
+    expect(output).toContain("slave-001: books/ledger: verifying the copy");
     expect(await ledger()).toEqual({ slave: "slave-000", token });
     await succeeded(drover("autoscale", "--min=2", "--max=2", "--cool-down=0"));
   });
