@@ -22,14 +22,13 @@ async function retryDuringElection(send: () => Promise<Answer>): Promise<Answer>
 }
 
 /**
- * Connects to Marathon through an SSH tunnel. Every instance proxies to the leader.
- * @param routes the machines to tunnel through, if they can change while `work` runs
+ * Connects to Marathon through an SSH tunnel, on first use. Every instance proxies to the leader. Close its link when done.
+ * @param routes the machines to tunnel through, if they can change meanwhile
  */
-export async function withMarathon<T>(
+export function connectToMarathon(
   core: readonly SshTarget[],
-  work: (clusterAccess: ClusterAccess) => Promise<T>,
   routes?: () => readonly SshTarget[],
-): Promise<T> {
+): ClusterAccess & { link: ClusterLink } {
   const link = new ClusterLink(routes ?? core);
   const marathon = new MarathonClient({
     urls: core.map(({ address }) => `http://${address}:${marathonPort}`),
@@ -44,9 +43,19 @@ export async function withMarathon<T>(
       ),
   });
   const machineName = (address: string) => core.find((machine) => machine.address === address)?.hostname ?? address;
+  return { marathon, link, machineName };
+}
+
+/** Connects to Marathon for as long as `work` takes. */
+export async function withMarathon<T>(
+  core: readonly SshTarget[],
+  work: (clusterAccess: ClusterAccess) => Promise<T>,
+  routes?: () => readonly SshTarget[],
+): Promise<T> {
+  const cluster = connectToMarathon(core, routes);
   try {
-    return await work({ marathon, link, machineName });
+    return await work(cluster);
   } finally {
-    link.close();
+    cluster.link.close();
   }
 }
