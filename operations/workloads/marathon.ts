@@ -21,9 +21,15 @@ async function retryDuringElection(send: () => Promise<Answer>): Promise<Answer>
   }
 }
 
-/** Connects to Marathon through an SSH tunnel, on first use. Every instance proxies to the leader. Close its link when done. */
-export function connectToMarathon(core: readonly SshTarget[]): ClusterAccess & { link: ClusterLink } {
-  const link = new ClusterLink(core);
+/**
+ * Connects to Marathon through an SSH tunnel, on first use. Every instance proxies to the leader. Close its link when done.
+ * @param routes the machines to tunnel through, if they can change meanwhile
+ */
+export function connectToMarathon(
+  core: readonly SshTarget[],
+  routes?: () => readonly SshTarget[],
+): ClusterAccess & { link: ClusterLink } {
+  const link = new ClusterLink(routes ?? core);
   const marathon = new MarathonClient({
     urls: core.map(({ address }) => `http://${address}:${marathonPort}`),
     exchange: ({ hostname, pathname, search }, { method, body, timeoutMs }) =>
@@ -44,8 +50,9 @@ export function connectToMarathon(core: readonly SshTarget[]): ClusterAccess & {
 export async function withMarathon<T>(
   core: readonly SshTarget[],
   work: (clusterAccess: ClusterAccess) => Promise<T>,
+  routes?: () => readonly SshTarget[],
 ): Promise<T> {
-  const cluster = connectToMarathon(core);
+  const cluster = connectToMarathon(core, routes);
   try {
     return await work(cluster);
   } finally {
