@@ -1,9 +1,9 @@
 import type { Environment } from "../../stacks/environment";
 import { type Resource, record, records, text, texts, unknown } from "../resource";
+import { type Configuration, configurationOf, daemonConfig, unitContainers } from "./files";
 import { machineOf, partOf } from "./machine";
-import { daemonConfig, unitContainers } from "./user-data";
 
-/** A container that Pulumi starts on a core machine, or systemd on a slave. */
+/** A container that Pulumi starts on a core machine, or systemd on any machine. */
 export interface Container {
   name: string;
   /** Undefined while it is unknown. */
@@ -71,15 +71,20 @@ function declared(resource: Resource): Container {
   };
 }
 
-/** The resource itself if it is a container, or those that a machine's user data starts. */
+/** The resource itself if it is a container, or those that a configuration or a machine's user data starts. */
 export function containersOf(resource: Resource, environment: Environment): Container[] {
+  const configuration = configurationOf(resource);
+  if (configuration) return startedByUnits(configuration);
   const machine = machineOf(resource, environment);
-  if (!machine) return resource.type === "docker:index/container:Container" ? [declared(resource)] : [];
-  const { userData } = machine;
-  if (!userData) return [];
-  const daemon = daemonConfig(userData);
-  const logs = isBounded(daemon?.["log-driver"], daemon?.["log-opts"]);
-  return unitContainers(userData).map(({ name, image, options }) => {
+  if (machine) return startedByUnits({ files: machine.userData?.files ?? [], isComplete: true });
+  return resource.type === "docker:index/container:Container" ? [declared(resource)] : [];
+}
+
+function startedByUnits({ files, isComplete }: Configuration): Container[] {
+  const daemon = daemonConfig(files);
+  // The daemon's settings may be in a part that only the update knows.
+  const logs = daemon ? isBounded(daemon["log-driver"], daemon["log-opts"]) : !isComplete;
+  return unitContainers(files).map(({ name, image, options }) => {
     const values = (...names: string[]) => names.flatMap((option) => options.get(option) ?? []);
     return {
       name,

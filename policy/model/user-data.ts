@@ -1,11 +1,12 @@
 import { parse } from "yaml";
 import { record, records, text } from "../resource";
+import type { MachineFile } from "./files";
 
 /** A machine's parsed cloud-init user data. */
 export interface UserData {
   text: string;
   config: Readonly<Record<string, unknown>>;
-  files: readonly { path: string; content: string }[];
+  files: readonly MachineFile[];
 }
 
 /** Decodes user data if it is cloud-config in base64. */
@@ -48,55 +49,4 @@ function parseText(given: string): UserData {
 /** The accounts that cloud-init creates. */
 export function accounts({ config }: UserData): Readonly<Record<string, unknown>>[] {
   return [record(config.user), ...records(config.users)];
-}
-
-/** Splits a line of a unit file into words, with systemd's quoting. */
-function words(line: string): string[] {
-  return (line.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? []).map((word) =>
-    word.startsWith('"') ? word.slice(1, -1).replace(/\\(.)/g, "$1") : word,
-  );
-}
-
-/** A container that a machine's systemd starts with `docker run`. */
-export interface UnitContainer {
-  name: string;
-  image: string;
-  /** "--memory" -> ["256m"]: the values of every option. */
-  options: ReadonlyMap<string, readonly string[]>;
-}
-
-/** Options of `docker run` that take no value. */
-const flags = new Set(["--rm", "-d", "--detach", "-i", "-t", "-it", "--init", "--read-only", "--privileged"]);
-
-function unitContainer(line: string): UnitContainer | undefined {
-  const [command = "", run, ...rest] = words(line);
-  if (!/(^|\/)docker$/.test(command) || run !== "run") return undefined;
-  const options = new Map<string, string[]>();
-  let at = 0;
-  for (; rest[at]?.startsWith("-"); at++) {
-    const [option = "", ...value] = (rest[at] ?? "").split("=");
-    const given = value.length > 0 || flags.has(option) ? value.join("=") : (rest[++at] ?? "");
-    options.set(option, [...(options.get(option) ?? []), given]);
-  }
-  return { name: options.get("--name")?.[0] ?? "", image: rest[at] ?? "", options };
-}
-
-/** The containers that units in the user data start. */
-export function unitContainers(userData: UserData): UnitContainer[] {
-  return userData.files
-    .filter(({ path }) => path.endsWith(".service"))
-    .flatMap(({ content }) => content.split("\n"))
-    .flatMap((line) => /^ExecStart=[-@:+!]*(.*)$/.exec(line)?.[1] ?? [])
-    .flatMap((line) => unitContainer(line) ?? []);
-}
-
-/** The Docker daemon's configuration, if the user data has one. */
-export function daemonConfig({ files }: UserData): Readonly<Record<string, unknown>> | undefined {
-  const file = files.find(({ path }) => path === "/etc/docker/daemon.json");
-  if (!file) return undefined;
-  try {
-    return record(JSON.parse(file.content));
-  } catch {
-    return {};
-  }
 }

@@ -1,13 +1,23 @@
 import { describe, expect, it } from "vitest";
+import { unknown } from "../../policy/resource";
 import { type Rule, violations } from "../../policy/rule";
 import { rules } from "../../policy/rules";
 import { ruleNames } from "../../stacks/policy-schema";
-import { openRule, withInputs, without, withResource } from "./broken-stacks/break";
+import {
+  configured,
+  edgePart,
+  limited,
+  openRule,
+  slave,
+  withInputs,
+  without,
+  withResource,
+} from "./broken-stacks/break";
 import { brokenContainers } from "./broken-stacks/containers";
 import { brokenMachines } from "./broken-stacks/machines";
 import { brokenRights } from "./broken-stacks/rights";
 import { brokenWholes } from "./broken-stacks/whole";
-import { azure, openStack, resource, type TestStack } from "./stacks";
+import { azure, openStack, resource, type TestStack, userData } from "./stacks";
 
 /** The pack's messages for a stack, each after its rule's name. */
 function found({ resources, environment, recorded }: TestStack): string[] {
@@ -34,6 +44,20 @@ describe("a compliant stack", () => {
     ["Azure", azure()],
   ])("on %s has no violations", (_cloud, stack) => {
     expect(found(stack)).toEqual([]);
+  });
+
+  it("may have parts that a preview does not know", () => {
+    expect(found(configured(unknown, edgePart(limited)))).toEqual([]);
+    expect(found(withInputs(openStack(), "slave-001-config", { parts: unknown }))).toEqual([]);
+  });
+
+  it("may have public keys and public files in both user data and a configuration", () => {
+    const files = [
+      { path: "/home/drover/.ssh/authorized_keys", content: "ssh-ed25519 AAAAC3NzaC1 drover\n", permissions: "0600" },
+      { path: "/usr/local/sbin/drover-boot", content: "#!/bin/sh\nset -eu\n", permissions: "0755" },
+    ];
+    const stack = slave(userData({ write_files: files }));
+    expect(found(withInputs(stack, "slave-001-config", { parts: [{ name: "both", files }] }))).toEqual([]);
   });
 
   it("may use an image tag or an unrestricted credential that its environment permits", () => {

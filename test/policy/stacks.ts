@@ -31,18 +31,20 @@ ExecStart=/usr/bin/docker run --rm --name mesos-agent --memory 256m --cpus 1 ${c
 const daemon = JSON.stringify({ "log-driver": "json-file", "log-opts": { "max-size": "10m", "max-file": "3" } });
 
 /** User data as JSON, which is valid YAML and easy for a test to extend. */
-export function userData(more: Inputs = {}, unit = agentUnit, daemonJson = daemon): string {
-  const config = {
-    ssh_pwauth: false,
-    users: [{ name: "drover", lock_passwd: true }],
-    write_files: [
-      { path: "/etc/docker/daemon.json", content: daemonJson },
-      { path: "/etc/systemd/system/mesos-agent.service", content: unit },
-    ],
-    ...more,
-  };
+export function userData(more: Inputs = {}): string {
+  const config = { ssh_pwauth: false, users: [{ name: "drover", lock_passwd: true }], ...more };
   return Buffer.from(`#cloud-config\n${JSON.stringify(config)}`).toString("base64");
 }
+
+export const dockerPart = (content = daemon) => ({
+  name: "docker",
+  files: [{ path: "/etc/docker/daemon.json", content }],
+});
+
+const slaveParts = [dockerPart(), { name: "mesos-agent", units: { "mesos-agent.service": agentUnit } }];
+
+const machineConfig = (hostname: string, parts: object[]) =>
+  resource("drover:index:MachineConfig", `${hostname}-config`, { parts });
 
 /** The services of one core machine. */
 function services(hostname: string, id: number): Resource[] {
@@ -82,12 +84,12 @@ function environment(config: Inputs): Environment {
 /** A production cluster on OpenStack. */
 export function openStack(more: Inputs = {}): TestStack {
   const zones = ["a", "b", "c"];
-  const instance = (name: string, part: string, zone: string, data: string) =>
+  const instance = (name: string, part: string, zone: string) =>
     resource("openstack:compute/instance:Instance", name, {
       name: `drover-prod-${name}`,
       flavorName: "m1.large",
       availabilityZone: zone,
-      userData: data,
+      userData: userData(),
       metadata: tags(part),
       networks: [{ uuid: "network" }],
       blockDevices: [{ sourceType: "image", destinationType: "local" }],
@@ -109,11 +111,15 @@ export function openStack(more: Inputs = {}): TestStack {
       const volume = { name: hostname, size: 128, volumeType: "luks", metadata: tags("core") };
       return [
         resource("openstack:blockstorage/volume:Volume", `${hostname}-data`, volume, true),
-        instance(hostname, "core", zone, userData({}, "")),
+        instance(hostname, "core", zone),
+        machineConfig(hostname, [dockerPart()]),
         ...services(hostname, i + 1),
       ];
     }),
-    ...["slave-000", "slave-001", "slave-002"].map((name) => instance(name, "pool-slave", "a", userData())),
+    ...["slave-000", "slave-001", "slave-002"].flatMap((name) => [
+      instance(name, "pool-slave", "a"),
+      machineConfig(name, slaveParts),
+    ]),
     rule("front-443", 443, "0.0.0.0/0"),
     rule("ssh", 22, "203.0.113.0/24"),
     address("front-door"),
@@ -138,11 +144,11 @@ export function openStack(more: Inputs = {}): TestStack {
 /** A production cluster on Azure. */
 export function azure(more: Inputs = {}): TestStack {
   const zones = ["1", "2", "3"];
-  const profile = (data: string) => ({
-    osProfile: { customData: data, linuxConfiguration: { disablePasswordAuthentication: true } },
+  const profile = {
+    osProfile: { customData: userData(), linuxConfiguration: { disablePasswordAuthentication: true } },
     securityProfile: { encryptionAtHost: true },
     storageProfile: { imageReference: { publisher: "Debian", version: "0.20250101.1984" } },
-  });
+  };
   const name = (key: string, part: string) => ({ [key]: `drover-prod-${part}`, tags: tags(part) });
   const resources = [
     resource("azure-native:network:NetworkSecurityGroup", "core", {
@@ -175,16 +181,18 @@ export function azure(more: Inputs = {}): TestStack {
           ...name("vmName", "core"),
           zones: [zone],
           hardwareProfile: { vmSize: "Standard_D4s_v5" },
-          ...profile(userData({}, "")),
+          ...profile,
         }),
+        machineConfig(hostname, [dockerPart()]),
       ];
     }),
+    resource("drover:index:PoolConfig", "pool-slave-config", { parts: slaveParts }),
     resource("azure-native:compute:VirtualMachineScaleSet", "pool-slave", {
       ...name("vmScaleSetName", "pool-slave"),
       zones,
       sku: { name: "Standard_D2s_v5", capacity: 4 },
       virtualMachineProfile: {
-        ...profile(userData()),
+        ...profile,
         networkProfile: { networkInterfaceConfigurations: [{ ipConfigurations: [{ name: "inside" }] }] },
       },
     }),

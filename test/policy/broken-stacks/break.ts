@@ -1,5 +1,5 @@
 import type { Resource } from "../../../policy/resource";
-import { azure, confined, openStack, type TestStack, userData } from "../stacks";
+import { azure, confined, dockerPart, openStack, type TestStack } from "../stacks";
 
 /** A case: its title, the stack, and the expected messages. */
 export type Broken = [what: string, stack: TestStack, messages: string[]];
@@ -21,8 +21,14 @@ export function without(stack: TestStack, ...names: string[]): TestStack {
 
 export const container = (name: string, more: object) => withInputs(openStack(), `${name}-ops110`, more);
 export const slave = (data: string) => withInputs(openStack(), "slave-001", { userData: data });
-export const unit = (options: string, image = "drover/edge:0123456789ab") =>
-  slave(userData({}, `ExecStart=/usr/bin/docker run --name edge ${confined} ${options} ${image}\n`));
+export const configured = (...parts: unknown[]) => withInputs(openStack(), "slave-001-config", { parts });
+export const edgeUnit = (options: string, image = "drover/edge:0123456789ab") =>
+  `ExecStart=/usr/bin/docker run --name edge ${confined} ${options} ${image}\n`;
+export const edgePart = (options: string, image?: string) => ({
+  name: "edge",
+  units: { "edge.service": edgeUnit(options, image) },
+});
+export const unit = (options: string, image?: string) => configured(dockerPart(), edgePart(options, image));
 export const limited = "--memory 64m --cpus 0.5";
 export const openRule = (inputs: object) => withInputs(openStack(), "ssh", inputs);
 export const nsg = (rule: object) =>

@@ -1,5 +1,26 @@
-import { confined, resource, userData } from "../stacks";
-import { type Broken, container, limited, password, scaleSet, slave, unit, withResource } from "./break";
+import { unknown } from "../../../policy/resource";
+import { azure, dockerPart, resource, userData } from "../stacks";
+import {
+  type Broken,
+  configured,
+  container,
+  edgePart,
+  edgeUnit,
+  limited,
+  password,
+  scaleSet,
+  slave,
+  unit,
+  withInputs,
+  withResource,
+} from "./break";
+
+const unboundedLogs =
+  "container-logs: container edge has unbounded logs: set the driver json-file or local and max-size";
+const noCpuLimit = "container-limits: container edge has no limit of CPU";
+const inUserData = (what: string) =>
+  `user-data-secrets: the user data of slave-001 holds ${what}: put it in the machine's configuration (components/machines/parts.ts)`;
+const logins = { path: "/etc/drover/logins", content: `agent\n${password}\n` };
 
 /** Containers, images and secrets. */
 export const brokenContainers: Broken[] = [
@@ -8,7 +29,25 @@ export const brokenContainers: Broken[] = [
     container("zookeeper", { envs: [], memory: 0, cpus: undefined }),
     ["container-limits: container zookeeper has no limit of memory and CPU"],
   ],
-  ["a unit without limits", unit("--memory 64m"), ["container-limits: container edge has no limit of CPU"]],
+  ["a unit without limits", unit("--memory 64m"), [noCpuLimit]],
+  [
+    "a scale set's unit without limits",
+    withInputs(azure(), "pool-slave-config", { parts: [dockerPart(), edgePart("--memory 64m")] }),
+    [noCpuLimit],
+  ],
+  ["a unit without limits, among unknown parts", configured(unknown, edgePart("--memory 64m")), [noCpuLimit]],
+  [
+    "a unit without limits, in user data",
+    slave(
+      userData({
+        write_files: [
+          ...dockerPart().files,
+          { path: "/etc/systemd/system/edge.service", content: edgeUnit("--memory 64m") },
+        ],
+      }),
+    ),
+    [noCpuLimit],
+  ],
   [
     "a container that stays down",
     container("zookeeper", { envs: [], restart: "on-failure" }),
@@ -21,12 +60,12 @@ export const brokenContainers: Broken[] = [
     container("zookeeper", { envs: [], logOpts: {} }),
     ["container-logs: container zookeeper has unbounded logs: set the driver json-file or local and max-size"],
   ],
+  ["a slave's logs without bounds", configured(dockerPart("{}"), edgePart(limited)), [unboundedLogs]],
+  ["a slave without Docker's settings", configured(edgePart(limited)), [unboundedLogs]],
   [
-    "a slave's logs without bounds",
-    slave(
-      userData({}, `ExecStart=/usr/bin/docker run --name edge ${confined} ${limited} drover/edge:0123456789ab\n`, "{}"),
-    ),
-    ["container-logs: container edge has unbounded logs: set the driver json-file or local and max-size"],
+    "logs without bounds, among unknown parts",
+    configured(unknown, dockerPart("{}"), edgePart(limited)),
+    [unboundedLogs],
   ],
   [
     "the Docker engine in a container",
@@ -72,7 +111,7 @@ export const brokenContainers: Broken[] = [
   [
     "an image without a tag, in a unit",
     unit(limited, "haproxy"),
-    ["pinned-images: image haproxy of slave-001 is not pinned: name a digest or an exact version"],
+    ["pinned-images: image haproxy of slave-001-config is not pinned: name a digest or an exact version"],
   ],
   [
     "a version's tag in production",
@@ -103,15 +142,18 @@ export const brokenContainers: Broken[] = [
   [
     "a private key in user data",
     slave(userData({ ssh_keys: { rsa: "-----BEGIN OPENSSH PRIVATE KEY-----" } })),
-    [
-      "user-data-secrets: the user data of slave-001 holds a private key: give it as a secret file (components/machines/secrets.ts)",
-    ],
+    [inUserData("a private key")],
   ],
   [
     "the cluster's password in user data",
     withResource(slave(userData({ note: password })), resource("drover:index:Identity", "identity", { password })),
-    [
-      "user-data-secrets: the user data of slave-001 holds password of identity: give it as a secret file (components/machines/secrets.ts)",
-    ],
+    [inUserData("password of identity")],
+  ],
+  [
+    "a configuration's secret file in user data",
+    withInputs(slave(userData({ write_files: [logins] })), "slave-002-config", {
+      parts: [unknown, { name: "logins", files: [{ ...logins, permissions: "0600" }] }],
+    }),
+    [inUserData("/etc/drover/logins of slave-002-config")],
   ],
 ];

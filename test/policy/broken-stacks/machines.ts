@@ -1,6 +1,7 @@
 import { azure, openStack, resource, userData } from "../stacks";
 import {
   type Broken,
+  configured,
   container,
   nsg,
   openRule,
@@ -11,6 +12,10 @@ import {
   without,
   withResource,
 } from "./break";
+
+const sshd = { path: "/etc/ssh/sshd_config.d/50-drover.conf", content: "PasswordAuthentication yes\n" };
+const sshdAllows = (name: string) =>
+  `password-login: ${name} allows login by password (${sshd.path}): allow only SSH keys`;
 
 /** Machines, networks and logins. */
 export const brokenMachines: Broken[] = [
@@ -125,6 +130,17 @@ export const brokenMachines: Broken[] = [
     "passwords over SSH",
     slave(userData({ ssh_pwauth: true })),
     ["password-login: slave-001 allows login by password (ssh_pwauth): allow only SSH keys"],
+  ],
+  ["passwords in user data's sshd settings", slave(userData({ write_files: [sshd] })), [sshdAllows("slave-001")]],
+  [
+    "passwords in a machine's configuration",
+    configured({ name: "ssh", files: [sshd] }),
+    [sshdAllows("slave-001-config")],
+  ],
+  [
+    "passwords in a scale set's configuration",
+    withInputs(azure(), "pool-slave-config", { parts: [{ name: "ssh", files: [sshd] }] }),
+    [sshdAllows("pool-slave-config")],
   ],
   [
     "an account with a password",
