@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { type Agent, slaveRow } from "../../services/console/live/slaves-watch";
-import { mesosAttributes } from "../machines/slave";
+import { mesosAttributes } from "../machines/agent";
 
 it.each<Record<string, string>>([{}, { machine: "large" }])(
   "metrics name a slave by its host name with %j",

@@ -70,7 +70,7 @@ describe("the inode guard", () => {
     program("gluster", `#!/bin/sh\necho "$5=$6" > ${info}\n`);
     return (total, free) => {
       const env = { PATH: `${dir}:${process.env.PATH}`, TOTAL: String(total), FREE: String(free) };
-      execFileSync(join(dir, "guard"), ["gv0", dir, "100MB", dir], { env });
+      execFileSync(join(dir, "guard"), ["gv0", dir, dir], { env });
       return readFileSync(info, "utf8").trim().replace("storage.reserve=", "");
     };
   }

@@ -31,16 +31,3 @@ it("reports a registered slave whose proxy is down, including a scale set member
   ports["10.0.0.21"] = proxy;
   await checkSlaveProxies(dial, found);
 });
-
-it("is not ready while a slave that the cloud should have upgraded has old user data", async () => {
-  const slaves = [
-    { hostname: "10.0.0.20", active: true, attributes: { drover_revision: "r2" } },
-    { hostname: "10.0.0.21", active: true, attributes: { drover_revision: "r1" } },
-  ];
-  const master = await serve(() => ({ status: 200, body: { slaves } }));
-  const dial = async () => connect(master, "127.0.0.1");
-  const check = (...revisions: string[]) =>
-    slavesRegistered(dial, { hostname: "ops100", address: "10.0.0.10" }, [], 2, revisions);
-  await expect(check("r2")).rejects.toThrow("only 1 of 2 slaves have the new user data");
-  expect(await check("r1", "r2")).toHaveLength(2);
-});

@@ -102,7 +102,8 @@ describe("a compliant stack", () => {
         "docker-socket: container mesos-agent reaches the Docker engine by /var/run/docker.sock: list it in drover:policy.dockerSocket if it must",
       ].flatMap((line) => [line, line, line]),
     );
-    const gone = without(openStack(), "slave-000", "slave-001", "slave-002", "ops120-data", "front-443");
+    const slaves = ["slave-000", "slave-001", "slave-002"].flatMap((name) => [name, `${name}-config`]);
+    const gone = without(openStack(), ...slaves, "ops120-data", "front-443");
     expect(may(withInputs(gone, "ops110-data", { availabilityZone: "a" }))).toEqual([]);
   });
 });

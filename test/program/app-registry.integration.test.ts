@@ -1,21 +1,29 @@
 import { registryPushLogin } from "@drover/lib/access";
 import { compareSync } from "bcryptjs";
 import { describe, expect, it } from "vitest";
-import { parse } from "yaml";
 import { environmentOf } from "../../stacks/environment";
-import { build, containers, identity, memberKey, ofType, secrets, shipped } from "./program";
+import {
+  build,
+  configs,
+  configText,
+  identity,
+  machineFiles,
+  machineImages,
+  memberKey,
+  ofType,
+  secrets,
+  shipped,
+} from "./program";
 
-/** The registry's app and a slave's user data, for `local` with other settings. */
+/** The registry's app and its cluster, for `local` with other settings. */
 async function registryOf(more: Record<string, unknown> = {}) {
   const built = await build("local", { ...shipped("local"), ...more });
   const app = ofType(built, "drover:index:MarathonApp").get("app-registry");
-  const uploads = containers(built).get("slave-000")?.uploads ?? [];
-  const userData = uploads.find(({ file }) => file.endsWith("/user-data"))?.content ?? "";
-  return { app, userData };
+  return { app, built };
 }
 
 describe("the app registry", async () => {
-  const { app, userData } = await registryOf({ "drover:limits": { registry: { memoryMb: 300 } } });
+  const { app, built } = await registryOf({ "drover:limits": { registry: { memoryMb: 300 } } });
 
   it("is the app `docker`, stores images on the shared volume, and accepts the cluster's password", () => {
     expect(app?.inputs.definition).toMatchObject({
@@ -38,10 +46,12 @@ describe("the app registry", async () => {
   });
 
   it("is trusted by every slave, which has its image but no password", () => {
-    const { write_files } = parse(userData) as { write_files: { path: string; content: string }[] };
-    const content = (path: string) => write_files.find((file) => file.path === path)?.content;
-    expect(content("/etc/docker/certs.d/docker.marathon.mesos:5000/ca.crt")).toBe(identity.caCertificate);
-    expect(content("/etc/systemd/system/mesos-agent.service")).toContain("docker pull --quiet drover/registry:");
+    expect(machineFiles(built, "slave-000").get("/etc/docker/certs.d/docker.marathon.mesos:5000/ca.crt")).toBe(
+      identity.caCertificate,
+    );
+    expect(machineImages(built, "slave-000")).toContain("drover/registry:0123456789ab");
+    const { password } = registryPushLogin({ username: identity.username, password: secrets.password });
+    for (const text of [password, secrets.password]) expect(configText(built, "slave-000")).not.toContain(text);
   });
 
   it.each([
@@ -50,7 +60,11 @@ describe("the app registry", async () => {
   ])("is absent when %s", async (_, settings) => {
     const without = await registryOf(settings);
     expect(without.app).toBeUndefined();
-    expect(without.userData).not.toContain("docker.marathon.mesos");
+    const slaves = [...configs(without.built).keys()].filter((name) => name.startsWith("slave-"));
+    for (const slave of slaves)
+      expect(configText(without.built, slave) + machineImages(without.built, slave)).not.toMatch(
+        /certs\.d|drover\/registry/,
+      );
   });
 
   it("is rejected without a shared volume", () => {

@@ -1,7 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, it, vi } from "vitest";
+import { parse } from "yaml";
 import { imageNamesOf } from "../../stacks/settings/services";
-import { type Built, build, ofType, secrets, shipped } from "./program";
+import {
+  type Built,
+  build,
+  configs,
+  configText,
+  machineFiles,
+  machineImages,
+  machineParts,
+  machineUnits,
+  ofType,
+  secrets,
+  shipped,
+} from "./program";
 
 /** A resource's inputs, untyped. */
 // biome-ignore lint/suspicious/noExplicitAny: the inputs of forty resource types are read here and there
@@ -161,9 +174,8 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     expect(probe.protocol).toBe("Http");
     expect(probe.intervalInSeconds * probe.probeThreshold).toBe(600);
     expect(probe.probeThreshold).toBeLessThanOrEqual(100);
-    const { osProfile } = one(built, "compute:VirtualMachineScaleSet", "pool-slave").virtualMachineProfile;
-    expect(userData(osProfile.customData)).toContain(`--sport ${probe.port} --tcp-flags RST RST -j DROP`);
-    expect(userData(osProfile.customData)).toMatch(/systemctl enable .*drover-probe-resets\.service/);
+    expect(configText(built, "pool-slave")).toContain(`--sport ${probe.port} --tcp-flags RST RST -j DROP`);
+    expect(machineUnits(built, "pool-slave")).toContain("drover-probe-resets.service");
   });
 
   it("gives a rolling upgrade more than the provider's two hours", () => {
@@ -173,7 +185,7 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
   it("lets machines pull only after every image is pushed", () => {
     const images = [...ofType(built, "docker:index/image:Image").keys()];
     expect(images).not.toEqual([]);
-    for (const name of [...cores.map(([hostname]) => `ready-${hostname}`), "pool-slave"]) {
+    for (const name of [...cores.map(([hostname]) => `${hostname}-config`), "pool-slave-config", "pool-slave"]) {
       const urns: string[] = requests.get(name).getDependenciesList();
       expect(
         urns.map((urn) => urn.split("::").at(-1)),
@@ -182,14 +194,22 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     }
   });
 
-  it("lets a slave discover its name, zone and address at boot", () => {
+  it("lets a slave discover its name, zone and address", () => {
+    const agent = machineFiles(built, "pool-slave").get("/etc/drover/mesos-agent.env");
+    expect(agent).toContain("MESOS_IP=@ADDRESS@");
+    expect(agent).toContain("MESOS_ATTRIBUTES=machine:@HOSTNAME@;zone:@ZONE@\n");
+    const set = one(built, "compute:VirtualMachineScaleSet", "pool-slave");
+    expect(userData(set.virtualMachineProfile.osProfile.customData)).not.toMatch(/^hostname:/m);
+  });
+
+  it("publishes a pool's configuration before its members boot and fetch it", () => {
+    const urns: string[] = requests.get("pool-slave").getDependenciesList();
+    expect(urns.map((urn) => urn.split("::").at(-1))).toContain("pool-slave-config");
+    expect(configs(built).get("pool-slave")?.inputs.pool).toBe("slave");
     const set = one(built, "compute:VirtualMachineScaleSet", "pool-slave");
     const text = userData(set.virtualMachineProfile.osProfile.customData);
-    expect(text).toContain("MESOS_IP=@ADDRESS@");
-    expect(text).toMatch(/sed -i "s\/@HOSTNAME@\/\$\(hostname\)\/g; .*\/etc\/drover\/mesos-agent\.env/);
-    expect(text).not.toMatch(/^hostname:/m);
-    const revision = /MESOS_ATTRIBUTES=.*;drover_revision:(r\w+)/.exec(text)?.[1];
-    expect(built.resources.get("drover:index:ClusterReady::ready")?.inputs.revisions).toEqual([revision]);
+    expect(text).toContain("$ssh config pool_slave ");
+    expect(parse(text).runcmd[0]).toContain("drover-fetch-config.service");
   });
 
   it("lets identities do what their role needs: pull images, and handle volumes on slaves", () => {
@@ -229,18 +249,26 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     ]);
   });
 
-  it("gives members of the scale set the shared volume's key in protected settings, and in no user data", () => {
+  it("gives members of the scale set their SSH key in protected settings, and no key in user data", () => {
     const set = built.resources.get("azure-native:compute:VirtualMachineScaleSet::pool-slave");
     const profile: Inputs = set?.inputs.virtualMachineProfile;
+    const key = machineFiles(built, "pool-slave").get("/etc/drover/fetch-config/key") ?? "";
+    expect(key).toContain("PRIVATE KEY");
     expect(set?.secret).toContain("virtualMachineProfile");
-    expect(userData(profile.extensionProfile.extensions[0].protectedSettings.script)).toContain("glusterfs.key");
-    expect(userData(profile.osProfile.customData)).not.toContain("glusterfs.key");
-    expect(userData(profile.osProfile.customData)).toContain("drover-boot.service.d/await-storage.conf");
+    expect(userData(profile.extensionProfile.extensions[0].protectedSettings.script)).toContain(btoa(key));
+    expect(userData(profile.osProfile.customData)).not.toMatch(/PRIVATE KEY|glusterfs\.key/);
+    expect(userData(profile.osProfile.customData)).toContain("drover-boot.service.d/keys.conf");
+  });
+
+  it("gives members of the scale set the shared volume's key in their secret configuration", () => {
+    expect(configs(built).get("pool-slave")?.secret).toContain("parts");
+    expect([...machineParts(built, "pool-slave").values()].flatMap(({ files = [] }) => files)).toContainEqual(
+      expect.objectContaining({ path: expect.stringMatching(/glusterfs\.key$/), permissions: "0600" }),
+    );
   });
 
   it("grows the file system of a core machine's data disk", () => {
-    const { osProfile } = one(built, "compute:VirtualMachine", "ops100");
-    expect(userData(osProfile.customData)).toMatch(/systemctl enable .*drover-grow-data-disk\.timer/);
+    expect(machineUnits(built, "ops100")).toContain("drover-grow-data-disk.timer");
   });
 
   it("pushes Drover's own images to its registry and pulls them from there, as the machine's identity", () => {
@@ -255,12 +283,13 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
       expect(image.inputs.imageName).toMatch(new RegExp(`^${registryName}\\.azurecr\\.io/drover/`));
       expect(JSON.stringify(image.inputs.registry)).toContain(secrets.registryPassword);
     }
-    const text = userData(
-      one(built, "compute:VirtualMachineScaleSet", "pool-slave").virtualMachineProfile.osProfile.customData,
-    );
+    const text = configText(built, "pool-slave");
     expect(text).toContain(`${registryName}.azurecr.io/drover/edge:0123456789ab`);
     expect(text).toContain("client_id=slaves-client");
-    expect(built.resources.get("drover:index:MachineReady::ready-ops100")?.inputs.pull).toBe(true);
+    const images = machineImages(built, "ops100");
+    expect(images).toContain(`${registryName}.azurecr.io/drover/zookeeper:0123456789ab`);
+    expect(images.filter((image) => !image.startsWith(`${registryName}.azurecr.io/`))).toEqual([]);
+    expect(configText(built, "ops100")).toContain("client_id=core-client");
   });
 
   it("tags everything that can carry a tag", () => {
@@ -277,8 +306,8 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
   it("reaches core machines through the bastion, and outputs its address", () => {
     expect(built.outputs.frontDoorAddress).toBe("198.51.100.2");
     expect(built.outputs.bastion).toEqual({ hostname: "bastion", address: "198.51.100.1", instance: "bastion-id" });
-    const ready = built.resources.get("drover:index:MachineReady::ready-ops100")?.inputs.machine as Inputs;
-    expect(ready.bastion).toMatchObject({ hostname: "bastion", address: "198.51.100.1" });
+    const machine = configs(built).get("ops100")?.inputs.machine as Inputs;
+    expect(machine.bastion).toMatchObject({ hostname: "bastion", address: "198.51.100.1" });
     const options = built.resources.get("pulumi:providers:docker::ops100")?.inputs.sshOpts as string;
     expect(JSON.stringify(options)).toMatch(/ProxyCommand=ssh .*-W %h:%p drover@198\.51\.100\.1/);
   });

@@ -85,7 +85,7 @@ describe.each<[string, Record<string, unknown>]>([
     expect(services.length).toBeGreaterThan(0);
     for (const { name, volumes = [], capabilities } of services) {
       for (const { hostPath, readOnly } of volumes) {
-        if (hostPath === undefined || (readOnly && hostPath.startsWith(`/var/lib/docker/drover-files/${name}/`)))
+        if (hostPath === undefined || (readOnly && hostPath.startsWith(`/var/lib/docker/drover-files/${name}-`)))
           continue;
         expect(hostPath, name).toMatch(/^(\/disk\/ssd\/(data|log)|\/run)\/[a-z-]+/);
         expect(hostPath, name).not.toContain("docker");

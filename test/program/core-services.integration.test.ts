@@ -1,7 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { quorum } from "../../stacks/environment";
 import { serviceNames } from "../../stacks/settings/services";
-import { build, type ContainerInputs, containers, isMachine, ofType, shipped } from "./program";
+import {
+  build,
+  type ContainerInputs,
+  configText,
+  containers,
+  isMachine,
+  machineImages,
+  ofType,
+  shipped,
+} from "./program";
 
 /** "NAME=value" lines as a map. */
 function variables({ envs = [] }: ContainerInputs): Record<string, string> {
@@ -54,10 +63,10 @@ describe.each([
   it("slaves find the masters by ZooKeeper, bind to their own address, and run neither ZooKeeper nor a master", () => {
     for (const [name, container] of all) {
       if (!isMachine(container) || !name.startsWith("slave-")) continue;
-      const userData = container.uploads?.find(({ file }) => file.endsWith("/user-data"))?.content ?? "";
-      expect(userData).toContain(`MESOS_MASTER=zk://${zk}/mesos`);
-      expect(userData).toContain(`MESOS_IP=${container.networksAdvanced?.[0]?.ipv4Address}`);
-      expect(userData).not.toMatch(/drover\/(zookeeper|mesos-master|marathon):/);
+      const text = configText(built, name);
+      expect(text).toContain(`MESOS_MASTER=zk://${zk}/mesos`);
+      expect(text).toContain(`MESOS_IP=${container.networksAdvanced?.[0]?.ipv4Address}`);
+      expect(text + machineImages(built, name)).not.toMatch(/drover\/(zookeeper|mesos-master|marathon):/);
     }
   });
 

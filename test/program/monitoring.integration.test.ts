@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from "node:util";
 import { expect, it } from "vitest";
-import { type Built, build, containers, ofType, secrets, shipped } from "./program";
+import { type Built, build, configText, containers, machineParts, machineUnits, secrets, shipped } from "./program";
 
 const email = { server: "smtp.example.org:587", from: "a@example.org", to: ["b@example.org"], username: "a" };
 const alerts = { webhook: "https://example.org/the-token", email: { ...email, password: "the-password" } };
@@ -18,23 +19,24 @@ it.each(["local", "ci", "secure"])("%s has no resource and no image for monitori
   expect(JSON.stringify([...(await build(stack)).resources])).not.toMatch(monitoring);
 });
 
-it("turning monitoring on changes no machine, and keeps credentials secret", async () => {
+it("turning monitoring on replaces no machine, and keeps credentials secret", async () => {
   const before = await build("secure");
   const after = await build("secure", { ...shipped("secure"), ...on });
   expect([...after.resources.keys()].filter((key) => !before.resources.has(key) && !monitoring.test(key))).toEqual([]);
-  expect([...new Set(changed(before, after).map((name) => name.replace(/-ops\d+$|^ops\d+-/, "")))]).toEqual([
+  const kinds = changed(before, after).map((name) => name.replace(/-ops\d+$|^(ops|slave-)\d+-/, ""));
+  expect([...new Set(kinds)].sort()).toEqual([
     "chronos",
+    "config",
     "config-server",
     "console",
     "edge",
     "haproxy",
-    // The files include the list of images that the clean-up spares.
-    "secrets",
     "ready",
+    "tidy",
   ]);
-  expect(ofType(after, "drover:index:InstalledService").get("node-exporter-slave-000")?.inputs.images).toEqual([
-    "drover/node-exporter:0123456789ab",
-  ]);
+  const [old, now] = [machineParts(before, "slave-000"), machineParts(after, "slave-000")];
+  expect([...now.keys()].filter((name) => !isDeepStrictEqual(old.get(name), now.get(name)))).toEqual(["node-exporter"]);
+  expect(now.get("node-exporter")?.images).toEqual(["drover/node-exporter:0123456789ab"]);
   const config = containers(after).get("prometheus-ops100")?.uploads?.[0]?.content ?? "";
   const passwords = [...config.matchAll(/password: "?(\w+)/g)].map(([, password = ""]) => password);
   expect(passwords).not.toEqual([]);
@@ -49,14 +51,15 @@ it("turning monitoring on changes no machine, and keeps credentials secret", asy
 
 it("scaling a monitored cluster restarts no service", async () => {
   const withSlaves = (slaves: number) => build("ci", { ...shipped("ci"), ...on, "drover:slaves": slaves });
-  expect(changed(await withSlaves(1), await withSlaves(2))).toEqual(["expected-slaves-ops100", "ready", "slaves"]);
+  const [before, after] = [await withSlaves(1), await withSlaves(2)];
+  expect(changed(before, after)).toEqual(["ops100-config", "ready", "slaves", "tidy"]);
+  const [old, now] = [machineParts(before, "ops100"), machineParts(after, "ops100")];
+  const differing = [...now.values()].filter((part) => !isDeepStrictEqual(old.get(part.name), part));
+  expect(differing.map(({ name }) => name)).toEqual(["expected-slaves"]);
 });
 
-it("members of a scale set get node-exporter in their user data, and are counted", async () => {
+it("members of a scale set get node-exporter, and are counted", async () => {
   const built = await build("azure");
-  const [pool] = ofType(built, "azure-native:compute:VirtualMachineScaleSet").values();
-  const profile = pool?.inputs.virtualMachineProfile as { osProfile: { customData: string } };
-  expect(Buffer.from(profile.osProfile.customData, "base64").toString()).toContain("drover-node-exporter.service");
-  const expected = ofType(built, "drover:index:InstalledService").get("expected-slaves-ops100");
-  expect(JSON.stringify(expected?.inputs.service)).toContain("drover_scale_set_slaves_expected 3");
+  expect(machineUnits(built, "pool-slave")).toContain("drover-node-exporter.service");
+  expect(configText(built, "ops100")).toContain("drover_scale_set_slaves_expected 3");
 });

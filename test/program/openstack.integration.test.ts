@@ -1,7 +1,18 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { volumeCredentialName } from "../../components/clouds/openstack/volume-access";
-import { type Built, build, secrets, shipped } from "./program";
+import {
+  type Built,
+  build,
+  configs,
+  configText,
+  machineFiles,
+  machineImages,
+  machineParts,
+  machineUnits,
+  secrets,
+  shipped,
+} from "./program";
 
 /** A resource's inputs, untyped. */
 // biome-ignore lint/suspicious/noExplicitAny: the inputs of twenty resource types are read here and there
@@ -57,18 +68,13 @@ describe("openstack", () => {
     expect(text).not.toMatch(/\/dev\/vd|\/dev\/sd/);
   });
 
-  it("creates an instance, secret files and a drain for each slave, with its planned address and zone", () => {
+  it("creates an instance, a configuration and a drain for each slave, with its planned address and zone", () => {
     const slaves = [...instances(built)].filter(([name]) => name.startsWith("slave-"));
     expect(slaves.map(([name, { networks, availabilityZone }]) => [name, networks, availabilityZone])).toEqual(
       [0, 1, 2].map((i) => [`slave-00${i}`, [{ uuid: "network-id", fixedIpV4: `10.77.0.${20 + i}` }], `az${i + 1}`]),
     );
     const all = [...built.resources.values()].filter(({ name }) => name.includes("slave-000"));
-    expect(all.map(({ name }) => name).sort()).toEqual([
-      "node-exporter-slave-000",
-      "slave-000",
-      "slave-000-drain",
-      "slave-000-secrets",
-    ]);
+    expect(all.map(({ name }) => name).sort()).toEqual(["slave-000", "slave-000-config", "slave-000-drain"]);
   });
 
   it("boots from the image when no boot volume size is set", () => {
@@ -139,19 +145,22 @@ describe("openstack", () => {
   });
 
   it("gives the volume driver the region that the plugin found in its variables or clouds.yaml", () => {
-    const { userData } = instances(built).get("slave-000");
-    expect(atob(userData)).toContain("VOLUMES_CINDER_REGION=RegionOne");
+    expect(configText(built, "slave-000")).toContain("VOLUMES_CINDER_REGION=RegionOne");
   });
 
   it("has core machines pull their images from the registry", () => {
-    const ready = [...built.resources].filter(([name]) => /^drover:index:MachineReady::ready-ops/.test(name));
-    expect(ready.map(([, { inputs }]) => inputs.pull)).toEqual([true, true, true]);
+    const registry = config["drover:registry"].server;
+    for (const hostname of cores) {
+      const images = machineImages(built, hostname);
+      expect(images).toContainEqual(expect.stringMatching(/\/zookeeper:0123456789ab$/));
+      expect(images.filter((image) => !image.startsWith(`${registry}/`))).toEqual([]);
+    }
   });
 
   it("lowers Docker's MTU on every machine that runs containers", () => {
     const instances = [...of(built, "compute/instance:Instance")].filter(([name]) => name !== "bastion");
     expect(instances).toHaveLength(6);
-    for (const [, { userData }] of instances) expect(atob(userData)).toContain("docker.service.d/30-mtu.conf");
+    for (const [hostname] of instances) expect(configText(built, hostname)).toContain("docker.service.d/30-mtu.conf");
   });
 
   it("gives the volume driver a credential for volumes and attachments only", () => {
@@ -171,29 +180,29 @@ describe("openstack", () => {
   ])("in step %i of a rotation gives slaves the credential %s, of %j", async (step, inUse, all) => {
     const rotated = await build("openstack", { ...config, "drover:rotation": step });
     expect([...credentials(rotated).keys()].sort()).toEqual(all);
-    const given = rotated.resources.get("drover:index:MachineFiles::slave-000-secrets")?.inputs.secrets;
-    expect(JSON.stringify(given)).toContain(`credential-id":"${inUse}-id"`);
+    expect(machineFiles(rotated, "slave-000").get("/etc/drover/volumes/credential-id")).toBe(`${inUse}-id`);
   });
 
   it("copies the volume driver's credential to slaves over SSH, because any process can read user data", () => {
-    const { inputs } = built.resources.get("drover:index:MachineFiles::slave-000-secrets") ?? {};
+    const { inputs, secret } = configs(built).get("slave-000") ?? {};
+    expect(secret).toContain("parts");
     expect(inputs).toMatchObject({
       machine: { hostname: "slave-000", bastion: { hostname: "bastion" } },
       machineId: "slave-000-id",
     });
-    expect(inputs?.secrets).toContainEqual({
+    expect(machineParts(built, "slave-000").get("cinder")).toEqual({
       name: "cinder",
-      files: {
-        "/etc/drover/volumes/credential-id": `${first}-id`,
-        "/etc/drover/volumes/credential-secret": secrets.volumeSecret,
-      },
-      units: ["volumes.service"],
+      files: [
+        { path: "/etc/drover/volumes/credential-id", content: `${first}-id`, permissions: "0600" },
+        { path: "/etc/drover/volumes/credential-secret", content: secrets.volumeSecret, permissions: "0600" },
+      ],
+      onChange: [{ method: "restart", unit: "volumes.service" }],
     });
-    const text = userData(instances(built).get("slave-000"));
+    const text = configText(built, "slave-000");
     expect(text).toContain("VOLUMES_CINDER_AUTH_URL=https://keystone.example:5000/v3");
     expect(text).toContain("VOLUMES_CINDER_CREDENTIAL_SECRET=file:///etc/drover/volumes/credential-secret");
     expect(text).toContain("--mount=type=bind,src=/etc/drover/volumes,dst=/etc/drover/volumes,readonly");
-    expect(text).not.toContain(secrets.volumeSecret);
+    expect(userData(instances(built).get("slave-000"))).not.toContain(secrets.volumeSecret);
   });
 
   describe("with a private CA", () => {
@@ -210,7 +219,7 @@ describe("openstack", () => {
         region: "RegionOne",
         cacertFile: caFile,
       });
-      const text = userData(instances(there).get("slave-000"));
+      const text = configText(there, "slave-000");
       expect(text).toContain("NODE_EXTRA_CA_CERTS=/etc/drover/volumes/authority.pem");
       expect(text).toContain("VOLUMES_CINDER_REGION=RegionOne");
       expect(text).toContain("VOLUMES_CINDER_DEFAULT_TYPE=LUKS");
@@ -236,8 +245,9 @@ describe("without Octavia", async () => {
     expect(of(own, "networking/floatingIp:FloatingIp").get("front-door-address").portId).toBe("front-door-id");
     const priorities = cores.map((hostname) => {
       expect(ports.get(hostname).allowedAddressPairs).toEqual([{ ipAddress: "10.77.0.2" }]);
-      const text = userData(instances(own).get(hostname));
-      expect(text).toMatch(/apt-get install .* keepalived/);
+      const text = machineFiles(own, hostname).get("/etc/keepalived/keepalived.conf") ?? "";
+      expect(machineParts(own, hostname).get("keepalived")?.packages).toEqual(["keepalived"]);
+      expect(machineUnits(own, hostname)).toContain("keepalived.service");
       return Number(/priority (\d+)/.exec(text)?.[1]);
     });
     expect(new Set(priorities).size).toBe(3);
@@ -274,6 +284,6 @@ it("an environment without pluginVersion gets the server group policies of plugi
 
 it("retries throttled requests, and sets Docker's MTU on every machine that runs Docker", () => {
   expect(built.resources.get("pulumi:providers:openstack::openstack")?.inputs.maxRetries).toBe("10");
-  const without = [...instances(built)].filter(([, machine]) => !userData(machine).includes("drover-docker-mtu"));
+  const without = [...instances(built)].filter(([name]) => !configText(built, name).includes("drover-docker-mtu"));
   expect(without.map(([name]) => name)).toEqual(["bastion"]);
 });

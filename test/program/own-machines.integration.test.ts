@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { build, ofType, shipped } from "./program";
+import { build, configText, machineImages, machineUnits, ofType, shipped } from "./program";
 
 const folder = mkdtempSync(join(tmpdir(), "drover-own-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -15,18 +15,18 @@ const withKey = { ...config, "drover:ownMachines": { ...settings, key } };
 
 const built = await build("machines", withKey);
 
-it("existing servers get user data and its images through the owner's login", () => {
+it("existing servers are set up through the owner's login, and then get their configuration", () => {
   const machines = ofType(built, "drover:index:OwnMachine");
   expect([...machines.keys()].sort()).toEqual(["ops100", "ops110", "ops120", "slave-000", "slave-001"]);
   const { inputs = {}, secret } = machines.get("slave-000") ?? {};
   expect(inputs.login).toMatchObject({ user: "root", address: "192.0.2.20", privateKey: "-----OWNER'S KEY-----" });
   expect(secret?.has("login")).toBe(true);
-  expect(inputs.images).toEqual(
-    ["mesos", "haproxy", "edge", "volumes", "registry"].map((name) => `drover/${name}:0123456789ab`),
+  expect(machineImages(built, "slave-000").sort()).toEqual(
+    ["edge", "haproxy", "mesos", "registry", "volumes"].map((name) => `drover/${name}:0123456789ab`),
   );
-  for (const { inputs } of machines.values()) {
-    expect(inputs.userData).toContain("drover-firewall.service");
-    expect(inputs.userData).toContain("ExecStartPre=-/usr/local/sbin/drover-docker-mtu");
+  for (const hostname of machines.keys()) {
+    expect(machineUnits(built, hostname)).toContain("drover-firewall.service");
+    expect(configText(built, hostname)).toContain("ExecStartPre=-/usr/local/sbin/drover-docker-mtu");
   }
   expect(built.outputs.frontDoorAddress).toBe("192.0.2.10");
 });

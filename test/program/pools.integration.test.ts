@@ -1,12 +1,22 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Built, build, shipped } from "./program";
+import type { ConfigPart } from "../../templates/machine/config";
+import { type Built, build, configText, type Registered, shipped } from "./program";
 
-/** The resources that list all slaves: the readiness check, the rolling update plan, and the metric for missing slaves. */
-const ofAll = /^drover:index:(ClusterReady::ready|RollingUpdate::slaves|InstalledService::expected-slaves-ops\d+)$/;
+/** The resources that list all slaves: the readiness check, the rolling update plan, and the final clean-up. */
+const ofAll = /^drover:index:(ClusterReady::ready|RollingUpdate::slaves|MachinesTidy::tidy)$/;
 
-/** What belongs to a pool: its slaves, its server group, its scale set. */
-const ofPool = (key: string) => /::(node-exporter-)?(slave-\d+|pool-[a-z]+)(-|$)/.test(key);
+/** What belongs to a pool: its slaves, its server group, its scale set, and their configurations. */
+const ofPool = (key: string) => /::(slave-\d+|pool-[a-z]+)(-|$)/.test(key);
+
+/** Leaves out the metric for missing slaves, which is a part of the core machines' configuration. */
+function withoutExpectedSlaves(resource: Registered): Registered {
+  const parts = resource.inputs.parts as ConfigPart[] | undefined;
+  return {
+    ...resource,
+    inputs: { ...resource.inputs, parts: parts?.filter(({ name }) => name !== "expected-slaves") },
+  };
+}
 
 /** Arbitrary pools. `slave` is numbered from 0, and the others from 100, 200 and so on. */
 const pools = fc.record({
@@ -32,7 +42,8 @@ function rest({ resources }: Built): Map<string, unknown> {
   return new Map(
     [...resources]
       .filter(([key]) => !ofPool(key) && !ofAll.test(key) && !key.endsWith("::app-registry"))
-      .sort(([a], [b]) => (a < b ? -1 : 1)),
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([key, resource]) => [key, withoutExpectedSlaves(resource)]),
   );
 }
 
@@ -55,14 +66,13 @@ describe.each(["openstack", "azure"])("on %s", async (stack) => {
 });
 
 it("an additional pool has its own size, numbers, zones and attributes", async () => {
-  const { resources } = await build("openstack", {
+  const built = await build("openstack", {
     ...shipped("openstack"),
     "drover:pools": { gpu: { number: 2, first: 100, size: "g1.large", zones: ["az2"], attributes: { gpu: "yes" } } },
   });
-  const inputs = resources.get("openstack:compute/instance:Instance::slave-101")?.inputs;
+  const inputs = built.resources.get("openstack:compute/instance:Instance::slave-101")?.inputs;
   expect(inputs).toMatchObject({ flavorName: "g1.large", availabilityZone: "az2" });
-  const userData = Buffer.from(inputs?.userData as string, "base64").toString();
-  expect(userData).toContain("MESOS_ATTRIBUTES=machine:slave-101;zone:az2;gpu:yes");
+  expect(configText(built, "slave-101")).toContain("MESOS_ATTRIBUTES=machine:slave-101;zone:az2;gpu:yes");
 });
 
 describe("invalid pools", () => {

@@ -10,7 +10,7 @@ import { afterAll, vi } from "vitest";
 import { parse } from "yaml";
 import type { LocalSetUp } from "../../components/local-setup";
 import { imageNames, optionalImageNames } from "../../stacks/settings/services";
-import { type ConfigPart, filesOf, mountedFolder } from "../../templates/machine/config";
+import { type ConfigPart, filesOf, mountedFolder, unitsOf } from "../../templates/machine/config";
 import { configOutputs } from "../mocks/cloud";
 
 /** A resource that the program registered. */
@@ -298,4 +298,19 @@ export function isMachine({ image, mustRun }: ContainerInputs): boolean {
 /** A one-shot container that fills a machine's image store. */
 export function isSeed({ mustRun }: ContainerInputs): boolean {
   return mustRun === false;
+}
+
+/** All files and unit files of a machine, each after its path. */
+export function configText(built: Built, machine: string): string {
+  return [...machineFiles(built, machine)].flat().join("\n");
+}
+
+/** The units that a machine enables. */
+export function machineUnits(built: Built, machine: string): string[] {
+  return [...machineParts(built, machine).values()].flatMap(unitsOf);
+}
+
+/** The images that a machine gets. */
+export function machineImages(built: Built, machine: string): string[] {
+  return [...machineParts(built, machine).values()].flatMap(({ images = [] }) => images);
 }

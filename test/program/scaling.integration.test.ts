@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type Built, build, shipped } from "./program";
+import { type Built, build, machineImages, shipped } from "./program";
 
 const local = shipped("local");
 const withSlaves = (slaves: number) => build("local", { ...local, "drover:slaves": slaves });
@@ -9,6 +9,9 @@ const wait = "drover:index:ClusterReady::ready";
 
 /** The rolling update plan lists every slave, but is never updated. */
 const order = "drover:index:RollingUpdate::slaves";
+
+/** The final clean-up visits every machine. */
+const tidy = "drover:index:MachinesTidy::tidy";
 
 /** The registry is created with the first slave. */
 const withFirstSlave = /::app-registry$/;
@@ -24,7 +27,7 @@ it.each([
   const before = (await withSlaves(from)).resources;
   const after = (await withSlaves(to)).resources;
   for (const [key, resource] of before)
-    if (key !== wait && key !== order) expect(after.get(key), key).toEqual(resource);
+    if (![wait, order, tidy].includes(key)) expect(after.get(key), key).toEqual(resource);
   expect(after.get(wait)).not.toEqual(before.get(wait));
 
   const added = [...after.keys()].filter((key) => !before.has(key) && !withFirstSlave.test(key));
@@ -45,15 +48,13 @@ it("growing the core does not replace its existing machines", async () => {
   expect(machine(await build("local"), "ops100")).toEqual(machine(one, "ops100"));
 });
 
-it("new images replace slaves, and are copied to running core machines", async () => {
+it("new images replace no machine, and are copied to the running ones", async () => {
   const before = await build("local");
   const after = await build("local", local, "ffffffffffff");
-  for (const hostname of ["ops100", "ops110", "ops120"]) {
+  for (const hostname of ["ops100", "ops110", "ops120", "slave-000", "slave-001"]) {
+    expect(machine(before, hostname)).toBeDefined();
     expect(machine(after, hostname)).toEqual(machine(before, hostname));
-    const ready = after.resources.get(`drover:index:MachineReady::ready-${hostname}`);
-    expect(ready?.inputs.images).toContain("drover/zookeeper:ffffffffffff");
-  }
-  for (const hostname of ["slave-000", "slave-001"]) {
-    expect(machine(after, hostname)).not.toEqual(machine(before, hostname));
+    const image = hostname.startsWith("ops") ? "zookeeper" : "mesos";
+    expect(machineImages(after, hostname)).toContain(`drover/${image}:ffffffffffff`);
   }
 });

@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { build, secrets } from "./program";
+import { build, containers, machineParts, secrets } from "./program";
 
 const texts = Object.entries(secrets);
 
 describe.each(["local", "ci"])("the secrets of %s", async (stack) => {
-  const { resources, outputs, secretOutputs } = await build(stack);
+  const built = await build(stack);
+  const { resources, outputs, secretOutputs } = built;
 
   it("are in no input that is not secret", () => {
     for (const { type, name, inputs, secret } of resources.values()) {
@@ -26,15 +27,14 @@ describe.each(["local", "ci"])("the secrets of %s", async (stack) => {
   });
 
   it("reach the front proxies as a certificate's key and a digest, not as the password", () => {
-    const files = (service: string) =>
-      JSON.stringify(resources.get(`drover:index:ServiceFiles::${service}-ops100`)?.inputs.uploads);
+    const files = (service: string) => JSON.stringify(containers(built).get(`${service}-ops100`)?.uploads);
     const uploads = files("haproxy") + files("edge");
     expect(uploads).toContain(secrets.serverKey);
     for (const which of ["password", "caKey", "sshPrivateKey"] as const) expect(uploads).not.toContain(secrets[which]);
   });
 
   it("never reach a slave", () => {
-    const slave = JSON.stringify(resources.get("docker:index/container:Container::slave-000")?.inputs);
+    const slave = JSON.stringify([containers(built).get("slave-000"), ...machineParts(built, "slave-000").values()]);
     for (const [, text] of texts) expect(slave).not.toContain(text);
   });
 

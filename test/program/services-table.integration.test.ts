@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { parse } from "yaml";
-import { build, containers, isMachine, shipped } from "./program";
+import { build, containers, isMachine, machineFiles, shipped } from "./program";
 
 /** "service setting" of every row of the table of settings. */
 const documented = new Set(
@@ -17,10 +16,8 @@ const documented = new Set(
 /** Files that other pages describe: secrets, and BIND's configuration. */
 const elsewhere = /^(\/config\/named\/|.*\.pem$)/;
 
-/** Variables of one env file of a slave's user data. */
-function envFile(userData: string, path: string): string[] {
-  const { write_files } = parse(userData) as { write_files: { path: string; content: string }[] };
-  const content = write_files.find((file) => file.path === path)?.content ?? "";
+/** The variables of an env file. */
+function variablesOf(content = ""): string[] {
   return content
     .split("\n")
     .filter(Boolean)
@@ -28,18 +25,19 @@ function envFile(userData: string, path: string): string[] {
 }
 
 describe("the services' settings", async () => {
-  const all = containers(await build("local", shipped("local")));
+  const built = await build("local", shipped("local"));
+  const all = containers(built);
   const given = new Set<string>();
-  for (const container of all.values()) {
+  for (const [hostname, container] of all) {
     if (container.networkMode === "host") {
       for (const line of container.envs ?? []) given.add(`${container.name} ${line.slice(0, line.indexOf("="))}`);
       for (const { file } of container.uploads ?? []) {
         if (!elsewhere.test(file) && container.name !== "edge") given.add(`${container.name} ${file}`);
       }
     } else if (isMachine(container)) {
-      const userData = container.uploads?.find(({ file }) => file.endsWith("/user-data"))?.content ?? "";
+      const files = machineFiles(built, hostname);
       for (const service of ["mesos-agent", "edge", "volumes"]) {
-        for (const name of envFile(userData, `/etc/drover/${service}.env`)) given.add(`${service} ${name}`);
+        for (const name of variablesOf(files.get(`/etc/drover/${service}.env`))) given.add(`${service} ${name}`);
       }
     }
   }
@@ -54,7 +52,8 @@ describe("the services' settings", async () => {
 });
 
 describe("settings that upstream's images need", async () => {
-  const all = containers(await build("local", shipped("local")));
+  const built = await build("local", shipped("local"));
+  const all = containers(built);
   it.each([
     ["zookeeper-ops100", "ZOO_AUTOPURGE_PURGEINTERVAL=1"],
     ["zookeeper-ops100", "ZOO_ADMINSERVER_ENABLED=false"],
@@ -66,9 +65,9 @@ describe("settings that upstream's images need", async () => {
   });
 
   it("the agent has no systemd, and its own address", () => {
-    const userData = all.get("slave-001")?.uploads?.find(({ file }) => file.endsWith("/user-data"))?.content ?? "";
-    expect(userData).toContain("MESOS_SYSTEMD_ENABLE_SUPPORT=false");
-    expect(userData).toContain("MESOS_IP=10.77.0.21");
-    expect(userData).toContain("MESOS_HOSTNAME=10.77.0.21");
+    const variables = machineFiles(built, "slave-001").get("/etc/drover/mesos-agent.env");
+    expect(variables).toContain("MESOS_SYSTEMD_ENABLE_SUPPORT=false");
+    expect(variables).toContain("MESOS_IP=10.77.0.21");
+    expect(variables).toContain("MESOS_HOSTNAME=10.77.0.21");
   });
 });

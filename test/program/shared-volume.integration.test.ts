@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { build, ofType, shipped } from "./program";
+import { build, configText, ofType, shipped } from "./program";
 
 /** The shared volume's inputs, for `local` with other settings. */
 async function volumeOf(more: Record<string, unknown>) {
@@ -36,8 +36,8 @@ describe("the shared volume", () => {
   it("is absent when disabled, and no slave waits for it", async () => {
     const { built, volume } = await volumeOf({ "drover:sharedVolume": { enabled: false } });
     expect(volume).toBeUndefined();
-    const slave = ofType(built, "docker:index/container:Container").get("slave-000")?.inputs;
-    expect(JSON.stringify(slave)).not.toContain("drover-shared-volume");
+    expect(configText(built, "slave-000")).not.toContain("drover-shared-volume");
+    expect(configText((await volumeOf({})).built, "slave-000")).toContain("drover-shared-volume");
   });
 
   it.each([

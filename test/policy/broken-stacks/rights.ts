@@ -1,3 +1,4 @@
+import { secretFiles } from "../../../templates/machine/config";
 import { azure, openStack, resource, userData } from "../stacks";
 import { type Broken, password, scaleSet, slave, withInputs, withResource } from "./break";
 
@@ -59,10 +60,12 @@ export const brokenRights: Broken[] = [
     "a machine's secret file in user data, too",
     withResource(
       slave(userData({ note: password })),
-      resource("drover:index:MachineFiles", "secrets", { secrets: [{ files: { "/etc/drover/a": `${password}\n` } }] }),
+      resource("drover:index:PoolConfig", "secrets", {
+        parts: [{ files: secretFiles({ "/etc/drover/a": `${password}\n` }) }],
+      }),
     ),
     [
-      "user-data-secrets: the user data of slave-001 holds /etc/drover/a of secrets: give it as a secret file (components/machines/secrets.ts)",
+      "user-data-secrets: the user data of slave-001 holds /etc/drover/a of secrets: put it in the machine's configuration (components/machines/parts.ts)",
     ],
   ],
   [
