@@ -72,7 +72,7 @@ async function slaveWith(events: object[], { isEphemeral = false, onDrain = () =
   const polls = () => calls.filter((call) => call.startsWith("GET /metadata/scheduledevents")).length;
   const folder = mkdtempSync(join(tmpdir(), "drover-notice-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [program] = terminationNotice([address], `http://${address}/metadata`).files;
+  const [program] = terminationNotice([address], `http://${address}/metadata`).files ?? [];
   const files = {
     leave: program?.content ?? "",
     own: JSON.stringify({ principal: "slave", secret: "s" }),

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { renderDaemonJson } from "./daemon";
+import { dockerPart } from "../machine/docker";
 import { dockerMtu } from "./docker-mtu";
 import { growDataDisk } from "./grow-data-disk";
 
@@ -23,9 +23,9 @@ it.each([
   [[1450, 1450], 1450],
   [[1450, 1500], 1500],
 ])("after boots with the uplink MTUs %j, Docker's is %s", (uplinks, mtu) => {
-  const original = renderDaemonJson({ resolvers: ["10.0.0.10"] });
+  const original = dockerPart({ resolvers: ["10.0.0.10"] }).files?.[0]?.content ?? "";
   const { folder, run } = programs({
-    mtu: dockerMtu.files[0]?.content ?? "",
+    mtu: dockerMtu.files?.[0]?.content ?? "",
     ip: `#!/bin/sh
 case "$*" in
   *address*) printf '1: %s    inet 10.0.0.1/8\\n' lo ens3 docker0 br-0123456789ab ;;
@@ -46,7 +46,7 @@ esac
 
 it("resizes the file system on the device that is mounted at /disk/ssd", () => {
   const { run } = programs({
-    grow: growDataDisk.files[0]?.content ?? "",
+    grow: growDataDisk.files?.[0]?.content ?? "",
     findmnt: '#!/bin/sh\ncase "$*" in *" /disk/ssd") echo /dev/no-such-disk;; esac\n',
     resize2fs: '#!/bin/sh\necho "resized $1"\n',
   });

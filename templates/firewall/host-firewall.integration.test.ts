@@ -24,7 +24,7 @@ function answers(
   steps: readonly string[],
   internalAuth = false,
 ): string[][] {
-  const { files } = hostFirewall({ role, ...network, internalAuth, cloud });
+  const { files = [] } = hostFirewall({ role, ...network, internalAuth, cloud });
   const script = `${placeFiles(files)}
 for address in ${[...new Set(places.map((place) => place.split("/")[0]))].join(" ")}; do ip address add $address dev lo; done
 knock() (
@@ -46,7 +46,7 @@ ${steps.join("\n")}`;
 }
 
 it("renders rules for the real cloud addresses by default", () => {
-  const [script = { content: "" }] = hostFirewall({ role: "slave", ...network }).files;
+  const [script = { content: "" }] = hostFirewall({ role: "slave", ...network }).files ?? [];
   expect(script.content).toContain("\n-A DROVER-TASKS -d 169.254.169.254 -j DROP\n");
   expect(script.content).toContain(
     "\n-A DROVER-TASKS -d 168.63.129.16 -p tcp -m multiport --dports 80,32526 -j DROP\n",

@@ -7,21 +7,30 @@ import { docker } from "@drover/lib/test/image";
 import { mutated } from "@drover/lib/test/schema-arbitrary";
 import { afterAll, expect, it } from "vitest";
 import { parse } from "yaml";
-import { keepalivedParts } from "../../components/clouds/openstack/keepalived";
+import { keepalivedPart } from "../../components/clouds/openstack/keepalived";
 import type { CoreContext } from "../../components/core/core-service";
 import { configServer } from "../../components/dns/config-server";
-import { joinParts } from "../../components/machines/parts";
-import { commonUserData, slaveUserData } from "../../components/machines/slave";
+import { agentPart } from "../../components/machines/agent";
+import { edgePart, proxyPart, volumeDriverPart } from "../../components/machines/slave-services";
+import { mirrorsOf } from "../../components/mirrors";
 import { aliases } from "../../components/proxy/aliases";
 import { proxyPaths } from "../../components/proxy/edge";
 import { ConfigurationError, type Environment, environmentOf } from "../../stacks/environment";
 import { configuration } from "../../stacks/schema";
-import { type MachineFile, renderUserData } from "../../templates/cloud-init/user-data";
+import type { ImageName } from "../../stacks/settings/services";
+import { aptProxy } from "../../templates/cloud-init/mirrors";
+import { renderUserData } from "../../templates/cloud-init/user-data";
 import { firewall } from "../../templates/firewall/firewall";
+import { hostFirewall } from "../../templates/firewall/host-firewall";
 import { renderIngressProxy } from "../../templates/haproxy/ingress-proxy";
 import { renderLoadBalancer } from "../../templates/haproxy/load-balancer";
 import { defaultClientLimits } from "../../templates/haproxy/settings";
 import { writeTestCertificate } from "../../templates/haproxy/test/certificate";
+import { configFetcher } from "../../templates/machine/catch-up";
+import { type ConfigPart, filesOf, type MachineFile } from "../../templates/machine/config";
+import { dockerPart } from "../../templates/machine/docker";
+import { resolverPart } from "../../templates/machine/resolver";
+import { sharedVolumeClient } from "../../templates/storage/shared-volume";
 import { fuzz, timeoutMs } from "./support/fuzz";
 
 // Every configuration that the environment schema accepts must render to files that their real parsers accept. App
@@ -79,22 +88,38 @@ function keepUserData(text: string): void {
   });
 }
 
+function keepParts(...parts: ConfigPart[]): void {
+  parts.flatMap(filesOf).forEach(keepFile);
+  for (const { prepare, check, drain } of parts) {
+    for (const hook of [prepare, check, drain?.test]) if (hook) keep(hook, () => ({ "script.sh": hook }));
+  }
+}
+
 const access = accessSecrets({ username: "admin", password: "secret" });
 
 function render(environment: Environment): void {
   const { core, slaves, domain, subnet, frontDoor, dns, images } = environment;
-  const sshPublicKey = "ssh-ed25519 AAAA";
+  const mirrors = mirrorsOf(environment);
+  const resolvers = core.map(({ address }) => address);
+  for (const { hostname } of [...core.slice(0, 1), ...slaves.slice(-1)]) {
+    keepUserData(renderUserData({ hostname, sshPublicKey: "ssh-ed25519 AAAA", mirrors }));
+  }
+  keepParts(aptProxy(mirrors), resolverPart({ domain, resolvers }), dockerPart({ resolvers, mirrors }));
   for (const slave of slaves.slice(-1)) {
-    keepUserData(
-      slaveUserData(slave, { environment, sshPublicKey, authority: "", imageOf: (name) => images[name] ?? name }),
+    const args = { environment, imageOf: (name: ImageName) => images[name] ?? name };
+    keepParts(
+      hostFirewall({ role: "slave", inside: subnet.cidr, core: resolvers, internalAuth: environment.internalAuth }),
+      configFetcher(slave.hostname, resolvers),
+      sharedVolumeClient(resolvers, environment.sharedVolume.tls),
+      volumeDriverPart(slave, args),
+      edgePart(slave, args),
+      proxyPart(args),
+      agentPart(slave, environment, args.imageOf("mesos")),
     );
   }
   for (const machine of core.slice(0, 1)) {
     const rules = firewall({ inside: subnet.cidr, open: frontDoor.ports, from: environment.access.webFrom });
-    const parts = joinParts(rules, keepalivedParts(machine, environment));
-    keepUserData(
-      renderUserData({ ...commonUserData(environment, sshPublicKey), hostname: machine.hostname, ...parts }),
-    );
+    keepParts(rules, keepalivedPart(machine, environment));
     const context: Partial<CoreContext> = { environment, forwarders: dns.forwarders ?? [], plansSlaves: true };
     const [conf = "", zone = ""] =
       configServer(machine, context as CoreContext).files?.map(({ content }) => String(content)) ?? [];

@@ -22,7 +22,7 @@ it("existing servers are set up through the owner's login, and then get their co
   expect(inputs.login).toMatchObject({ user: "root", address: "192.0.2.20", privateKey: "-----OWNER'S KEY-----" });
   expect(secret?.has("login")).toBe(true);
   expect(machineImages(built, "slave-000").sort()).toEqual(
-    ["edge", "haproxy", "mesos", "registry", "volumes"].map((name) => `drover/${name}:0123456789ab`),
+    ["edge", "haproxy", "mesos", "node-exporter", "registry", "volumes"].map((name) => `drover/${name}:0123456789ab`),
   );
   for (const hostname of machines.keys()) {
     expect(machineUnits(built, hostname)).toContain("drover-firewall.service");

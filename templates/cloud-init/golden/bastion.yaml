@@ -1,6 +1,5 @@
 #cloud-config
 hostname: bastion
-fqdn: bastion.drover.localhost
 manage_etc_hosts: false
 apt:
   primary:
@@ -23,7 +22,7 @@ users:
     lock_passwd: true
     sudo: ALL=(ALL) NOPASSWD:ALL
     ssh_authorized_keys:
-      - ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFvT6g8mDYVQ0L5bT2rI3m1Zc6Wn9eVxqk2Jt5sYxhQd test
+      - ssh-ed25519 AAAA drover
 ssh_pwauth: false
 ssh_genkeytypes:
   - ed25519
@@ -43,6 +42,12 @@ write_files:
       MaxStartups 64
       MaxSessions 64
     permissions: "0644"
+  - path: /usr/local/sbin/drover-boot
+    content: |
+      #!/bin/sh
+      set -eu
+      mkdir -p /disk/ssd/data /disk/ssd/log
+    permissions: "0755"
   - path: /etc/systemd/system/drover-boot.service
     content: |
       [Unit]
@@ -61,12 +66,6 @@ write_files:
       [Install]
       WantedBy=multi-user.target
     permissions: "0644"
-  - path: /usr/local/sbin/drover-boot
-    content: |
-      #!/bin/sh
-      set -eu
-      mkdir -p /disk/ssd/data /disk/ssd/log
-    permissions: "0755"
 runcmd:
   - - systemctl
     - enable

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
+import type { MachineFile } from "../../machine/config";
 
 /**
  * Runs a script in the machine image, which has the real cloud-init and systemd.
@@ -20,29 +21,23 @@ export function inMachine(
   return { status, output: stdout + stderr };
 }
 
-/** A file of a machine's user data. */
-export interface WrittenFile {
-  path: string;
-  content: string;
-  permissions: string;
-}
-
-export function filesOf(userData: string): WrittenFile[] {
-  return (parse(userData) as { write_files: WrittenFile[] }).write_files;
+/** The files of a machine's user data. */
+export function filesOf(userData: string): MachineFile[] {
+  return (parse(userData) as { write_files: MachineFile[] }).write_files;
 }
 
 /** Stubs the binaries that a machine extracts at first boot, because systemd-analyze checks that they exist. */
-function placePrograms(files: readonly WrittenFile[]): string {
+function placePrograms(files: readonly MachineFile[]): string {
   return files
     .flatMap(({ content }) => /^ExecStart=(\/opt\/\S+)/m.exec(content)?.[1] ?? [])
     .map((program) => `mkdir -p $(dirname ${program}) && ln -s /bin/true ${program}\n`)
     .join("");
 }
 
-/** Shell lines that put the files where cloud-init would. */
-export function placeFiles(files: readonly WrittenFile[]): string {
+/** Shell lines that put the files in their places. */
+export function placeFiles(files: readonly MachineFile[]): string {
   const lines = files
-    .map(({ path, content, permissions }) => {
+    .map(({ path, content, permissions = "0644" }) => {
       const encoded = Buffer.from(content).toString("base64");
       return `mkdir -p $(dirname ${path}) && printf %s '${encoded}' | base64 -d > ${path} && chmod ${permissions} ${path}\n`;
     })
