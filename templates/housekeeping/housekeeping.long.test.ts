@@ -3,9 +3,10 @@ import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { createCertificateAuthority, issueServerCertificate } from "../../operations/pki/certificates";
 import { Machines } from "../../plugins/drover/test/machines";
-import { removeSecrets, renderDelivery } from "../cloud-init/secret-files";
-import { applyHousekeeping, type HousekeepingArgs, housekeepingFiles } from "./housekeeping";
-import { shipperFolder, taskLogSocket } from "./log-forwarding";
+import { appRegistry } from "../cloud-init/app-registry";
+import type { ConfigPart } from "../machine/config";
+import { diskCleanUp, journalLimit, logShipper } from "./housekeeping";
+import { type LogForwarding, shipperFolder, taskLogSocket } from "./log-forwarding";
 import { startSyslogReceiver } from "./test/syslog-receiver";
 
 const timeoutMs = 90_000;
@@ -23,18 +24,22 @@ beforeAll(async () => {
 }, 900_000);
 afterAll(() => machines?.remove());
 
-async function deliver(args: Partial<HousekeepingArgs>): Promise<void> {
-  const files = housekeepingFiles({
-    role: "slave",
-    imageDays: 7,
-    sandboxDays: 7,
-    journalMb: 16,
-    glusterLogMb: 1,
-    ...args,
-  });
-  await run(renderDelivery([{ name: "housekeeping", files, units: [], run: applyHousekeeping }]));
-  // Waits for the restarts that the delivery has queued.
-  await run(`systemctl start systemd-journald ${args.logForwarding ? "drover-log-forwarding" : ""}`);
+interface Settings {
+  role?: "core" | "slave";
+  logForwarding?: LogForwarding;
+  more?: ConfigPart[];
+}
+
+async function deliver({ role = "slave", logForwarding, more = [] }: Settings): Promise<void> {
+  const shipper = logForwarding ? [logShipper(logForwarding, role)] : [];
+  await machines.reconfigure(0, [
+    journalLimit(16),
+    diskCleanUp({ imageDays: 7, glusterLogMb: 1 }),
+    ...shipper,
+    ...more,
+  ]);
+  // An update does not wait for a unit that it adds.
+  if (logForwarding) await run("systemctl start drover-log-forwarding");
 }
 
 /** Sends lines as an executor does, and fails if rsyslog stops reading. */
@@ -59,19 +64,34 @@ async function receiver(...[transport, address, filter]: Parameters<typeof start
 const taskLine = (text: string) =>
   new RegExp(`^<14>1 \\d{4}-\\S+ m0 web - stdout \\[drover@32473 app="/web" task="web.1"\\] ${text}$`);
 
-it("removes old unused images of Drover, and truncates GlusterFS's logs", async () => {
-  await deliver({ role: "core", release: ["drover/edge:current"] });
-  const names = ["drover/edge:current", "drover/edge:in-use", "drover/edge:old", "drover/edge:recent", "mine:loaded"];
+it("removes old unused images, and truncates GlusterFS's logs", async () => {
+  const [current, inUse, old] = ["c", "d", "e"].map((digit) => `drover/edge:${digit.repeat(12)}`) as [
+    string,
+    string,
+    string,
+  ];
+  const [pulledOld, pulledRecent, pulledService] = ["old", "recent", "service"].map(
+    (tag) => `${appRegistry.host}:${appRegistry.port}/web:${tag}`,
+  ) as [string, string, string];
+  const names = [pulledOld, pulledRecent, pulledService, current, inUse, old, "mine:loaded"];
   const create = (name: string) => `tar -cT /dev/null | docker import -c 'LABEL name=${name}' - ${name}`;
-  await run(`${names.map(create).join("\n")}
-docker create drover/edge:in-use none
+  await run(`${names.map(create).join("\n")}\ndocker create ${inUse} none`);
+  await deliver({ more: [{ name: "images", images: [current, pulledService] }] });
+  // Only a pull gives an image a digest, and this machine has no registry.
+  await run(`cat >/usr/local/bin/docker <<'END'
+#!/bin/sh
+[ "$1 $2" = "image ls" ] || exec /usr/bin/docker "$@"
+/usr/bin/docker "$@" | sed '/web /s/<none>$/sha256:0/'
+END
+chmod +x /usr/local/bin/docker
 mkdir -p /var/log/glusterfs/bricks; seq 500000 >/var/log/glusterfs/bricks/a.log; echo small >/var/log/glusterfs/b.log
 systemctl start drover-clean-up
 touch -d '8 days ago' /var/lib/drover/image-use/*
-touch /var/lib/drover/image-use/$(docker inspect -f '{{.Id}}' drover/edge:recent)
-systemctl start drover-clean-up`);
+touch /var/lib/drover/image-use/$(docker inspect -f '{{.Id}}' ${pulledRecent})
+systemctl start drover-clean-up
+rm /usr/local/bin/docker`);
   const left = await run("docker images --format '{{.Repository}}:{{.Tag}}' | LC_ALL=C sort");
-  expect(left.split("\n")).toEqual(names.filter((name) => name !== "drover/edge:old"));
+  expect(left.split("\n")).toEqual(names.filter((name) => name !== old && name !== pulledOld));
   const logs = await run(
     "cd /var/log/glusterfs; stat -c %s bricks/a.log bricks/a.log.old b.log; tail -1 bricks/a.log.old",
   );
@@ -129,12 +149,12 @@ it("keeps reading while the receiver is down, bounds its queue, and delivers it 
 });
 
 it("stops the shipper when forwarding is turned off, and can be uninstalled", async () => {
-  await deliver({ sandboxDays: 1 });
+  await deliver({});
   expect(await run(`set +e; pgrep rsyslogd; ls -d ${shipperFolder} ${taskLogSocket} 2>/dev/null; true`)).toBe("");
   await deliver({ logForwarding: { url: `udp://${host}:${await freePort()}`, queueMb: 4 } });
-  await run(`systemctl stop drover-boot\n${removeSecrets}`);
+  await machines.reconfigure(0, []);
   const active = () => run("systemctl is-active drover-log-forwarding drover-clean-up.timer || true");
   await waitFor("the units to stop", async () => (await active()) === "inactive\ninactive", timeoutMs);
-  const ours = "drover-clean|drover-log|housekeeping|journald.conf.d|sandboxes";
+  const ours = "drover-clean|drover-log|housekeeping|journald.conf.d";
   expect(await run(`find /etc -not -type d | grep -E '${ours}' || true`)).toBe("");
 });
