@@ -49,7 +49,7 @@ async function measureDrover(folder: string) {
     const exported = await pulumi(["stack", "export", "--show-secrets", "-s", stack]);
     const { deployment } = JSON.parse(exported) as { deployment: { resources: StateResource[] } };
     const values = await outputs(stack);
-    writePlainInputs(folder, deployment.resources, values);
+    await writePlainInputs(folder, deployment.resources, values);
     const slaves = values.machines.filter(({ role }) => role === "slave").length;
     await pulumi(["config", "set", "slaves", String(slaves + 1), "-s", stack]);
     const scaleOut = await seconds("add a slave", pulumiUp);

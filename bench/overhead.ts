@@ -54,7 +54,7 @@ async function measureCluster(folder: string): Promise<Measured[]> {
   const unchanged = await compare("updates without changes", 5, () => drover("up", stack), pulumiUp);
   const exported = await pulumi(["stack", "export", "--show-secrets", "-s", stack]);
   const { deployment } = JSON.parse(exported) as { deployment: { resources: StateResource[] } };
-  writePlainInputs(folder, deployment.resources, await outputs(stack));
+  await writePlainInputs(folder, deployment.resources, await outputs(stack));
   say("bench: drover down");
   const down = await seconds(() => drover("down", stack, "--yes"));
   say("bench: the plain script");

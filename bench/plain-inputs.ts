@@ -1,8 +1,9 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Outputs } from "../cli/pulumi/stack";
+import { archiveOf } from "../operations/machine-config/archive";
 import type { GlusterVolumeInputs } from "../plugins/drover/resources/gluster-volume";
-import { type Mounted, placingScript } from "../plugins/drover/resources/service-files";
+import type { MachineConfigInputs } from "../plugins/drover/resources/machine-config";
 
 /** A resource as `pulumi stack export --show-secrets` prints it. */
 export interface StateResource {
@@ -130,8 +131,12 @@ export function createArgs(inputs: ContainerInputs): string {
 }
 
 /** Writes the inputs of plain.sh from a running stack's resources. */
-export function writePlainInputs(folder: string, resources: readonly StateResource[], outputs: Outputs): void {
-  const write = (file: string, text: string, mode = 0o600) => {
+export async function writePlainInputs(
+  folder: string,
+  resources: readonly StateResource[],
+  outputs: Outputs,
+): Promise<void> {
+  const write = (file: string, text: string | Buffer, mode = 0o600) => {
     mkdirSync(dirname(join(folder, file)), { recursive: true });
     writeFileSync(join(folder, file), text, { mode });
     // The mode above is subject to the umask.
@@ -162,16 +167,15 @@ export function writePlainInputs(folder: string, resources: readonly StateResour
     const where = address(provider.split("::")[3] ?? "");
     const container = `container/${inputs.name}@${where}`;
     write(`${container}/words`, createArgs(inputs));
-    write(`${container}/place`, "");
     mkdirSync(join(folder, container, "files"), { recursive: true });
     for (const { file, content, permissions = "0644" } of inputs.uploads ?? []) {
       write(`${container}/files${file}`, content, Number.parseInt(permissions, 8));
     }
     return `${where} ${inputs.name}\n`;
   });
-  for (const { inputs } of ofType("drover:index:ServiceFiles")) {
-    const mounted = inputs as Mounted & { machine: { hostname: string } };
-    write(`container/${basename(mounted.home)}@${address(mounted.machine.hostname)}/place`, placingScript(mounted));
+  for (const { inputs } of ofType("drover:index:MachineConfig")) {
+    const { machine, parts } = inputs as MachineConfigInputs;
+    write(`config/${machine.address}`, await archiveOf({ parts, serial: 1, neighbour: outputs.dnsServers[0] ?? "" }));
   }
   const [shared] = ofType("drover:index:GlusterVolume") as unknown as { inputs: GlusterVolumeInputs }[];
   const endpoint = new URL(outputs.endpoints.frontDoor ?? "");

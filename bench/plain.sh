@@ -8,8 +8,8 @@
 #   settings             shell variables: network, addresses, ports
 #   volumes, seeds       one line each: name; name of the image store and of the volume that is filled from it
 #   containers           one line each: where it runs ("here" or a core machine), its name
-#   container/NAME@WHERE per container: `words`, the shell-quoted arguments of `docker create`; files/, which is copied into it,
-#                        or on a core machine `place`, the script that creates its mounts
+#   container/NAME@WHERE per container: `words`, the shell-quoted arguments of `docker create`; files/, which is copied into it
+#   config/ADDRESS       per machine: the archive of its configuration
 #   ssh-key, ca.pem      the SSH key and the CA certificate
 set -euo pipefail
 here=$2
@@ -37,7 +37,7 @@ make() {
   if [ "$1" = here ]; then
     files_of "$folder" | sh -c "docker create $words && docker cp - $2:/ && docker start $2" >/dev/null
   else
-    remote "$1" "sudo sh && docker run --detach $words" <"$folder/place" >/dev/null
+    remote "$1" "docker run --detach $words" </dev/null >/dev/null
   fi
 }
 
@@ -60,6 +60,14 @@ await() {
   for job in "$@"; do wait "$job"; done
 }
 
+# Gives a machine its files and units once it has booted. Its image store already has the images.
+configure() {
+  local at=/var/lib/drover/config/pushed
+  until_true remote "$1" systemctl is-active drover-boot
+  remote "$1" "sudo sh -ec 'mkdir -p $at; tar -x -m -C $at; for step in prepare apply commit; do $at/configure \$step; done'" \
+    <"$here/config/$1" >/dev/null
+}
+
 # The volume that slaves mount before their agent starts.
 share() {
   local first=${core%% *} address bricks=() copies=()
@@ -74,7 +82,6 @@ share() {
   remote "$first" sudo gluster --mode=script volume start "$shared_volume" >/dev/null
 }
 
-machine_answers() { remote "$1" docker version; }
 member_serves() { exec 3<>"/dev/tcp/$1/2181" && printf srvr >&3 && grep -q ^Mode: <&3; }
 master_elected() { curl -fsS -m 3 "http://$1:5050/metrics/snapshot" | grep -q '"master[\\]*/elected": *1'; }
 some_master_elected() { for address in $core; do master_elected "$address" && return 0; done; return 1; }
@@ -102,12 +109,15 @@ up() {
 
   jobs=()
   for address in $core; do
-    until_true machine_answers "$address" &
+    configure "$address" &
     jobs+=($!)
   done
   await "${jobs[@]}"
 
   jobs=()
+  for address in "$here"/config/*; do
+    [[ " $core " == *" ${address##*/} "* ]] || { configure "${address##*/}" & jobs+=($!); }
+  done
   while read -r where name; do [ "$where" = here ] || { make "$where" "$name" & jobs+=($!); }; done <"$here/containers"
   [ -z "$shared_volume" ] || { share & jobs+=($!); }
   await "${jobs[@]}"
