@@ -112,7 +112,7 @@ describe("scale sets on Azure", async () => {
   it.each([
     ["a scale-in", withBig({ number: 1 }), []],
     ["a targeted scale-in", withBig({ number: 1 }), ["--target", scaleSet]],
-    ["a new model", withBig({ attributes: { rack: "b" } }), []],
+    ["a new model", { ...config, "drover:aptMirror": "http://mirror.example/debian" }, []],
     ["the pool's removal", base, []],
   ])("protects a member's volume from %s", async (_, changed, args) => {
     setCluster(project, { slaves });
@@ -125,6 +125,11 @@ describe("scale sets on Azure", async () => {
     project.configure(config);
     const run = () => up(project, "--replace", scaleSet);
     await expectRefusal(project, ":VirtualMachineScaleSet", run, /--delete-data pool:big/);
+  });
+
+  it("gives the pool a new attribute, because its members stay", async () => {
+    project.configure(withBig({ attributes: { rack: "b" } }));
+    await expectSuccess(up(project));
   });
 
   it("scales the pool out, and another pool in", async () => {

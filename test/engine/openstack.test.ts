@@ -15,10 +15,13 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
   const config = { ...shipped("openstack"), "drover:blockVolumes": volumes };
   const project = await testProject("openstack", config);
   const withSlaves = (slaves: number) => ({ ...config, "drover:slaves": slaves });
-  const withNewUserData = (slaves: number) => ({
+  const machines = shipped("openstack")["drover:machines"] as Record<string, object>;
+  const withLargerSlaves = (slaves: number) => ({
     ...withSlaves(slaves),
-    "drover:slave": { attributes: { changed: "yes" } },
+    "drover:machines": { ...machines, slave: { ...machines.slave, size: "larger" } },
   });
+  const ids = () =>
+    new Map([...project.store.all()].flatMap(([id, { type, name }]) => (type === instance ? [[name, id]] : [])));
   /** The command that `drover up` runs. */
   const up = updateArgs(environmentFrom("openstack", config));
 
@@ -42,7 +45,6 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
 
   it("replaces a core machine with its services, in the current size, and nothing else", async () => {
     const before = project.store.all();
-    const machines = shipped("openstack")["drover:machines"] as Record<string, object>;
     project.configure({ ...config, "drover:machines": { ...machines, core: { ...machines.core, size: "larger" } } });
     const renew = ["--replace", "**Instance::ops110"];
     expect((await project.run("up", "--yes", "--skip-preview", ...renew)).ok).toBe(true);
@@ -55,7 +57,7 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     expect(larger.map(({ name }) => name)).toEqual(["ops110"]);
   });
 
-  it("adding a slave creates one instance, its secret files, its exporter and its drain", async () => {
+  it("adding a slave creates one instance, its configuration and its drain", async () => {
     project.configure(withSlaves(4));
     const { ok, output } = await project.run("preview");
     expect(ok, output).toBe(true);
@@ -63,11 +65,11 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     const changes = steps.filter((line) => / (create|delete|replace|update)/.test(line));
     expect(changes.map((line) => line.trim().replace(/ +/g, " ")).sort()).toEqual([
       "+ drover:index:Drain slave-003-drain create",
-      "+ drover:index:InstalledService node-exporter-slave-003 create",
-      "+ drover:index:MachineFiles slave-003-secrets create",
+      "+ drover:index:MachineConfig slave-003-config create",
       "+ openstack:compute:Instance slave-003 create",
       expect.stringMatching(/^~ drover:index:ClusterReady ready update/),
-      ...Array(3).fill(expect.stringMatching(/^~ drover:index:InstalledService expected-slaves-ops1\d0 update/)),
+      ...Array(3).fill(expect.stringMatching(/^~ drover:index:MachineConfig ops1\d0-config update/)),
+      expect.stringMatching(/^~ drover:index:MachinesTidy tidy update/),
       expect.stringMatching(/^~ drover:index:RollingUpdate slaves update/),
       expect.stringMatching(/^~ drover:index:Settings settings update/),
     ]);
@@ -86,14 +88,38 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     expect(project.store.all()).toEqual(before);
   });
 
-  it("changed user data replaces each slave after its drain, and keeps one that cannot be drained", async () => {
-    const ids = () =>
-      new Map([...project.store.all()].flatMap(([id, { type, name }]) => (type === instance ? [[name, id]] : [])));
+  it("new settings, including those in user data, update the configurations and replace no machine", async () => {
+    const before = ids();
+    const settings = {
+      "drover:slave": { attributes: { changed: "yes" } },
+      "drover:aptMirror": "http://mirror.example/debian",
+    };
+    project.configure({ ...config, ...settings });
+    expect(await project.run("up", "--yes", "--skip-preview")).toMatchObject({ ok: true });
+    expect(ids()).toEqual(before);
+    const changed = [...project.store.all().values()].filter(({ inputs }) =>
+      JSON.stringify(inputs).includes("changed:yes"),
+    );
+    expect(changed.map(({ name }) => name).sort()).toEqual([
+      "slave-000-config",
+      "slave-001-config",
+      "slave-002-config",
+    ]);
+  });
+
+  it("the policy pack checks the containers in a slave's configuration", async () => {
+    project.configure({ ...config, "drover:images": { volumes: "example.org/volumes:latest" } });
+    const { ok, output } = await project.run("preview", "--policy-pack", "policy");
+    expect(output).toContain("image example.org/volumes:latest of slave-000-config is not pinned");
+    expect(ok).toBe(false);
+  });
+
+  it("a new size replaces each slave after its drain, and keeps one that cannot be drained", async () => {
     const before = ids();
     project.store.setFaults({
       "slave-001-drain": { operation: "delete", fail: "slave-000 is not back", delayMs: 5_000 },
     });
-    project.configure(withNewUserData(3));
+    project.configure(withLargerSlaves(3));
     const failed = await project.run("up", "--yes", "--skip-preview");
     expect(failed.output).toContain("slave-000 is not back");
     expect(ids().get("slave-000")).not.toBe(before.get("slave-000"));
@@ -109,7 +135,7 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
 
   it("keeps a slave that cannot be drained", async () => {
     project.store.setFaults({ "slave-002-drain": { operation: "delete", fail: "no Mesos master leads" } });
-    project.configure(withNewUserData(2));
+    project.configure(withLargerSlaves(2));
     const failed = await project.run("up", "--yes", "--skip-preview");
     expect(failed.output).toContain("no Mesos master leads");
     expect(project.resourceNames(instance)).toContain("slave-002");
@@ -120,7 +146,7 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
     const [lost = ""] =
       [...project.store.all()].find(([, { name, type }]) => type === instance && name === "slave-000") ?? [];
     project.store.remove(lost);
-    project.configure(withPolicy(withNewUserData(1), { confirmRemoval: true }));
+    project.configure(withPolicy(withLargerSlaves(1), { confirmRemoval: true }));
     expect((await project.run(...up, "--refresh")).ok).toBe(true);
     expect(project.resourceNames(instance)).toEqual([...core, "slave-000"]);
     expect(project.store.read(lost)).toBeUndefined();

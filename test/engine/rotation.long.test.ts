@@ -13,7 +13,7 @@ describe.each(["azure-test", "openstack"])("a rotation on %s", async (stack) => 
     expect(await up()).toMatchObject({ ok: true });
     const before = new Set(machines().map(([id]) => id));
     project.configure({ ...shipped(stack), "drover:rotation": 1 });
-    project.store.setFaults({ "bastion-trust": { operation: "create", fail: "no route" } });
+    project.store.setFaults({ "bastion-config": { operation: "update", fail: "no route" } });
     expect((await up("--continue-on-error")).output).toContain("no route");
     expect(await progress()).toEqual({ step: 1, isDone: false });
 

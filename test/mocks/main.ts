@@ -39,8 +39,8 @@ const provider: Provider = {
   schema: JSON.stringify({ name: MOCK_PACKAGE, version }),
   async diff(id, urn, _olds, news) {
     const changes = changed(store.read(id)?.inputs ?? {}, news);
-    // Real providers report which entry differs. This SDK cannot, and without an answer the engine computes it.
-    if (changes.join() === "metadata") return {};
+    // `replaceOnChanges` needs to know what differs. This SDK cannot report it, and without an answer the engine computes it.
+    if (changes.join() === "flavorName") return {};
     return { changes: changes.length > 0, replaces: replacedBy(subject(urn).type, changes) };
   },
   async create(urn, inputs) {

@@ -1,16 +1,20 @@
 import { expect, it } from "vitest";
-import { build, shipped } from "./program";
+import { build, machineParts, shipped } from "./program";
 
 const oidc = { issuer: "https://login.example", clientId: "drover", clientSecret: "of-the-client" };
 
 it("the client secret reaches only the core's route controllers, encrypted", async () => {
-  const { resources } = await build("ci", { ...shipped("ci"), "drover:oidc": { ...oidc, admins: ["operations"] } });
-  const places = [...resources.values()].flatMap(({ name, inputs, secret }) =>
+  const built = await build("ci", { ...shipped("ci"), "drover:oidc": { ...oidc, admins: ["operations"] } });
+  const places = [...built.resources.values()].flatMap(({ name, inputs, secret }) =>
     Object.keys(inputs)
       .filter((key) => JSON.stringify([inputs[key]]).includes(oidc.clientSecret))
       .map((key) => ({ name, isSecret: secret.has(key) })),
   );
-  expect(places).toEqual([{ name: "edge-ops100", isSecret: true }]);
+  expect(places).toEqual([{ name: "ops100-config", isSecret: true }]);
+  const parts = [...machineParts(built, "ops100").values()].filter((part) =>
+    JSON.stringify(part).includes(oidc.clientSecret),
+  );
+  expect(parts.map(({ name }) => name)).toEqual(["edge-container"]);
 });
 
 it("a provider without roles is rejected, without its secret in the message", async () => {
