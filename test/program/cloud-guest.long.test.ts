@@ -1,9 +1,15 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { docker } from "@drover/lib/test/image";
-import { beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { publish } from "../../operations/machine-config/publish";
+import { baseParts, Machines } from "../../plugins/drover/test/machines";
+import { placeholders } from "../../templates/cloud-init/placeholders";
 import { filesOf } from "../../templates/cloud-init/test/in-machine";
-import { build } from "./program";
+import { poolConfigName, reportsFolder } from "../../templates/machine/catch-up";
+import { type ConfigPart, secretFiles } from "../../templates/machine/config";
+import { until } from "../cluster/support/until";
+import { type Built, build, machineFiles, machineParts, shipped } from "./program";
 
 const builds = { azure: await build("azure"), openstack: await build("openstack") };
 
@@ -62,11 +68,15 @@ describe.each(["bookworm", "trixie"])("the cloud-init and Azure guest agent of D
   it("leave host names to resolv.conf once the resolver unit has run", () => {
     const dropIn = "/etc/systemd/system/drover-resolver.service.d/30-nsswitch.conf";
     const hosts = "grep ^hosts: /etc/nsswitch.conf";
-    for (const text of [azure["core machine"], ...Object.values(openStack)]) expect(text).toContain(dropIn);
-    const [before, after] = provision(
-      azure.slave,
-      `${hosts}; sed -n 's/^ExecStartPost=//p' ${dropIn} | sh; ${hosts}`,
-    ).split("\n");
+    const content = machineFiles(builds.azure, "pool-slave").get(dropIn);
+    for (const [cloud, machine] of [
+      ["azure", "ops100"],
+      ["openstack", "ops100"],
+      ["openstack", "slave-000"],
+    ] as const) {
+      expect(machineFiles(builds[cloud], machine).get(dropIn)).toBe(content);
+    }
+    const [before, after] = run(`${hosts}; sed -n 's/^ExecStartPost=//p' | sh; ${hosts}`, content).stdout.split("\n");
     expect(before?.includes(" resolve ")).toBe(release === "trixie");
     expect(after).toMatch(/^hosts: +files dns$/);
   });
@@ -76,4 +86,61 @@ describe.each(["bookworm", "trixie"])("the cloud-init and Azure guest agent of D
     expect(rules).toContain('{fabric_scsi_controller}="scsi1"');
     expect(rules.includes("/by-lun/")).toBe(release === "trixie");
   });
+});
+
+describe("a new member of a scale set", () => {
+  const [core, member] = [0, 20];
+  let machines: Machines;
+
+  beforeAll(async () => {
+    machines = await Machines.make("scaleSet");
+  }, 900_000);
+  afterAll(() => machines?.remove(), 60_000);
+
+  /** Only named parts are used, because others query Azure's metadata service. */
+  const partsOf = (built: Built, machine: string, ...names: string[]) =>
+    names.map((name) => machineParts(built, machine).get(name) as ConfigPart);
+
+  it("waits for the extension's keys, and then fetches its configuration from a core machine", async () => {
+    const built = await build("azure-test", {
+      ...shipped("azure-test"),
+      "drover:network": { subnet: machines.subnet },
+    });
+    const { virtualMachineProfile: profile } = Object(
+      built.resources.get("azure-native:compute:VirtualMachineScaleSet::pool-slave")?.inputs,
+    );
+    await Promise.all([
+      machines.boot(core, partsOf(built, "ops100", "slave-config")),
+      machines.start(member, atob(profile.osProfile.customData)),
+    ]);
+    const greeter: ConfigPart = {
+      name: "greeter",
+      files: secretFiles({ "/etc/drover/greeting": `${placeholders.hostname} at ${placeholders.address}` }),
+      units: {
+        "greeter.service":
+          "[Service]\nExecStart=/bin/cp /etc/drover/greeting /run\nRemainAfterExit=yes\n[Install]\nWantedBy=multi-user.target\n",
+      },
+    };
+    const parts = [...baseParts, ...partsOf(built, "pool-slave", "fetch-keys", "fetch-config"), greeter];
+    await machines.run(core, "systemctl start drover-slave-config");
+    await publish([machines.target(core)], poolConfigName("slave"), {
+      parts,
+      serial: 7,
+      neighbour: machines.address(core),
+    });
+
+    const bootState = () => machines.run(member, "systemctl show --value -p SubState drover-boot");
+    await until("the boot script to wait", 240, async () => (await bootState()) === "start-pre" || undefined);
+    expect(await machines.run(core, `ls ${reportsFolder}`)).toBe("");
+
+    await machines.run(member, atob(profile.extensionProfile.extensions[0].protectedSettings.script));
+    const report = () => machines.run(core, `cat ${reportsFolder}/m${member}`);
+    await until("the member's report", 240, async () => (await report()) === "pool_slave 7" || undefined);
+    expect(await until("its unit", 60, () => machines.run(member, "cat /run/greeting"))).toBe(
+      `m${member} at ${machines.address(member)}`,
+    );
+    const status =
+      "stat -c %a /etc/drover/fetch-config/key /etc/drover/greeting; systemctl is-active docker drover-fetch-config";
+    expect(await machines.run(member, status)).toBe("600\n600\nactive\nactive");
+  }, 900_000);
 });

@@ -3,9 +3,8 @@ import { brickFolder } from "../../../components/storage/gluster-options";
 import { buildDebian12Machine } from "../../../images/machine/test/debian-12";
 import { parseHeal } from "../../../operations/gluster/parse";
 import { volumeProblems } from "../../../operations/quorum/health";
-import { glusterServer } from "../../../templates/storage/glusterd";
 import { ensure, until } from "../../../test/cluster/support/until";
-import { bootServersAndClient, client, servers } from "../test/gluster-machines";
+import { bootServersAndClient, client, serverParts, servers } from "../test/gluster-machines";
 import { Machines } from "../test/machines";
 import { type GlusterVolumeInputs, glusterVolume } from "./gluster-volume";
 
@@ -29,7 +28,7 @@ async function replaceWithDebian13(server: number, losesDisk: boolean): Promise<
   await machines.lose(server, losesDisk);
   await machines.run(client, `echo ${server} >>/mnt/gv0/log`);
   machines.image = debian13;
-  await machines.boot(server, glusterServer(false));
+  await machines.boot(server, serverParts);
   await until("GlusterFS 11", 120, () =>
     machines.run(server, "systemctl is-active ssh; systemctl is-active glusterd; glusterd --version | grep ' 11'"),
   );

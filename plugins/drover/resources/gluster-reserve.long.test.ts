@@ -4,12 +4,14 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { users } from "../../../components/confinement";
 import { diskReserve } from "../../../components/storage/gluster-options";
 import { environmentOf } from "../../../stacks/environment";
+import { brickGuards } from "../../../templates/storage/brick-guards";
 import { glusterServer } from "../../../templates/storage/glusterd";
 import { Machines } from "../test/machines";
 import { type GlusterVolumeInputs, glusterVolume } from "./gluster-volume";
 
 vi.setConfig({ testTimeout: 300_000 });
 
+const brickFolder = "/small/bricks/gv0";
 const timeoutMs = 120_000;
 const { uid, gid } = diskReserve(environmentOf("test", {}));
 const progress = () => {};
@@ -52,7 +54,8 @@ const fill = "dd if=/dev/zero of=/mnt/client/fill bs=1M conv=fsync";
 
 beforeAll(async () => {
   machines = await Machines.make("reserve");
-  await machines.boot(1, glusterServer(false), [`--device=${loopControl}`, `--device-cgroup-rule=${loopDeviceRule}`]);
+  const parts = [glusterServer(false), ...brickGuards("gv0", brickFolder)];
+  await machines.boot(1, parts, [`--device=${loopControl}`, `--device-cgroup-rule=${loopDeviceRule}`]);
   await waitFor("SSH and glusterd", () => run("systemctl is-active ssh && systemctl is-active glusterd"), 240_000, 500);
   // A data disk as the boot script formats it. A container has no device nodes for loop devices.
   await run(`truncate -s 256M /disk/ssd/small.img
@@ -63,7 +66,7 @@ echo "/disk/ssd/small.img /small ext4 loop,nofail 0 0" >> /etc/fstab
 mount /small
 install -d -m 777 /small/quorum`);
   inputs = {
-    ...{ name: "gv0", brickFolder: "/small/bricks/gv0", servers: [machines.target(1)], replicas: 1, machineIds: ["1"] },
+    ...{ name: "gv0", brickFolder, servers: [machines.target(1)], replicas: 1, machineIds: ["1"] },
     ...{ options: {}, poolOptions: {}, quotasGb: {}, retain: false, timeoutSeconds: 240 },
   };
   await glusterVolume.create(inputs, progress);

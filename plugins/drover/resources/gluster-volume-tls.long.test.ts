@@ -9,13 +9,11 @@ import { readSharedVolume } from "../../../operations/backup/shared-volume";
 import { createCertificateAuthority, issueMemberCertificate } from "../../../operations/pki/certificates";
 import { restoreChangedFiles } from "../../../operations/restore/shared-volume";
 import { environmentOf } from "../../../stacks/environment";
-import { awaitSecrets } from "../../../templates/cloud-init/secret-files";
-import { glusterServer, tlsFiles, tlsReaders } from "../../../templates/storage/glusterd";
+import { glusterServer, storageTls } from "../../../templates/storage/glusterd";
 import { sharedVolumeClient } from "../../../templates/storage/shared-volume";
 import { ensure, until } from "../../../test/cluster/support/until";
 import { Machines } from "../test/machines";
 import { type GlusterVolumeInputs, glusterVolume } from "./gluster-volume";
-import { machineFiles } from "./machine-files";
 
 const [server, client, stranger] = [1, 2, 3];
 vi.setConfig({ testTimeout: 120_000 });
@@ -26,21 +24,15 @@ let machines: Machines;
 type Authority = Awaited<ReturnType<typeof createCertificateAuthority>>;
 let other: Authority;
 
-const sideOf = (number: number) => (number === server ? "server" : "client");
-
-/** Issues a certificate to a machine, which then trusts only that CA. */
-async function certify(number: number, by: Authority) {
-  const side = sideOf(number);
-  const files = tlsFiles({ ...(await issueMemberCertificate(by, storageNames[side])), authority: by.caCertificate });
-  const inputs = { machine: machines.target(number), machineId: "", bootLog: "", timeoutSeconds: 180 };
-  await machineFiles.create({ ...inputs, secrets: [{ ...tlsReaders[side], files }] }, () => {});
-}
-
-async function boot(number: number, by: Authority) {
+/** The parts of a machine that has a certificate of one CA, and trusts only that CA. */
+async function partsOf(number: number, by: Authority) {
+  const certificate = await issueMemberCertificate(by, storageNames[number === server ? "server" : "client"]);
   const role = number === server ? glusterServer(true) : sharedVolumeClient([machines.address(server)], true);
-  await machines.boot(number, { ...role, files: [...role.files, ...awaitSecrets([tlsReaders[sideOf(number)]])] });
-  await certify(number, by);
+  return [storageTls({ ...certificate, authority: by.caCertificate }), role];
 }
+
+const boot = async (number: number, by: Authority) => machines.boot(number, await partsOf(number, by));
+const certify = async (number: number, by: Authority) => machines.reconfigure(number, await partsOf(number, by));
 
 beforeAll(async () => {
   machines = await Machines.make("tls");

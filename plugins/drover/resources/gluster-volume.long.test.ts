@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { brickFolder } from "../../../components/storage/gluster-options";
-import { glusterServer } from "../../../templates/storage/glusterd";
 import { ensure, until } from "../../../test/cluster/support/until";
-import { bootServersAndClient, client, servers } from "../test/gluster-machines";
+import { bootServersAndClient, client, serverParts, servers } from "../test/gluster-machines";
 import { Machines } from "../test/machines";
 import { type GlusterVolumeInputs, glusterVolume } from "./gluster-volume";
 
@@ -125,7 +124,7 @@ it("writes continue after the ping timeout when a server is lost, and the update
   await onClient(
     "for i in $(seq 50); do dd if=/dev/zero of=/mnt/gv0/a/f$i bs=64k count=1 conv=fsync status=none; done",
   );
-  await machines.boot(2, glusterServer(false));
+  await machines.boot(2, serverParts);
   await until("SSH and glusterd on m2", 120, () =>
     machines.run(2, "systemctl is-active ssh && systemctl is-active glusterd"),
   );
@@ -138,7 +137,7 @@ it("writes continue after the ping timeout when a server is lost, and the update
 it("heals a server that returns with an empty disk", async () => {
   await machines.lose(3, true);
   await onClient("echo written meanwhile > /mnt/gv0/a/new");
-  await machines.boot(3, glusterServer(false));
+  await machines.boot(3, serverParts);
   await until("SSH and glusterd on m3", 120, () =>
     machines.run(3, "systemctl is-active ssh && systemctl is-active glusterd"),
   );

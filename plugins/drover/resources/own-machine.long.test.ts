@@ -1,8 +1,16 @@
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { catchUpKeys } from "../../../components/auth/catch-up-keys";
 import { hostKeyAlias, pinnedKeys } from "../../../operations/ssh/known-hosts";
+import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { firewall } from "../../../templates/firewall/firewall";
-import { Machines } from "../test/machines";
+import { diskCleanUp, journalLimit } from "../../../templates/housekeeping/housekeeping";
+import { configServer } from "../../../templates/machine/catch-up";
+import { authorizedKeys, sshServer } from "../../../templates/machine/ssh";
+import { noUnattendedUpgrades } from "../../../templates/machine/unattended-upgrades";
+import { glusterServer } from "../../../templates/storage/glusterd";
+import { leavePart } from "../own-machine/scripts";
+import { baseParts, Machines } from "../test/machines";
 import { type OwnMachineInputs, ownMachine } from "./own-machine";
 
 const number = 0;
@@ -26,22 +34,31 @@ function knock(port: number): Promise<string> {
   });
 }
 
-it("sets a server up idempotently, firewalls it, and restores it", async () => {
+it("sets a server up idempotently, configures and firewalls it, and restores it", async () => {
   const login = await machines.bootOwned(number);
-  const waits = "[Service]\nExecStart=sleep infinity\n[Install]\nWantedBy=multi-user.target\n";
-  const around = firewall({ inside: "10.79.11.128/25", open: [443], from: ["0.0.0.0/0"] });
-  const inputs: OwnMachineInputs = {
-    login,
-    userData: machines.userData(number, { ...around, units: { ...around.units, "waits.service": waits } }),
-    images: [],
-    keepsData: false,
-    bootLog: "",
-    timeoutSeconds: 120,
-  };
+  const inputs: OwnMachineInputs = { login, userData: machines.userData(number), keepsData: false, bootLog: "" };
+  // A file of the owner that the configuration replaces.
+  await machines.run(number, `mkdir -p /etc/docker; echo '{ "debug": false }' >/etc/docker/daemon.json`);
   const before = await machines.everythingOn(number);
   expect(await knock(5050)).toBe("refused");
 
   const made = await ownMachine.create(inputs, () => {});
+  const waits = "[Service]\nExecStart=sleep infinity\n[Install]\nWantedBy=multi-user.target\n";
+  const parts = [
+    sshServer(true),
+    authorizedKeys(await machines.run(number, "cat ~drover/.ssh/authorized_keys")),
+    noUnattendedUpgrades,
+    dockerMtu,
+    firewall({ inside: "10.79.11.128/25", open: [443], from: ["0.0.0.0/0"] }),
+    leavePart(),
+    configServer(catchUpKeys([{ generation: 0, secret: "seed" }], "core")),
+    glusterServer(false),
+    { name: "waits", units: { "waits.service": waits } },
+  ];
+  await machines.setUp(number, [...baseParts, ...parts]);
+  // What an update adds must be removed too.
+  await machines.reconfigure(number, [...parts, journalLimit(16), diskCleanUp({ imageDays: 7, glusterLogMb: 1 })]);
+  await machines.run(number, "systemctl start drover-firewall drover-slave-config glusterd waits");
   expect(await machines.run(number, "systemctl is-active waits docker; id -nG drover")).toMatch(
     /^active\nactive\n.*docker/,
   );
@@ -57,4 +74,4 @@ it("sets a server up idempotently, firewalls it, and restores it", async () => {
   await expect.poll(() => ownMachine.read?.(there), { timeout: 60_000 }).toBeUndefined();
   expect(await machines.everythingOn(number)).toBe(before);
   expect(await knock(5050)).toBe("refused");
-}, 180_000);
+}, 600_000);

@@ -11,11 +11,14 @@ import type { Machines } from "./machines";
 export const servers = [1, 2, 3];
 export const client = 4;
 
+/** The configuration of a server with a brick. */
+export const serverParts = [glusterServer(false), ...brickGuards("gv0", brickFolder)];
+
 /** Boots the machines. @returns the inputs of a shared volume on them */
 export async function bootServersAndClient(machines: Machines): Promise<GlusterVolumeInputs> {
   const addresses = servers.map((number) => machines.address(number));
   await Promise.all([
-    ...servers.map((number) => machines.boot(number, [glusterServer(false), ...brickGuards("gv0", brickFolder)])),
+    ...servers.map((number) => machines.boot(number, serverParts)),
     machines.boot(client, sharedVolumeClient(addresses, false)),
   ]);
   for (const number of servers) {

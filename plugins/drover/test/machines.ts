@@ -31,6 +31,7 @@ const thirdOctets = {
   housekeeping: 31,
   patch: 41,
   images: 42,
+  scaleSet: 32,
 } as const;
 
 /** What a test machine has in addition to {@link baseParts}. */
@@ -178,6 +179,23 @@ cat /etc/passwd /etc/group /etc/resolv.conf`,
     );
     await docker("cp", join(this.folder, hostname, "cloud"), `${this.name(number)}:/var/lib/`);
     await docker("start", this.name(number));
+  }
+
+  /** Updates a configured machine in place. It gets these parts in addition to {@link baseParts}. */
+  async reconfigure(number: number, parts: readonly ConfigPart[], target = this.target(number)): Promise<void> {
+    const machine = new MachineConfigurator(target, 180, () => {});
+    try {
+      await machine.prepare(
+        { parts: [...baseParts, ...parts], serial: Date.now(), neighbour: this.address(number) },
+        [],
+      );
+      await machine.apply();
+      await machine.verify();
+      await machine.commit();
+      await machine.tidy();
+    } finally {
+      machine.close();
+    }
   }
 
   /** Runs a script on a machine, without SSH. */
