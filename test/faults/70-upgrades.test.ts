@@ -3,7 +3,7 @@ import { afterAll, expect, it } from "vitest";
 import { configFile } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "../cluster/support/cli";
 import { runningContainers } from "../cluster/support/engine";
-import { stack } from "./support/cluster";
+import { type Cluster, stack } from "./support/cluster";
 import { killAt } from "./support/kill-at";
 import { underFault } from "./support/under-fault";
 
@@ -20,24 +20,34 @@ afterAll(async () => {
 const set = (path: string, value: string) =>
   succeeded(pulumi(["config", "set", "--path", `drover:${path}`, value, "-s", stack]));
 
-it("changing a slave setting recreates all slaves, one at a time", () =>
+/** The attribute `changed` of each active agent. */
+async function changedAttributes({ frontDoor }: Cluster): Promise<unknown[]> {
+  const { slaves } = await frontDoor.mesos<{ slaves: { active: boolean; attributes: { changed?: string } }[] }>(
+    "/slaves",
+  );
+  return slaves.filter(({ active }) => active).map(({ attributes }) => attributes.changed);
+}
+
+it("a new attribute reaches every agent, and recreates no machine and no task", () =>
   underFault({
-    async inject() {
+    async inject(cluster) {
       const before = await runningContainers(stack);
       await set("slave.attributes.changed", "yes");
       await succeeded(up());
-      const after = await runningContainers(stack);
-      const recreated = Object.keys(after).filter((name) => after[name]?.id !== before[name]?.id);
-      expect(recreated).toEqual(Object.keys(before).filter((name) => name.startsWith("slave-")));
+      expect(await runningContainers(stack)).toEqual(before);
+      expect(await changedAttributes(cluster)).toEqual(cluster.names("slave").map(() => "yes"));
     },
+    keepsTasks: true,
   }));
 
 it("the next update finishes a rolling update that was killed", () =>
   underFault({
-    async inject() {
+    async inject(cluster) {
+      // An agent that loses an attribute's value is drained and registers again.
       await set("slave.attributes.changed", "again");
-      await killAt(/slave-\d+-drain delet/, stack);
+      await killAt(/slave-\d+-config .*restart mesos-agent/, stack);
       await succeeded(up());
+      expect(await changedAttributes(cluster)).toEqual(cluster.names("slave").map(() => "again"));
     },
   }));
 

@@ -135,8 +135,11 @@ it("grows from three to five", () => resize([1, 2, 3, 4, 5]));
 it("shrinks from five to three, after an attempt that is killed once one member is reconfigured", () =>
   resize([1, 2, 3], () => killAt(/Gate zookeeper-ops100 creat/, stack)));
 
-// The apt mirror is part of all user data, and harmless because these machines install no packages.
-it("changed user data recreates core machines one at a time, even when it is reverted halfway", async () => {
+// Docker reads its proxy only when it starts. The proxy is never contacted, because these machines pull no image.
+it("a new proxy restarts Docker on one core machine at a time, even when it is reverted halfway", async () => {
+  const dockerPids = () =>
+    Promise.all([1, 2, 3].map((id) => on(nameOf(id), "systemctl show --value -p MainPID docker")));
+  const pids = await dockerPids();
   const core = async () => (await outputs(stack)).machines.filter(({ role }) => role === "core");
   const before = await core();
   const outages = new Outages({
@@ -147,15 +150,17 @@ it("changed user data recreates core machines one at a time, even when it is rev
     },
   });
   try {
-    configure([1, 2, 3], { "drover:aptMirror": "http://mirror.example/debian" });
-    await killAt(/(MachineReady ready-ops1\d0 updated.*){2}/s, stack);
+    configure([1, 2, 3], { "drover:httpProxy": "http://proxy.example:3128" });
+    await killAt(/(MachineConfig ops1\d0-config updated.*){2}/s, stack);
     configure([1, 2, 3]);
     await succeeded(up());
   } finally {
     await outages.stop();
   }
   expect(outages.longestSeconds.majority).toBe(0);
-  expect((await core()).filter(({ instance }, i) => instance !== before[i]?.instance).length).toBeGreaterThan(1);
+  expect(await core()).toEqual(before);
+  expect((await dockerPids()).filter((pid, i) => pid !== pids[i]).length).toBeGreaterThan(1);
+  for (const { hostname } of before) expect(await on(hostname, "docker info")).not.toContain("proxy.example");
   await expectIntact(3);
 });
 

@@ -201,7 +201,7 @@ it.skipIf(process.env.DROVER_TEST_KEEP)(
     expect(outputs.machines).toEqual(cluster.outputs.machines);
     expect(await monitoringPorts()).toEqual(new Set());
     for (const { hostname } of outputs.machines) {
-      const left = "/etc/drover/uninstall /opt/drover/metrics /opt/drover/node-exporter";
+      const left = "/opt/drover/metrics /opt/drover/node-exporter /etc/systemd/system/drover-node-exporter.service";
       expect(await cluster.on(hostname, `sudo find ${left} -type f 2>/dev/null || true`)).toBe("");
     }
   },
