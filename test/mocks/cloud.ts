@@ -11,6 +11,14 @@ function addressOf(name: string): string {
   return `198.51.${first % 100}.${second}`;
 }
 
+/** The outputs of a configuration. Like the provider's, the serial number changes with the parts and the machines. */
+export function configOutputs({ parts, machineId, machineIds }: Properties): Record<string, unknown> {
+  const digest = createHash("sha256")
+    .update(JSON.stringify([parts, machineId, machineIds]))
+    .digest();
+  return { serial: digest.readUInt32BE(), behind: [] };
+}
+
 /** Computed outputs by type. The program reads none of other types. */
 const computed: Readonly<Record<string, Computed>> = {
   "drover:index:Identity": ({ rotation }) => ({
@@ -30,6 +38,8 @@ const computed: Readonly<Record<string, Computed>> = {
     formerPassword: "double-password-0123456789",
   }),
   "drover:index:Certificate": () => ({ certificate: "certificate of a member", key: "its key" }),
+  "drover:index:MachineConfig": configOutputs,
+  "drover:index:PoolConfig": configOutputs,
   "drover:index:CoreSize": () => ({ resizes: 0 }),
   "drover:index:CoreVersion": () => ({ upgrades: 0 }),
   "drover:index:ClusterReady": () => ({ waitedSeconds: 1 }),

@@ -10,6 +10,8 @@ import { afterAll, vi } from "vitest";
 import { parse } from "yaml";
 import type { LocalSetUp } from "../../components/local-setup";
 import { imageNames, optionalImageNames } from "../../stacks/settings/services";
+import { type ConfigPart, filesOf, mountedFolder } from "../../templates/machine/config";
+import { configOutputs } from "../mocks/cloud";
 
 /** A resource that the program registered. */
 export interface Registered {
@@ -123,6 +125,9 @@ function computed({ type, name, inputs }: pulumi.runtime.MockResourceArgs): Reco
       return { certificate: `certificate of ${inputs.commonName}`, key: pulumi.secret(memberKey) };
     case "drover:index:OwnMachine":
       return { instance: `${name}-instance` };
+    case "drover:index:MachineConfig":
+    case "drover:index:PoolConfig":
+      return configOutputs(inputs);
     case "docker:index/volume:Volume":
       return { mountpoint: `/var/lib/docker/volumes/${inputs.name}/_data` };
     case "openstack:networking/floatingIp:FloatingIp":
@@ -221,15 +226,43 @@ export function ofType({ resources }: Built, type: string): Map<string, Register
   return new Map([...resources.values()].filter((found) => found.type === type).map((found) => [found.name, found]));
 }
 
+/** The configurations by hostname. That of a scale set is listed as `pool-<name>`. */
+export function configs(built: Built): Map<string, Registered> {
+  const all = [...ofType(built, "drover:index:MachineConfig"), ...ofType(built, "drover:index:PoolConfig")];
+  return new Map(all.map(([name, config]) => [name.replace(/-config$/, ""), config]));
+}
+
+/** The parts of a machine's configuration by name, in their order. */
+export function machineParts(built: Built, machine: string): Map<string, ConfigPart> {
+  const config = configs(built).get(machine);
+  if (!config) throw new Error(`${machine} has no configuration`);
+  const parts = (config.inputs.parts as unknown[]).map(unwrapped) as ConfigPart[];
+  return new Map(parts.map((part) => [part.name, part]));
+}
+
+/** The contents of a machine's files and unit files by path. */
+export function machineFiles(built: Built, machine: string): Map<string, string> {
+  const files = [...machineParts(built, machine).values()].flatMap(filesOf);
+  return new Map(files.map(({ path, content }) => [path, content]));
+}
+
 /** All containers' inputs. A core service's mounted files are listed as its uploads. */
 export function containers(built: Built): Map<string, ContainerInputs> {
-  const found = ofType(built, "docker:index/container:Container");
-  const files = ofType(built, "drover:index:ServiceFiles");
+  const mounted = (machine: string, { name, volumes = [] }: ContainerInputs) =>
+    machineParts(built, machine)
+      .get(`${name}-container`)
+      ?.files?.map(({ path, content, permissions }) => {
+        const file = volumes.find(({ hostPath }) => hostPath === path)?.containerPath;
+        if (!file || !path.startsWith(mountedFolder)) throw new Error(`${name} on ${machine} does not mount ${path}`);
+        return { file, content, permissions };
+      });
+  const machines = [...configs(built).keys()];
   return new Map(
-    [...found].map(([name, { inputs }]) => [
-      name,
-      { uploads: files.get(name)?.inputs.uploads, ...inputs } as ContainerInputs,
-    ]),
+    [...ofType(built, "docker:index/container:Container")].map(([name, registered]) => {
+      const inputs = registered.inputs as unknown as ContainerInputs;
+      const machine = machines.find((hostname) => name.endsWith(`${inputs.name}-${hostname}`));
+      return [name, { uploads: machine === undefined ? undefined : mounted(machine, inputs), ...inputs }];
+    }),
   );
 }
 
