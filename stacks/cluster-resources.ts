@@ -14,6 +14,9 @@ export const settingsFileVariable = "DROVER_SETTINGS_FILE";
 /** Set for a preview that the command only reads steps from. The program then checks no policies. */
 export const internalPreviewVariable = "DROVER_INTERNAL_PREVIEW";
 
+/** Names a file. If it is set, the provider appends its lines about machines there, for the command to fold. */
+export const machinePlanVariable = "DROVER_MACHINE_PLAN_FILE";
+
 /** The inputs of a cluster's settings resource. */
 export interface ClusterSettings {
   /** The name that the cluster's machines and disks carry. It equals the stack's for the main cluster. */

@@ -9,6 +9,7 @@ import { dataAtRisk } from "../pulumi/data-at-risk";
 import { withDeleteData } from "../pulumi/delete-data";
 import { nameOf } from "../pulumi/deployment";
 import { loadStack } from "../pulumi/load-stack";
+import { withMachinePlan } from "../pulumi/machine-plan";
 import { readProgramSettings, withScratchStack } from "../pulumi/preview";
 import { machineToReplace, replaceArgs } from "../pulumi/replacement";
 import { configFile, stackEnvironment } from "../pulumi/stack";
@@ -64,7 +65,8 @@ async function preview(stack: string, options: PreviewOptions): Promise<number> 
   const names = [...named, ...losses.map(({ name }) => name)];
   const run = () => withDeleteData(configFile(stack), names, (more) => runPulumi([...args, ...more]));
   if (!state) say(`${stack}: the cluster does not exist yet`);
-  const code = await (state ? run() : withScratchStack(stack, run));
+  const { code, plan } = await withMachinePlan(() => (state ? run() : withScratchStack(stack, run)));
+  process.stdout.write(plan);
 
   const isBilled = (accountOf(environment)?.billed(environment).length ?? 0) > 0;
   process.stdout.write(isBilled ? renderCost(environment) : "Estimated cost: none; no cloud resources are billed.\n");

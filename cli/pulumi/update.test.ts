@@ -33,3 +33,12 @@ it("names a resource that is still waiting after a later one has finished", () =
   ];
   expect(progressOf(printed.join("\n"))).toBe("1 done; gv0: healing: 3 entries to go");
 });
+
+it("folds the lines about machines in a summary, and leaves other diagnostics alone", () => {
+  const diagnostics = (lines: string[]) => `Diagnostics:\n${lines.map((line) => `    ${line}\n`).join("")}`;
+  const errors = ["error: update failed (1)", "error: update failed (1)"];
+  const slaves = ["slave-002", "slave-000", "slave-001"].map((name) => `${name}: restart edge (domain)`);
+  expect(summaryOf(diagnostics([...slaves, ...errors]))).toBe(
+    diagnostics(["slave-000 to slave-002: restart edge (domain)", ...errors]),
+  );
+});

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { stateDir } from "../host/paths";
 import { say } from "../terminal/progress";
 import { runPulumi } from "../terminal/run";
+import { foldMachines } from "./machine-plan";
 
 const progressIntervalMs = 5_000;
 
@@ -27,12 +28,22 @@ export function progressOf(printed: string): string {
   );
 }
 
+/** Matches consecutive diagnostics such as "    slave-000: restart edge (domain)". */
+const machineLines =
+  /(?:^ {4}(?!error|warning)[\w /-]+: (?:add|remove|replace|reload|restart|drain|start|stop|adjust|update|may change)\b.* \(.+\)\n)+/gm;
+
+function folded(block: string): string {
+  const lines = foldMachines(block.split("\n").map((line) => line.trim()));
+  return lines.map((line) => `    ${line}\n`).join("");
+}
+
 /** The summaries of a preview and an update: diagnostics, policies and counts. */
 export function summaryOf(printed: string): string {
   return printed
     .split(/^(?=(?:Previewing|Updating|Destroying) )/m)
     .map((part) => part.slice(Math.max(0, part.search(/^(Diagnostics|Policies|Resources):/m))))
-    .join("");
+    .join("")
+    .replace(machineLines, folded);
 }
 
 /** Runs an update. Without a terminal it prints occasional progress lines, and logs the full output to a file. */

@@ -14,6 +14,8 @@ export interface PartSummary {
   /** The digest of the files that need the same actions, by those actions: "restart:edge.service,…". */
   files?: Record<string, string>;
   units?: string[];
+  /** The digest of its images, which lets a preview name them as the cause. */
+  images?: string;
   drain?: Pick<DrainRule, "unit" | "facts">;
 }
 
@@ -35,7 +37,7 @@ function summarizePart(part: ConfigPart): PartSummary {
     const actions = file.onChange.map(({ method, unit }) => `${method}:${unit}`).join(",");
     if (actions) files[actions] = [...(files[actions] ?? []), digestOf(file)];
   }
-  const [units, { drain }] = [unitsOf(part), part];
+  const [units, { drain, images }] = [unitsOf(part), part];
   // Text facts may have a proxy's password.
   const facts = Object.entries(drain?.facts ?? {}).map(([name, is]) => [
     name,
@@ -46,6 +48,7 @@ function summarizePart(part: ConfigPart): PartSummary {
     digest: digestOf(part),
     ...(digests.length > 0 && { files: Object.fromEntries(digests) }),
     ...(units.length > 0 && { units }),
+    ...(images && { images: digestOf(images) }),
     ...(drain && { drain: { unit: drain.unit, facts: Object.fromEntries(facts) } }),
   };
 }

@@ -1,4 +1,5 @@
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
+import { EngineLog } from "../../operations/plugin-server";
 import { appImage } from "./resources/app-image";
 import { blockVolume } from "./resources/block-volume";
 import { certificate } from "./resources/certificate";
@@ -14,6 +15,7 @@ import { ownMachine } from "./resources/own-machine";
 import { coreVersion, retired, rollingUpdate, rotationDone } from "./resources/records";
 import { zooKeeperRights } from "./resources/zookeeper-rights";
 import { type CheckDataArgs, checkData } from "./server/check-data";
+import { Explainer } from "./server/explainer";
 import { type AnyHandler, type Implementation, serve } from "./server/serve";
 
 const handlers: Record<string, AnyHandler> = {
@@ -43,17 +45,19 @@ const handlers: Record<string, AnyHandler> = {
   ),
 };
 
+const engine = process.argv.slice(2).find((word) => !word.startsWith("-")) ?? "";
+const explainer = new Explainer(new EngineLog(engine));
+
 function implement(): Implementation {
   const guards = createGuards();
   return {
     handlers: { ...guards.handlers, ...handlers },
-    functions: { ...guards.functions, "drover:index:checkData": (args) => checkData(args as CheckDataArgs) },
+    functions: { ...guards.functions, "drover:index:checkData": (args) => checkData(args as CheckDataArgs, explainer) },
   };
 }
 
 exitWithEngine();
 // Exiting would interrupt every operation under way. Pulumi shows what a provider writes to standard error.
 process.on("uncaughtException", (error) => process.stderr.write(`${error.stack}\n`));
-const engine = process.argv.slice(2).find((word) => !word.startsWith("-")) ?? "";
 // Pulumi reads the provider's port from the first line of its output.
-serve(implement, engine).then((port) => process.stdout.write(`${port}\n`));
+serve(implement, engine, explainer).then((port) => process.stdout.write(`${port}\n`));

@@ -44,7 +44,7 @@ export const housekeepingSettings = {
     .strictObject({
       /** Time that machines keep an unused image. */
       imageDays: days.default(7),
-      /** Time that slaves keep an ended task's sandbox. A change restarts the agents; tasks keep running. */
+      /** Time that slaves keep an ended task's sandbox. */
       sandboxDays: days.max(365, "at most 365 days").default(7),
       /** Time that the registry keeps an image that has no tag and that no definition references. */
       registryDays: days.default(30),

@@ -123,6 +123,6 @@ export const machineSettings = {
   /** Time that a drain waits for tasks to move or finish before it kills them. */
   drainTimeoutSeconds: wholeSeconds.min(0, "0 or more").max(86_400, "at most 86400, a day").default(120),
 
-  /** Number of slaves that a rolling update replaces at once. */
+  /** Number of slaves that an update changes or replaces at once. */
   maxUnavailable: z.int("a whole number").min(1, "at least 1").default(1),
 };

@@ -3,6 +3,7 @@ import type { DataPlan } from "../../../operations/data/plan";
 import { type ClusterSettings, environmentOfSettings, parseUrn, resourcesOf } from "../../../stacks/cluster-resources";
 import { allowsDeleting } from "../../../stacks/delete-data";
 import { recordedResources } from "../../../stacks/recorded-state";
+import type { Explainer } from "./explainer";
 
 /** A cluster that the program declares. */
 export interface CheckedCluster {
@@ -71,9 +72,13 @@ export function refusalOf(resources: readonly Recorded[], args: CheckDataArgs): 
 /**
  * Decides whether an update may start. The program calls it before it registers any resource, also under `--target`. A
  * check at the time of deletion would come after other changes, and never for the disks that a cloud's provider deletes.
+ * @param explainer gets the state if the update may start
  */
-export async function checkData(args: CheckDataArgs): Promise<CheckDataResult> {
-  const resources = await recordedResources<Recorded>(args.qualifiedStack).catch((error: Error) => error);
+export async function checkData(args: CheckDataArgs, explainer?: Explainer): Promise<CheckDataResult> {
+  // The recorded settings are secret. A passphrase that was typed at Pulumi's prompt does not reach this process.
+  const resources = await recordedResources<Recorded>(args.qualifiedStack, { showSecrets: true })
+    .catch(() => recordedResources<Recorded>(args.qualifiedStack))
+    .catch((error: Error) => error);
   if (resources instanceof Error) {
     return {
       refusal: `cannot check whether this update deletes data, so nothing was changed. The state of ${args.stack} is unreadable: ${resources.message}`,
@@ -82,5 +87,8 @@ export async function checkData(args: CheckDataArgs): Promise<CheckDataResult> {
   const imageDisks = resources
     .map(({ urn }) => parseUrn(urn).name)
     .filter((name) => /-images-[0-9a-f]{12}$/.test(name));
-  return { refusal: refusalOf(resources, args), imageDisks };
+  const refusal = refusalOf(resources, args);
+  const wanted = args.clusters.map(({ settings }) => settings);
+  if (!refusal) explainer?.start(wanted, resources);
+  return { refusal, imageDisks };
 }

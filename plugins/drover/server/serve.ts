@@ -7,6 +7,7 @@ import { type Progress, progressTo } from "../../../operations/progress";
 import { Declared } from "../../../operations/workloads/declared";
 import { environmentOfSettings, parseUrn } from "../../../stacks/cluster-resources";
 import type { CheckedCluster } from "./check-data";
+import type { Explainer } from "./explainer";
 import type { ResourceHandler } from "./resource";
 import { plain } from "./values";
 
@@ -44,6 +45,7 @@ class Provider {
   constructor(
     private readonly implement: () => Implementation,
     private readonly log: EngineLog,
+    private readonly explainer?: Explainer,
   ) {}
 
   async checkConfig(request: rpc.CheckRequest): Promise<rpc.CheckResponse> {
@@ -64,6 +66,7 @@ class Provider {
 
   async check(request: rpc.CheckRequest): Promise<rpc.CheckResponse> {
     const handler = this.handlerOf(request.getUrn());
+    this.explainer?.check(request.getUrn());
     const failures = handler.check?.(fromStruct(request.getOlds()), fromStruct(request.getNews())) ?? [];
     return new rpc.CheckResponse()
       .setInputs(request.getNews())
@@ -79,6 +82,7 @@ class Provider {
   async diff(request: rpc.DiffRequest): Promise<rpc.DiffResponse> {
     const handler = this.handlerOf(request.getUrn());
     const [olds, news] = [fromStruct(request.getOlds()), fromStruct(request.getNews())];
+    this.explainer?.diff(request.getUrn(), olds, news);
     return new rpc.DiffResponse()
       .setChanges(handler.changed(olds, news) ? DIFF_SOME : DIFF_NONE)
       .setReplacesList(handler.replacedBy?.(news, olds) ?? [])
@@ -167,8 +171,8 @@ class Provider {
  * @param engine the address that Pulumi starts a provider with
  * @returns the port
  */
-export async function serve(implement: () => Implementation, engine: string): Promise<number> {
-  const provider = new Provider(implement, new EngineLog(engine));
+export async function serve(implement: () => Implementation, engine: string, explainer?: Explainer): Promise<number> {
+  const provider = new Provider(implement, new EngineLog(engine), explainer);
   const { port } = await servePlugin("drover", version, {
     cancel: unary(async () => new Empty()),
     checkConfig: unary(provider.checkConfig.bind(provider)),
