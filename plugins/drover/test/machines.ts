@@ -22,11 +22,14 @@ const thirdOctets = {
   tls: 8,
   bench: 9,
   secrets: 10,
+  config: 45,
   own: 11,
   cluster: 12,
   reserve: 13,
   mixed: 14,
   housekeeping: 31,
+  patch: 41,
+  images: 42,
 } as const;
 
 /** What a test machine has in addition to {@link baseParts}. */
