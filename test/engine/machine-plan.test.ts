@@ -36,7 +36,7 @@ async function previewed(changes: Config): Promise<string[]> {
 it("a preview says what happens to each machine and why, without a secret's value", async () => {
   const lines = await previewed({
     "drover:limits": { marathon: { memoryMb: 2048 }, haproxy: { memoryMb: 777 } },
-    "drover:pools": { big: { number: 1, first: 1, size: "m1.xlarge" } },
+    "drover:pools": { big: { number: 1, first: 1, zones: ["az2"] } },
     "drover:backup": { repository: "s3:host/bucket", password: "new-backup-password" },
   });
   expect(lines).toEqual([
@@ -44,13 +44,13 @@ it("a preview says what happens to each machine and why, without a secret's valu
     "ops100: restart backup (backup.password)",
     "ops100: restart marathon (limits.marathon)",
     "slave-000: restart haproxy (limits.haproxy)",
-    "slave-001: replace (pools.big.size)",
+    "slave-001: replace (pools.big.zones)",
   ]);
 });
 
 it("a preview that does not know the cluster's new certificate gives the documented effect", async () => {
   const lines = await previewed({ "drover:domain": "shop.example" });
-  expect(lines).toContain("ops100: restart edge (domain)");
+  expect(lines, lines.join("\n")).toContain("ops100: restart edge (domain)");
   expect(lines).toContainEqual(expect.stringMatching(/^slave-000: .*restart edge.* \(domain\)$/));
   expect(lines.filter((line) => /zookeeper|replace|release/.test(line))).toEqual([]);
 });

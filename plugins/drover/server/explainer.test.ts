@@ -12,7 +12,11 @@ function settings(args: Record<string, unknown>, environment = "dev", prefix = "
   return { environment, prefixes: [prefix], config, overridden: [] };
 }
 
-const recorded = (inputs: object) => ({ type: settingsType, urn: `::${settingsType}::settings`, inputs: { ...inputs } });
+const recorded = (inputs: object) => ({
+  type: settingsType,
+  urn: `::${settingsType}::settings`,
+  inputs: { ...inputs },
+});
 const parts = (unit: string) => [{ name: "haproxy", units: { "haproxy.service": unit } }];
 const slave = { role: "slave", machine: { hostname: "slave-000" }, machineId: "a" };
 const olds = { ...slave, summary: summarize(parts("old")), behind: [] };

@@ -180,7 +180,9 @@ export class MachinePlan {
       const isContainer = subject.role === "core" && coreServices.includes(target);
       return ["reload", "restart", "update"].includes(verb) && !isContainer && !isDrained(target);
     });
-    if (actions.length > 0) return actions.flatMap((action) => this.report(subject, action));
+    const changes = actions.flatMap((action) => this.report(subject, action));
+    if (this.withNewImages.has(subject.machine)) return [...changes, ...this.report(subject, "may change", newImages)];
+    if (actions.length > 0) return changes;
     return this.report(subject, "may change", "its configuration has values that are known only in the update");
   }
 
@@ -199,12 +201,13 @@ export class MachinePlan {
   private container({ machine, container, containerId }: GateInputs, news: GateInputs): MachineChange[] {
     const subject = this.subject(machine.hostname, "core");
     if (this.isReplaced(subject) || this.reported.has(`${subject.machine}: restart ${container}`)) return [];
-    const action = `${news.containerId === containerId ? "adjust" : "restart"} ${container}` as const;
-    if (this.causesOf(subject, action).length > 0) return this.report(subject, action);
-    if (news.containerId === containerId) return [];
-    if (this.withNewImages.has(subject.machine)) return this.report(subject, action, newImages);
-    // A preview replaces every container whose files it does not know, but the update compares them.
-    return this.uncertain.has(subject.machine) ? [] : this.report(subject, action);
+    const [restart, adjust] = [`restart ${container}`, `adjust ${container}`] as const;
+    const isDocumented = (action: string) => this.causesOf(subject, action).length > 0;
+    // Without the cluster's keys, a preview compares no container, or replaces every one whose files are unknown.
+    const isRecreated = this.uncertain.has(subject.machine) ? isDocumented(restart) : news.containerId !== containerId;
+    if (isRecreated)
+      return this.report(subject, restart, this.withNewImages.has(subject.machine) ? newImages : otherCause);
+    return isDocumented(adjust) ? this.report(subject, adjust) : [];
   }
 
   private isReplaced({ machine }: Subject): boolean {
