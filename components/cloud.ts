@@ -22,8 +22,11 @@ export interface ScaleSetSupport {
   guards: PoolGuards;
   /** The secret files with which a new member fetches its configuration. */
   fetchKeys: pulumi.Output<ConfigPart>;
-  /** Updates a pool's running members, and publishes their configuration for new ones. */
-  configure(pool: PlannedPool, added: CloudParts): pulumi.Resource;
+  /**
+   * Updates a pool's running members, and publishes their configuration for new ones.
+   * @param revision set while the pool has the model of release 0.2.0, whose agents have it as an attribute
+   */
+  configure(pool: PlannedPool, added: CloudParts, revision: pulumi.Output<string | undefined>): pulumi.Resource;
 }
 
 /** The load balancer, which is the cluster's only public endpoint. */

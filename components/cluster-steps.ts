@@ -183,12 +183,17 @@ export function createSlaves(
   const slaves = cloud.slaves(userData.after(settled), {
     guards: new PoolGuards(core.hosts, core, prefixes, child),
     fetchKeys: parts.fetchKeys,
-    configure({ name, attributes }, added) {
+    configure({ name, attributes }, cloudParts, revision) {
+      const added = {
+        ...cloudParts,
+        attributes: revision.apply((value): Record<string, string> => (value ? { drover_revision: value } : {})),
+      };
       const { hostname, address, zone } = placeholders;
       const inputs = {
         pool: name,
         parts: parts.slave({ role: "slave", hostname, address, zone, attributes }, added, poolConfigName(name)),
         core: hosts,
+        hasEarlierModel: revision.apply((value) => value !== undefined),
         machineIds: pulumi.all(core.machines.map(({ instance }) => instance)),
       };
       const config = new PoolConfig(`pool-${name}-config`, inputs, opts);

@@ -11,6 +11,8 @@ export interface CloudParts {
   dataDisk?: pulumi.Input<readonly string[]>;
   /** Variables for a slave's volume driver. */
   volumesEnv?: pulumi.Input<Readonly<Record<string, string>>>;
+  /** More attributes for a slave's agent. */
+  attributes?: pulumi.Input<Readonly<Record<string, string>>>;
   /** Whether the machine is somebody else's, whose logins and package sources stay as they are. */
   isExisting?: boolean;
 }

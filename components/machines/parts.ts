@@ -115,6 +115,8 @@ export class MachineParts {
     return [
       ...this.common("slave", core, added),
       configFetcher(name, addresses),
+      // An existing server may lack it. Moving a persistent volume needs it for the checksums.
+      { name: "python", packages: ["python3"] },
       ...when(environment.internalAuth, () => [taskIsolation([dirname(sharedVolume.mountPoint), mountFolder])]),
       ...when(shared.enabled, () => [sharedVolumeClient(addresses, shared.tls)]),
       ...when(environment.appRegistry, () => [
@@ -127,7 +129,11 @@ export class MachineParts {
       edgePart(slave, args),
       proxyPart(args),
       // Last, because an agent that has gained an attribute cannot be rolled back without losing its tasks.
-      agentPart(slave, environment, this.image("mesos")),
+      pulumi
+        .output(added.attributes)
+        .apply((more) =>
+          agentPart({ ...slave, attributes: { ...slave.attributes, ...more } }, environment, this.image("mesos")),
+        ),
     ];
   }
 

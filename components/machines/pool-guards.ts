@@ -7,7 +7,7 @@ import {
 } from "../../operations/drain/scale-set-change";
 import type { CheckPoolsResult } from "../../plugins/drover/resources/pool-guard";
 import { PoolGuard } from "../../plugins/drover/sdk/resources";
-import { internalPreviewVariable, resourcesOf } from "../../stacks/cluster-resources";
+import { internalPreviewVariable, parseUrn, resourcesOf } from "../../stacks/cluster-resources";
 import { recordedResources } from "../../stacks/recorded-state";
 import { qualifiedStack } from "../declaration";
 import { pulumiCommand } from "../pulumi-command";
@@ -26,6 +26,8 @@ interface RecordedScaleSet {
 
 /** Protects the persistent volumes in pools whose slaves the cloud deletes by itself, and that therefore have no `Drain`. */
 export class PoolGuards {
+  private recorded: Promise<RecordedScaleSet[]> | undefined;
+
   constructor(
     private readonly hosts: readonly CoreHost[],
     private readonly access: Access,
@@ -62,12 +64,28 @@ export class PoolGuards {
     new PoolGuard(`pool-${pool}-guard`, inputs, { ...this.opts, deletedWith: this.access.identity });
   }
 
-  private async checkPreview(wanted: Record<string, ScaleSetInputs>): Promise<void> {
+  /** A pool's scale set in the state. Undefined if it is new, or if this update is a rotation step, which changes its keys. */
+  async recordedScaleSet(pool: string): Promise<ScaleSetInputs | undefined> {
+    const resources = await this.state();
+    const identity = resources.find(({ urn }) => parseUrn(urn).type === "drover:index:Identity");
+    const { rotation = 0 } = (identity?.inputs ?? {}) as { rotation?: number };
+    if (rotation !== this.access.environment.rotation) return undefined;
+    return resources.find(({ urn, pendingReplacement }) => poolOf(urn) === pool && !pendingReplacement)?.inputs;
+  }
+
+  private state(): Promise<RecordedScaleSet[]> {
     // Under mocks there is no state to read.
-    if (!pulumi.runtime.getEngine() || process.env[internalPreviewVariable]) return;
+    if (!pulumi.runtime.getEngine()) return Promise.resolve([]);
     const options = { showSecrets: true, cli: pulumiCommand()?.executable };
-    const recorded = await recordedResources<RecordedScaleSet>(qualifiedStack(), options);
-    const refusals = resourcesOf(recorded, this.prefixes).flatMap(({ urn, inputs, pendingReplacement }) => {
+    this.recorded ??= recordedResources<RecordedScaleSet>(qualifiedStack(), options).then((all) =>
+      resourcesOf(all, this.prefixes),
+    );
+    return this.recorded;
+  }
+
+  private async checkPreview(wanted: Record<string, ScaleSetInputs>): Promise<void> {
+    if (process.env[internalPreviewVariable]) return;
+    const refusals = (await this.state()).flatMap(({ urn, inputs, pendingReplacement }) => {
       const pool = poolOf(urn);
       const change = pool && !pendingReplacement && unsupportedChange(inputs, wanted[pool]);
       return change ? [unsupportedChangeRefusal(pool, change)] : [];

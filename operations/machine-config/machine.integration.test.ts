@@ -135,8 +135,7 @@ describe("an update", () => {
 });
 
 describe("a slave that was down", () => {
-  const fetchNow = () =>
-    machines.run(slave, "drover-fetch-config 2>&1 || echo failed");
+  const fetchNow = () => machines.run(slave, "drover-fetch-config 2>&1 || echo failed");
   const leave = (...parts: ConfigPart[]) => publish([machines.target(core)], "web", configurationOf(...parts));
 
   it("fetches what was published for it, and reports that to the core", async () => {

@@ -35,7 +35,11 @@ it.each(releases)("a backup of $commit restores into a cluster with another key"
   );
   expect(restored).toMatchObject(restorable(recorded));
   expect(JSON.stringify(restored.apps.find(({ id }) => id === "/postgis"))).toContain(databasePassword);
-  expect(changesIn(await cluster.plan(source))).toEqual({ "shared-volume:gv0": "update" });
+  const volumes = backup.manifest.blockVolumes.map(({ name }) => [`volume:${name}`, "replace"]);
+  expect(changesIn(await cluster.plan(source))).toEqual({
+    "shared-volume:gv0": "update",
+    ...Object.fromEntries(volumes),
+  });
   const archive = backup.manifest.sharedVolume;
   expect(archive && String(await buffer(backup.read(archive)))).toContain(sharedFile.text);
 });

@@ -6,6 +6,7 @@ import { root } from "../../cli/host/paths";
 import { bundle } from "../../cli/images/bundle";
 import { nameOf, resourcesIn, type State } from "../../cli/pulumi/deployment";
 import { buildPlugin } from "../../cli/steps/docker-plugin";
+import { plain } from "../../plugins/drover/server/values";
 import { Project } from "../engine/support/project";
 import { passphrase } from "../upgrade/support/checkout";
 import { environmentFile, stack } from "../upgrade/support/cluster";
@@ -22,6 +23,11 @@ const dataResources = [
   /openstack:blockstorage\/volume:Volume::/,
 ];
 const holdsData = ({ urn }: { urn: string }) => dataResources.some((pattern) => pattern.test(urn));
+
+/** The types that `MachineConfig` has replaced. */
+const partOfConfiguration = /:(InstalledService|MachineFiles|MachineReady|MachineTrust|ServiceFiles)::/;
+
+const isMachine = /:(Container::(ops\d+|slave-\d+)$|Instance::|VirtualMachine::)/;
 
 const plugins = mkdtempSync(join(tmpdir(), "drover-plugins-"));
 afterAll(() => rmSync(plugins, { recursive: true }));
@@ -46,13 +52,16 @@ async function projectOn(commit: string): Promise<Project> {
   return project;
 }
 
-/** Imports the state and previews an update. @returns the names of the resources that hold data */
-async function expectDataKept(project: Project, state: State): Promise<string[]> {
+async function importState(project: Project, state: State): Promise<void> {
   const stateFile = join(project.folder, "state.json");
   writeFileSync(stateFile, JSON.stringify(state));
   const imported = await project.run("stack", "import", "--file", stateFile, "--stack", project.stack);
   expect(imported.ok, imported.output).toBe(true);
+}
 
+/** Imports the state and previews an update. @returns the names of the resources that hold data */
+async function expectDataKept(project: Project, state: State, keepsMachines: boolean): Promise<string[]> {
+  await importState(project, state);
   const { ok, output } = await project.run("preview", "--json", "--show-sames", "--show-replacement-steps");
   expect(ok, output.slice(-6000)).toBe(true);
   const allSteps = (JSON.parse(output) as { steps: { op: string; urn: string }[] }).steps;
@@ -60,28 +69,63 @@ async function expectDataKept(project: Project, state: State): Promise<string[]>
   const losses = steps.filter(({ op }) => !["same", "update", "create"].includes(op));
   expect(losses.map(({ op, urn }) => `${op} ${urn}`)).toEqual([]);
 
-  // Users pass resource names to --target and --replace. Only a slave's image disk and its OpenStack credential are named after their content.
+  // Users pass resource names to --target and --replace. Only the OpenStack credential is named after its content.
   const gone = allSteps
     .filter(({ op, urn }) => op === "delete" && !urn.endsWith(":ApplicationCredential::volumes"))
-    .map(nameOf);
-  expect(gone.filter((name) => !/^slave-\d+-images-/.test(name))).toEqual([]);
+    .filter(({ urn }) => !partOfConfiguration.test(urn));
+  expect(gone.map(nameOf)).toEqual([]);
+
+  const machines = allSteps.filter(({ urn }) => isMachine.test(urn));
+  if (keepsMachines) {
+    expect(machines.length).toBeGreaterThan(3);
+    const changed = machines.filter(({ op }) => !["same", "update"].includes(op));
+    expect(changed.map(({ op, urn }) => `${op} ${urn}`)).toEqual([]);
+  }
 
   const names = resourcesIn(state).filter(holdsData).map(nameOf);
   expect(missing(names, steps.filter(({ op }) => op !== "create").map(nameOf))).toEqual([]);
   return names;
 }
 
-describe.each(releases)("a preview on the state of $commit", { timeout: 300_000 }, ({ commit, hasInternalAuth }) => {
-  it("deletes or replaces no data of a real cluster on Docker", async () => {
-    const kept = await expectDataKept(await projectOn(commit), fixtureJson(commit, "state.json.br"));
+describe.each(releases)("a preview on the state of $commit", { timeout: 300_000 }, (release) => {
+  const { commit, hasInternalAuth, upgradesInPlace, hasSameMachines } = release;
+
+  it("deletes or replaces no data or machine of a real cluster on Docker", async () => {
+    const kept = await expectDataKept(await projectOn(commit), fixtureJson(commit, "state.json.br"), upgradesInPlace);
     expect(kept).toEqual(expect.arrayContaining(["block-store", "ops100-data", "slave-000-data", "gv0"]));
   });
 
-  it.each(cloudEnvironments)("deletes or replaces no data on %s, with mock providers", async (name) => {
+  async function cloudProject(name: string) {
     const { config, state, resources } = fixtureJson<RecordedCloud>(commit, `${name}.json.br`);
     const project = await Project.make(name, hasInternalAuth ? config : { ...config, "drover:internalAuth": "false" });
     onTestFinished(() => project.remove());
     for (const [id, resource] of Object.entries(resources)) project.store.write(id, resource);
-    expect(await expectDataKept(project, state)).toEqual(expect.arrayContaining(["ops100-data", "pgdata"]));
+    return { project, state };
+  }
+
+  it.each(cloudEnvironments)("deletes or replaces no data or machine on %s, with mock providers", async (name) => {
+    const { project, state } = await cloudProject(name);
+    const kept = await expectDataKept(project, state, upgradesInPlace);
+    expect(kept).toEqual(expect.arrayContaining(["ops100-data", "pgdata"]));
   });
+
+  if (hasSameMachines) {
+    it("is followed by an update that keeps a scale set's model, and configures its members in place", async () => {
+      const { project, state } = await cloudProject("azure");
+      const inputsOf = (type: string) =>
+        plain([...project.store.all()].find(([, each]) => each.type.endsWith(`:${type}`))?.[1].inputs) as Record<
+          string,
+          unknown
+        >;
+      const before = inputsOf("VirtualMachineScaleSet").virtualMachineProfile;
+      await importState(project, state);
+
+      const { ok, output } = await project.run("up", "--yes", "--skip-preview");
+
+      expect(ok, output.slice(-6000)).toBe(true);
+      expect(inputsOf("VirtualMachineScaleSet").virtualMachineProfile).toEqual(before);
+      expect(inputsOf("PoolConfig").hasEarlierModel).toBe(true);
+      expect(JSON.stringify(inputsOf("PoolConfig").parts)).toMatch(/drover_revision:r[0-9a-f]{12}/);
+    });
+  }
 });

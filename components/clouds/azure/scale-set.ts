@@ -1,5 +1,5 @@
 import * as compute from "@pulumi/azure-native/compute";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { defaultSizes, ephemeralPlacement, upgradeBatchPercent } from "../../../stacks/clouds/azure";
 import type { PlannedPool } from "../../../stacks/environment";
@@ -12,6 +12,7 @@ import type { CloudParts } from "../../machines/machine";
 import { base64, type UserData } from "../../machines/user-data";
 import { resourceName } from "../settings";
 import type { SlaveBalancer } from "./balancers";
+import { type EarlierModel, earlierModel } from "./earlier-model";
 import { diagnosticsProfile, guestAgent, linuxProfile, securityProfile } from "./machines";
 import { placed, type Scope } from "./scope";
 
@@ -86,24 +87,38 @@ function rootDisk(size: string, diskSizeGB: number) {
 
 const partOf = (pool: PlannedPool): string => `pool-${pool.name}`;
 
+/** The inputs whose change replaces the members, as far as they depend only on settings. */
+function hardwareOf({ environment, settings }: Scope, pool: PlannedPool) {
+  const size = pool.size ?? environment.machines.slave.size ?? defaultSizes.slave;
+  const storageProfile = { imageReference: settings.image, osDisk: rootDisk(size, environment.machines.slave.diskGb) };
+  return {
+    sku: { name: size, tier: "Standard", capacity: pool.slaves.length },
+    zones: pool.zones.length > 0 ? [...pool.zones] : undefined,
+    virtualMachineProfile: { storageProfile },
+  };
+}
+
 function scaleSetArgs(
   scope: Scope,
   pool: PlannedPool,
   base: PoolBase,
   userData: UserData,
+  earlier: pulumi.Output<EarlierModel | undefined>,
 ): compute.VirtualMachineScaleSetArgs {
-  const { environment, settings } = scope;
+  const { environment } = scope;
   const part = partOf(pool);
-  const size = pool.size ?? environment.machines.slave.size ?? defaultSizes.slave;
+  const { sku, zones, virtualMachineProfile } = hardwareOf(scope, pool);
   // The first machines are the last to be removed, so most resizes of the core leave the model as it is.
   const core = environment.core.slice(0, 3).map(({ address }) => address);
   const parts = [awaitFetchKeys, configFetcher(poolConfigName(pool.name), core)];
+  const bootstrap = userData.of(placeholders.hostname, { ...guestAgent, parts });
+  const extensions = { extensions: [keysExtension(base.support.fetchKeys)] };
   return {
     ...placed(scope, part),
     vmScaleSetName: resourceName(environment, part),
     orchestrationMode: "Uniform",
-    sku: { name: size, tier: "Standard", capacity: pool.slaves.length },
-    zones: pool.zones.length > 0 ? [...pool.zones] : undefined,
+    sku,
+    zones,
     // With zones, 1 means as many fault domains as possible.
     platformFaultDomainCount: pool.zones.length > 0 ? 1 : 5,
     singlePlacementGroup: false,
@@ -118,13 +133,10 @@ function scaleSetArgs(
       osProfile: {
         computerNamePrefix: `${pool.name}-`,
         adminUsername: adminUser,
-        customData: userData.of(placeholders.hostname, { ...guestAgent, parts }).apply(base64),
+        customData: pulumi.all([earlier, bootstrap]).apply(([model, text]) => model?.customData ?? base64(text)),
         linuxConfiguration: linuxProfile(userData.sshPublicKey),
       },
-      storageProfile: {
-        imageReference: settings.image,
-        osDisk: rootDisk(size, environment.machines.slave.diskGb),
-      },
+      ...virtualMachineProfile,
       networkProfile: {
         healthProbe: { id: base.balancer.probeId },
         networkInterfaceConfigurations: [
@@ -146,7 +158,9 @@ function scaleSetArgs(
       scheduledEventsProfile: pool.spot
         ? undefined
         : { terminateNotificationProfile: { enable: true, notBeforeTimeout: terminationNotice } },
-      extensionProfile: { extensions: [keysExtension(base.support.fetchKeys)] },
+      extensionProfile: earlier.apply(
+        (model): pulumi.Input<object> => (model ? pulumi.secret(model.extensionProfile) : extensions),
+      ),
       securityProfile,
       diagnosticsProfile,
     },
@@ -161,10 +175,19 @@ export function slavePools(
   added: CloudParts,
 ): compute.VirtualMachineScaleSet[] {
   const { guards, configure } = base.support;
-  const planned = scope.environment.pools.map((pool) => ({ pool, args: scaleSetArgs(scope, pool, base, userData) }));
+  const planned = scope.environment.pools.map((pool) => {
+    const earlier = pulumi.output(
+      guards.recordedScaleSet(pool.name).then((recorded) => earlierModel(recorded, hardwareOf(scope, pool))),
+    );
+    return { pool, earlier, args: scaleSetArgs(scope, pool, base, userData, earlier) };
+  });
   const checked = guards.checkChanges(Object.fromEntries(planned.map(({ pool, args }) => [pool.name, args])));
-  return planned.map(({ pool, args }) => {
-    const config = configure(pool, added);
+  return planned.map(({ pool, earlier, args }) => {
+    const config = configure(
+      pool,
+      added,
+      earlier.apply((model) => model?.revision),
+    );
     const dependsOn = checked.apply(() => [...base.after, config]);
     // Its name is fixed, so a replacement that was created first would overwrite it before its guard runs.
     const opts = { ...scope.opts, dependsOn, deleteBeforeReplace: true, customTimeouts: { update: upgradeTimeout } };

@@ -38,6 +38,8 @@ export interface PoolConfigInputs {
   pool: string;
   parts: ConfigPart[];
   core: SshTarget[];
+  /** Its new members start with the configuration of release 0.2.0 and fetch none, so every update checks all members. */
+  hasEarlierModel: boolean;
   /** Change when a core machine is replaced, which may lose its copy. */
   machineIds: string[];
 }
@@ -162,14 +164,18 @@ export function configHandlers(routes: CoreRoutes): {
   /** Running members get the configuration first, so that one which fails its health gate is never published. */
   async function configurePool(
     olds: ConfigOutputs | undefined,
-    { pool, parts, core }: PoolConfigInputs,
+    { pool, parts, core, hasEarlierModel }: PoolConfigInputs,
     progress: Progress,
     operation?: Operation,
   ): Promise<ConfigOutputs> {
     const environment = environmentOf(operation);
     const configuration = configurationOf(parts, environment, olds);
-    // A new pool has no members, and those of an earlier release are replaced, because their model changes.
-    const slaves = olds ? await registeredSlaves(core) : [];
+    if (hasEarlierModel) {
+      const advice = "To change that, set a newer drover:azure.image.version, which replaces all members";
+      progress(`new members of the pool ${pool} run Drover 0.2.0 until the next update. ${advice}`, "warning");
+    }
+    // Otherwise the pool is new, and Mesos may not run yet, or its members are about to be replaced.
+    const slaves = olds || hasEarlierModel ? await registeredSlaves(core) : [];
     const members = slaves.filter(({ hostname }) => hostname.slice(0, -memberSuffixLength) === `${pool}-`);
     const behind: string[] = [];
     const configure = async (member: SshTarget) => {
@@ -197,7 +203,8 @@ export function configHandlers(routes: CoreRoutes): {
       update: configureMachine,
     },
     poolConfig: {
-      changed: (olds, news) => String(olds.machineIds) !== String(news.machineIds) || isOutdated(olds, news.parts),
+      changed: (olds, news) =>
+        news.hasEarlierModel || String(olds.machineIds) !== String(news.machineIds) || isOutdated(olds, news.parts),
       create: (...args) => configurePool(undefined, ...args),
       update: configurePool,
     },

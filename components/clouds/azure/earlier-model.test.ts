@@ -1,0 +1,33 @@
+import { expect, it } from "vitest";
+import { earlierModel } from "./earlier-model";
+
+const wanted = (name = "D4", version = "1") => ({
+  sku: { name, capacity: 2 },
+  zones: ["1"],
+  virtualMachineProfile: { storageProfile: { imageReference: { version } } },
+});
+
+function recorded(userData: string) {
+  const osProfile = { customData: Buffer.from(userData).toString("base64") };
+  const virtualMachineProfile = { ...wanted().virtualMachineProfile, osProfile, extensionProfile: { extensions: [] } };
+  return { ...wanted(), sku: { name: "D4", capacity: 5 }, identity: { type: "UserAssigned" }, virtualMachineProfile };
+}
+
+const earlier = recorded("MESOS_ATTRIBUTES=zone:1;drover_revision:r0123abc\n");
+
+it("keeps the model of release 0.2.0 while only the capacity changes", () => {
+  expect(earlierModel(earlier, wanted())).toEqual({
+    customData: earlier.virtualMachineProfile.osProfile.customData,
+    extensionProfile: { extensions: [] },
+    revision: "r0123abc",
+  });
+});
+
+it.each([
+  ["a new pool", undefined, wanted()],
+  ["a pool that has a bootstrap", recorded("#cloud-config\n"), wanted()],
+  ["another size", earlier, wanted("D8")],
+  ["another image", earlier, wanted("D4", "2")],
+])("gives today's bootstrap to %s", (_case, before, after) => {
+  expect(earlierModel(before, after)).toBeUndefined();
+});
