@@ -89,7 +89,10 @@ it.each([
   ["changes nothing when they cannot move", "no room", [], []],
   ["deletes the volumes of a named slave", undefined, named, [["slave:slave-000"]]],
 ])("the replacement of a slave %s", async (_, obstacle, args, permissions) => {
-  vi.mocked(persistentVolumesOn).mockResolvedValue({ volumes: [{ id: "db#data#1", app: "/db", path: "data" }], obstacle });
+  vi.mocked(persistentVolumesOn).mockResolvedValue({
+    volumes: [{ id: "db#data#1", app: "/db", path: "data" }],
+    obstacle,
+  });
   vi.mocked(up).mockReset().mockResolvedValue(0);
   const drover = new Command();
   addReplace(drover);

@@ -119,7 +119,7 @@ describe("a persistent volume", { timeout: 2 * timeoutSeconds * 1000 }, () => {
     const core = sshTarget(stack, values, findMachine(stack, values, "ops100"));
     expect(await until("SSH with the new host key", 180, () => execOn(core, "hostname -s", 30_000))).toBe("ops100\n");
     await succeeded(drover("up", stack));
-    // Pulumi does not remember `--replace`, so a slave whose drain had begun is neither replaced nor back in service.
+    // Pulumi does not remember `--replace`, so a slave whose drain had begun would stay out of service.
     for (const slave of ["slave-000", "slave-001"]) await succeeded(drover("undrain", slave));
     expect((await ledger()).token).toBe(token);
   });
