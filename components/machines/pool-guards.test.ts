@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect, it, vi } from "vitest";
 import { recordedResources } from "../../stacks/recorded-state";
-import type { Access } from "./core-host";
+import type { Access } from "./configure";
 import { PoolGuards } from "./pool-guards";
 
 vi.mock("../../stacks/recorded-state");
