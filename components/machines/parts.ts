@@ -11,6 +11,7 @@ import { type ImageName, imageNamesOf } from "../../stacks/settings/services";
 import { appRegistryClient } from "../../templates/cloud-init/app-registry";
 import { bootPart } from "../../templates/cloud-init/boot";
 import { aptProxy } from "../../templates/cloud-init/mirrors";
+import { placeholders } from "../../templates/cloud-init/placeholders";
 import { hostFirewall } from "../../templates/firewall/host-firewall";
 import { isolatingDaemon, taskIsolation } from "../../templates/firewall/task-isolation";
 import { diskCleanUp, journalLimit, logShipper, registryCleanUp } from "../../templates/housekeeping/housekeeping";
@@ -112,6 +113,9 @@ export class MachineParts {
     const { core, sharedVolume: shared } = environment;
     const addresses = core.map(({ address }) => address);
     const args = { environment, imageOf: (image: ImageName) => this.image(image) };
+    // The parts with the slave's name and address, which a scale set's member fills in itself.
+    const own = (part: ConfigPart): ConfigPart =>
+      slave.address === placeholders.address ? { ...part, isTemplate: true } : part;
     return [
       ...this.common("slave", core, added),
       configFetcher(name, addresses),
@@ -125,15 +129,14 @@ export class MachineParts {
       ...when(environment.chronos.placement === "marathon", () => [
         { name: "chronos", images: [this.image("chronos")] },
       ]),
-      pulumi.output(added.volumesEnv).apply((volumesEnv) => volumeDriverPart(slave, { ...args, volumesEnv })),
-      edgePart(slave, args),
+      pulumi.output(added.volumesEnv).apply((volumesEnv) => own(volumeDriverPart(slave, { ...args, volumesEnv }))),
+      own(edgePart(slave, args)),
       proxyPart(args),
       // Last, because an agent that has gained an attribute cannot be rolled back without losing its tasks.
-      pulumi
-        .output(added.attributes)
-        .apply((more) =>
-          agentPart({ ...slave, attributes: { ...slave.attributes, ...more } }, environment, this.image("mesos")),
-        ),
+      pulumi.output(added.attributes).apply((more) => {
+        const attributes = { ...slave.attributes, ...more };
+        return own(agentPart({ ...slave, attributes }, environment, this.image("mesos")));
+      }),
     ];
   }
 

@@ -4,7 +4,7 @@ import { buffer } from "node:stream/consumers";
 import { packageRoot } from "@drover/lib/roots";
 import { pack } from "tar-stream";
 import { zoneCommand } from "../../templates/cloud-init/placeholders";
-import { type ConfigPart, filesOf, unitsOf } from "../../templates/machine/config";
+import { type ConfigPart, filesOf, type MachineFile, unitsOf } from "../../templates/machine/config";
 
 /** A configuration as it is sent to a machine. */
 export interface Configuration {
@@ -50,18 +50,22 @@ export function archiveOf({ parts, serial, neighbour }: Configuration): Promise<
   const add = (name: string, content: string | Buffer, mode = 0o600, owner?: string) =>
     archive.entry({ name, mode, ...ownership(owner) }, Buffer.from(content));
   add("configure", readFileSync(join(packageRoot, "templates", "machine", "configure.sh")), 0o700);
-  add(
-    "manifest",
-    [line("serial", String(serial)), line("neighbour", neighbour), ...parts.flatMap(manifestLines)].join(""),
-  );
   add("hooks/zone", zoneCommand);
+  const manifest = [line("serial", String(serial)), line("neighbour", neighbour)];
   for (const part of parts) {
-    const hooks = { prepare: part.prepare, check: part.check, drain: part.drain?.test };
-    for (const [hook, command] of Object.entries(hooks)) if (command) add(`hooks/${part.name}.${hook}`, command);
-    for (const { path, content, permissions = "0644", owner } of filesOf(part)) {
-      add(`files${path}`, content, Number.parseInt(permissions, 8), owner);
-    }
+    const hooks = Object.entries({ prepare: part.prepare, check: part.check, drain: part.drain?.test });
+    const entries: MachineFile[] = [
+      ...hooks.flatMap(([hook, content]) => (content ? { path: `hooks/${part.name}.${hook}`, content } : [])),
+      ...filesOf(part).map((file) => ({ ...file, path: `files${file.path}` })),
+    ];
+    for (const { path, content, permissions = "0644", owner } of entries)
+      add(path, content, Number.parseInt(permissions, 8), owner);
+    manifest.push(
+      ...manifestLines(part),
+      ...(part.isTemplate ? entries.map(({ path }) => line("template", path)) : []),
+    );
   }
+  add("manifest", manifest.join(""));
   archive.finalize();
   return buffer(archive);
 }

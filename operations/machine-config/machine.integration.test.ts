@@ -74,8 +74,11 @@ describe("an update", () => {
     expect([await events("one"), await events("two")]).toEqual(["", "start 1"]);
   });
 
-  it("reloads a unit where that is enough, and replaces placeholders", async () => {
-    await change([service("one", "@HOSTNAME@ @ADDRESS@", { onChange: reload("one.service") }), service("two", "1")]);
+  it("reloads a unit where that is enough, and replaces placeholders only in templates", async () => {
+    const text = { name: "text", files: [{ path: "/etc/drover/password", content: "@HOSTNAME@" }] };
+    const template = { onChange: reload("one.service"), isTemplate: true };
+    await change([service("one", "@HOSTNAME@ @ADDRESS@", template), service("two", "1"), text]);
+    expect(await machines.run(slave, "cat /etc/drover/password")).toBe("@HOSTNAME@");
     expect([await events("one"), await events("two")]).toEqual([`reload m2 ${machines.address(slave)}`, ""]);
   });
 

@@ -52,6 +52,8 @@ export interface ConfigPart {
   folders?: Readonly<Record<string, string>>;
   /** Paths that its units create, which are deleted with the part. */
   creates?: readonly string[];
+  /** Whether the machine replaces placeholders in its files and commands. Other parts may have them as users' text. */
+  isTemplate?: boolean;
   /** For a unit that needs a drain for only some changes. */
   drain?: DrainRule;
 }

@@ -51,7 +51,7 @@ former_manifest() {
 # Replaces the placeholders of templates/cloud-init/placeholders.ts.
 fill_placeholders() {
   local files address interface zone=
-  mapfile -t files < <(grep -rlE '@(HOSTNAME|ADDRESS|ZONE|INTERFACE)@' "$stage" "$here/hooks" 2>/dev/null)
+  mapfile -t files < <(listed template | sed "s,^,$here/,")
   [ ${#files[@]} -gt 0 ] || return 0
   address=$(ip -4 -o route get "$(listed neighbour)" | sed 's/.* src \([0-9.]*\).*/\1/')
   interface=$(ip -4 -o address show to "$address" | awk '{ print $2; exit }')

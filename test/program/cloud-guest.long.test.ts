@@ -115,6 +115,7 @@ describe("a new member of a scale set", () => {
     ]);
     const greeter: ConfigPart = {
       name: "greeter",
+      isTemplate: true,
       files: secretFiles({ "/etc/drover/greeting": `${placeholders.hostname} at ${placeholders.address}` }),
       units: {
         "greeter.service":

@@ -23,6 +23,7 @@ export function keepalivedPart(machine: PlannedCore, environment: Environment): 
   );
   return {
     name: "keepalived",
+    isTemplate: true,
     packages: ["keepalived"],
     enables: ["keepalived.service"],
     onChange: reload("keepalived.service"),
