@@ -145,14 +145,17 @@ class SlaveRemoval {
       const expectsSlave = rolling?.plan.slaves.some(
         ({ address }) => address !== slave.address && !active.has(address),
       );
-      await evacuateVolumes({
-        ...{ cluster, mesos, timeoutSeconds, progress },
-        source: overSsh(slave),
-        targets: (waitedMs) => targets.candidates(waitedMs).map((each) => overSsh(this.viaCurrentBastion(each))),
-        targetTimeoutSeconds: (expectsSlave && rolling?.plan.timeoutSeconds) || defaultTargetTimeoutSeconds,
-      }).catch((error: Error) => {
-        const name = `slave:${slave.hostname}` as const;
-        if (error instanceof CannotMove && mayDelete(operation, name)) return progress(error.message);
+      const name = `slave:${slave.hostname}` as const;
+      const skip = mayDelete(operation, name) ? ({ message }: Error) => progress(message) : undefined;
+      await evacuateVolumes(
+        {
+          ...{ cluster, mesos, timeoutSeconds, progress },
+          source: overSsh(slave),
+          targets: (waitedMs) => targets.candidates(waitedMs).map((each) => overSsh(this.viaCurrentBastion(each))),
+          targetTimeoutSeconds: (expectsSlave && rolling?.plan.timeoutSeconds) || defaultTargetTimeoutSeconds,
+        },
+        skip,
+      ).catch((error: Error) => {
         // Pulumi does not show the provider the slaves that `--target` leaves out.
         const seesNoSlave = targets.candidates(0).length === 0 && active.size > 0;
         const hint = seesNoSlave ? ` With --target, first run \`drover volumes move --from ${slave.hostname}\`.` : "";

@@ -93,9 +93,10 @@ export class SlaveVolumeGuard {
       await this.abandon(sources, slave);
       return false;
     }
-    const { volumes, obstacle } = await inspect(sources, subject, (inventory) => ({
+    const { volumes, obstacle, someCanMove } = await inspect(sources, subject, (inventory) => ({
       volumes: confirmedVolumes(inventory, slave),
       obstacle: obstacleToMoving(inventory, slave),
+      someCanMove: inventory.connected.has(slave.address) && inventory.instances !== undefined,
     }));
     // A destroy runs no program, so the other slaves are unknown.
     const reason =
@@ -104,8 +105,8 @@ export class SlaveVolumeGuard {
         ? undefined
         : `only an update moves them. Run \`drover volumes move --from ${slave.hostname}\` first`);
     if (reason === undefined) return volumes.length > 0;
-    if (!mayDelete(operation, subject.name))
-      assertNoneLost(subject, this.withoutSubstitutes(volumes), `They cannot move: ${reason}`);
+    if (mayDelete(operation, subject.name)) return someCanMove;
+    assertNoneLost(subject, this.withoutSubstitutes(volumes), `They cannot move: ${reason}`);
     return false;
   }
 

@@ -46,9 +46,15 @@ export const isMovable = ({ status }: InstanceVolumes): boolean => ["in-use", "i
 
 /**
  * Moves all persistent volumes off a slave, one instance at a time. Deactivate its agent first, or new ones may arrive.
- * @throws CannotMove before any volume has moved, unless the cause is a lack of room
+ * @param onCannotMove by default it throws, before any volume has moved unless the cause is a lack of room. If it
+ * returns, the other volumes still move.
  */
-export async function evacuateVolumes(context: MoveContext): Promise<void> {
+export async function evacuateVolumes(
+  context: MoveContext,
+  onCannotMove = (error: CannotMove): void => {
+    throw error;
+  },
+): Promise<void> {
   const { cluster, mesos, source } = context;
   const inventory = await persistently(async () => {
     const read = await readVolumeInventory(mesos, cluster.marathon);
@@ -56,11 +62,17 @@ export async function evacuateVolumes(context: MoveContext): Promise<void> {
     return read;
   });
   const obstacle = obstacleToMoving(inventory, source);
-  if (obstacle) throw new CannotMove(`cannot move the persistent volumes of ${source.hostname}: ${obstacle}`);
+  if (obstacle) onCannotMove(new CannotMove(`cannot move the persistent volumes of ${source.hostname}: ${obstacle}`));
+  if (!inventory.connected.has(source.address)) return;
   for (const instance of inventory.instances?.filter(({ host }) => host === source.address) ?? []) {
     // An interrupted move to this slave would otherwise count as data until its lease expires.
     if (instance.status === "moving") await destroyVolumes(cluster.marathon, instance);
-    else if (isMovable(instance)) await moveVolumes(context, instance);
+    else if (isMovable(instance)) {
+      await moveVolumes(context, instance).catch((error: Error) => {
+        if (!(error instanceof CannotMove)) throw error;
+        onCannotMove(error);
+      });
+    }
   }
 }
 

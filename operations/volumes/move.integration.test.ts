@@ -6,7 +6,7 @@ import type { InstanceVolumes } from "@drover/lib/marathon/types";
 import { mesosMasterPort } from "@drover/lib/ports";
 import type { MesosAgent } from "@drover/lib/test/mesos-process";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { TestCluster } from "../../services/marathon/test/test-cluster";
 import { drain } from "../drain/drain";
 import { MesosOperator } from "../drain/mesos-operator";
@@ -107,6 +107,23 @@ test("a drained slave is emptied, and deletes its copy when it returns to servic
   await mesos.deactivate(id);
   await evacuateVolumes(context);
   await mesos.reactivate(id);
+  await expectRestart(other.address, starts);
+});
+
+test("another framework's volume stops an evacuation, unless that may leave it behind", async () => {
+  const { context, other, starts } = await now();
+  const agents = (await mesos.registeredAgents()).map((agent) => ({
+    ...agent,
+    volumes: [...agent.volumes, "kafka-0"],
+  }));
+  const withForeign = vi.spyOn(mesos, "registeredAgents").mockResolvedValue(agents);
+  onTestFinished(() => withForeign.mockRestore());
+  await expect(evacuateVolumes(context)).rejects.toThrow("kafka-0");
+
+  const skipped: string[] = [];
+  await evacuateVolumes(context, ({ message }) => void skipped.push(message));
+
+  expect(skipped).toEqual([expect.stringContaining("kafka-0")]);
   await expectRestart(other.address, starts);
 });
 
