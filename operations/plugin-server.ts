@@ -1,6 +1,7 @@
 import {
   credentials,
   type handleUnaryCall,
+  Metadata,
   Server,
   ServerCredentials,
   type StatusObject,
@@ -11,7 +12,10 @@ import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
 import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
-import { GetSchemaResponse } from "@pulumi/pulumi/proto/provider_pb";
+import { ErrorResourceInitFailed, GetSchemaResponse } from "@pulumi/pulumi/proto/provider_pb";
+import { Status } from "@pulumi/pulumi/proto/status_pb";
+import { Any } from "google-protobuf/google/protobuf/any_pb";
+import type { Struct } from "google-protobuf/google/protobuf/struct_pb";
 
 // The gRPC side of Drover's two Pulumi plugins. `@pulumi/pulumi/provider` cannot serve them: it passes on neither a
 // provider's configuration, nor previews, timeouts, cancellation or detailed diffs.
@@ -31,6 +35,17 @@ export function unary<Request, Response>(
       callback({ code: status.UNKNOWN, details: message, ...grpcStatus });
     }
   };
+}
+
+/** Adds a resource's state to its error. Pulumi then keeps the resource, and updates it next time even without a change. */
+export function withPartialState(error: Error, id: string, properties: Struct): Error {
+  const failed = new ErrorResourceInitFailed().setId(id).setReasonsList([error.message]).setProperties(properties);
+  const details = new Any();
+  details.pack(failed.serializeBinary(), "pulumirpc.ErrorResourceInitFailed");
+  const rpcStatus = new Status().setCode(status.UNKNOWN).setMessage(error.message).setDetailsList([details]);
+  const metadata = new Metadata();
+  metadata.add("grpc-status-details-bin", Buffer.from(rpcStatus.serializeBinary()));
+  return Object.assign(error, { grpcStatus: { metadata } });
 }
 
 /** Serves the methods of Pulumi's `ResourceProvider` service on a free port of 127.0.0.1. */

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { conflict } from "./conflicts";
 import { nameOf, resourcesIn, type State, type StateResource, withoutResources } from "./deployment";
 import { type DockerObject, enginesIn } from "./engines";
-import { describeInterrupted, differences, withoutMachine } from "./recovery";
+import { describeInterrupted, differences, withoutMachine, withUnfinishedConfigs } from "./recovery";
 
 const here = "/home/ann/drover/.drover";
 const object = (kind: DockerObject["kind"], name: string, project = here, stack = "local"): DockerObject => ({
@@ -149,4 +149,12 @@ it("names the cloud resource that an interrupted update may have created", () =>
   expect(describe("creating", "docker:index/container:Container")).toBe(
     "an update was interrupted while creating ops100",
   );
+});
+
+it("marks only the configurations that were being updated as failed", () => {
+  const of = (type: string, name: string) => ({ urn: urn(`drover:index:${type}`, name), type: `drover:index:${type}` });
+  const resources = [of("MachineConfig", "a"), of("PoolConfig", "b"), of("Gate", "c"), of("MachineConfig", "d")];
+  const pending_operations = resources.slice(0, 3).map((resource) => ({ type: "updating", resource }));
+  const marked = resourcesIn(withUnfinishedConfigs({ deployment: { resources, pending_operations } }));
+  expect(marked.filter((resource) => "initErrors" in resource).map(nameOf)).toEqual(["a", "b"]);
 });

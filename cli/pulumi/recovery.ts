@@ -112,7 +112,7 @@ async function repair(
     for (const { engine, objects } of leftovers) await removeUnrecorded(stack, objects, engine);
     return { state, gone };
   });
-  const repaired = withoutResources(state, gone);
+  const repaired = withoutResources(withUnfinishedConfigs(state), gone);
   for (const operation of pendingIn(state)) say(`${stack}: ${describeInterrupted(operation)}`);
   // The import takes the lock itself, and fails if another update has taken it meanwhile.
   if (gone.size > 0 || pendingIn(state).length > 0) await importState(stack, repaired);
@@ -122,13 +122,17 @@ async function repair(
 const pendingIn = (state: State): PendingOperation[] => state.deployment?.pending_operations ?? [];
 
 /**
- * The configurations that an interrupted update was applying. Their machines match neither the old nor the new one, so
- * they are applied again even if the change has been reverted.
+ * Marks the configurations that an interrupted update was applying as failed. Their machines match neither the old nor
+ * the new one, and Pulumi updates such a resource even if the change has been reverted.
  */
-export function halfConfigured(state: State): string[] {
-  return pendingIn(state).flatMap(({ type, resource }) =>
-    type === "updating" && resource.type === "drover:index:MachineConfig" ? resource.urn : [],
+export function withUnfinishedConfigs(state: State): State {
+  const interrupted = pendingIn(state)
+    .filter(({ type, resource }) => type === "updating" && /^drover:index:(Machine|Pool)Config$/.test(resource.type))
+    .map(({ resource }) => resource.urn);
+  const resources = resourcesIn(state).map((resource) =>
+    interrupted.includes(resource.urn) ? { ...resource, initErrors: ["its update was interrupted"] } : resource,
   );
+  return { ...state, deployment: { ...state.deployment, resources } };
 }
 
 /**
@@ -144,7 +148,6 @@ export async function repairBeforeUpdate(stack: string, exported: State): Promis
     const leftovers = [{ engine: host, objects: unrecorded.filter(({ kind }) => kind !== "volume") }];
     // On a cloud the host has no objects, and containers disappear with their machine.
     const gone = new Set(host.known.size === 0 ? withoutMachine(state) : missing);
-    for (const urn of halfConfigured(state)) gone.add(urn);
     // A missing machine's disk brings its containers back when the machine is recreated.
     const skipped = new Set([...missing.map((urn) => nameOf({ urn })), ...unreachable]);
     const inspectMachine = async (engine: Engine) => {

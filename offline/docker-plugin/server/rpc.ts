@@ -1,9 +1,7 @@
-import { Metadata, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
+import { status, type UntypedServiceImplementation } from "@grpc/grpc-js";
 import * as proto from "@pulumi/pulumi/proto/provider_pb";
-import { Status } from "@pulumi/pulumi/proto/status_pb";
-import { Any } from "google-protobuf/google/protobuf/any_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
-import { EngineLog, servePlugin, unary } from "../../../operations/plugin-server";
+import { EngineLog, servePlugin, unary, withPartialState } from "../../../operations/plugin-server";
 import { ResourceInitError } from "../resources/resource";
 import type { AutoNaming } from "../schema/auto-name";
 import type { Failure } from "../schema/check";
@@ -114,14 +112,7 @@ function methods(provider: Provider, log: EngineLog): UntypedServiceImplementati
 /** Adds the state of a resource that is not ready to its error, so that Pulumi keeps the resource. */
 function rethrowWithState(error: unknown, secrets: readonly Path[]): never {
   if (!(error instanceof ResourceInitError)) throw error;
-  const failed = new proto.ErrorResourceInitFailed().setId(error.state.id).setReasonsList([error.message]);
-  failed.setProperties(encode(error.state.outputs, outputSecrets(secrets)));
-  const details = new Any();
-  details.pack(failed.serializeBinary(), "pulumirpc.ErrorResourceInitFailed");
-  const rpcStatus = new Status().setCode(status.UNKNOWN).setMessage(error.message).setDetailsList([details]);
-  const metadata = new Metadata();
-  metadata.add("grpc-status-details-bin", Buffer.from(rpcStatus.serializeBinary()));
-  throw Object.assign(error, { grpcStatus: { metadata } });
+  throw withPartialState(error, error.state.id, encode(error.state.outputs, outputSecrets(secrets)));
 }
 
 function subject(request: { getUrn(): string; getType(): string; getName(): string }): Subject {

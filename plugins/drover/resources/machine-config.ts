@@ -201,12 +201,18 @@ export function configHandlers(routes: CoreRoutes): {
       changed: (olds, news) => olds.machineId !== news.machineId || isOutdated(olds, news.parts),
       create: (...args) => configureMachine(undefined, ...args),
       update: configureMachine,
+      repeatsFailedUpdate: true,
+      // A published configuration has secrets. When the whole cluster is deleted, there are no routes.
+      remove: async ({ behind, machine }) =>
+        behind.length > 0 ? withdraw(routes.with([]), machine.hostname) : undefined,
     },
     poolConfig: {
       changed: (olds, news) =>
         news.hasEarlierModel || String(olds.machineIds) !== String(news.machineIds) || isOutdated(olds, news.parts),
       create: (...args) => configurePool(undefined, ...args),
       update: configurePool,
+      repeatsFailedUpdate: true,
+      remove: ({ pool }) => withdraw(routes.with([]), poolConfigName(pool)),
     },
   };
 }

@@ -26,6 +26,8 @@ export interface ResourceHandler<Inputs, Outputs extends object> {
    */
   remove?(olds: Inputs & Outputs, progress: Progress, operation?: Operation): Promise<void>;
   update(olds: Inputs & Outputs, news: Inputs, progress: Progress, operation?: Operation): Promise<Outputs>;
+  /** True if a failed update may have changed something, so that it must be repeated even if the change is reverted. */
+  repeatsFailedUpdate?: boolean;
   /** The actual properties for a refresh, or undefined if the resource is gone. Default: those in the state. */
   read?(olds: Inputs & Outputs): Promise<(Inputs & Outputs) | undefined>;
 }

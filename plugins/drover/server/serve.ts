@@ -2,7 +2,7 @@ import * as rpc from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/struct_pb";
 import type { Operation } from "../../../operations/operation";
-import { EngineLog, servePlugin, unary } from "../../../operations/plugin-server";
+import { EngineLog, servePlugin, unary, withPartialState } from "../../../operations/plugin-server";
 import { type Progress, progressTo } from "../../../operations/progress";
 import { Declared } from "../../../operations/workloads/declared";
 import { environmentOfSettings, parseUrn } from "../../../stacks/cluster-resources";
@@ -102,12 +102,14 @@ class Provider {
 
   async update(request: rpc.UpdateRequest): Promise<rpc.UpdateResponse> {
     const [urn, olds, news] = [request.getUrn(), fromStruct(request.getOlds()), fromStruct(request.getNews())];
-    const outs = await this.handlerOf(urn).update(
-      olds,
-      news,
-      progressTo(this.log, urn),
-      this.clusterOf(parseUrn(urn).prefix).operation,
-    );
+    const handler = this.handlerOf(urn);
+    const { operation } = this.clusterOf(parseUrn(urn).prefix);
+    const outs = await handler.update(olds, news, progressTo(this.log, urn), operation).catch((error: Error) => {
+      // The previous outputs are passed on as they came, so that their secrets stay secret.
+      throw handler.repeatsFailedUpdate
+        ? withPartialState(error, request.getId(), request.getOlds() ?? new Struct())
+        : error;
+    });
     return new rpc.UpdateResponse().setProperties(toStruct({ ...news, ...outs }));
   }
 
