@@ -69,6 +69,13 @@ it("sets up new machines without a turn or a health gate", async () => {
   expect(events).toEqual(["a prepare", "b prepare", "a setUp", "b setUp"]);
 });
 
-it("does not make a machine wait that an interrupted update has drained", async () => {
-  expect(mostAtOnce((await roll(1, { a: {}, b: { isDrained: true } })).events)).toBe(2);
+it("first finishes the machine that an interrupted update has drained", async () => {
+  const { events } = await roll(1, { a: {}, b: { isDrained: true } });
+  expect(events.filter((event) => event.endsWith("commit"))).toEqual(["b commit", "a commit"]);
+  expect(mostAtOnce(events)).toBe(1);
+});
+
+it("finishes that machine even if another one fails", async () => {
+  const { results } = await roll(1, { a: {}, b: { isDrained: true } }, "a prepare");
+  expect(results[1]).toBe("ok");
 });

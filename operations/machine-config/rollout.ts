@@ -13,6 +13,7 @@ export interface HealthGate {
 
 /** Changes at most a number of machines at a time, and none after one has failed. */
 export class Rollout {
+  private preparing = 0;
   private changing = 0;
   private failedAt: string | undefined;
   private readonly waiting: (() => void)[] = [];
@@ -37,9 +38,16 @@ export class Rollout {
         `cannot update ${hostname}: ${message}\nIt was not changed. Fix the cause, then run: drover up ${stack}`,
       );
     };
+    this.preparing++;
     try {
-      const plan = await machine.prepare(configuration, copied).catch(unchanged);
-      if (plan.isNew) return await machine.setUp(copied);
+      const plan = await machine
+        .prepare(configuration, copied)
+        .catch(unchanged)
+        .finally(() => this.preparing--);
+      if (plan.isNew) {
+        this.wake();
+        return await machine.setUp(copied);
+      }
       await this.inTurn(hostname, plan, progress, async () => {
         await gate.before(plan).catch(unchanged);
         await change(machine, plan, gate, progress);
@@ -50,27 +58,29 @@ export class Rollout {
     } finally {
       gate.close();
       machine.close();
+      this.wake();
     }
   }
 
-  /** Every wait here ends, because each change has timeouts. */
+  /**
+   * Turns start once all machines are prepared, because only then is it known which ones an interrupted update has left
+   * halfway. Those are unavailable already, and are finished at once. Every wait ends, because each step has a timeout.
+   */
   private async inTurn(hostname: string, plan: Plan, progress: Progress, work: () => Promise<void>): Promise<void> {
-    // A machine that an interrupted update left halfway is unavailable already, so it does not wait.
-    while (this.changing >= this.limit && !plan.isUnfinished && !plan.isDrained) {
+    const isHalfway = plan.isUnfinished || plan.isDrained;
+    this.wake();
+    while (!isHalfway && !this.failedAt && (this.preparing > 0 || this.changing >= this.limit)) {
       progress("waiting for its turn");
       await new Promise<void>((resolve) => this.waiting.push(resolve));
     }
+    if (this.failedAt && !isHalfway)
+      throw new Error(`${hostname} was not changed, because the update failed at ${this.failedAt}`);
     this.changing++;
-    try {
-      if (this.failedAt) throw new Error(`${hostname} was not changed, because the update failed at ${this.failedAt}`);
-      await work();
-    } catch (error) {
-      this.failedAt ??= hostname;
-      throw error;
-    } finally {
-      this.changing--;
-      this.waiting.shift()?.();
-    }
+    await work().finally(() => this.changing--);
+  }
+
+  private wake(): void {
+    if (this.preparing === 0) for (const resolve of this.waiting.splice(0)) resolve();
   }
 }
 
