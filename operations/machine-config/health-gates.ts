@@ -9,6 +9,7 @@ import { tasksOn } from "../drain/tasks";
 import type { Progress } from "../progress";
 import { type Quorum, quorumProblems } from "../quorum/health";
 import { waitUntilStable } from "../quorum/stability";
+import { configuredSize, type Store, stores } from "../quorum/stores";
 import { checkSlaveProxies, type Member } from "../ready/checks";
 import type { SshTarget } from "../ssh/connection";
 import { connectToMarathon } from "../workloads/marathon";
@@ -34,16 +35,25 @@ export function coreGate(
 ): HealthGate {
   const isInterrupted = (plan: Plan) =>
     plan.isDrained || needsDrain(plan) || plan.actions.some(({ unit }) => unit === glusterdUnit);
+  let size: number | undefined;
+  // The members that a resize adds start only after this machine's configuration.
+  const running = () => ({ ...quorum(), members: quorum().members.slice(0, size) });
   const waitForQuorum = (excluded?: string) =>
     waitUntilStable(
-      () => quorumProblems(quorum(), excluded),
+      () => quorumProblems(running(), excluded),
       timeoutSeconds * 1000,
       (wrong) => progress(`waiting: ${wrong}`),
     );
   return {
     async before(plan) {
       if (!isInterrupted(plan)) return;
-      if (quorum().members.length > 1) await waitForQuorum(machine.target.hostname);
+      size = await configuredSize(machine.target, stores[0] as Store);
+      if (running().members.length > 1) {
+        await waitForQuorum(machine.target.hostname).catch(({ message }: Error) => {
+          const advice = "If this update also replaces a core machine, run it without the other changes first";
+          throw new Error(`restarting its services would lose quorum: ${message}. ${advice}`);
+        });
+      }
       await machine.markDrained(true);
       // The proxy needs time to leave the load balancer.
       if (needsDrain(plan)) await machine.root("docker stop -t 30 haproxy || true");
