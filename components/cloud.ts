@@ -17,16 +17,20 @@ export interface Slaves {
   instances: readonly pulumi.Output<string>[];
 }
 
+/** What the state knows about a pool. */
+export interface RecordedPool {
+  exists: Promise<boolean>;
+  /** Set while the pool has the model of release 0.2.0, whose agents have it as an attribute. */
+  revision: pulumi.Output<string | undefined>;
+}
+
 /** What a cloud needs for pools whose slaves it creates by itself, and that are not among `Slaves.machines`. */
 export interface ScaleSetSupport {
   guards: PoolGuards;
   /** The secret files with which a new member fetches its configuration. */
   fetchKeys: pulumi.Output<ConfigPart>;
-  /**
-   * Updates a pool's running members, and publishes their configuration for new ones.
-   * @param revision set while the pool has the model of release 0.2.0, whose agents have it as an attribute
-   */
-  configure(pool: PlannedPool, added: CloudParts, revision: pulumi.Output<string | undefined>): pulumi.Resource;
+  /** Updates a pool's running members, and publishes their configuration for new ones. */
+  configure(pool: PlannedPool, added: CloudParts, recorded: RecordedPool): pulumi.Resource;
 }
 
 /** The load balancer, which is the cluster's only public endpoint. */

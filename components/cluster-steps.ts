@@ -183,7 +183,7 @@ export function createSlaves(
   const slaves = cloud.slaves(userData.after(settled), {
     guards: new PoolGuards(core.hosts, core, prefixes, child),
     fetchKeys: parts.fetchKeys,
-    configure({ name, attributes }, cloudParts, revision) {
+    configure({ name, attributes }, cloudParts, { exists, revision }) {
       const added = {
         ...cloudParts,
         attributes: revision.apply((value): Record<string, string> => (value ? { drover_revision: value } : {})),
@@ -193,6 +193,7 @@ export function createSlaves(
         pool: name,
         parts: parts.slave({ role: "slave", hostname, address, zone, attributes }, added, poolConfigName(name)),
         core: hosts,
+        exists,
         hasEarlierModel: revision.apply((value) => value !== undefined),
         machineIds: pulumi.all(core.machines.map(({ instance }) => instance)),
       };

@@ -20,6 +20,8 @@ const uncheckedRefusal =
 interface RecordedScaleSet {
   urn: string;
   inputs?: ScaleSetInputs;
+  /** Of the identity. */
+  outputs?: { authorizedKeys?: string };
   /** Already deleted by an interrupted replacement. */
   pendingReplacement?: boolean;
 }
@@ -64,13 +66,17 @@ export class PoolGuards {
     new PoolGuard(`pool-${pool}-guard`, inputs, { ...this.opts, deletedWith: this.access.identity });
   }
 
-  /** A pool's scale set in the state. Undefined if it is new, or if this update is a rotation step, which changes its keys. */
+  /** A pool's scale set in the state; undefined if it is new. */
   async recordedScaleSet(pool: string): Promise<ScaleSetInputs | undefined> {
-    const resources = await this.state();
-    const identity = resources.find(({ urn }) => parseUrn(urn).type === "drover:index:Identity");
+    return (await this.state()).find(({ urn, pendingReplacement }) => poolOf(urn) === pool && !pendingReplacement)
+      ?.inputs;
+  }
+
+  /** The cluster's authorized SSH keys, unless this update is a rotation step, which changes them. */
+  async unchangedKeys(): Promise<string | undefined> {
+    const identity = (await this.state()).find(({ urn }) => parseUrn(urn).type === "drover:index:Identity");
     const { rotation = 0 } = (identity?.inputs ?? {}) as { rotation?: number };
-    if (rotation !== this.access.environment.rotation) return undefined;
-    return resources.find(({ urn, pendingReplacement }) => poolOf(urn) === pool && !pendingReplacement)?.inputs;
+    return rotation === this.access.environment.rotation ? identity?.outputs?.authorizedKeys : undefined;
   }
 
   private state(): Promise<RecordedScaleSet[]> {

@@ -8,7 +8,10 @@ const wanted = (name = "D4", version = "1") => ({
 });
 
 function recorded(userData: string) {
-  const osProfile = { customData: Buffer.from(userData).toString("base64") };
+  const osProfile = {
+    customData: Buffer.from(userData).toString("base64"),
+    linuxConfiguration: { ssh: { publicKeys: [{ keyData: "old" }] } },
+  };
   const virtualMachineProfile = { ...wanted().virtualMachineProfile, osProfile, extensionProfile: { extensions: [] } };
   return { ...wanted(), sku: { name: "D4", capacity: 5 }, identity: { type: "UserAssigned" }, virtualMachineProfile };
 }
@@ -16,7 +19,7 @@ function recorded(userData: string) {
 const earlier = recorded("MESOS_ATTRIBUTES=zone:1;drover_revision:r0123abc\n");
 
 it("keeps the model of release 0.2.0 while only the capacity changes", () => {
-  expect(earlierModel(earlier, wanted())).toEqual({
+  expect(earlierModel(earlier, wanted(), "old")).toEqual({
     customData: earlier.virtualMachineProfile.osProfile.customData,
     extensionProfile: { extensions: [] },
     revision: "r0123abc",
@@ -29,5 +32,12 @@ it.each([
   ["another size", earlier, wanted("D8")],
   ["another image", earlier, wanted("D4", "2")],
 ])("gives today's bootstrap to %s", (_case, before, after) => {
-  expect(earlierModel(before, after)).toBeUndefined();
+  expect(earlierModel(before, after, "old")).toBeUndefined();
 });
+
+it.each([undefined, "new\nold", "new"])(
+  "gives today's bootstrap to a pool when a rotation has left the keys %j",
+  (keys) => {
+    expect(earlierModel(earlier, wanted(), keys)).toBeUndefined();
+  },
+);

@@ -9,7 +9,7 @@ export interface EarlierModel {
 }
 
 interface Profile {
-  osProfile?: { customData?: string };
+  osProfile?: { customData?: string; linuxConfiguration?: { ssh: { publicKeys: { keyData: string }[] } } };
   extensionProfile?: object;
 }
 
@@ -17,13 +17,19 @@ interface Profile {
  * Any change of a model replaces all members and deletes their persistent volumes. A scale set of release 0.2.0 therefore
  * keeps its user data, which holds that release's whole configuration, until something else changes the model.
  * @param wanted the inputs that are known without any other resource
+ * @param authorizedKeys the cluster's. A model with others has secrets that a rotation withdraws.
  * @returns undefined if the scale set gets today's bootstrap
  */
-export function earlierModel(recorded: ScaleSetInputs | undefined, wanted: ScaleSetInputs): EarlierModel | undefined {
+export function earlierModel(
+  recorded: ScaleSetInputs | undefined,
+  wanted: ScaleSetInputs,
+  authorizedKeys: string | undefined,
+): EarlierModel | undefined {
   const { osProfile, extensionProfile = {} } = (recorded?.virtualMachineProfile ?? {}) as Profile;
-  const { customData = "" } = osProfile ?? {};
+  const { customData = "", linuxConfiguration } = osProfile ?? {};
   const revision = /drover_revision:(r[0-9a-f]+)/.exec(Buffer.from(customData, "base64").toString())?.[1];
-  if (!recorded || !revision) return undefined;
+  const hasKeys = authorizedKeys !== undefined && linuxConfiguration?.ssh.publicKeys[0]?.keyData === authorizedKeys;
+  if (!recorded || !revision || !hasKeys) return undefined;
   const sameCapacity = {
     ...wanted,
     identity: recorded.identity,

@@ -176,18 +176,17 @@ export function slavePools(
 ): compute.VirtualMachineScaleSet[] {
   const { guards, configure } = base.support;
   const planned = scope.environment.pools.map((pool) => {
+    const recorded = guards.recordedScaleSet(pool.name);
     const earlier = pulumi.output(
-      guards.recordedScaleSet(pool.name).then((recorded) => earlierModel(recorded, hardwareOf(scope, pool))),
+      Promise.all([recorded, guards.unchangedKeys()]).then(([inputs, keys]) =>
+        earlierModel(inputs, hardwareOf(scope, pool), keys),
+      ),
     );
-    return { pool, earlier, args: scaleSetArgs(scope, pool, base, userData, earlier) };
+    return { pool, earlier, exists: recorded.then(Boolean), args: scaleSetArgs(scope, pool, base, userData, earlier) };
   });
   const checked = guards.checkChanges(Object.fromEntries(planned.map(({ pool, args }) => [pool.name, args])));
-  return planned.map(({ pool, earlier, args }) => {
-    const config = configure(
-      pool,
-      added,
-      earlier.apply((model) => model?.revision),
-    );
+  return planned.map(({ pool, earlier, exists, args }) => {
+    const config = configure(pool, added, { exists, revision: earlier.apply((model) => model?.revision) });
     const dependsOn = checked.apply(() => [...base.after, config]);
     // Its name is fixed, so a replacement that was created first would overwrite it before its guard runs.
     const opts = { ...scope.opts, dependsOn, deleteBeforeReplace: true, customTimeouts: { update: upgradeTimeout } };

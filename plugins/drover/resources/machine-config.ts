@@ -38,6 +38,8 @@ export interface PoolConfigInputs {
   pool: string;
   parts: ConfigPart[];
   core: SshTarget[];
+  /** False until the scale set has been created. Mesos may not run then. */
+  exists: boolean;
   /** Its new members start with the configuration of release 0.2.0 and fetch none, so every update checks all members. */
   hasEarlierModel: boolean;
   /** Change when a core machine is replaced, which may lose its copy. */
@@ -164,7 +166,7 @@ export function configHandlers(routes: CoreRoutes): {
   /** Running members get the configuration first, so that one which fails its health gate is never published. */
   async function configurePool(
     olds: ConfigOutputs | undefined,
-    { pool, parts, core, hasEarlierModel }: PoolConfigInputs,
+    { pool, parts, core, exists, hasEarlierModel }: PoolConfigInputs,
     progress: Progress,
     operation?: Operation,
   ): Promise<ConfigOutputs> {
@@ -174,8 +176,8 @@ export function configHandlers(routes: CoreRoutes): {
       const advice = "To change that, set a newer drover:azure.image.version, which replaces all members";
       progress(`new members of the pool ${pool} run Drover 0.2.0 until the next update. ${advice}`, "warning");
     }
-    // Otherwise the pool is new, and Mesos may not run yet, or its members are about to be replaced.
-    const slaves = olds || hasEarlierModel ? await registeredSlaves(core) : [];
+    // Also the members that a new model replaces, because Azure keeps them without an error when it lacks quota.
+    const slaves = exists ? await registeredSlaves(core) : [];
     const members = slaves.filter(({ hostname }) => hostname.slice(0, -memberSuffixLength) === `${pool}-`);
     const behind: string[] = [];
     const configure = async (member: SshTarget) => {
