@@ -90,12 +90,14 @@ export class MachineParts {
     const hasBrick = shared.enabled && core.slice(0, replicasOn(core)).some(({ id }) => id === machine.id);
     const isNamed = !cloudFacts(environment).slavesDrainThemselves;
     const named = isNamed ? slaves.map(({ hostname }) => hostname) : [];
+    // Drover's own images are on the host, so `drover:images` can name an earlier one.
+    const earlierImages = Object.values(environment.images).filter((image) => image.startsWith("drover/"));
     // Omit core machines with higher ids, so that resizing the core does not restart this one's Docker.
     const resolvers = core.filter(({ id }) => id <= machine.id);
     return [
       ...this.common("core", resolvers, machine.added ?? {}),
       // Slaves that catch up copy their images from here, so these are all of them.
-      { name: "images", images: builtImages(environment, local) },
+      { name: "images", images: [...builtImages(environment, local), ...earlierImages] },
       ...when(shared.enabled, () => [glusterServer(shared.tls)]),
       ...when(hasBrick, () => brickGuards(sharedVolume.name, brickFolder)),
       ...when(environment.monitoring, () => [

@@ -63,7 +63,8 @@ install_packages() {
   local packages
   mapfile -t packages < <(listed package)
   [ ${#packages[@]} -gt 0 ] || return 0
-  ! dpkg -s "${packages[@]}" >/dev/null 2>&1 || return 0
+  # A removed package whose configuration files remain is still known to dpkg.
+  [ "$(dpkg -s "${packages[@]}" 2>/dev/null | grep -c '^Status: .* ok installed$')" != ${#packages[@]} ] || return 0
   say "installing ${packages[*]}"
   apt-get update -q >/dev/null
   DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=300 "${packages[@]}" >/dev/null
