@@ -46,16 +46,18 @@ async function expectNothingInterrupted(load: Load): Promise<void> {
 }
 
 describe("a broken image", () => {
-  const exits = (path: string) => `printf '#!/bin/sh\\nexit 1\\n' >${path}`;
-  const throws = (name: string) => `echo 'throw new Error("broken")' >/usr/local/lib/drover/${name}.cjs`;
+  // Each passes the trial run before the change, so that it is the rollback that is tested.
+  const throws = (name: string) =>
+    `sed -i '1i if (process.argv.length < 3) throw new Error("broken");' /usr/local/lib/drover/${name}.cjs`;
+  const validatesOnly = `mv /usr/sbin/haproxy /usr/sbin/real && printf '#!/bin/sh\\n[ "$1" = -c ] && exec /usr/sbin/real "$@"\\n' >/usr/sbin/haproxy && chmod +x /usr/sbin/haproxy`;
   const startTimes = (slave: string, unit: string) => on(slave, `systemctl show --property=InvocationID ${unit}`);
 
   it.each([
     ["volumes", "volumes", throws("volumes")],
     ["edge", "edge", throws("edge")],
-    ["haproxy", "haproxy", exits("/usr/sbin/haproxy")],
-    ["mesos-agent", "mesos", exits("/usr/local/lib/mesos/mesos-agent")],
-  ])("of %s stops the update at the first slave, which keeps its configuration", async (unit, image, damage) => {
+    ["haproxy", "haproxy", validatesOnly],
+    ["mesos-agent", "mesos", "printf '#!/bin/sh\\nexit 1\\n' >/usr/local/lib/mesos/mesos-agent"],
+  ])("of %s is rolled back on the first slave, and never reaches the second", async (unit, image, damage) => {
     const working = images.current;
     onTestFinished(() => images.use(working));
     const broken = await images.derive(image, damage);
@@ -67,11 +69,9 @@ describe("a broken image", () => {
     const { code, output } = await up("--target", "**::slave-*-config").finally(() => load.stop());
 
     expect(code, output).not.toBe(0);
-    expect(output).toMatch(
-      /slave-00\d was rolled back to its previous configuration|It was not changed\. Fix the cause/,
-    );
+    expect(output).toMatch(/slave-00\d was rolled back to its previous configuration/);
     const now = await Promise.all(cluster.slaves().map((slave) => startTimes(slave, unit)));
-    expect(now.filter((id) => !started.includes(id)).length).toBeLessThanOrEqual(1);
+    expect(now.filter((id) => !started.includes(id)).length).toBe(1);
     for (const slave of cluster.slaves()) {
       expect(await on(slave, `systemctl is-active ${unit}; cat /etc/systemd/system/${unit}.service`)).toContain(
         working[image],
