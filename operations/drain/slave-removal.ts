@@ -6,7 +6,7 @@ import type { Progress } from "../progress";
 import type { CoreRoutes } from "../quorum/core-routes";
 import { checkSlaveProxies, type Member } from "../ready/checks";
 import type { SshTarget } from "../ssh/connection";
-import { CannotMove, overSsh } from "../volumes/copy";
+import { overSsh } from "../volumes/copy";
 import { destroyVolumes, evacuateVolumes } from "../volumes/evacuate";
 import { defaultTargetTimeoutSeconds } from "../volumes/move";
 import type { SlaveTargets } from "../volumes/slave-targets";
