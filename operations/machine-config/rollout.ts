@@ -16,6 +16,8 @@ export class Rollout {
   private preparing = 0;
   private changing = 0;
   private failedAt: string | undefined;
+  /** The machines that wait for their turn, in the order of their names. */
+  private readonly queue: string[] = [];
   private readonly waiting: (() => void)[] = [];
 
   constructor(private readonly limit: number) {}
@@ -68,11 +70,15 @@ export class Rollout {
    */
   private async inTurn(hostname: string, plan: Plan, progress: Progress, work: () => Promise<void>): Promise<void> {
     const isHalfway = plan.isUnfinished || plan.isDrained;
+    const mustWait = () => this.preparing > 0 || this.queue.indexOf(hostname) >= this.limit - this.changing;
+    this.queue.push(hostname);
+    this.queue.sort();
     this.wake();
-    while (!isHalfway && !this.failedAt && (this.preparing > 0 || this.changing >= this.limit)) {
+    while (!isHalfway && !this.failedAt && mustWait()) {
       progress("waiting for its turn");
       await new Promise<void>((resolve) => this.waiting.push(resolve));
     }
+    this.queue.splice(this.queue.indexOf(hostname), 1);
     if (this.failedAt && !isHalfway)
       throw new Error(`${hostname} was not changed, because the update failed at ${this.failedAt}`);
     this.changing++;
