@@ -158,8 +158,8 @@ function scaleSetArgs(
       scheduledEventsProfile: pool.spot
         ? undefined
         : { terminateNotificationProfile: { enable: true, notBeforeTimeout: terminationNotice } },
-      extensionProfile: earlier.apply(
-        (model): pulumi.Input<object> => (model ? pulumi.secret(model.extensionProfile) : extensions),
+      extensionProfile: earlier.apply((model) =>
+        model ? pulumi.secret(model.extensionProfile as typeof extensions) : pulumi.output(extensions),
       ),
       securityProfile,
       diagnosticsProfile,

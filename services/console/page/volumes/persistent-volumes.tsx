@@ -13,6 +13,8 @@ const statuses: Record<InstanceVolumes["status"], Status> = {
   idle: { label: "idle", tone: "neutral" },
   unknown: { label: "orphaned", tone: "warn" },
   releasing: { label: "being destroyed", tone: "warn" },
+  moving: { label: "target of a move", tone: "warn" },
+  moved: { label: "source of a move", tone: "neutral" },
 };
 
 /** Persistence ids are `<app>#<container path>#<uuid>`. */
