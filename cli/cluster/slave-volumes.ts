@@ -151,7 +151,7 @@ export async function persistentVolumesAtRisk(
     const slave = deleted.find(({ hostname }) => found.name === `slave:${hostname}`);
     const obstacle = slave
       ? obstacleInUpdate(facts, slave, deleted, environment)
-      : `Azure deletes the slaves itself. To keep the data, ${howToLeavePool}`;
+      : `the cloud deletes the slaves itself. To keep the data, ${howToLeavePool}`;
     return { ...found, obstacle };
   });
 }

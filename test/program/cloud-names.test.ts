@@ -15,6 +15,7 @@ const otherClouds = ["docker", "machines"];
 /** The files that list the clouds. */
 const lists = [
   "stacks/clouds/index.ts",
+  "stacks/effects.ts",
   "components/clouds/index.ts",
   "policy/clouds/index.ts",
   "cli/init/clouds.ts",
