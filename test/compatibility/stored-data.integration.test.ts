@@ -1,10 +1,11 @@
-import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { readSource } from "../../cli/restore/source";
+import { openFolder } from "../../operations/backup/folder";
 import type { SavedNode } from "../../operations/restore/legacy-definitions";
 import { releases } from "../upgrade/support/releases";
 import { expectedToday, readDefinitions, unsealed } from "../upgrade/support/snapshot";
 import { databasePassword } from "../upgrade/support/workloads";
-import { fixtureJson, fixturePath, fixtureText } from "./support/fixture";
+import { fixtureJson, fixturePath } from "./support/fixture";
 import { IsolatedServices } from "./support/isolated-services";
 
 const services = new IsolatedServices();
@@ -13,11 +14,10 @@ afterAll(() => services.remove(), 120_000);
 
 describe.each(releases)("data stored by $commit", { timeout: 300_000 }, (release) => {
   const { commit } = release;
-  const keyFile = "backup/secrets.key";
-  const key = existsSync(fixturePath(commit, keyFile)) ? fixtureText(commit, keyFile) : "any key";
-  const recorded = unsealed(expectedToday(fixtureJson(commit, "definitions.json"), release), key);
 
   it("opens from ZooKeeper with the same definitions, secrets and tasks", async () => {
+    const { secretsKey: key = "any key" } = await readSource(await openFolder(fixturePath(commit, "backup")));
+    const recorded = unsealed(expectedToday(fixtureJson(commit, "definitions.json"), release), key);
     const nodes = fixtureJson<SavedNode[]>(commit, "zookeeper.json.br");
     const trees = ["/marathon", "/chronos"].map((path) => ({
       path,
