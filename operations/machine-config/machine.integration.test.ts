@@ -123,6 +123,34 @@ describe("an update", () => {
     await started("old");
   });
 
+  it("starts the units that stopped with the failed one", async () => {
+    const base = (exit: number): ConfigPart => ({
+      name: "base",
+      units: {
+        "base.service": `[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=sh -c 'exit ${exit}'\n[Install]\nWantedBy=multi-user.target\n`,
+      },
+    });
+    const requiresBase = {
+      path: "/etc/systemd/system/two.service.d/base.conf",
+      content: "[Unit]\nRequires=base.service\nAfter=base.service\n",
+    };
+    const others = [
+      service("one", "1"),
+      service("old", "1"),
+      service("two", "1"),
+      { name: "needs", files: [requiresBase] },
+    ];
+    await change([base(0), ...others]);
+    await events("two");
+
+    await change([base(1), ...others], async (machine) => {
+      await expect(machine.apply()).rejects.toThrow(UnitFailure);
+      await machine.rollBack();
+    });
+
+    expect(await started("two")).toBe("start 1");
+  });
+
   it("removes a part with its unit and what it has created, and restores a file of the machine's owner", async () => {
     await machines.run(slave, "echo theirs >/etc/owned.conf; mkdir /opt/made");
     const guest = { name: "guest", files: [{ path: "/etc/owned.conf", content: "ours" }], creates: ["/opt/made"] };

@@ -249,7 +249,7 @@ remove() {
 
 # Records what `roll_back` needs. An interrupted change keeps its earlier records.
 begin() {
-  local path
+  local path unit
   mkdir -p $undo/files $state/before
   for path in "${changed[@]}" "${obsolete[@]}"; do
     if [ -e "$undo/files$path" ] || has_line $undo/added "$path"; then continue; fi
@@ -262,11 +262,16 @@ begin() {
     mv "$undo/files$path.partial" "$undo/files$path"
     # A file of the server's owner. An earlier release has saved those that it replaced.
     if [[ $path != *drover* && ! -e $state/before$path && $former != *"file $path "* ]] && { is_new || [ -e $at/current ]; }; then
-      cp -a --parents "$path" $state/before
+      # With --parents, Debian 12's cp fails for an absolute path.
+      mkdir -p "$state/before${path%/*}"
+      cp -a "$path" "$state/before$path"
     fi
   done
   [ ${#actions[@]} -eq 0 ] || printf '%s\n' "${actions[@]}" >$undo/pending
   cat "$here/manifest" >>$undo/manifest
+  [ -e $undo/former ] || listed unit <(echo "$former") | while read -r unit; do
+    if systemctl is-active --quiet "$unit"; then echo "$unit"; fi
+  done >$undo/running
   [ -e $undo/former ] || echo "$former" >$undo/former
   find $undo -type f -exec sync {} +
 }
@@ -376,6 +381,8 @@ roll_back() {
     elif has_line $undo/watched "$unit"; then await_unit "$unit" || status=1
     fi
   done < <(lines $undo/taken | tac | awk '!seen[$2]++')
+  # A unit that stopped because one that it requires had failed does not start by itself.
+  lines $undo/running | xargs -r systemctl start --no-block || status=1
   rm -rf $undo "$stage"
   return $status
 }
