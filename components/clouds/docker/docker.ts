@@ -1,6 +1,8 @@
-import { dirname } from "node:path";
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { hostRepositoryMount } from "@drover/lib/backup/service";
 import { blockStoreFolder, loopControl, loopDeviceRule } from "@drover/lib/block-volume";
+import { packageRoot } from "@drover/lib/roots";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
@@ -11,6 +13,7 @@ import { invalidSetting } from "../../../stacks/invalid-setting";
 import { repositoryFolder } from "../../../stacks/settings/backup";
 import { renderMetaData } from "../../../templates/cloud-init/user-data";
 import { renderLoadBalancer } from "../../../templates/haproxy/load-balancer";
+import type { ConfigPart } from "../../../templates/machine/config";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import { engineLimits } from "../../confinement";
 import { imageOf } from "../../images";
@@ -51,6 +54,13 @@ function check({ name, pools }: Environment): void {
   if (problems.length > 0) throw new ConfigurationError(name, problems);
 }
 
+/** Machines keep the image that they were created from, and the launcher of release 0.1.0 rejects today's daemon.json. */
+function dockerLauncher(): ConfigPart {
+  const path = "/usr/local/sbin/machine-dockerd";
+  const content = readFileSync(join(packageRoot, "images", "machine", "files", path), "utf8");
+  return { name: "docker-launcher", files: [{ path, content, permissions: "0755" }] };
+}
+
 /** Machines as containers on one Docker engine: a laptop, or CI. */
 export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   static readonly check = check;
@@ -73,7 +83,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
     this.local = args.local;
     this.imageDisks = args.imageDisks;
     const tags = args.local.examples ?? {};
-    this.added = { parts: [{ name: "examples", images: Object.keys(tags), tags }] };
+    this.added = { parts: [{ name: "examples", images: Object.keys(tags), tags }, dockerLauncher()] };
     const { subnet } = args.environment;
     this.network = new docker.Network(
       childName({ parent: this }, "network"),
