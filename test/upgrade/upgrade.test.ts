@@ -69,7 +69,11 @@ describe.each(releases)("a cluster created by $commit", (release) => {
     }
 
     if (release.upgradesInPlace) {
-      it("has the same machines, agents and tasks", async () => expect(await whatRuns()).toEqual(running));
+      it("has the same machines", async () => expect(await runningContainers(stack)).toEqual(running.machines));
+    }
+
+    if (release.keepsTasks) {
+      it("has the same agents and tasks", async () => expect(await whatRuns()).toEqual(running));
     }
 
     if (release.hasPersistentVolumes) {

@@ -11,8 +11,10 @@ export interface Release {
   hasPersistentVolumes: boolean;
   /** Whether an upgrade from it must not fail a single request. */
   upgradesUnderLoad: boolean;
-  /** Whether an upgrade from it keeps every machine, agent and task. */
+  /** Whether an upgrade from it keeps every machine. */
   upgradesInPlace: boolean;
+  /** Whether it also keeps every agent and task. Otherwise Docker restarts, which drains each slave. */
+  keepsTasks: boolean;
   /** Whether its machines run the Debian release of new ones, so that they can be compared. */
   hasSameMachines: boolean;
   /** Whether it refuses to update a state of today's format. */
@@ -33,6 +35,7 @@ export const releases: readonly Release[] = [
     hasPersistentVolumes: false,
     upgradesUnderLoad: false,
     upgradesInPlace: false,
+    keepsTasks: false,
     hasSameMachines: false,
     rejectsNewerState: false,
     returnsSurplusFields: true,
@@ -46,6 +49,7 @@ export const releases: readonly Release[] = [
     hasPersistentVolumes: true,
     upgradesUnderLoad: true,
     upgradesInPlace: true,
+    keepsTasks: false,
     hasSameMachines: false,
     rejectsNewerState: false,
     returnsSurplusFields: false,
@@ -59,6 +63,7 @@ export const releases: readonly Release[] = [
     hasPersistentVolumes: true,
     upgradesUnderLoad: true,
     upgradesInPlace: true,
+    keepsTasks: true,
     hasSameMachines: true,
     rejectsNewerState: true,
     returnsSurplusFields: false,
