@@ -10,7 +10,9 @@ it("`drover down` lists what it deletes, and deletes nothing after a no", async 
   const before = await dockerObjectsOf(stack);
   // `script` gives it a terminal.
   const { code, output } = await run("script", ["-qec", "./drover down", "/dev/null"], { input: "no\n" });
-  expect(output).toMatch(/Container: front-door, ops100, ops110, ops120, slave-000, slave-001\s/);
+  // The test of in-place updates leaves a third slave.
+  const third = before.includes(`container drover-${stack}-slave-002`) ? ", slave-002" : "";
+  expect(output).toContain(`Container: front-door, ops100, ops110, ops120, slave-000, slave-001${third}\r\n`);
   expect(output).toContain("Destroy selftest? [y/N]");
   expect(output).toContain("Nothing was removed.");
   expect(code).toBe(1);
