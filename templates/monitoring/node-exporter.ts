@@ -1,6 +1,6 @@
 import { nodeExporterPort } from "@drover/lib/ports";
 import { unitWord } from "../cloud-init/unit";
-import type { ConfigPart } from "../machine/config";
+import { type ConfigPart, httpCheck } from "../machine/config";
 
 const folder = "/opt/drover/node-exporter";
 
@@ -69,5 +69,6 @@ WantedBy=multi-user.target
     units: { "drover-node-exporter.service": unit },
     images: [image],
     creates: [folder],
+    check: httpCheck("127.0.0.1", nodeExporterPort, "/metrics", "200"),
   };
 }

@@ -24,6 +24,7 @@ const thirdOctets = {
   secrets: 10,
   config: 45,
   services: 46,
+  exporter: 47,
   own: 11,
   cluster: 12,
   reserve: 13,
