@@ -20,9 +20,9 @@ const config = readFileSync(configFile(stack), "utf8");
 let cluster: LocalCluster;
 
 beforeAll(async () => {
+  cluster = await LocalCluster.withDemo();
   await configure("set", "drover:slave.attributes.rack", "r1");
   await up();
-  cluster = await LocalCluster.withDemo();
 });
 afterAll(() => writeFileSync(configFile(stack), config));
 
