@@ -79,8 +79,8 @@ it("a registry mirror reloads Docker, and a removed attribute drains each slave 
   expect(load.failures).toEqual([]);
   expect(await runningContainers(stack)).toEqual(machines);
   expect(await on("slave-000", "docker info --format '{{.RegistryConfig.Mirrors}}'")).toBe("[]\n");
-  const { agents } = await placement(cluster.frontDoor);
-  expect(agents.filter((id) => !before.agents.includes(id))).toHaveLength(2);
+  const { slaves } = await cluster.frontDoor.mesos<{ slaves: { active: boolean; attributes: object }[] }>("/slaves");
+  expect(slaves.filter(({ active }) => active).map(({ attributes }) => "rack" in attributes)).toEqual([false, false]);
   await until("the task's second start on its volume", 120, async () => {
     const read = "cat /disk/ssd/data/mesos-agent/volumes/roles/keep/*/starts 2>/dev/null || true";
     const starts = await Promise.all(cluster.slaves().map((slave) => on(slave, read)));
