@@ -4,6 +4,7 @@ import { parseUrn } from "../../stacks/cluster-resources";
 import { ExecError } from "../host/exec";
 import { withTemporaryFolder } from "../host/files";
 import { projectName } from "./backend";
+import { type ExportOptions, hasCheckpoint, readCheckpoint } from "./checkpoint";
 import { pulumi } from "./stack";
 
 export { outputsIn, revealSecrets } from "./state-outputs";
@@ -39,27 +40,22 @@ export interface State {
   version?: number;
   deployment?: {
     manifest?: { time: string };
-    secrets_providers?: { type: string };
+    secrets_providers?: { type: string; state?: { salt?: string } };
     resources?: StateResource[];
     /** The operations that were in progress when an update was interrupted. */
     pending_operations?: PendingOperation[];
   };
 }
 
-interface ExportOptions {
-  /** Leave secrets encrypted, which needs no passphrase. */
-  encrypted?: boolean;
-  backend?: string;
-}
-
 /** By default the result holds secrets in plain text: never write it to a file. */
 export async function exportState(stack: string, { encrypted, backend }: ExportOptions = {}): Promise<State> {
   const args = ["stack", "export", ...(encrypted ? [] : ["--show-secrets"]), "-s", stack];
-  return JSON.parse(await pulumi(args, { backend })) as State;
+  return (await readCheckpoint(stack, { encrypted, backend })) ?? JSON.parse(await pulumi(args, { backend }));
 }
 
 /** Undefined when the stack does not exist. */
 export async function tryExportState(stack: string, options?: ExportOptions): Promise<State | undefined> {
+  if (hasCheckpoint(stack, options?.backend) === false) return undefined;
   try {
     return await exportState(stack, options);
   } catch (error) {

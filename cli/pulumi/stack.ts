@@ -12,6 +12,7 @@ import { readStackFile } from "../../stacks/file/read";
 import { ExecError, type ExecOptions, exec } from "../host/exec";
 import { root } from "../host/paths";
 import { environmentIn } from "../host/preflight";
+import { hasCheckpoint, readCheckpoint } from "./checkpoint";
 import { pulumiEnv, toolPath } from "./pulumi-env";
 import { outputsIn } from "./state-outputs";
 
@@ -75,7 +76,7 @@ export async function listStacks(): Promise<{ name: string; lastUpdate?: string;
 }
 
 export async function stackExists(stack: string): Promise<boolean> {
-  return (await listStacks()).some(({ name }) => name === stack);
+  return hasCheckpoint(stack) ?? (await listStacks()).some(({ name }) => name === stack);
 }
 
 /**
@@ -103,7 +104,8 @@ export async function initStack(stack: string): Promise<void> {
 
 /** The main cluster's outputs, including secrets. */
 export async function outputs(stack: string): Promise<Outputs> {
-  return outputsIn(JSON.parse(await pulumi(["stack", "export", "--show-secrets", "-s", stack])));
+  const args = ["stack", "export", "--show-secrets", "-s", stack];
+  return outputsIn((await readCheckpoint(stack)) ?? JSON.parse(await pulumi(args)));
 }
 
 /** The outputs of a cluster, as Pulumi stores them. */

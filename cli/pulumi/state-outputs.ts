@@ -4,7 +4,7 @@ import type { State, StateResource } from "./deployment";
 import type { Outputs } from "./stack";
 
 /** The key by which Pulumi marks a serialized secret. */
-const signatureKey = "4dabf18193072939515e22adb298388d";
+export const signatureKey = "4dabf18193072939515e22adb298388d";
 
 /** A value of an exported state, with each secret replaced by its plain value. */
 export function revealSecrets(value: unknown): unknown {

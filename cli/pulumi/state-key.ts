@@ -1,0 +1,87 @@
+import { createDecipheriv, createHmac, pbkdf2 } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { promisify } from "node:util";
+import { readIfExists, replaceFile } from "../host/files";
+import { passphraseFile, root, stateDir } from "../host/paths";
+import { pulumiEnv } from "./pulumi-env";
+
+// Pulumi's passphrase provider derives a state's key with a million rounds of PBKDF2, to slow down guessing.
+// Drover's generated passphrase is too long to guess, so the keys of that passphrase are saved beside it.
+
+const rounds = 1_000_000;
+const tagBytes = 16;
+
+/** The saved key of each stack. Each is masked, so that the file opens nothing without the passphrase. */
+const keysFile = join(stateDir, "state-keys.json");
+
+/** The keys that this process has derived, by salt and passphrase. */
+const derived = new Map<string, Promise<Buffer>>();
+
+/** Decrypts a value of Pulumi's passphrase provider. @throws Error when it is malformed, or has another key */
+export function decrypt(ciphertext: string, key: Buffer): string {
+  const [version, nonce = "", data = ""] = ciphertext.split(":");
+  if (version !== "v1") throw new Error("unknown format of a secret");
+  const bytes = Buffer.from(data, "base64");
+  const decipher = createDecipheriv("aes-256-gcm", key, Buffer.from(nonce, "base64"), { authTagLength: tagBytes });
+  decipher.setAuthTag(bytes.subarray(-tagBytes));
+  return Buffer.concat([decipher.update(bytes.subarray(0, -tagBytes)), decipher.final()]).toString();
+}
+
+/**
+ * The key of a stack's secrets.
+ * @param salt as the state records it: the salt itself, followed by an encrypted known word
+ * @throws Error when the passphrase is missing or wrong
+ */
+export async function stateKey(stack: string, salt: string): Promise<Buffer> {
+  const [, saltBytes = "", knownWord = ""] = /^v1:([^:]+):(.+)$/.exec(salt) ?? [];
+  const { passphrase, isGenerated } = currentPassphrase();
+  const mask = createHmac("sha256", passphrase).update(salt).digest();
+  const toggleMask = (key: Buffer) => Buffer.from(key.map((byte, index) => byte ^ (mask[index] ?? 0)));
+
+  const saved = toggleMask(Buffer.from((isGenerated && savedKeys()[stack]) || "", "base64"));
+  if (opens(saved, knownWord)) return saved;
+
+  const id = `${salt}\n${passphrase}`;
+  const derivation =
+    derived.get(id) ?? promisify(pbkdf2)(passphrase, Buffer.from(saltBytes, "base64"), rounds, 32, "sha256");
+  derived.set(id, derivation);
+  const key = await derivation;
+  if (!opens(key, knownWord)) throw new Error("incorrect passphrase");
+  if (isGenerated) saveKey(stack, toggleMask(key).toString("base64"));
+  return key;
+}
+
+/** The passphrase that Pulumi would use. A user's own may be guessable, or deliberately kept off the disk. */
+function currentPassphrase(): { passphrase: string; isGenerated: boolean } {
+  const own = pulumiEnv();
+  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: named = "" } = { ...process.env, ...own };
+  if (given !== undefined) return { passphrase: given, isGenerated: false };
+  const file = resolve(root, named);
+  const passphrase = readFileSync(file, "utf8").trim();
+  return { passphrase, isGenerated: file === passphraseFile && /^[\w-]{43}$/.test(passphrase) };
+}
+
+function opens(key: Buffer, knownWord: string): boolean {
+  try {
+    return decrypt(knownWord, key) === "pulumi";
+  } catch {
+    return false;
+  }
+}
+
+function savedKeys(): Record<string, string> {
+  try {
+    return { ...JSON.parse(readIfExists(keysFile) ?? "{}") };
+  } catch {
+    return {};
+  }
+}
+
+function saveKey(stack: string, masked: string): void {
+  try {
+    replaceFile(keysFile, JSON.stringify({ ...savedKeys(), [stack]: masked }));
+  } catch {
+    // In a read-only project, each command derives the key again.
+  }
+}
