@@ -52,4 +52,10 @@ if (existsSync(join(__dirname, "main.ts")) && !(isCompiled() && existsSync(insta
     "this installation of Drover has no compiled code. Install it again from a tarball, or from git without --ignore-scripts.",
   );
 }
-require("../dist/cli.cjs").main(process.argv.slice(2));
+const args = process.argv.slice(2);
+// Each command runs other functions, so it has its own cache.
+const isCommand = /^[a-z]+$/.test(args[0] ?? "") && !args.includes("--help") && !args.includes("-h");
+const cacheFile = join(root, "dist", `cli.${isCommand ? args[0] : "help"}.cache`);
+require("./code-cache.cjs")
+  .requireCached(join(root, "dist", "cli.cjs"), cacheFile)
+  .main(args);

@@ -1,5 +1,14 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, realpathSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -45,6 +54,29 @@ it("loads a module at its first use, but imports for side effects at once", asyn
     "effect.ts": 'console.log("effect");',
   });
   expect(await run()).toBe("effect\nstart\nlate\nvalue 1\n");
+});
+
+it("includes the named packages with their dependencies and licences, and leaves out the others", async () => {
+  const names = ["named", "inner", "other"];
+  const packages = Object.fromEntries(names.map((name) => [`node_modules/${name}`, { integrity: "sha512-AAAA" }]));
+  const { target, write, run } = program({
+    "package-lock.json": JSON.stringify({ packages }),
+    "main.ts": 'import { word } from "named"; import("other").then((other) => console.log(word, other.word));',
+  });
+  for (const name of names) {
+    mkdirSync(join(target.base, "node_modules", name), { recursive: true });
+    write(`node_modules/${name}/package.json`, JSON.stringify({ name, version: "1.0.0" }));
+    write(
+      `node_modules/${name}/index.js`,
+      `exports.word = ${name === "named" ? 'require("inner").word' : `"${name}"`};`,
+    );
+  }
+  target.includes = ["named"];
+  const { code, licences } = await compile(target);
+  for (const name of ["named", "inner"]) rmSync(join(target.base, "node_modules", name), { recursive: true });
+  expect(await run()).toBe("inner other\n");
+  expect(readFileSync(licences, "utf8").match(/pkg:.*/g)).toEqual(["pkg:npm/inner@1.0.0", "pkg:npm/named@1.0.0"]);
+  expect(readFileSync(code, "utf8")).not.toContain("import(");
 });
 
 it("produces the same bytes in every folder", async () => {

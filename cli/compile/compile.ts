@@ -17,9 +17,11 @@ export interface Target {
   base: string;
   /** Includes its npm packages, instead of loading them from node_modules. */
   isStandalone: boolean;
+  /** The packages that it includes although it is not standalone. One file loads faster than hundreds. */
+  includes?: readonly string[];
 }
 
-/** The files of a compiled target. `parts` and `licences` list a standalone target's npm packages. */
+/** The files of a compiled target. `parts` and `licences` list the npm packages that it includes. */
 export type Compiled = Record<"code" | "parts" | "licences", string>;
 
 /** A target that ships in dist/. */
@@ -32,11 +34,23 @@ const compilerInputs = [
   "package-lock.json",
   "cli/compile/compile.ts",
   "cli/compile/lazy-imports.ts",
+  "cli/compile/targets.ts",
   ...["bundle", "bundled-parts", "browser-program", "unused-parts"].map((name) => `cli/images/${name}.ts`),
 ];
 
-/** Packages stay external, except for Drover's own and for the manifests from which versions are read. */
-const fromNodeModules = (entry: string): BuildOptions => ({
+const forQuickLoading: BuildOptions = {
+  // Without comments the file is plain ASCII, which Node.js reads several times faster.
+  minifyWhitespace: true,
+  lineLimit: 160,
+  // cli/code-cache.cjs cannot load a file that calls `import()`.
+  supported: { "dynamic-import": false },
+  // The plugin below handles the optional add-ons.
+  external: [],
+};
+
+/** Packages stay external, except for Drover's own, those in `includes`, and the manifests from which versions are read. */
+const fromNodeModules = ({ entry, base, includes }: Target): BuildOptions => ({
+  ...(includes && forQuickLoading),
   minifySyntax: false,
   keepNames: false,
   plugins: [
@@ -44,23 +58,32 @@ const fromNodeModules = (entry: string): BuildOptions => ({
     {
       name: "external-packages",
       setup(builder) {
-        builder.onResolve({ filter: /^[^./]/ }, ({ path }) =>
-          /^@drover\/|\/package\.json$/.test(path) ? undefined : { external: true },
-        );
+        builder.onResolve({ filter: /^[^./]/ }, ({ path, importer }) => {
+          const isIncluded = includes?.includes(path) || relative(base, importer).includes("node_modules/");
+          return isIncluded || /^@drover\/|\/package\.json$/.test(path) ? undefined : { external: true };
+        });
+        // An optional dependency of ssh2, which only orders its ciphers.
+        builder.onLoad({ filter: /\/node_modules\/cpu-features\// }, () => ({ contents: "" }));
+        // An included package's native add-on stays in its folder.
+        builder.onResolve({ filter: /\.node$/ }, ({ path, resolveDir }) => ({
+          path: join(resolveDir, path).replace(/.*\/node_modules\//, ""),
+          external: true,
+        }));
       },
     },
   ],
 });
 
 /** Compiles a target if its sources have changed. An installed package has no sources: its targets are always current. */
-export async function compile({ entry, output, base, isStandalone }: Target): Promise<Compiled> {
+export async function compile(target: Target): Promise<Compiled> {
+  const { entry, output, base, isStandalone, includes } = target;
   const files: Compiled = { code: `${output}.cjs`, parts: `${output}.parts`, licences: `${output}.licences` };
   const stamp = `${output}.stamp`;
   if ((base === packageRoot && !isCheckout) || isFresh(stamp, base)) return files;
 
   const startedAt = Date.now();
-  const { code, sources, included } = await bundleInMemory(entry, base, isStandalone ? {} : fromNodeModules(entry));
-  if (isStandalone) {
+  const { code, sources, included } = await bundleInMemory(entry, base, isStandalone ? {} : fromNodeModules(target));
+  if (isStandalone || includes) {
     const parts = bundledParts(included, base);
     writeAtomically(files.parts, renderParts(parts));
     writeAtomically(files.licences, parts.map(({ purl, text }) => `==== ${purl}\n\n${text}\n`).join("\n"));

@@ -1,7 +1,10 @@
 import { shipped, type Target } from "./compile";
 
-/** The `drover` command. */
-export const commandTarget: Target = shipped("cli", "cli/main.ts", false);
+/** The `drover` command, with the packages that most commands load. */
+export const commandTarget: Target = {
+  ...shipped("cli", "cli/main.ts", false),
+  includes: ["commander", "ssh2", "yaml", "zod"],
+};
 
 /** The Pulumi provider `drover`. */
 export const providerTarget: Target = shipped("provider", "plugins/drover/main.ts", true);

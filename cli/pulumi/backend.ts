@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { parseDocument } from "yaml";
+import { type Document, parseDocument } from "yaml";
 import { backendDir, pulumiHome, root } from "../host/paths";
 
 /** Without metadata files: one that a killed update leaves empty makes the whole backend unreadable. */
@@ -10,8 +10,14 @@ export const localBackendUrl = `file://${backendDir}?metadata=skip`;
 
 export const projectFile = join(root, "Pulumi.yaml");
 
+/** Every command asks for several settings, and parsing is slower than reading. */
+let parsed: { text: string; document: Document } | undefined;
+
 function projectSetting(...path: string[]): string | undefined {
-  const value = existsSync(projectFile) ? parseDocument(readFileSync(projectFile, "utf8")).getIn(path) : undefined;
+  if (!existsSync(projectFile)) return undefined;
+  const text = readFileSync(projectFile, "utf8");
+  if (parsed?.text !== text) parsed = { text, document: parseDocument(text) };
+  const value = parsed.document.getIn(path);
   return typeof value === "string" && value !== "" ? value : undefined;
 }
 

@@ -48,7 +48,7 @@ it("passes publint", async () => {
 
 it("ships no sources, tests, state or Pulumi project", async () => {
   const files = (await downloads.run("tar", ["-tzf", tarball])).trim().split("\n");
-  const unwanted = /(?<!\.d)\.tsx?$|\/test\/|\.drover|\.stamp$|^package\/Pulumi\.yaml$|package-lock/;
+  const unwanted = /(?<!\.d)\.tsx?$|\/test\/|\.drover|\.(stamp|cache)$|^package\/Pulumi\.yaml$|package-lock/;
   const programs = /^package\/(index\.ts|examples\/)/;
   expect(files.filter((file) => unwanted.test(file) && !programs.test(file))).toEqual([]);
 });

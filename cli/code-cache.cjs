@@ -1,0 +1,53 @@
+// Loads a large CommonJS file through V8's code cache, which saves parsing and compiling it at each start.
+// Node.js has this built in only from version 22.
+const fs = require("node:fs");
+const { createRequire, wrap } = require("node:module");
+const { dirname } = require("node:path");
+const { Script } = require("node:vm");
+
+/** V8 rejects the cache of another V8 version or other flags, but of the source it compares only the length. */
+function readSource(file) {
+  const descriptor = fs.openSync(file, "r");
+  const { ino, size, ctimeMs } = fs.fstatSync(descriptor);
+  const source = fs.readFileSync(descriptor).toString();
+  fs.closeSync(descriptor);
+  return { source, header: Buffer.from(`${process.version} ${process.arch} ${ino} ${size} ${ctimeMs}`.padEnd(128)) };
+}
+
+function readCache(cacheFile, header) {
+  try {
+    const cache = fs.readFileSync(cacheFile);
+    return header.equals(cache.subarray(0, header.length)) ? cache.subarray(header.length) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function writeCache(cacheFile, header, script) {
+  const temporary = `${cacheFile}.${process.pid}.tmp`;
+  try {
+    // Fails early in a read-only installation, which runs without a cache.
+    fs.writeFileSync(temporary, header);
+    fs.appendFileSync(temporary, script.createCachedData());
+    fs.renameSync(temporary, cacheFile);
+  } catch {
+    if (fs.existsSync(temporary)) fs.rmSync(temporary);
+  }
+}
+
+/**
+ * Like `require`. A missing or outdated cache is written when the process succeeds, and holds the functions that it ran.
+ * @param {string} file an absolute path
+ * @param {string} cacheFile
+ */
+exports.requireCached = (file, cacheFile) => {
+  const { source, header } = readSource(file);
+  const cachedData = readCache(cacheFile, header);
+  const script = new Script(wrap(source), { filename: file, cachedData });
+  if (!cachedData || script.cachedDataRejected) {
+    process.once("exit", (code) => code === 0 && writeCache(cacheFile, header, script));
+  }
+  const loaded = { exports: {} };
+  script.runInThisContext()(loaded.exports, createRequire(file), loaded, file, dirname(file));
+  return loaded.exports;
+};
