@@ -1,13 +1,15 @@
 import type { Dial } from "@drover/lib/http/tunnel";
 import { sharedVolume } from "@drover/lib/shared-volume";
 import { type BrickHeal, parseHeal } from "../../operations/gluster/parse";
+import { rebootCheck } from "../../operations/patch/reboot-check";
 import { zooKeeperMode } from "../../operations/ready/checks";
 import { credentialsAt, readKeyring } from "../../operations/ready/keyring";
 import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
+import { patchLevelLabel } from "../images/patch-level";
 import type { Finding } from "../terminal/format";
 import { configurationsCommand } from "./configurations";
 import { type EdgeState, edgeState } from "./edge";
-import { type PatchState, parsePatchState, patchStateCommand } from "./patches";
+import { type PatchState, parsePatchState } from "./patches";
 import { parseVitals, type Vitals, vitalsCommand } from "./vitals";
 
 /** A core machine's state. An unreachable one has only `hostname` and `problem`. */
@@ -27,15 +29,24 @@ export interface CoreMachine {
   configurations?: string;
 }
 
-const listContainers = "docker ps --all --format '{{.Names}}\t{{.State}}\t{{.Status}}'";
+const columns = [".Names", ".State", ".Status", '.Label "drover.service"', `.Label "${patchLevelLabel}"`];
+const listContainers = `docker ps --all --format '${columns.map((column) => `{{${column}}}`).join("\t")}'`;
+
+const rowsOf = (list: string): string[][] => list.split("\n").map((line) => line.split("\t"));
 
 /** The stopped and unhealthy containers in the output of `listContainers`. */
 export function failingContainers(list: string): string[] {
-  return list
-    .split("\n")
-    .map((line) => line.split("\t"))
+  return rowsOf(list)
     .filter(([name, state, status]) => name && (state !== "running" || status?.includes("(unhealthy)")))
     .map(([name, , status]) => `${name}: ${status}`);
+}
+
+/** The patch levels of the started core services in the output of `listContainers`. */
+export function serviceLevels(list: string): string[] {
+  const started = ["running", "restarting", "paused"];
+  return rowsOf(list).flatMap(
+    ([, state = "", , service, level]) => (started.includes(state) && service && level) || [],
+  );
 }
 
 async function checkMachine(hostname: string, connecting: Promise<SshConnection>, until: number): Promise<CoreMachine> {
@@ -45,14 +56,15 @@ async function checkMachine(hostname: string, connecting: Promise<SshConnection>
     const dial: Dial = (...to) => connection.dial(...to);
     dial.credentialsFor = async (port) => credentialsAt(port, await readKeyring(connection));
     const startedAt = Date.now();
-    const [zooKeeper, edge, list, vitals, patches, configurations] = await Promise.all([
+    const [zooKeeper, edge, list, vitals, reboot, configurations] = await Promise.all([
       zooKeeperMode(dial, { hostname, address }).catch(() => undefined),
       edgeState(dial, address, until - Date.now()).catch(() => undefined),
       connection.exec(listContainers, until - Date.now()),
       connection.exec(vitalsCommand, until - startedAt).then((printed) => parseVitals(printed, startedAt, Date.now())),
-      connection.exec(patchStateCommand, until - startedAt).then(parsePatchState, () => undefined),
+      connection.exec(rebootCheck, until - startedAt).catch(() => undefined),
       connection.exec(configurationsCommand, until - startedAt).catch(() => undefined),
     ]);
+    const patches = reboot === undefined ? undefined : parsePatchState([...serviceLevels(list), reboot].join("\n"));
     return { hostname, zooKeeper, edge, vitals, patches, configurations, failing: failingContainers(list) };
   } catch (error) {
     return { hostname, problem: (error as Error).message };

@@ -1,6 +1,5 @@
 import { rebootCheck, rebootPending } from "../../operations/patch/reboot-check";
 import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
-import { patchLevelLabel } from "../images/patch-level";
 import type { Finding } from "../terminal/format";
 
 /** How current one machine's software is. */
@@ -10,10 +9,7 @@ export interface PatchState {
   needsReboot: boolean;
 }
 
-export const patchStateCommand = `docker ps --filter label=drover.service --format '{{.Label "${patchLevelLabel}"}}' 2>/dev/null
-${rebootCheck}`;
-
-/** Parses the output of {@link patchStateCommand}. */
+/** Parses one patch level on each line, followed by the output of {@link rebootCheck}. */
 export function parsePatchState(printed: string): PatchState {
   const lines = printed.split("\n");
   return { levels: lines.filter((line) => /^\d{4}-/.test(line)), needsReboot: lines.includes(rebootPending) };

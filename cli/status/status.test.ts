@@ -5,7 +5,7 @@ import { generateKeyPair } from "../../operations/ssh/key-pair";
 import type { Outputs } from "../pulumi/stack";
 import { anApp } from "../test/app";
 import { checkCluster } from "./check-cluster";
-import { coreFindings, failingContainers, volumeFinding } from "./core-machines";
+import { coreFindings, failingContainers, serviceLevels, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";
 import { loadBalancerFindings } from "./load-balancer";
 import { appsFinding, slavesFinding } from "./services";
@@ -135,4 +135,14 @@ it("times out on a cluster that accepts connections and never answers", async ()
     ssh: { user: "drover", privateKey: generateKeyPair().private },
   } as unknown as Outputs);
   expect(findings.filter(({ ok }) => ok).map(({ what }) => what)).toEqual([]);
+});
+
+it("takes patch levels only from started core services", () => {
+  const list = [
+    "edge\trunning\tUp 1 hour\tedge\t2026-12-01",
+    "chronos\texited\tExited (1) 1 hour ago\tchronos\t2025-01-01",
+    "own\trunning\tUp 1 hour\t\t2025-01-02",
+    "marathon\trunning\tUp 1 hour\tmarathon\t",
+  ];
+  expect(serviceLevels(`${list.join("\n")}\n`)).toEqual(["2026-12-01"]);
 });
