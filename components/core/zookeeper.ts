@@ -33,7 +33,8 @@ export function zooKeeper(machine: PlannedCore, { environment }: CoreContext): S
       ZOO_MAX_CLIENT_CNXNS: "500",
       ZOO_ADMINSERVER_ENABLED: "false",
       ZOO_4LW_COMMANDS_WHITELIST: "ruok,srvr,mntr,stat",
-      JVMFLAGS: `-Xms32m -Xmx${heapMb}m -XX:+UseSerialGC -XX:TieredStopAtLevel=1`,
+      // The young generation is always filled, so it starts small. It grows with the heap.
+      JVMFLAGS: `-Xms16m -XX:NewSize=2m -Xmx${heapMb}m -XX:+UseSerialGC -XX:TieredStopAtLevel=1`,
     },
     user: "zookeeper",
     writable: ["/conf"],

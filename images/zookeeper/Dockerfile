@@ -21,7 +21,6 @@ RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends libzookeeper-java openjdk-21-jdk-headless \
  && jlink --output /opt/java --strip-java-debug-attributes --no-header-files --no-man-pages --add-modules \
       java.management,java.naming,java.security.jgss,java.security.sasl,java.xml,jdk.crypto.ec,jdk.management,jdk.security.jgss,jdk.unsupported \
- && /opt/java/bin/java -Xshare:dump >/dev/null \
  && mkdir /opt/jars && cd /usr/share/java \
  && cp -L zookeeper.jar zookeeper-jute.jar commons-cli.jar commons-io.jar findbugs-annotations.jar jackson-annotations.jar \
       jackson-core.jar jackson-databind.jar jetty9-http.jar jetty9-io.jar jetty9-security.jar jetty9-server.jar jetty9-servlet.jar \
@@ -40,7 +39,8 @@ RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
  && useradd --uid 1000 --user-group --home-dir /data --shell /usr/sbin/nologin zookeeper \
  && install -d -o zookeeper -g zookeeper /conf /data /datalog /logs
 
-COPY docker-entrypoint.sh zkCli.sh /usr/local/bin/
+COPY archive-classes.sh docker-entrypoint.sh zkCli.sh zookeeper-java /usr/local/bin/
+RUN archive-classes.sh
 VOLUME ["/data", "/datalog", "/logs"]
 EXPOSE 2181 2888 3888
 ENTRYPOINT ["docker-entrypoint.sh"]

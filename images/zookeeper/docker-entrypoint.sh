@@ -44,7 +44,7 @@ fi
 
 # JVMFLAGS is a list of words; the last -Xmx wins.
 # shellcheck disable=SC2086
-exec java -cp "/usr/share/java/*" "-Xmx${ZK_SERVER_HEAP:-512}m" -XX:+ExitOnOutOfMemoryError \
+exec zookeeper-java "-Xmx${ZK_SERVER_HEAP:-512}m" -XX:+ExitOnOutOfMemoryError \
   -XX:ErrorFile=/logs/hs_err_%p.log -Dzookeeper.log.dir=/logs -Dorg.slf4j.simpleLogger.logFile=System.out \
   -Dorg.slf4j.simpleLogger.showDateTime=true "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSSZ" \
   ${JVMFLAGS:-} org.apache.zookeeper.server.quorum.QuorumPeerMain /conf/zoo.cfg

@@ -76,6 +76,12 @@ it("serves clients and keeps their data across a restart", async () => {
   await again.close();
 });
 
+it("loads the server's classes from the archive, which Java would otherwise ignore without an error", async () => {
+  const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
+  const loaded = await docker("exec", first.name, "zookeeper-java", "-Xlog:class+load", "--dry-run", main);
+  expect(loaded).toContain(`${main} source: shared objects file`);
+});
+
 it("rejects another member's data and a server entry without a client port", async () => {
   const run = (...args: string[]) => docker("run", "--rm", "--label", "drover.test=edge", ...args);
   await expect(run("--volumes-from", first.name, "--env", "ZOO_MY_ID=7", image)).rejects.toThrow(/belongs to member 1/);
