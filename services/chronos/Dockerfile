@@ -10,4 +10,6 @@ FROM debian:trixie-slim
 COPY node /usr/local/bin/node
 COPY start.sh /chronos/bin/start.sh
 COPY chronos.cjs /usr/local/lib/drover/chronos.cjs
+# Makes glibc return freed memory to the system; see docs/services.md.
+ENV MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=131072
 ENTRYPOINT ["/chronos/bin/start.sh"]
