@@ -8,6 +8,8 @@ import { dataFolder, mesosSession, zooKeeperUrl } from "./ports";
 /** Missed pings before an agent is unreachable. This is upstream's default. */
 const agentPings = 5;
 
+const workDir = "/var/lib/mesos";
+
 /** The Mesos master, one on each core machine; ZooKeeper elects the leader. */
 export function mesosMaster(machine: PlannedCore, { environment }: CoreContext): ServiceSpec {
   const { core, name, slaveTimeoutSeconds } = environment;
@@ -15,7 +17,8 @@ export function mesosMaster(machine: PlannedCore, { environment }: CoreContext):
     name: "mesos-master",
     image: "mesos",
     // A crashed leader must stay down until every proxy has noticed, or it would get the next leader's requests.
-    command: ["sh", "-c", "sleep 1 && exec mesos-master"],
+    // A master without a log has never led.
+    command: ["sh", "-c", `if [ -e ${workDir}/replicated_log ]; then sleep 1; fi && exec mesos-master`],
     memoryMb: 1024,
     cpus: 1,
     env: {
@@ -26,7 +29,7 @@ export function mesosMaster(machine: PlannedCore, { environment }: CoreContext):
       MESOS_PORT: String(mesosMasterPort),
       MESOS_HOSTNAME: machine.address,
       MESOS_HOSTNAME_LOOKUP: "false",
-      MESOS_WORK_DIR: "/var/lib/mesos",
+      MESOS_WORK_DIR: workDir,
       MESOS_AGENT_PING_TIMEOUT: `${(slaveTimeoutSeconds * 1000) / agentPings}ms`,
       MESOS_MAX_AGENT_PING_TIMEOUTS: String(agentPings),
       MESOS_ZK_SESSION_TIMEOUT: mesosSession,
@@ -34,7 +37,7 @@ export function mesosMaster(machine: PlannedCore, { environment }: CoreContext):
       MESOS_ALLOCATION_INTERVAL: "200ms",
       MESOS_WEBUI_DIR: "/usr/local/lib/mesos/webui",
     },
-    folders: { [`${dataFolder}/mesos-master`]: "/var/lib/mesos" },
+    folders: { [`${dataFolder}/mesos-master`]: workDir },
     health: httpHealth(machine.address, mesosMasterPort, "/health"),
   };
 }
