@@ -2,8 +2,13 @@ import { execFile } from "node:child_process";
 import { readlink } from "node:fs/promises";
 import { basename } from "node:path";
 import { promisify } from "node:util";
+import { exportFromFileBackend } from "./checkpoint";
 
 const exportTimeoutMs = 120_000;
+
+interface Exported<Resource> {
+  deployment?: { resources?: Resource[] };
+}
 
 /** The CLI that started this process, which need not be on PATH. */
 async function pulumiCli(): Promise<string> {
@@ -19,18 +24,26 @@ function revealSecret(_key: string, value: unknown): unknown {
 
 /**
  * The resources in a stack's state. Pulumi tells neither programs, providers nor policies what an update will delete,
- * so the state is read with the CLI.
+ * so they read the state themselves.
  * @param stack its name as the backend knows it
  */
 export async function recordedResources<Resource>(
   stack: string,
   { showSecrets = false, cwd = process.cwd(), cli }: { showSecrets?: boolean; cwd?: string; cli?: string } = {},
 ): Promise<Resource[]> {
+  const direct = await exportFromFileBackend<Exported<Resource>>(
+    stack,
+    { root: cwd, variables: process.env },
+    showSecrets,
+  );
+  if (direct && !showSecrets) return direct.deployment?.resources ?? [];
+  const json = direct ? JSON.stringify(direct) : await exportWithCli(stack, showSecrets, cwd, cli);
+  return (JSON.parse(json, showSecrets ? revealSecret : undefined) as Exported<Resource>).deployment?.resources ?? [];
+}
+
+async function exportWithCli(stack: string, showSecrets: boolean, cwd: string, cli?: string): Promise<string> {
   const args = ["stack", "export", "--stack", stack, "--non-interactive", ...(showSecrets ? ["--show-secrets"] : [])];
   const options = { cwd, timeout: exportTimeoutMs, maxBuffer: 2 ** 30 };
   const { stdout } = await promisify(execFile)(cli ?? (await pulumiCli()), args, options);
-  const state = JSON.parse(stdout, showSecrets ? revealSecret : undefined) as {
-    deployment?: { resources?: Resource[] };
-  };
-  return state.deployment?.resources ?? [];
+  return stdout;
 }

@@ -1,8 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { type Document, parseDocument } from "yaml";
+import { fileBackendFolder } from "../../stacks/checkpoint";
 import { backendDir, pulumiHome, root } from "../host/paths";
 
 /** Without metadata files: one that a killed update leaves empty makes the whole backend unreadable. */
@@ -79,9 +80,7 @@ function hasLocalStacks(): boolean {
 
 /** The directory of a `file://` backend, resolved as Pulumi does in the project; undefined for other backends. */
 export function backendFolder(url: string = currentBackend().url): string | undefined {
-  const path = /^file:\/\/([^?]*)/.exec(url)?.[1];
-  if (path === undefined) return undefined;
-  return path.startsWith("~") ? join(homedir(), path.slice(2)) : resolve(root, path);
+  return fileBackendFolder(url, root);
 }
 
 /** The same backend, independent of the working directory. */

@@ -1,10 +1,8 @@
+import { signatureKey } from "../../stacks/checkpoint";
 import { isMachineType } from "../../stacks/clouds";
 import { mainResources, parseUrn } from "../../stacks/cluster-resources";
 import type { State, StateResource } from "./deployment";
 import type { Outputs } from "./stack";
-
-/** The key by which Pulumi marks a serialized secret. */
-export const signatureKey = "4dabf18193072939515e22adb298388d";
 
 /** A value of an exported state, with each secret replaced by its plain value. */
 export function revealSecrets(value: unknown): unknown {

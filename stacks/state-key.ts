@@ -1,10 +1,7 @@
 import { createDecipheriv, createHmac, pbkdf2 } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { readIfExists, replaceFile } from "../host/files";
-import { passphraseFile, root, stateDir } from "../host/paths";
-import { pulumiEnv } from "./pulumi-env";
 
 // Pulumi's passphrase provider derives a state's key with a million rounds of PBKDF2, to slow down guessing.
 // Drover's generated passphrase is too long to guess, so the keys of that passphrase are saved beside it.
@@ -12,8 +9,12 @@ import { pulumiEnv } from "./pulumi-env";
 const rounds = 1_000_000;
 const tagBytes = 16;
 
-/** The saved key of each stack. Each is masked, so that the file opens nothing without the passphrase. */
-const keysFile = join(stateDir, "state-keys.json");
+/** Where and with which variables Pulumi runs. */
+export interface PulumiContext {
+  /** The project's folder. */
+  root: string;
+  variables: Readonly<Record<string, string | undefined>>;
+}
 
 /** The keys that this process has derived, by salt and passphrase. */
 const derived = new Map<string, Promise<Buffer>>();
@@ -33,13 +34,16 @@ export function decrypt(ciphertext: string, key: Buffer): string {
  * @param salt as the state records it: the salt itself, followed by an encrypted known word
  * @throws Error when the passphrase is missing or wrong
  */
-export async function stateKey(stack: string, salt: string): Promise<Buffer> {
+export async function stateKey(stack: string, salt: string, context: PulumiContext): Promise<Buffer> {
   const [, saltBytes = "", knownWord = ""] = /^v1:([^:]+):(.+)$/.exec(salt) ?? [];
-  const { passphrase, isGenerated } = currentPassphrase();
+  const stateDir = resolve(context.root, context.variables.DROVER_STATE_DIR ?? ".drover");
+  // Each key in it is masked, so that the file opens nothing without the passphrase.
+  const keysFile = join(stateDir, "state-keys.json");
+  const { passphrase, isGenerated } = currentPassphrase(context, join(stateDir, "passphrase"));
   const mask = createHmac("sha256", passphrase).update(salt).digest();
   const toggleMask = (key: Buffer) => Buffer.from(key.map((byte, index) => byte ^ (mask[index] ?? 0)));
 
-  const saved = toggleMask(Buffer.from((isGenerated && savedKeys()[stack]) || "", "base64"));
+  const saved = toggleMask(Buffer.from((isGenerated && savedKeys(keysFile)[stack]) || "", "base64"));
   if (opens(saved, knownWord)) return saved;
 
   const id = `${salt}\n${passphrase}`;
@@ -48,18 +52,20 @@ export async function stateKey(stack: string, salt: string): Promise<Buffer> {
   derived.set(id, derivation);
   const key = await derivation;
   if (!opens(key, knownWord)) throw new Error("incorrect passphrase");
-  if (isGenerated) saveKey(stack, toggleMask(key).toString("base64"));
+  if (isGenerated) saveKey(keysFile, stack, toggleMask(key).toString("base64"));
   return key;
 }
 
 /** The passphrase that Pulumi would use. A user's own may be guessable, or deliberately kept off the disk. */
-function currentPassphrase(): { passphrase: string; isGenerated: boolean } {
-  const own = pulumiEnv();
-  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: named = "" } = { ...process.env, ...own };
+function currentPassphrase(
+  { root, variables }: PulumiContext,
+  generatedFile: string,
+): { passphrase: string; isGenerated: boolean } {
+  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: named = "" } = variables;
   if (given !== undefined) return { passphrase: given, isGenerated: false };
   const file = resolve(root, named);
   const passphrase = readFileSync(file, "utf8").trim();
-  return { passphrase, isGenerated: file === passphraseFile && /^[\w-]{43}$/.test(passphrase) };
+  return { passphrase, isGenerated: file === generatedFile && /^[\w-]{43}$/.test(passphrase) };
 }
 
 function opens(key: Buffer, knownWord: string): boolean {
@@ -70,17 +76,19 @@ function opens(key: Buffer, knownWord: string): boolean {
   }
 }
 
-function savedKeys(): Record<string, string> {
+function savedKeys(keysFile: string): Record<string, string> {
   try {
-    return { ...JSON.parse(readIfExists(keysFile) ?? "{}") };
+    return { ...JSON.parse(readFileSync(keysFile, "utf8")) };
   } catch {
     return {};
   }
 }
 
-function saveKey(stack: string, masked: string): void {
+function saveKey(keysFile: string, stack: string, masked: string): void {
   try {
-    replaceFile(keysFile, JSON.stringify({ ...savedKeys(), [stack]: masked }));
+    const temporary = `${keysFile}.${process.pid}`;
+    writeFileSync(temporary, JSON.stringify({ ...savedKeys(keysFile), [stack]: masked }), { mode: 0o600 });
+    renameSync(temporary, keysFile);
   } catch {
     // In a read-only project, each command derives the key again.
   }
