@@ -39,13 +39,16 @@ function writeCache(cacheFile, header, script) {
  * Like `require`. A missing or outdated cache is written when the process succeeds, and holds the functions that it ran.
  * @param {string} file an absolute path
  * @param {string} cacheFile
+ * @param {number} [writeAfterMs] writes it after this time instead, for a process that is killed when its work is done
  */
-exports.requireCached = (file, cacheFile) => {
+exports.requireCached = (file, cacheFile, writeAfterMs) => {
   const { source, header } = readSource(file);
   const cachedData = readCache(cacheFile, header);
   const script = new Script(wrap(source), { filename: file, cachedData });
   if (!cachedData || script.cachedDataRejected) {
-    process.once("exit", (code) => code === 0 && writeCache(cacheFile, header, script));
+    const write = () => writeCache(cacheFile, header, script);
+    if (writeAfterMs === undefined) process.once("exit", (code) => code === 0 && write());
+    else setTimeout(write, writeAfterMs).unref();
   }
   const loaded = { exports: {} };
   script.runInThisContext()(loaded.exports, createRequire(file), loaded, file, dirname(file));

@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { pulumiCommand } from "@drover/lib/pulumi/command";
 import { packageRoot } from "@drover/lib/roots";
 import * as pulumi from "@pulumi/pulumi";
 import type { Declared } from "../policy/mandatory";
@@ -8,7 +9,6 @@ import type { RecordedResource } from "../policy/resource";
 import { internalPreviewVariable, resourcesOf } from "../stacks/cluster-resources";
 import type { Environment } from "../stacks/environment";
 import { recordedResources } from "../stacks/recorded-state";
-import { pulumiCommand } from "./pulumi-command";
 
 // Pulumi loads a policy pack only for `--policy-pack`, which neither a project nor a variable can set. So that plain
 // `pulumi up` stops where `drover up` does, the program checks the mandatory rules itself during the preview.

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
+import { pulumiCommand } from "@drover/lib/pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigurationError, located, stackFile } from "../stacks/configuration-error";
 import { decoded, type Environment, environmentOf } from "../stacks/environment";
 import { readStackFile, type StackFile } from "../stacks/file/read";
-import { pulumiCommand } from "./pulumi-command";
 
 type Config = Readonly<Record<string, string>>;
 

@@ -4,6 +4,7 @@ import { isCheckout, packageRoot } from "../host/paths";
 import { bundleInMemory } from "../images/bundle";
 import { bundledParts } from "../images/bundled-parts";
 import { renderParts } from "../images/part";
+import { leaveOutUnusedParts } from "../images/unused-parts";
 import { lazyImports } from "./lazy-imports";
 import { isFresh, writeAtomically, writeStamp } from "./stamp";
 
@@ -19,6 +20,8 @@ export interface Target {
   isStandalone: boolean;
   /** The packages that it includes although it is not standalone. One file loads faster than hundreds. */
   includes?: readonly string[];
+  /** A Pulumi plugin, which starts in every run and uses little of its code in most. */
+  isPlugin?: boolean;
 }
 
 /** The files of a compiled target. `parts` and `licences` list the npm packages that it includes. */
@@ -74,6 +77,16 @@ const fromNodeModules = ({ entry, base, includes }: Target): BuildOptions => ({
   ],
 });
 
+function standalone({ entry, isPlugin }: Target): BuildOptions {
+  const small = { minifyWhitespace: true, lineLimit: 160, keepNames: false };
+  if (isPlugin) {
+    const plugins = [leaveOutUnusedParts, lazyImports(entry)];
+    return { ...small, supported: forQuickLoading.supported, plugins };
+  }
+  // V8 keeps a service's source in memory, and restoring the names of renamed functions makes each closure larger.
+  return entry.startsWith(join(packageRoot, "services/")) ? small : {};
+}
+
 /** Compiles a target if its sources have changed. An installed package has no sources: its targets are always current. */
 export async function compile(target: Target): Promise<Compiled> {
   const { entry, output, base, isStandalone, includes } = target;
@@ -82,7 +95,11 @@ export async function compile(target: Target): Promise<Compiled> {
   if ((base === packageRoot && !isCheckout) || isFresh(stamp, base)) return files;
 
   const startedAt = Date.now();
-  const { code, sources, included } = await bundleInMemory(entry, base, isStandalone ? {} : fromNodeModules(target));
+  const { code, sources, included } = await bundleInMemory(
+    entry,
+    base,
+    isStandalone ? standalone(target) : fromNodeModules(target),
+  );
   if (isStandalone || includes) {
     const parts = bundledParts(included, base);
     writeAtomically(files.parts, renderParts(parts));

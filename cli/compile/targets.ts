@@ -7,10 +7,13 @@ export const commandTarget: Target = {
 };
 
 /** The Pulumi provider `drover`. */
-export const providerTarget: Target = shipped("provider", "plugins/drover/main.ts", true);
+export const providerTarget: Target = { ...shipped("provider", "plugins/drover/main.ts", true), isPlugin: true };
 
 /** The fallback for Pulumi's Docker plugin. */
-export const dockerPluginTarget: Target = shipped("docker-plugin", "offline/docker-plugin/main.ts", true);
+export const dockerPluginTarget: Target = {
+  ...shipped("docker-plugin", "offline/docker-plugin/main.ts", true),
+  isPlugin: true,
+};
 
 /** The entry points in the "exports" of package.json that have types. */
 export const libraryTargets: readonly Target[] = [

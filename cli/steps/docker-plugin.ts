@@ -1,13 +1,12 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { compile } from "../compile/compile";
-import { writeAtomically } from "../compile/stamp";
 import { dockerPluginTarget } from "../compile/targets";
 import { tryExec } from "../host/exec";
 import { binDir, pulumiHome } from "../host/paths";
 import { dockerPluginVersion } from "../host/versions";
 import { pulumi } from "../pulumi/stack";
+import { pluginScript, writePluginScript } from "./plugin-script";
 
 /** Allows for a slow connection. Without one, the download fails at once. */
 const downloadTimeoutMs = 10 * 60_000;
@@ -25,15 +24,13 @@ function installedPlugin(): "official" | "fallback" | undefined {
   return start.toString() === "#!" ? "fallback" : "official";
 }
 
-async function fallbackScript(): Promise<Buffer> {
-  const { code } = await compile(dockerPluginTarget);
-  return Buffer.concat([Buffer.from("#!/usr/bin/env node\n"), readFileSync(code)]);
-}
-
 /** Whether Pulumi has the official plugin or this release's fallback. */
 export async function hasCurrentDockerPlugin(): Promise<boolean> {
   const installed = installedPlugin();
-  return installed === "official" || (installed === "fallback" && readFileSync(binary).equals(await fallbackScript()));
+  return (
+    installed === "official" ||
+    (installed === "fallback" && readFileSync(binary, "utf8") === (await pluginScript(dockerPluginTarget)))
+  );
 }
 
 /**
@@ -69,8 +66,6 @@ async function download(): Promise<boolean> {
 /** Writes the fallback plugin into a directory. @returns the executable's path */
 export async function buildPlugin(directory: string): Promise<string> {
   const file = join(directory, fileName);
-  writeAtomically(file, await fallbackScript(), 0o755);
-  // The project may declare ES modules, and the file has no extension.
-  writeAtomically(join(directory, "package.json"), '{ "type": "commonjs" }\n');
+  await writePluginScript(file, dockerPluginTarget);
   return file;
 }

@@ -18,17 +18,20 @@ const programs = ["pulumi", "pulumi-language-nodejs"];
 const versionFile = join(binDir, ".pulumi-version");
 
 /** Runs a module of the SDK that the working directory resolves. Newer SDKs no longer include such launchers. */
-function sdkLauncher(module: string): string {
+function sdkLauncher(module: string, shortcut = ""): string {
   const run = `exec node -e 'require("@pulumi/pulumi/cmd/${module}")' -- ${module} "$@"`;
   // A policy pack runs in its own folder, from which the project cannot always be found.
-  return `#!/bin/sh\nexport DROVER_PROJECT_DIR=${shellWord(root)}\n${run}\n`;
+  return `#!/bin/sh\nexport DROVER_PROJECT_DIR=${shellWord(root)}\n${shortcut}${run}\n`;
 }
+
+/** Drover's own policy pack has a quicker start. */
+const ownPack = `[ ! . -ef ${shellWord(join(packageRoot, "policy"))} ] || exec node main.cjs "$@"\n`;
 
 /** The scripts that set-up writes, by path. */
 function scripts(): [string, string][] {
   return [
     [join(binDir, "pulumi-resource-pulumi-nodejs"), sdkLauncher("dynamic-provider")],
-    [join(binDir, "pulumi-analyzer-policy"), sdkLauncher("run-policy-pack")],
+    [join(binDir, "pulumi-analyzer-policy"), sdkLauncher("run-policy-pack", ownPack)],
     [join(shellDir, "pulumi"), pulumiLauncher(join(binDir, "pulumi"))],
   ];
 }

@@ -1,3 +1,4 @@
+import { pulumiCommand } from "@drover/lib/pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import {
   poolOf,
@@ -10,7 +11,6 @@ import { PoolGuard } from "../../plugins/drover/sdk/resources";
 import { internalPreviewVariable, parseUrn, resourcesOf } from "../../stacks/cluster-resources";
 import { recordedResources } from "../../stacks/recorded-state";
 import { qualifiedStack } from "../declaration";
-import { pulumiCommand } from "../pulumi-command";
 import type { Access } from "./configure";
 import type { CoreHost } from "./core-host";
 

@@ -1,3 +1,4 @@
+import { pulumiCommand } from "./command";
 import { replace } from "./patch";
 
 interface Debuggable {
@@ -19,4 +20,19 @@ export function disableTraces(): void {
   });
   // These traces go into the state, which is written twice for each resource.
   replace(require("@pulumi/pulumi").Resource, "stackTrace", () => []);
+}
+
+/** Whether Pulumi would show or record debug messages. */
+export function wantsDebugLog(args: readonly string[], variables: NodeJS.ProcessEnv): boolean {
+  const isFlag = (arg: string) => /^(--(debug|event-log|verbose)$|-[a-zA-Z]*[dv])/.test(arg);
+  return (
+    args.some(isFlag) || Object.keys(variables).some((name) => /^PULUMI_OPTION_(DEBUG|EVENT_LOG|VERBOSE)$/.test(name))
+  );
+}
+
+/** The SDK sends several debug messages for each resource, each in a call of its own, even when Pulumi discards them. */
+export function disableUnusedDebugLog(): void {
+  const command = pulumiCommand();
+  if (command && !wantsDebugLog(command.args, process.env))
+    replace(require("@pulumi/pulumi/log"), "debug", async () => {});
 }

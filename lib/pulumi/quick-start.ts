@@ -1,8 +1,11 @@
 import Module from "node:module";
-import { disableTraces } from "./no-traces";
+import { dirname } from "node:path";
+import { speedUpStructs } from "./fast-structs";
+import { cacheModules } from "./module-cache";
+import { disableTraces, disableUnusedDebugLog } from "./no-traces";
 import { replace, testedSdk } from "./patch";
 
-// Optional patches that save about 40% of a program's CPU time. A project opts in by loading this file with `--require`
+// Optional patches that save more than half of a program's CPU time. A project opts in by loading this file with `--require`
 // in the `nodeargs` of Pulumi.yaml. They rely on the SDK's internals, so any version but the tested one is left alone.
 
 /** Modules that the SDK loads at every start, but needs only to serialize closures or for `--tracing`. */
@@ -27,7 +30,19 @@ function placeholder(load: () => object): object {
   );
 }
 
+function cacheCompiledCode(): void {
+  // From version 22 on, Node.js has a cache of its own, and another loader.
+  if (!process.version.startsWith("v20.")) return void Reflect.get(Module, "enableCompileCache")?.();
+  const [installation = ""] = require.resolve("@pulumi/pulumi/version").split("/node_modules/");
+  const isProgram = dirname(process.argv[1] ?? "").endsWith("/@pulumi/pulumi/cmd");
+  const save = cacheModules(installation, isProgram ? "program" : "policy");
+  if (isProgram) process.on("exit", save);
+  // Pulumi kills a policy pack instead of letting it exit.
+  else setTimeout(save, 1_000).unref();
+}
+
 function patchSdk(): void {
+  cacheCompiledCode();
   const load = (Module as unknown as Loader)._load;
   replace(Module, "_load", (...args: Parameters<Loader["_load"]>) => {
     const now = () => load.apply(Module, args);
@@ -35,10 +50,13 @@ function patchSdk(): void {
   });
 
   // The SDK's trace mapper cannot find tsx's source maps, but Node.js can. Loading it now keeps it from being installed later.
-  Module.createRequire(require.resolve("@pulumi/pulumi"))("source-map-support/register");
+  const requireOfSdk = Module.createRequire(require.resolve("@pulumi/pulumi"));
+  requireOfSdk("source-map-support/register");
   Reflect.deleteProperty(Error, "prepareStackTrace");
 
   disableTraces();
+  disableUnusedDebugLog();
+  speedUpStructs(requireOfSdk("google-protobuf/google/protobuf/struct_pb"));
 
   // The SDK waits for Node.js's inspector, which it needs only to serialize closures.
   replace(require("@pulumi/pulumi/runtime/closure/v8Hooks"), "isInitializedAsync", async () => {});

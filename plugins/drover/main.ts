@@ -1,4 +1,6 @@
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
+import { speedUpStructs } from "@drover/lib/pulumi/fast-structs";
+import { Struct, Value } from "google-protobuf/google/protobuf/struct_pb";
 import { EngineLog } from "../../operations/plugin-server";
 import { appImage } from "./resources/app-image";
 import { blockVolume } from "./resources/block-volume";
@@ -56,6 +58,7 @@ function implement(): Implementation {
   };
 }
 
+speedUpStructs({ Struct, Value });
 exitWithEngine();
 // Exiting would interrupt every operation under way. Pulumi shows what a provider writes to standard error.
 process.on("uncaughtException", (error) => process.stderr.write(`${error.stack}\n`));

@@ -7,6 +7,7 @@ const maxAncestors = 4;
 /** The Pulumi CLI that runs this program. */
 export interface PulumiCommand {
   executable: string;
+  args: readonly string[];
   /** The absolute paths that were given with a flag such as `--config-file`. */
   paths(flag: string): string[];
 }
@@ -22,6 +23,7 @@ export function pulumiCommand(): PulumiCommand | undefined {
         const words = args.flatMap((arg) => /^(--[a-z-]+)=(.*)$/s.exec(arg)?.slice(1) ?? arg);
         return {
           executable: readlinkSync(`/proc/${pid}/exe`),
+          args: words,
           paths: (flag) => words.filter((_, at) => words[at - 1] === flag).map((path) => resolve(cwd, path)),
         };
       }

@@ -1,0 +1,25 @@
+import { join } from "node:path";
+import { compile, type Target } from "../compile/compile";
+import { writeAtomically } from "../compile/stamp";
+import { packageRoot } from "../host/paths";
+
+/** By then a plugin has answered its first requests. */
+const writeCacheAfterMs = 700;
+
+/** An executable that runs a compiled plugin from V8's code cache. */
+export async function pluginScript(target: Target): Promise<string> {
+  const { code } = await compile(target);
+  const [loader, ...args] = [
+    join(packageRoot, "cli", "code-cache.cjs"),
+    code,
+    `${target.output}.cache`,
+    writeCacheAfterMs,
+  ].map((value) => JSON.stringify(value));
+  return `#!/usr/bin/env node\nrequire(${loader}).requireCached(${args.join(", ")});\n`;
+}
+
+export async function writePluginScript(file: string, target: Target): Promise<void> {
+  writeAtomically(file, await pluginScript(target), 0o755);
+  // The project may declare ES modules, and the file has no extension.
+  writeAtomically(join(file, "..", "package.json"), '{ "type": "commonjs" }\n');
+}
