@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import { keyFile } from "../../components/machines/ssh-options";
 import { environmentArgument, examples, exitCodes } from "../command-line";
 import { asRecorded, dataRetention } from "../down/data-retention";
+import { forgetRecords } from "../down/forget-records";
 import { removalList } from "../down/removal-list";
 import { findVolumes, volumeList } from "../down/volume-list";
 import { root } from "../host/paths";
@@ -75,6 +76,7 @@ async function down(stack: string, skipsPrompt: boolean): Promise<number> {
   }
   if (exists) {
     await repairBeforeDestroy(stack, state);
+    await forgetRecords(stack);
     const code = await runUpdate(stack, ["destroy", "--yes", "--skip-preview", "--stack", stack]);
     if (code !== 0) {
       process.stderr.write(`\n${stack} was not completely destroyed. To retry, run: drover down ${stack}\n`);

@@ -13,6 +13,7 @@ export interface StateResource {
   urn: string;
   type: string;
   id?: string;
+  parent?: string;
   /** `<urn>::<id>` of its provider. */
   provider?: string;
   /** When Pulumi last changed it. */

@@ -1,0 +1,36 @@
+import { isBackendShared } from "../pulumi/backend";
+import { exportState, importState, resourcesIn, type StateResource, withoutResources } from "../pulumi/deployment";
+
+/** Resources of the provider `drover` that only order an update, so that a full destroy does nothing for them. */
+export const orderingTypes: readonly string[] = [
+  ...["Certificate", "ClusterReady", "CoreHandOver", "CoreSettled", "Gate", "MachineConfig", "MachinesTidy"],
+  ...["RotationDone", "ZooKeeperRights"],
+].map((name) => `drover:index:${name}`);
+
+/**
+ * Pulumi rewrites the whole state twice for each resource that it deletes, although most of a cluster's resources
+ * disappear with their machines. This removes those from the state in one write. If the destroy is then interrupted,
+ * the next `up` creates them again, as it does after an interrupted `pulumi destroy`.
+ */
+export async function forgetRecords(stack: string): Promise<void> {
+  // Another host could finish an update between the export and the import.
+  if (isBackendShared()) return;
+  const state = await exportState(stack);
+  const urns = needingNoDeletion(resourcesIn(state));
+  if (urns.size > 0) await importState(stack, withoutResources(state, urns));
+}
+
+/** The resources that a full destroy only removes from the state, unless another needs them as its parent or provider. */
+export function needingNoDeletion(resources: readonly StateResource[]): Set<string> {
+  const recorded = new Set(resources.map(({ urn }) => urn));
+  const isRecord = ({ type, deletedWith = "" }: StateResource) =>
+    recorded.has(deletedWith) || orderingTypes.includes(type) || /^(pulumi:providers:|drover:core:)/.test(type);
+  const needed = new Set<string | undefined>();
+  // The state lists each resource after those that it refers to.
+  for (const resource of resources.toReversed()) {
+    const { urn, parent, provider, deletedWith } = resource;
+    if (isRecord(resource) && !needed.has(urn)) continue;
+    for (const each of [urn, parent, provider?.replace(/::[^:]*$/, ""), deletedWith]) needed.add(each);
+  }
+  return new Set([...recorded].filter((urn) => !needed.has(urn)));
+}
