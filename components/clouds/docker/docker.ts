@@ -25,7 +25,7 @@ import { keepData, keptIf } from "../../retention";
 import { declaredVolume } from "../../storage/block-volume";
 import { keepsBlockVolumes, type PlannedVolume } from "../../storage/declared-volumes";
 import { blockStore, dataDisk } from "./names";
-import { seedScript } from "./seed-script";
+import { layersFolder, seedMachineScript } from "./seed-script";
 
 export interface DockerCloudArgs {
   environment: Environment;
@@ -70,6 +70,8 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   private readonly network: docker.Network;
   /** The volume that holds all block volumes. */
   private readonly blockStore: docker.Volume;
+  /** The image layers that machines start with. */
+  private readonly layers: docker.Volume;
   /** The block volumes that slaves use, and their order. */
   private readonly beforeSlaves: pulumi.Resource[] = [];
   private readonly environment: Environment;
@@ -92,6 +94,11 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         ipamConfigs: [{ subnet: subnet.cidr, gateway: gatewayAddress(subnet) }],
         labels: this.labels("network"),
       },
+      { parent: this, ignoreChanges: ignoreLabels },
+    );
+    this.layers = new docker.Volume(
+      childName({ parent: this }, "layers"),
+      { name: this.nameOf("layers"), labels: this.labels("layers") },
       { parent: this, ignoreChanges: ignoreLabels },
     );
     this.blockStore = new docker.Volume(
@@ -199,6 +206,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
           // cgroup v2 delegates a subtree to the container; v1 needs the host's hierarchy.
           ...(this.local.cgroupVersion === 1 ? [{ hostPath: "/sys/fs/cgroup", containerPath: "/sys/fs/cgroup" }] : []),
         ],
+        mounts: [{ type: "volume", source: this.layers.name, target: layersFolder, readOnly: true }],
         tmpfs: { "/run": "exec", "/run/lock": "" },
         devices: ["/dev/fuse", ...(planned.role === "slave" ? [loopControl] : [])].map((path) => ({
           hostPath: path,
@@ -220,8 +228,9 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         parent: this,
         // Slaves must be deleted before the volumes that they use.
         dependsOn: planned.role === "slave" ? [seed, ...this.beforeSlaves] : seed,
-        // A running machine is updated in place. Those of earlier releases have a hash of their user data in `envs`.
-        ignoreChanges: [...ignoreLabels, "uploads", "image", "envs"],
+        // A running machine is updated in place. Those of earlier releases have a hash of their user data in `envs`,
+        // and their own copy of the layers instead of `mounts`.
+        ignoreChanges: [...ignoreLabels, "uploads", "image", "envs", "mounts"],
         deleteBeforeReplace: true,
       },
     );
@@ -254,7 +263,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       {
         name: this.nameOf(`${hostname}-images-seed`),
         image: this.machineImage(),
-        command: ["sh", "-c", seedScript, "seed", this.local.store, disk.name],
+        command: ["sh", "-c", seedMachineScript, "seed", this.local.store, disk.name, this.layers.name],
         networkMode: "none",
         volumes: [{ hostPath: volumes, containerPath: "/volumes" }],
         mustRun: false,
