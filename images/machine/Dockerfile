@@ -20,9 +20,13 @@ RUN rm -rf /etc/init.d/docker /etc/init.d/glusterd /usr/lib/*/glusterfs/gsyncd /
       systemd-networkd.service systemd-networkd-wait-online.service systemd-resolved.service systemd-timesyncd.service \
       systemd-binfmt.service proc-sys-fs-binfmt_misc.automount sshd-keygen.service \
       apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service fstrim.timer man-db.timer motd-news.timer \
+# A new container always looks like a system that was just updated, and these would repeat the image build's work.
+ && systemctl mask ldconfig.service systemd-journal-catalog-update.service systemd-sysusers.service systemd-update-done.service \
+      systemd-tmpfiles-setup-dev-early.service systemd-tmpfiles-setup-dev.service xfs_scrub_all.timer \
  && systemctl disable docker.service docker.socket containerd.service glusterd.service rsyslog.service \
-# The cloud-init.service in files/ replaces the package's four stages.
- && mkdir -p /etc/systemd/system-generators && ln -s /dev/null /etc/systemd/system-generators/cloud-init-generator \
+# Generators run at every reload. The cloud-init.service in files/ replaces the four stages that cloud-init's would enable.
+ && mkdir -p /etc/systemd/system-generators \
+ && for generator in $(ls /usr/lib/systemd/system-generators | grep -v fstab); do ln -s /dev/null /etc/systemd/system-generators/$generator; done \
  && truncate -s 0 /etc/machine-id
 COPY files/ /
 RUN systemctl enable cloud-init.service

@@ -102,7 +102,7 @@ fetch_images() {
 
 differs() {
   local modes
-  cmp -s "$stage$1" "$1" || return 0
+  [ -e "$1" ] && cmp -s "$stage$1" "$1" || return 0
   mapfile -t modes < <(stat -c '%a %u %g' "$stage$1" "$1")
   [ "${modes[0]}" != "${modes[1]}" ]
 }
@@ -249,10 +249,11 @@ remove() {
 
 # Records what `roll_back` needs. An interrupted change keeps its earlier records.
 begin() {
-  local path unit
+  local path unit added
   mkdir -p $undo/files $state/before
+  added=$'\n'$(lines $undo/added)$'\n'
   for path in "${changed[@]}" "${obsolete[@]}"; do
-    if [ -e "$undo/files$path" ] || has_line $undo/added "$path"; then continue; fi
+    if [ -e "$undo/files$path" ] || [[ $added == *$'\n'"$path"$'\n'* ]]; then continue; fi
     if [ ! -e "$path" ]; then
       echo "$path" >>$undo/added
       continue
