@@ -82,6 +82,11 @@ function checkedEnvironment(stack: string): Environment {
   return environment;
 }
 
+/** Runs checks at once, but reports the first in the list that fails: a conflicting cluster also takes the ports. */
+async function allInOrder(checks: readonly Promise<void>[]): Promise<void> {
+  for (const result of await Promise.allSettled(checks)) if (result.status === "rejected") throw result.reason;
+}
+
 async function update(stack: string, options: UpOptions): Promise<number> {
   const { check, deleteData = [], neverAsk, replacesLoadBalancer, beforeUpdate } = options;
   // An invalid file is reported before anything is installed.
@@ -99,9 +104,11 @@ async function update(stack: string, options: UpOptions): Promise<number> {
   // Before the slow steps. An existing cluster is skipped, because it already counts against the quotas.
   if (check && !isProvisioned(state)) await checkAccount(environment, "nothing was created");
   if (isLocal) {
-    await assertNoConflictingCluster(environment, state, exists);
-    await checkPorts(stack, localPorts(environment));
-    await checkSubnet(stack, environment.subnet);
+    await allInOrder([
+      assertNoConflictingCluster(environment, state, exists),
+      checkPorts(stack, localPorts(environment)),
+      checkSubnet(stack, environment.subnet),
+    ]);
   }
   await setUpImages(environment);
   checkFreeDisk(await dockerFolder());

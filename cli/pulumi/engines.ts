@@ -1,3 +1,4 @@
+import { quickKeyExchange } from "../../operations/docker/ssh-connection";
 import { shellCommand } from "../../operations/ssh/shell";
 import { exec } from "../host/exec";
 import { root } from "../host/paths";
@@ -31,7 +32,7 @@ function hostEngine(): Engine {
 /** A machine's engine, reached with the SSH options of the stack's provider for it. */
 function machineEngine(machine: string, host: string, sshOpts: readonly string[]): Engine {
   const { username, hostname } = new URL(host);
-  const ssh = (command: string) => ["-F", "none", ...sshOpts, `${username}@${hostname}`, command];
+  const ssh = (command: string) => ["-F", "none", ...sshOpts, ...quickKeyExchange, `${username}@${hostname}`, command];
   return {
     machine,
     docker: (args) => exec("ssh", ssh(shellCommand(["docker", ...args])), { cwd: root, timeoutMs: machineTimeoutMs }),

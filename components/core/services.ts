@@ -78,12 +78,14 @@ export function createCoreServices(
 ): CoreService[] {
   const created = new Map<string, CoreService>();
   let quorum: pulumi.Input<pulumi.Resource> = resize.handOver;
+  // A new cluster elects its leaders while the other containers are created.
+  const lastQuorumMembers = () => quorumServices.flatMap((name) => created.get(name)?.containers.slice(-1) ?? []);
   for (const [name, members] of planned) {
     const order = {
       // Prometheus starts last, so that a new cluster raises no alerts.
       after: [quorum, ...(name === "prometheus" ? created.values() : [])],
       pairedWith: created.get(pairedWith[name] ?? ""),
-      ...(quorumServices.includes(name) && { quorumUntil: identity }),
+      ...(quorumServices.includes(name) ? { quorumUntil: identity } : { startsAfter: lastQuorumMembers() }),
     };
     created.set(name, new CoreService(name, { environment, local, hosts, members, ...order }, opts));
     if (name === quorumServices.at(-1)) quorum = resize.after("quorum", [...created.values()]);

@@ -13,6 +13,9 @@ export class SshError extends Error {
   }
 }
 
+/** Prefers the key exchange of Drover's other SSH connections. The default of OpenSSH 9 costs 0.1 s of CPU time each. */
+export const quickKeyExchange = ["-o", "KexAlgorithms=^curve25519-sha256"];
+
 /**
  * ssh uses the first value of each option, so the caller's options come first and override the defaults. The defaults
  * disable prompts, time out after `connectSeconds`, and detect a dead machine within 15 s.
@@ -25,6 +28,7 @@ export function sshArguments(
   return [
     ...sshOpts,
     ...["-o", "BatchMode=yes", "-o", `ConnectTimeout=${connectSeconds}`],
+    ...quickKeyExchange,
     ...["-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3", "-T"],
     ...(address.user === "" ? [] : ["-l", address.user]),
     ...(address.port === "" ? [] : ["-p", address.port]),

@@ -4,7 +4,7 @@ import type { Progress } from "../progress";
 import { SshConnection, type SshTarget } from "./connection";
 import { pauseAfterRejectionMs } from "./penalties";
 
-const pollMs = 300;
+const pollMs = 200;
 
 /** After this long, progress messages also say which log to read. */
 export const logHintAfterMs = 60_000;

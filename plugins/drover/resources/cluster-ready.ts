@@ -42,7 +42,7 @@ export interface ClusterReadyOutputs {
 }
 
 /** The intervals between checks, and between progress messages. */
-const pollMs = 500;
+const pollMs = 250;
 const progressIntervalMs = 4_000;
 
 /** Checks everything once, in start order. Throws {@link NotReadyError} for the first part that is missing. */

@@ -42,9 +42,10 @@ async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void
   const link = new ClusterLink([machine]);
   let connection: SshConnection | undefined;
   const probe = async () => {
+    // The request comes first, because it costs the machine much less than a `docker exec`.
+    await inSync[container]?.(link.dial, machine);
     if (connection === undefined || connection.isClosed) connection = await SshConnection.connect(machine);
     await connection.exec(check, checkTimeoutMs);
-    await inSync[container]?.(link.dial, machine);
   };
   const retryIf = ({ message }: Error) => {
     progress(`waiting for ${container} on ${machine.hostname}: not healthy (${message})`);
