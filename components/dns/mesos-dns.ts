@@ -34,7 +34,8 @@ export function mesosDns(machine: PlannedCore, { environment, forwarders, logins
     name: "mesos-dns",
     image: "mesos-dns",
     memoryMb: 256,
-    cpus: 0.5,
+    // Its one thread must not be throttled: that stalls every query for the rest of the kernel's 100 ms period.
+    cpus: 1,
     env: {},
     command: ["/usr/bin/mesos-dns", "-config=/config.json"],
     files: [{ path: "/config.json", content: withLogin ?? render(), permissions: "0600" }],

@@ -47,7 +47,7 @@ export function answerFromZone(
   const rcode = found.answers.length > 0 || isApex || zone.records.exists(name) ? RCODE.noError : RCODE.nameError;
   return {
     ...emptyAnswer(query, rcode, flags),
-    answers: shuffled(found.answers),
+    answers: found.answers,
     additionals: found.additionals,
     authorities: found.answers.length === 0 ? [soa(`${config.domain}.`, zone, config)] : [],
   };
@@ -95,10 +95,4 @@ export function absolute(name: string): string {
 /** The encoder requires names without the trailing dot. */
 function relative(name: string): string {
   return name.replace(/\.$/, "");
-}
-
-/** Shuffling balances the load from clients that use the first record. */
-function shuffled<T>(items: T[]): T[] {
-  const keyed = items.map((item) => ({ item, key: Math.random() }));
-  return keyed.sort((a, b) => a.key - b.key).map(({ item }) => item);
 }

@@ -4,9 +4,10 @@ import type { Logger } from "@drover/lib/log";
 import { type DecodedPacket, decode, encode, type Packet } from "dns-packet";
 import { answerFromZone, emptyAnswer, isInDomain, RCODE, type Zone } from "./answer";
 import type { Config } from "./config";
+import { EncodedResponse, MAX_TCP_BYTES, udpLimit } from "./encoded-response";
 import { forward, resolversFor, type Transport } from "./forward";
+import { ResponseCache } from "./response-cache";
 import { tcpServer } from "./tcp-server";
-import { encodeWithin, MAX_TCP_BYTES, udpLimit } from "./truncate";
 
 const HEADER_BYTES = 12;
 const RESPONSE_BIT = 0x80;
@@ -14,6 +15,8 @@ const RCODE_AT = 3;
 const QUESTIONS_AT = 4;
 /** Further queries get REFUSED while this many are being forwarded, so that a flood cannot exhaust the sockets. */
 const MAX_FORWARDED = 500;
+/** Holds the queries that arrive while the records are regenerated. The kernel caps it at net.core.rmem_max. */
+const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;
 
 /** Serves DNS over UDP and TCP on one address and port. */
 export class DnsServer {
@@ -23,6 +26,7 @@ export class DnsServer {
   private tcp: Server | undefined;
   /** The client address of each query that is being forwarded. */
   private readonly forwarded: string[] = [];
+  private readonly caches = new WeakMap<Zone, ResponseCache>();
 
   constructor(
     private readonly config: Config,
@@ -32,7 +36,7 @@ export class DnsServer {
 
   /** @throws the system's error when the port cannot be bound */
   async listen(host: string, port: number): Promise<void> {
-    const udp = createSocket(isIPv6(host) ? "udp6" : "udp4");
+    const udp = createSocket({ type: isIPv6(host) ? "udp6" : "udp4", recvBufferSize: RECEIVE_BUFFER_BYTES });
     udp.on("message", (message, { address, port }) => {
       this.reply(message, "udp", address)
         .then((answer) => answer && udp.send(answer, port, address))
@@ -81,10 +85,23 @@ export class DnsServer {
     return this.forwarded.filter((other) => other === client).length < MAX_FORWARDED - this.forwarded.length;
   }
 
+  private cacheOf(zone: Zone): ResponseCache {
+    const known = this.caches.get(zone);
+    if (known) return known;
+    const cache = new ResponseCache();
+    this.caches.set(zone, cache);
+    return cache;
+  }
+
   /** Returns undefined if the message is not a query. */
   private async answer(message: Buffer, transport: Transport, client: string): Promise<Buffer | undefined> {
     // Replying to responses could start an endless loop between two servers.
     if (message.length < HEADER_BYTES || message.readUInt8(2) & RESPONSE_BIT) return undefined;
+    const id = message.readUInt16BE(0);
+    const zone = this.zone();
+    const cache = zone && this.cacheOf(zone);
+    const cached = cache?.get(message, transport);
+    if (cached) return cached.render(id);
     // Responses repeat the questions uncompressed, so several questions would allow amplification.
     if (message.readUInt16BE(QUESTIONS_AT) > 1) return formatError(message);
     let query: DecodedPacket;
@@ -97,12 +114,15 @@ export class DnsServer {
     // Invalid UTF-8 cannot be echoed unchanged.
     if (question?.name.includes("\ufffd")) return formatError(message);
     const limitBytes = transport === "udp" ? udpLimit(query) : MAX_TCP_BYTES;
-    const encoded = (answer: Packet) => encodeWithin(limitBytes, answer, query, this.config.setTruncateBit);
+    const prepared = (answer: Packet) => new EncodedResponse(limitBytes, answer, query, this.config.setTruncateBit);
+    const encoded = (answer: Packet) => prepared(answer).render(id);
 
     if ((query as { opcode?: string }).opcode !== "QUERY") return encoded(emptyAnswer(query, RCODE.notImplemented));
     if (question === undefined) return encoded(emptyAnswer(query, RCODE.formatError));
     if (isInDomain(question.name, this.config.domain)) {
-      return encoded(answerFromZone(query, question, this.zone(), this.config));
+      const response = prepared(answerFromZone(query, question, zone, this.config));
+      cache?.set(message, transport, response);
+      return response.render(id);
     }
     const { external } = this.config;
     if (external === undefined || !this.mayForward(client)) return encoded(emptyAnswer(query, RCODE.refused));
