@@ -1,9 +1,11 @@
 import { createSocket, type Socket } from "node:dgram";
 import type { AppRequest } from "@drover/lib/marathon/types";
+import { mesosDnsPort } from "@drover/lib/ports";
 import { type DecodedPacket, decode, encode } from "dns-packet";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { exec, tryExec } from "../cli/host/exec";
 import { installPackages } from "../cli/host/packages";
+import { execAsRoot } from "../cli/host/root";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
 import { until } from "./until";
@@ -12,7 +14,8 @@ const app = { id: "/bench-dns", cpus: 0.05, mem: 16, cmd: "exec sleep 1000" };
 const appName = "bench-dns.marathon.mesos";
 const moves = 20;
 
-const load = { perSecond: 10_000, seconds: 10, sockets: 8 };
+const load = { perSecond: 10_000, seconds: 4, rounds: 3, sockets: 8 };
+const p99TargetMs = 5;
 /** A slower response counts as lost. */
 const answerTimeoutMs = 1_000;
 
@@ -92,44 +95,90 @@ async function staleness(cluster: Cluster, server: string): Promise<Measured[]> 
   return [row("task started until its name resolves", found), row("task stopped until its name is removed", gone)];
 }
 
-/** Sends queries at a steady rate with dnsperf. */
-async function answerTimes(server: string, names: readonly string[]): Promise<Measured[]> {
+/** A server, and the names that it is queried for. */
+interface Target {
+  title: string;
+  port: number;
+  names: readonly string[];
+}
+
+/** The latency of each successful query, and how long sending all queries took. */
+interface Sample {
+  timesMs: number[];
+  seconds: number;
+}
+
+/**
+ * Runs dnsperf, which shares the host with the servers. It stays on one core, has priority there, wakes once a millisecond
+ * instead of for each query, and writes to memory. Otherwise its own delays would count as latency.
+ */
+const dnsperfScript = `
+  work=$(mktemp -d -p /dev/shm); trap 'rm -r "$work"' EXIT; cat >"$work/in"
+  echo 1000000 >/proc/$$/timerslack_ns
+  core=$(sed -n 's/^Cpus_allowed_list:.*[^0-9]//p' /proc/self/status)
+  taskset -c "$core" nice -n -20 dnsperf -v -d "$work/in" "$@" >"$work/out"
+  cat "$work/out"`;
+
+/** Sends queries at a steady rate from the network namespace of process `clientPid`. */
+async function sendLoad(clientPid: string, server: string, { port, names }: Target, seconds: number): Promise<Sample> {
+  const { perSecond, sockets } = load;
+  const input = Array.from({ length: perSecond * seconds }, (_, n) => `${names[n % names.length]} A\n`).join("");
+  const options = `-s ${server} -p ${port} -Q ${perSecond} -q ${perSecond} -c ${sockets} -t ${answerTimeoutMs / 1000}`;
+  const command = ["--target", clientPid, "--net", "sh", "-ec", dnsperfScript, "sh", ...options.split(" ")];
+  const printed = await execAsRoot("nsenter", command, { input, timeoutMs: 60_000 });
+  return {
+    timesMs: [...printed.matchAll(/^> NOERROR .* ([\d.]+)$/gm)].map(([, time]) => Number(time) * 1000),
+    seconds: Number(/Run time \(s\): +([\d.]+)/.exec(printed)?.[1]),
+  };
+}
+
+/** Measures BIND and mesos-dns under the same load, in turns, because the host's speed varies. */
+async function answerTimes({ outputs }: Cluster, server: string): Promise<Measured[]> {
   if (!(await tryExec("sh", ["-c", "command -v dnsperf"]))) await installPackages("dnsperf", ["dnsperf"], "only these");
-  const all = load.perSecond * load.seconds;
-  const input = Array.from({ length: all }, (_, n) => `${names[n % names.length]} A\n`).join("");
-  const options = [
-    "-s",
-    server,
-    "-Q",
-    load.perSecond,
-    "-q",
-    load.perSecond,
-    "-c",
-    load.sockets,
-    "-t",
-    answerTimeoutMs / 1000,
+  // The firewall lets only core machines query mesos-dns.
+  const client = outputs.machines.filter(({ role }) => role === "core").at(-1)?.instance ?? "";
+  const clientPid = (await exec("docker", ["inspect", "-f", "{{.State.Pid}}", client], { timeoutMs: 10_000 })).trim();
+  const { hostname } = new URL(outputs.endpoints.frontDoor ?? "");
+  const mesosNames = ["leader.mesos", "slave.mesos"];
+  const targets: Target[] = [
+    { title: "BIND", port: 53, names: [hostname, `marathon.${hostname}`] },
+    { title: "mesos-dns", port: mesosDnsPort, names: mesosNames },
+    { title: "mesos-dns through BIND", port: 53, names: mesosNames },
   ];
-  // Uses files, so that this process stays idle meanwhile.
-  const script = 'f=$(mktemp); cat >"$f"; dnsperf -v -d "$f" "$@" >"$f.out"; cat "$f.out"; rm "$f" "$f.out"';
-  const printed = await exec("sh", ["-ec", script, "sh", ...options.map(String)], { input, timeoutMs: 60_000 });
-  const times = [...printed.matchAll(/^> NOERROR .* ([\d.]+)$/gm)].map(([, time]) => Number(time) * 1000);
-  const seconds = Number(/Run time \(s\): +([\d.]+)/.exec(printed)?.[1]);
-  const slow = times.sort((a, b) => a - b)[Math.ceil(all * 0.99) - 1] ?? Number.NaN;
-  return [
-    { what: "load: queries per second", unit: "requests", drover: all / seconds },
-    { what: "load: p99 latency", unit: "ms", drover: slow, limit: 5 },
-    { what: "load: lost queries", unit: "requests", drover: all - times.length, limit: 0 },
-  ];
+  const runs = targets.map((target) => ({ target, samples: [] as Sample[] }));
+  // A warm-up, in which V8 compiles the hot code.
+  for (const target of targets) await sendLoad(clientPid, server, target, 1);
+  for (let round = 0; round < load.rounds; round++) {
+    for (const { target, samples } of runs) samples.push(await sendLoad(clientPid, server, target, load.seconds));
+  }
+  const results = runs.map(({ target, samples }) => ({ title: target.title, ...summarize(samples) }));
+  const [bind] = results;
+  const limit = Math.max(p99TargetMs, 2 * (bind?.p99Ms ?? 0));
+  return results.flatMap(({ title, perSecond, p99Ms, lost }, index): Measured[] => [
+    { what: `${title}: queries per second`, unit: "requests", drover: perSecond },
+    { what: `${title}: p99 latency`, unit: "ms", drover: p99Ms, ...(index > 0 && { limit }) },
+    { what: `${title}: lost queries`, unit: "requests", drover: lost, limit: 0 },
+  ]);
+}
+
+/** Lost queries count as the slowest. */
+function summarize(samples: readonly Sample[]) {
+  const sent = load.perSecond * load.seconds * samples.length;
+  const timesMs = samples.flatMap((sample) => sample.timesMs).sort((a, b) => a - b);
+  return {
+    perSecond: sent / samples.reduce((sum, { seconds }) => sum + seconds, 0),
+    p99Ms: timesMs[Math.ceil(sent * 0.99) - 1] ?? Number.NaN,
+    lost: sent - timesMs.length,
+  };
 }
 
 /** Measures DNS propagation and query latency on the running cluster `local`. */
 export function dns(): Promise<number> {
   return withCluster("local", async (cluster) => {
     const [server = ""] = cluster.outputs.dnsServers;
-    const { hostname } = new URL(cluster.outputs.endpoints.frontDoor ?? "");
     const rows = [
       // Runs first: removing an app reloads five proxies, which share their cores with BIND here.
-      ...(await answerTimes(server, ["leader.mesos", hostname, `marathon.${hostname}`, "slave.mesos"])),
+      ...(await answerTimes(cluster, server)),
       ...(await staleness(cluster, server)),
     ];
     process.stdout.write(`\n${computer()}\n\n${renderTable(rows)}`);
