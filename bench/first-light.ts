@@ -10,6 +10,7 @@ import { computer } from "./computer";
 import { totalMb } from "./memory";
 import { type StateResource, writePlainInputs } from "./plain-inputs";
 import { type Measured, missesTarget, renderTable } from "./table";
+import { seconds } from "./timing";
 
 const stack = "local";
 
@@ -26,11 +27,9 @@ const limits = {
 /** Timeout of one measured command. */
 const commandTimeoutMs = 10 * 60_000;
 
-async function seconds(what: string, work: () => Promise<unknown>): Promise<number> {
+function timed(what: string, work: () => Promise<unknown>): Promise<number> {
   say(`bench: ${what}`);
-  const started = performance.now();
-  await work();
-  return (performance.now() - started) / 1000;
+  return seconds(work);
 }
 
 const npm = (...args: string[]) =>
@@ -43,8 +42,8 @@ const plain = (command: string, folder: string) =>
 async function measureDrover(folder: string) {
   const config = readFileSync(configFile(stack), "utf8");
   try {
-    const ready = await seconds("up, images built", () => npm("up"));
-    const unchangedUp = await seconds("up, no changes", pulumiUp);
+    const ready = await timed("up, images built", () => npm("up"));
+    const unchangedUp = await timed("up, no changes", pulumiUp);
     const memory = await totalMb(stack);
     const exported = await pulumi(["stack", "export", "--show-secrets", "-s", stack]);
     const { deployment } = JSON.parse(exported) as { deployment: { resources: StateResource[] } };
@@ -52,16 +51,16 @@ async function measureDrover(folder: string) {
     await writePlainInputs(folder, deployment.resources, values);
     const slaves = values.machines.filter(({ role }) => role === "slave").length;
     await pulumi(["config", "set", "slaves", String(slaves + 1), "-s", stack]);
-    const scaleOut = await seconds("add a slave", pulumiUp);
+    const scaleOut = await timed("add a slave", pulumiUp);
     await pulumi(["config", "set", "slaves", String(slaves), "-s", stack]);
-    const scaleIn = await seconds("remove a slave", pulumiUp);
+    const scaleIn = await timed("remove a slave", pulumiUp);
     return {
       ready,
       unchangedUp,
       memory,
       scaleOut,
       scaleIn,
-      down: await seconds("down", () => npm("down", "--", "--yes")),
+      down: await timed("down", () => npm("down", "--", "--yes")),
     };
   } finally {
     await npm("down", "--", "--yes");
@@ -72,9 +71,9 @@ async function measureDrover(folder: string) {
 /** Measures the same cluster created by a shell script. */
 async function measurePlain(folder: string) {
   try {
-    const ready = await seconds("plain script: up", () => plain("up", folder));
+    const ready = await timed("plain script: up", () => plain("up", folder));
     const memory = await totalMb(stack);
-    return { ready, memory, down: await seconds("plain script: down", () => plain("down", folder)) };
+    return { ready, memory, down: await timed("plain script: down", () => plain("down", folder)) };
   } catch (error) {
     await plain("down", folder).catch(() => {});
     throw error;
@@ -95,7 +94,7 @@ export async function firstLight(): Promise<number> {
       `${stack} is running, but this benchmark creates and deletes it: run \`drover down ${stack}\` first`,
     );
   }
-  const setUpAgain = await seconds("set-up, no changes", () => npm("setup"));
+  const setUpAgain = await timed("set-up, no changes", () => npm("setup"));
   const folder = mkdtempSync(join(tmpdir(), "drover-bench-"));
   try {
     const drover = await measureDrover(folder);

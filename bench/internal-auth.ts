@@ -7,6 +7,7 @@ import { run, succeeded } from "../test/cluster/support/cli";
 import { demoNginxFile } from "../test/cluster/support/local";
 import { startMs } from "./app-start";
 import { computer } from "./computer";
+import { median } from "./timing";
 
 /** Two environments, because `internalAuth` cannot be switched on an existing cluster. */
 const stacks = { off: "secure-off", on: "secure" };
@@ -42,7 +43,6 @@ const figures: Record<string, (cluster: Cluster, round: number) => Promise<numbe
 };
 
 const sorted = (values: readonly number[]) => [...values].sort((a, b) => a - b);
-const median = (values: readonly number[]) => sorted(values)[Math.floor(values.length / 2)] ?? Number.NaN;
 
 /** Alternates between the clusters, so that background load affects both equally. */
 async function compare(off: Cluster, on: Cluster): Promise<string[][]> {

@@ -1,6 +1,7 @@
 import { appStart } from "./app-start";
 import { backup } from "./backup";
 import { coldStart } from "./cold-start";
+import { compare } from "./compare/main";
 import { consolePages } from "./console";
 import { dns } from "./dns";
 import { electedMaster } from "./elected-master";
@@ -52,10 +53,13 @@ const benches: Record<string, () => Promise<number>> = {
 };
 
 async function main(names: readonly string[]): Promise<number> {
+  if (names[0] === "compare") return compare(names.slice(1));
   const unknown = names.filter((name) => !benches[name]);
   if (names.length === 0 || unknown.length > 0) {
     const problem = unknown.length > 0 ? `unknown benchmark ${unknown.join(", ")}` : "name a benchmark";
-    throw new Error(`${problem}: drover bench <one or more of ${Object.keys(benches).join(", ")}>`);
+    throw new Error(
+      `${problem}: drover bench <one or more of ${Object.keys(benches).join(", ")}>\nTo compare two commits: drover bench compare [<baseline> [<candidate>]]`,
+    );
   }
   let code = 0;
   for (const name of names) code = Math.max(code, (await benches[name]?.()) ?? 0);

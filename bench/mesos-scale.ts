@@ -11,6 +11,7 @@ import { computer } from "./computer";
 import { ports, SimulatedAgent, scalar } from "./mesos-agents/simulated-agent";
 import { residentMb } from "./resident";
 import { type Measured, missesTarget, renderTable } from "./table";
+import { seconds } from "./timing";
 
 const TASKS_PER_AGENT = 20;
 const SIZES = [100, 1000];
@@ -113,12 +114,6 @@ class Load {
     );
     this.framework.launch(offer, ...tasks).catch(() => this.handled.delete(offer.agent_id.value));
   }
-}
-
-async function seconds(work: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now();
-  await work();
-  return (performance.now() - startMs) / 1000;
 }
 
 /** The median of several samples, so that one garbage collection does not dominate. */

@@ -9,6 +9,7 @@ import { say } from "../cli/terminal/progress";
 import { computer } from "./computer";
 import { type StateResource, writePlainInputs } from "./plain-inputs";
 import { type Measured, missesTarget, renderTable } from "./table";
+import { median, seconds } from "./timing";
 
 const stack = "local";
 const timeoutMs = 10 * 60_000;
@@ -20,14 +21,6 @@ type Work = () => Promise<unknown>;
 type Pair = [drover: number, baseline: number];
 
 const drover = (...args: string[]) => exec(join(root, "drover"), args, { cwd: root, timeoutMs });
-
-async function seconds(work: Work): Promise<number> {
-  const started = performance.now();
-  await work();
-  return (performance.now() - started) / 1000;
-}
-
-const median = (values: number[]) => values.sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 
 /** The medians of two commands. They alternate, so that a change of the host's load affects both. */
 async function compare(what: string, runs: number, ours: Work, baseline: Work): Promise<Pair> {

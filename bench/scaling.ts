@@ -4,15 +4,14 @@ import { slaveName } from "../stacks/addresses";
 import { startMs } from "./app-start";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
+import { seconds } from "./timing";
 
 const stack = "local";
 
 /** Sets the number of slaves and runs the update. @returns its duration in seconds */
 async function scaleTo(slaves: number): Promise<number> {
   await pulumi(["config", "set", "slaves", String(slaves), "-s", stack]);
-  const started = performance.now();
-  await pulumi(["up", "--yes", "--skip-preview", "-s", stack], { timeoutMs: 600_000 });
-  return (performance.now() - started) / 1000;
+  return seconds(() => pulumi(["up", "--yes", "--skip-preview", "-s", stack], { timeoutMs: 600_000 }));
 }
 
 /** Measures adding and removing slaves on the running cluster `local`, and restores its size. */

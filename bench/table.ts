@@ -30,7 +30,10 @@ export function renderTable(rows: readonly Measured[]): string {
     row.plain === undefined ? "" : (row.drover / row.plain).toFixed(2),
     row.limit === undefined ? "" : `${missesTarget(row) ? "MISSED" : "met"}, ${number(row.limit, row.unit)}`,
   ]);
-  const head = ["", "drover", "plain script", "ratio", "target"];
+  return markdownTable(["", "drover", "plain script", "ratio", "target"], cells);
+}
+
+export function markdownTable(head: readonly string[], cells: readonly (readonly string[])[]): string {
   const widths = head.map((title, column) => Math.max(title.length, ...cells.map((row) => row[column]?.length ?? 0)));
   const line = (row: readonly string[]) => `| ${row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(" | ")} |\n`;
   return [line(head), line(widths.map((width) => "-".repeat(width))), ...cells.map(line)].join("");

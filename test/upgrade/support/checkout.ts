@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import { cp, mkdir, mkdtemp, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { exec } from "../../../cli/host/exec";
+import { exec, tryExec } from "../../../cli/host/exec";
 import { cacheDir, root } from "../../../cli/host/paths";
 
 const minuteMs = 60_000;
@@ -16,9 +16,16 @@ const inherited = /^(PULUMI_|npm_config_(local_)?prefix$|DROVER_(STATE_DIR|ENV)$
 /** What `git pull` leaves as it is, in addition to the user's own files. */
 const ignoredByGit = ["node_modules", ".drover"];
 
+/** What npm and Drover keep in node_modules besides packages. Every other hidden entry is a tool's cache. */
+const installRecords = [".bin", ".package-lock.json", ".drover-lock"];
+
+/** Marks the processes that a checkout starts, and their descendants. Its value is the checkout's folder. */
+const checkoutVariable = "DROVER_TEST_CHECKOUT";
+
 /** A folder with one version of Drover and its state, operated through its npm scripts like a user's. */
 export class Checkout {
   private readonly userFiles = new Set<string>();
+  private isStopped = false;
 
   private constructor(readonly folder: string) {}
 
@@ -47,6 +54,24 @@ export class Checkout {
     await mkdir(checkout.path(".drover"), { mode: 0o700 });
     await writeFile(checkout.path(".drover", "passphrase"), passphrase, { mode: 0o600 });
     return checkout;
+  }
+
+  /** A git clone of any commit in a new temporary folder, as a new user has it after `npm ci`. */
+  static async fresh(commit: string): Promise<Checkout> {
+    const checkout = new Checkout(await mkdtemp(join(tmpdir(), "drover-checkout-")));
+    try {
+      await checkout.run("git", ["clone", "--quiet", "--shared", "--no-checkout", root, "."]);
+      await checkout.run("git", ["checkout", "--quiet", "--detach", commit]);
+      await checkout.copyNodeModules(root);
+      for (const name of await readdir(checkout.path("node_modules"))) {
+        const isCache = name.startsWith(".") && !installRecords.includes(name);
+        if (isCache) await rm(checkout.path("node_modules", name), { recursive: true });
+      }
+      return checkout;
+    } catch (error) {
+      await rm(checkout.folder, { recursive: true, force: true });
+      throw error;
+    }
   }
 
   path(...parts: string[]): string {
@@ -114,13 +139,38 @@ export class Checkout {
     return this.run("sh", ["-c", 'eval "$(npm run -s env)" && exec pulumi --non-interactive "$@"', "sh", ...args]);
   }
 
-  run(command: string, args: readonly string[], { showsProgress = false }: RunOptions = {}): Promise<string> {
+  async run(command: string, args: readonly string[], { showsProgress = false }: RunOptions = {}): Promise<string> {
+    if (this.isStopped) throw new Error(`${command} was not started, because the checkout is stopped`);
     const unset = Object.keys(process.env).flatMap((name) => (inherited.test(name) ? ["-u", name] : []));
     return exec("env", [...unset, command, ...args], {
       cwd: this.folder,
+      env: { [checkoutVariable]: this.folder },
       timeoutMs: 60 * minuteMs,
       onLine: (line) => showsProgress && process.stderr.write(`${basename(this.folder)}: ${line}\n`),
     });
+  }
+
+  /** Kills the running commands with all their descendants, and rejects further commands. */
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    // A process may start another before it is killed.
+    for (let pids = await this.processes(); pids.length > 0; pids = await this.processes()) {
+      await tryExec("sh", ["-c", `kill -KILL ${pids.join(" ")}`]);
+    }
+  }
+
+  private async processes(): Promise<string[]> {
+    const pids: string[] = [];
+    for (const pid of (await readdir("/proc")).filter((name) => /^\d+$/.test(name))) {
+      const variables = await readFile(`/proc/${pid}/environ`, "utf8").catch(() => "");
+      if (variables.split("\0").includes(`${checkoutVariable}=${this.folder}`)) pids.push(pid);
+    }
+    return pids;
+  }
+
+  /** Removes every cluster that was created from this checkout. */
+  removeClusters(): Promise<void> {
+    return removeDockerObjects("drover.stack", `drover.clone=${this.path(".drover")}`);
   }
 
   /** Deletes the folder and the image stores that were created for it. */
@@ -131,6 +181,23 @@ export class Checkout {
     if (stores.length > 0) await exec("docker", ["volume", "rm", ...stores], { timeoutMs: 5 * minuteMs });
     await rm(this.folder, { recursive: true, force: true });
   }
+}
+
+/** Removes the objects that have all these labels. It needs no state, so it also works after a failed update. */
+export async function removeDockerObjects(...labels: string[]): Promise<void> {
+  const docker = (...args: string[]) => exec("docker", args, { timeoutMs: 10 * minuteMs });
+  const removeAll = async (kind: string, ...command: string[]) => {
+    const list = [kind, "ls", "--quiet", ...(kind === "container" ? ["--all"] : [])];
+    const ids = (await docker(...list, ...labels.map((label) => `--filter=label=${label}`)))
+      .split("\n")
+      .filter(Boolean);
+    if (ids.length > 0) await docker(kind, ...command, ...ids);
+  };
+  // A clean shutdown detaches the loop devices of block volumes.
+  await removeAll("container", "stop", "--time", "60");
+  await removeAll("container", "rm", "--force", "--volumes");
+  await removeAll("volume", "rm");
+  await removeAll("network", "rm");
 }
 
 interface RunOptions {

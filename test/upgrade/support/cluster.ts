@@ -1,9 +1,8 @@
 import { stringify } from "yaml";
-import { exec } from "../../../cli/host/exec";
 import type { Outputs } from "../../../cli/pulumi/stack";
 import { docker, dockerObjectsOf } from "../../cluster/support/engine";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";
-import { Checkout } from "./checkout";
+import { Checkout, removeDockerObjects } from "./checkout";
 import type { Release } from "./releases";
 
 /** The environment of the upgrade tests. It exists only in their temporary checkouts. */
@@ -83,16 +82,7 @@ export class UpgradeCluster {
 
   /** Removes the cluster and the checkout without Drover's help, so that it works after a failed upgrade too. */
   async remove(): Promise<void> {
-    const objects = await dockerObjectsOf(stack);
-    const removeAll = async (kind: string, ...command: string[]) => {
-      const names = objects.filter((line) => line.startsWith(`${kind} `)).map((line) => line.slice(kind.length + 1));
-      if (names.length > 0) await exec("docker", [...command, ...names], { timeoutMs: 600_000 });
-    };
-    // A clean shutdown detaches the loop devices of block volumes.
-    await removeAll("container", "stop", "--time", "60");
-    await removeAll("container", "rm", "--force", "--volumes");
-    await removeAll("volume", "volume", "rm");
-    await removeAll("network", "network", "rm");
+    await removeDockerObjects(`drover.stack=${stack}`);
     await this.checkout.remove();
   }
 }
