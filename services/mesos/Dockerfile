@@ -11,24 +11,33 @@
 # libexec/mesos-docker.
 
 # Programs that are built on Debian 13 would need a newer glibc than Debian 12 slaves have.
-FROM debian:bookworm-slim AS build
+FROM debian:bookworm-slim AS packages
 
+# libarchive-dev depends on libxml2 and ICU, which are large and serve formats that the fetcher does not link.
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends \
-      binutils g++ libacl1-dev libarchive-dev libbz2-dev libcurl4-gnutls-dev liblzma-dev libprotobuf-dev libsasl2-modules \
-      libssl-dev nlohmann-json3-dev protobuf-compiler \
- && apt-get clean && rm -rf /var/lib/apt/lists/*
-WORKDIR /build
-COPY libmesos.so build.sh ./
-COPY library library
-COPY launchers launchers
-RUN ./build.sh libmesos.so /usr/local/lib/mesos
-COPY executors executors
-RUN executors/build.sh /usr/local/lib/mesos/libexec
-COPY NOTICE /usr/local/lib/mesos/
-RUN cp /usr/share/common-licenses/Apache-2.0 /usr/local/lib/mesos/LICENSE
-COPY copy-licenses.sh ./
-RUN ./copy-licenses.sh /usr/local/lib/mesos /credits
+      binutils g++ libacl1-dev libbz2-dev libcurl4-gnutls-dev liblzma-dev libprotobuf-dev libsasl2-modules \
+      libssl-dev nlohmann-json3-dev protobuf-compiler zlib1g-dev \
+ && cd /tmp && apt-get download -qq libarchive-dev && dpkg --install --force-depends libarchive-dev_*.deb \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* libarchive-dev_*.deb
+COPY library /build/library
+COPY launchers /build/launchers
+COPY executors /build/executors
+COPY prepare-compiler.sh /build/
+RUN /build/prepare-compiler.sh /compiler
+
+# Docker caches this stage by the content that it copies, so new packages repeat it only if they change the compiler or
+# an included header. The next stage always links the current libraries.
+FROM scratch AS objects
+COPY --from=packages /compiler /
+RUN ["/usr/bin/xargs", "--arg-file=/units/arguments", "--max-lines=1", "--max-procs=2", "/usr/bin/g++"]
+
+FROM packages AS build
+COPY --from=objects /objects /build/objects
+COPY libmesos.so link.sh copy-licenses.sh NOTICE /build/
+RUN cd /build && ./link.sh libmesos.so objects /usr/local/lib/mesos \
+ && cp NOTICE /usr/local/lib/mesos/ && cp /usr/share/common-licenses/Apache-2.0 /usr/local/lib/mesos/LICENSE \
+ && ./copy-licenses.sh /usr/local/lib/mesos /credits
 
 FROM debian:trixie-slim
 

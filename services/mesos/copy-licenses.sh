@@ -4,7 +4,7 @@
 set -euo pipefail
 
 bundled=$(find "$1" -type f -name 'lib*.so*' ! -name libmesos.so ! -name libshim.so -printf '*/%f\n')
-linked=$(grep -o 'lib[a-z0-9-]*\.a\b' "$(dirname "$0")/executors/build.sh" | sed 's#^#*/#')
+linked=$(grep -o 'lib[a-z0-9-]*\.a\b' "$(dirname "$0")/link.sh" | sed 's#^#*/#')
 . /etc/os-release
 set -f
 packages=$(dpkg-query --search $bundled $linked '*/libstdc++.a' '*/nlohmann/json.hpp' | cut -d: -f1 | sort -u)

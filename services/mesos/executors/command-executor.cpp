@@ -6,7 +6,7 @@
 #include "single-task.hpp"
 #include "text.hpp"
 
-int main() {
+extern "C" int commandExecutorMain() {
   runSingleTask([](const mesos::Task& task) -> std::unique_ptr<Runnable> {
     const std::string sandbox = variable("MESOS_SANDBOX", ".");
     Child child;

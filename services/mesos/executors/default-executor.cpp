@@ -23,7 +23,7 @@ static mesos::Network dockerNetworkOf(const mesos::ExecutorInfo& executor) {
   return {};
 }
 
-int main(int argc, char** argv) {
+extern "C" int defaultExecutorMain(int argc, char** argv) {
   const Flags flags = readFlags(argc, argv);
   if (flags.count("guard")) return guard(flag(flags, "guard")), 0;
   mallopt(M_ARENA_MAX, 1);

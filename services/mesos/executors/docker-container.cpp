@@ -11,7 +11,7 @@
 using namespace std::chrono_literals;
 
 /** How long to wait for remaining output after the container exits. */
-static constexpr auto OUTPUT_TIMEOUT = 5s;
+static constexpr auto DOCKER_OUTPUT_TIMEOUT = 5s;
 
 DockerContainer::DockerContainer(const mesos::Task& task, DockerSettings settings, SandboxLog& output,
                                  SandboxLog& errors)
@@ -132,7 +132,7 @@ ExitResult DockerContainer::wait() {
     if (response.status() == 404) return {false, "The container was removed"};
     if (response.status() == 200) {
       int status = int(Json(response.body).number("/StatusCode", -1));
-      copying.wait_for(OUTPUT_TIMEOUT);
+      copying.wait_for(DOCKER_OUTPUT_TIMEOUT);
       const Json container(engine.inspect(id).value_or(""));
       return {status == 0, settings.subject + " exited with status " + std::to_string(status),
               container.flag("/State/OOMKilled"), memoryDiagnosis(container, status)};

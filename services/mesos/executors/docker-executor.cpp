@@ -5,7 +5,7 @@
 #include "single-task.hpp"
 #include "text.hpp"
 
-int main(int argc, char** argv) {
+extern "C" int dockerExecutorMain(int argc, char** argv) {
   // This process inherits the task's variables, and a PATH meant for the image may not include the Docker CLI.
   setenv("PATH", (variable("PATH") + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin").c_str(), 1);
   const Flags flags = readFlags(argc, argv);

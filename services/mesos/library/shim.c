@@ -1,4 +1,4 @@
-/* Replaces the Ubuntu 16.04 libraries that libmesos.so links to and newer systems lack. build.sh installs it under each
+/* Replaces the Ubuntu 16.04 libraries that libmesos.so links to and newer systems lack. link.sh installs it under each
    of their names, with the symbol versions in shim.map. Missing functions are resolved lazily, so calling one would abort
    with "undefined symbol". None is called: OpenSSL serves libprocess TLS and --jwt_secret_key, which the launchers reject;
    Subversion serves registry diffs, which the master never writes; Python serves the library's scheduler module. */
