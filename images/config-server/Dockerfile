@@ -14,9 +14,12 @@
 #   health   GET /_health: 200
 FROM debian:trixie-slim
 
+# git depends on Perl and its manual, which none of the commands in serve-config need.
 RUN apt-get update -qq \
- && apt-get install -y -qq --no-install-recommends ca-certificates git nginx-light \
- && apt-get clean && rm -rf /var/lib/apt/lists/* \
+ && apt-get install -y -qq --no-install-recommends ca-certificates libcurl3t64-gnutls libexpat1 nginx-light \
+ && cd /tmp && apt-get download -qq git && dpkg --install --force-depends git_*.deb \
+ && ! ldd /usr/bin/git /usr/lib/git-core/git-remote-http | grep "not found" \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* git_*.deb \
  && install -d -o www-data -g www-data /config /srv /srv/releases /srv/nginx
 
 COPY serve-config answer-git /usr/local/bin/

@@ -3,7 +3,7 @@ FROM debian:trixie-slim
 COPY node /usr/local/bin/node
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends ca-certificates openssh-client restic \
- && rm -rf /var/lib/apt/lists/* \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* \
  && install -d -m 0700 -o nobody /var/lib/drover-backup
 COPY sftp.conf /etc/ssh/ssh_config.d/
 COPY backup.cjs /usr/local/lib/drover/backup.cjs
