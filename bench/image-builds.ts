@@ -6,16 +6,19 @@ import { forgetImages } from "./cold-start";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
 
-const baseline = "f103d6d";
+const baseline = "b46b9ed6";
 const targetRatio = 0.6;
 
+/** Set-up without an environment would add PostGIS to the project. */
+const forLocal = ["--for", "local"];
+
 /** How long set-up takes to build the images of `local` and fill the image store. */
-async function buildSeconds(name: string, checkout: Checkout, args: readonly string[]): Promise<number> {
+async function buildSeconds(name: string, checkout: Checkout): Promise<number> {
   await forgetImages();
   await ensureBaseImage(say);
   say(`bench: building the images of ${name}`);
   const started = performance.now();
-  await checkout.npm("setup", args, { showsProgress: true });
+  await checkout.npm("setup", forLocal, { showsProgress: true });
   return (performance.now() - started) / 1000;
 }
 
@@ -29,9 +32,9 @@ export async function imageBuilds(): Promise<number> {
   try {
     await current.pull();
     // Set-up's other steps are not measured.
-    for (const checkout of [old, current]) await checkout.npm("setup");
-    const before = await buildSeconds(baseline, old, []);
-    const now = await buildSeconds("this checkout", current, ["--for", "local"]);
+    for (const checkout of [old, current]) await checkout.npm("setup", forLocal);
+    const before = await buildSeconds(baseline, old);
+    const now = await buildSeconds("this checkout", current);
     const rows: Measured[] = [
       { what: "image builds, cold", unit: "s", drover: now },
       { what: `  ${baseline}`, unit: "s", drover: before },

@@ -4,6 +4,7 @@ import { readDefinitionFile } from "@drover/lib/definitions/read-file";
 import { nameOf, type Workload, workloadsIn } from "@drover/lib/definitions/workloads";
 import type { Command } from "commander";
 import { assertValid, awaitPlan, sendPlan } from "../apps/deploy-plan";
+import { provideExamples } from "../apps/example-images";
 import { planDeployment, renderPlan, summarizeStep } from "../apps/plan";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
@@ -56,6 +57,10 @@ function deploy(paths: string[], { environment, timeout, dryRun, strict = false 
       assertValid(plan);
       process.stdout.write(renderPlan(plan));
     } else {
+      await provideExamples(
+        environment,
+        workloads.map(({ value }) => value),
+      );
       await sendPlan(cluster, plan, timeout);
       for (const step of plan.steps) say(summarizeStep(step));
     }

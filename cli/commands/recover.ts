@@ -1,6 +1,7 @@
 import { type Command, Option } from "commander";
 import { reachableFirst } from "../../operations/backup/access";
 import { readClusterId } from "../../operations/backup/definitions";
+import { recordExamplesOf } from "../apps/example-images";
 import { addRepositoryOptions, openBackupAt, type RepositoryOptions } from "../backup/repository";
 import { coreTargets } from "../cluster/ssh-targets";
 import { examples, exitCodes, exitsWith } from "../command-line";
@@ -60,6 +61,7 @@ async function recover(location: string, name: string | undefined, options: Reco
   try {
     const clusterId = await readClusterId(await reachableFirst(coreTargets(stack, outputsIn(state))));
     if (clusterId !== manifest.cluster) throw new Error("the running cluster is not the one in the backup");
+    await recordExamplesOf(stack);
   } catch (error) {
     process.stderr.write(
       `The state is recovered, but the cluster check failed: ${(error as Error).message}\nCheck with: drover status ${stack}\n`,

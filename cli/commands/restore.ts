@@ -4,6 +4,7 @@ import { applyPlan } from "../../operations/restore/apply";
 import { isChange } from "../../operations/restore/definitions";
 import { exceeds, lossesOf, type Plan, planRestore } from "../../operations/restore/plan";
 import type { Selection } from "../../operations/restore/selection";
+import { provideExamples } from "../apps/example-images";
 import { addRepositoryOptions, openBackupAt } from "../backup/repository";
 import { environmentArgument, examples, exitCodes, timeoutOption } from "../command-line";
 import { withStackLock } from "../pulumi/lock";
@@ -126,6 +127,10 @@ async function restore(location: string | undefined, stack: string, options: Res
       progress("verifying the backup");
       await backup.verify(archives);
     }
+    await provideExamples(
+      stack,
+      [...plan.services, ...plan.jobs].map(({ wanted }) => wanted),
+    );
     // The prompt and the verification can take long, and the permission covers only what was shown.
     const current = await planRestore(source, target, selection);
     if (exceeds(current, plan)) {

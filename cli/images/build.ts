@@ -96,6 +96,6 @@ export async function buildImages(specs: readonly ImageSpec[], note: Note): Prom
     throw error;
   };
   // A build uses one core at most, and often waits for the network or the disk.
-  await Promise.all(Array.from({ length: availableParallelism() + 2 }, () => work().catch(stopOnError)));
+  await Promise.all(Array.from({ length: availableParallelism() + 1 }, () => work().catch(stopOnError)));
   return references;
 }

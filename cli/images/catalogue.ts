@@ -22,6 +22,8 @@ export interface ImageSpec {
   tag?: string;
   /** Whether it is in the image store that machines on Docker start with. */
   stored: boolean;
+  /** An example that is built and stored only after the project has requested it. */
+  onDemand?: boolean;
 }
 
 /** An image of the package's own. */
@@ -46,8 +48,14 @@ export const catalogue: readonly ImageSpec[] = [
   ...imageNames.map(serviceImage),
   ...optionalImageNames.map((name) => ({ ...serviceImage(name), stored: false })),
   { ...own("apps", "demo-nginx"), tag: "nginx:latest" },
-  { ...own("apps", "postgis"), tag: "postgis:15-3.3" },
+  { ...own("apps", "postgis"), tag: "postgis:15-3.3", onDemand: true },
 ];
+
+/** The on-demand examples whose tag these definitions use. */
+export function examplesUsedIn(definitions: unknown): ImageSpec[] {
+  const text = JSON.stringify(definitions);
+  return catalogue.filter(({ onDemand, tag }) => onDemand && text.includes(JSON.stringify(tag)));
+}
 
 /** Adds Node.js to the context of a Dockerfile that copies it and has none of its own. */
 function withNode(spec: ImageSpec): ImageSpec {

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { poll } from "@drover/lib/poll";
 import { docker } from "@drover/lib/test/image";
 import { expect, it, onTestFinished } from "vitest";
 import { buildImages } from "./build";
@@ -34,7 +35,16 @@ it("fills a store once for concurrent callers, and derives the next store from i
   await Promise.all([1, 2].map(() => ensureStore(machine, first, (text) => notes.push(text))));
   expect(notes.filter((text) => text.startsWith("filling"))).toHaveLength(1);
 
-  await ensureStore(machine, second, () => {});
+  // The added image reaches the host only after the store has started to fill.
+  const hidden = `${added.reference}-hidden`;
+  await docker("tag", added.reference, hidden);
+  await docker("rmi", added.reference);
+  const isFilling = () => docker("exec", `${storeName(second)}-filler`, "docker", "version").catch(() => undefined);
+  const builds = poll(isFilling, { timeoutMs: 120_000, intervalMs: 200 }).then(async () => {
+    await docker("tag", hidden, added.reference);
+    await docker("rmi", hidden);
+  });
+  await ensureStore(machine, second, () => {}, builds);
   // The second column counts hard links.
   expect(await files(second)).toBe("added 1\nkept 2");
   expect(await files(first)).toBe("kept 2\nremoved 1");

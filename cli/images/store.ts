@@ -91,25 +91,45 @@ async function startDaemon(container: string, volume: string, machineImage: stri
   throw new Error(`the dockerd that fills the image store did not start within ${daemonTimeoutSeconds} s:\n${log}`);
 }
 
+async function load(container: string, references: readonly string[]): Promise<void> {
+  if (references.length === 0) return;
+  const command = `docker save ${references.map(shellWord).join(" ")} | docker exec -i ${container} docker load -q`;
+  await exec("bash", ["-o", "pipefail", "-c", command], { timeoutMs: 600_000 });
+}
+
 /** Loads the missing images into the container's engine, and removes all others. */
-async function synchronize(container: string, images: readonly StoredImage[]): Promise<void> {
+async function synchronize(
+  container: string,
+  images: readonly StoredImage[],
+  builds?: Promise<unknown>,
+): Promise<void> {
   const inner = (...args: string[]) => docker("exec", container, "docker", ...args);
-  const present = words(await inner("image", "ls", "--format", "{{.Repository}}:{{.Tag}}"));
+  const list = ["image", "ls", "--format", "{{.Repository}}:{{.Tag}}"];
+  const [present, built] = [words(await inner(...list)), words(await docker(...list))];
   const missing = images.map(({ reference }) => reference).filter((reference) => !present.includes(reference));
-  if (missing.length > 0) {
-    const load = `docker save ${missing.map(shellWord).join(" ")} | docker exec -i ${container} docker load -q`;
-    await exec("bash", ["-o", "pipefail", "-c", load], { timeoutMs: 600_000 });
-  }
+  await load(
+    container,
+    missing.filter((reference) => built.includes(reference)),
+  );
+  await builds;
+  await load(
+    container,
+    missing.filter((reference) => !built.includes(reference)),
+  );
   for (const { reference, tag } of images) if (tag) await inner("tag", reference, tag);
   const outdated = present.filter((name) => !images.some(({ reference, tag }) => name === reference || name === tag));
   if (outdated.length > 0) await inner("image", "rm", ...outdated);
 }
 
-/** Creates the store for these images unless it exists. Only images that no other store has are copied. */
+/**
+ * Creates the store for these images unless it exists. Only images that no other store has are copied.
+ * @param builds resolves when the host has all images; those that it already has are copied meanwhile
+ */
 export function ensureStore(
   machineImage: string,
   images: readonly StoredImage[],
   note: (text: string) => void,
+  builds?: Promise<unknown>,
 ): Promise<void> {
   const volume = storeName(images);
   const filler = `${volume}-filler`;
@@ -132,7 +152,7 @@ export function ensureStore(
     try {
       await seedFromSimilar(volume, machineImage, references);
       await startDaemon(filler, volume, machineImage);
-      await synchronize(filler, images);
+      await synchronize(filler, images, builds);
       await docker("stop", "-t", "30", filler);
       await docker(...inStore(volume, machineImage, "touch", marker));
     } catch (error) {

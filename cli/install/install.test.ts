@@ -34,6 +34,7 @@ vi.mock("../apps/push", () => ({
     return imageOf(basename(folder));
   },
 }));
+vi.mock("../apps/example-images", () => ({ provideExamples: async () => {} }));
 vi.mock("./has-cluster", () => ({ hasCluster: async () => true }));
 vi.mock("../setup", () => ({ setUpPulumi: async () => {} }));
 vi.mock("../pulumi/stack", async (original) => ({ ...(await original<object>()), stackExists: async () => true }));

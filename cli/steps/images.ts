@@ -11,7 +11,7 @@ import { dockerInfo } from "../host/docker-info";
 import { readIfExists } from "../host/files";
 import { cacheDir, imagesFile, root, stateDir } from "../host/paths";
 import { buildImages, hasImages } from "../images/build";
-import { appImage, catalogue, type ImageSpec } from "../images/catalogue";
+import { appImage, catalogue, examplesUsedIn, type ImageSpec, mesos } from "../images/catalogue";
 import { keptImageDays, removeOldImages } from "../images/old-images";
 import { isPatchLevelProposed } from "../images/patch-level";
 import { referencesOf } from "../images/references";
@@ -25,16 +25,32 @@ export const storeStamp = join(stateDir, "image-store");
 /** Whether machines are containers on this host. Without an environment, everything is set up. */
 const runsMachines = (environment?: Environment) => !environment || cloudFacts(environment).isSingleHost === true;
 
+const readRecorded = () => JSON.parse(readIfExists(imagesFile) ?? "{}") as Partial<LocalSetUp>;
+
+/** Whether the project's slaves on Docker get this example at every update. */
+export const isRecorded = ({ name }: ImageSpec): boolean => readRecorded().images?.[name] !== undefined;
+
 /**
- * The catalogue's images that an environment uses. On Docker that includes the whole image store, because apps that are
+ * The catalogue without the on-demand examples that the project has never needed. An example stays once it is recorded,
+ * because Drover does not know all apps and jobs of the project's clusters.
+ */
+export function projectImages(environment?: Environment, requested: readonly ImageSpec[] = []): ImageSpec[] {
+  if (!environment) return [...catalogue];
+  const hasApps = runsMachines(environment) && Object.keys(environment.apps).length > 0;
+  const needed = [...requested, ...(hasApps ? examplesUsedIn(declaredApps(environment)) : [])];
+  return catalogue.filter((spec) => !spec.onDemand || needed.includes(spec) || isRecorded(spec));
+}
+
+/**
+ * The project's images that an environment uses. On Docker that includes the whole image store, because apps that are
  * deployed later rely on it.
  */
-export function imagesUsedBy(environment?: Environment): ImageSpec[] {
-  if (!environment) return [...catalogue];
+export function imagesUsedBy(environment?: Environment, specs = projectImages(environment)): ImageSpec[] {
+  if (!environment) return specs;
   const used: readonly string[] = imageNamesOf(environment).filter((name) => !environment.images[name]);
   const isAlwaysBuilt = (name: string) =>
     runsMachines(environment) && !optionalImageNames.some((each) => each === name);
-  return catalogue.filter(({ name }) => used.includes(name) || isAlwaysBuilt(name));
+  return specs.filter(({ name }) => used.includes(name) || isAlwaysBuilt(name));
 }
 
 function appImagesOf(environment?: Environment): ImageSpec[] {
@@ -43,15 +59,16 @@ function appImagesOf(environment?: Environment): ImageSpec[] {
 }
 
 function storedImages(references: Readonly<Record<string, string>>): StoredImage[] {
-  return catalogue.filter(({ stored }) => stored).map(({ name, tag }) => ({ reference: references[name] ?? "", tag }));
+  return catalogue.flatMap(({ name, stored, tag }) => {
+    const reference = references[name];
+    return stored && reference ? [{ reference, tag }] : [];
+  });
 }
 
-const readRecorded = () => JSON.parse(readIfExists(imagesFile) ?? "{}") as Partial<LocalSetUp>;
-
 /** What the Pulumi program needs to know. Only machines on Docker make this query the engine. */
-async function describe(environment?: Environment): Promise<LocalSetUp> {
+async function describe(environment: Environment | undefined, specs: readonly ImageSpec[]): Promise<LocalSetUp> {
   const previous = readRecorded();
-  const images = await referencesOf(catalogue);
+  const images = await referencesOf(specs);
   const cgroupVersion = async () => ((await dockerInfo()).CgroupVersion === "2" ? 2 : 1);
   return {
     release: version,
@@ -98,14 +115,18 @@ export async function releaseUnusedStores(): Promise<void> {
 }
 
 /** Writes the image tags for a preview, without building anything. */
-export async function recordImages(environment: Environment): Promise<void> {
-  record(await describe(environment), []);
+export async function recordImages(environment: Environment, requested?: readonly ImageSpec[]): Promise<void> {
+  record(await describe(environment, projectImages(environment, requested)), []);
 }
 
-/** Builds the images of an environment and its apps, and the store that machines on Docker start with. */
-export async function imagesStep(environment?: Environment): Promise<Step> {
-  const setUp = await describe(environment);
-  const [services, apps] = [imagesUsedBy(environment), appImagesOf(environment)];
+/**
+ * Builds the images of an environment and its apps, and the store that machines on Docker start with.
+ * @param requested on-demand examples to add to the project
+ */
+export async function imagesStep(environment?: Environment, requested?: readonly ImageSpec[]): Promise<Step> {
+  const specs = projectImages(environment, requested);
+  const setUp = await describe(environment, specs);
+  const [services, apps] = [imagesUsedBy(environment, specs), appImagesOf(environment)];
   const references = [
     ...services.map(({ name }) => setUp.images[name] ?? ""),
     ...apps.map(({ name }) => setUp.appImages[name] ?? ""),
@@ -122,10 +143,14 @@ export async function imagesStep(environment?: Environment): Promise<Step> {
       return isReady;
     },
     async apply(note) {
-      await buildImages([...services, ...apps], note);
-      if (!runsMachines(environment)) return;
+      if (!runsMachines(environment)) return void (await buildImages([...services, ...apps], note));
+      // Mesos takes the longest, so the store gets the other images meanwhile. A failure is thrown where it is awaited.
+      const mesosBuild = buildImages([mesos], note);
+      mesosBuild.catch(() => {});
+      await buildImages([...services.filter((spec) => spec !== mesos), ...apps], note);
       await claimStore(setUp.store);
-      await ensureStore(setUp.images.machine ?? "", storedImages(setUp.images), note);
+      await ensureStore(setUp.images.machine ?? "", storedImages(setUp.images), note, mesosBuild);
+      await mesosBuild;
       writeAtomically(storeStamp, await storeIdentity());
       // A refused `drover patch` returns to the previous store.
       if (!isPatchLevelProposed()) await releaseOtherStores(setUp.store);

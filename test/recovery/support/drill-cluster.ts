@@ -59,6 +59,8 @@ export class DrillCluster {
     };
     const config = Object.fromEntries(Object.entries(settings).map(([key, value]) => [`drover:${key}`, value]));
     writeFileSync(configFile(stack), stringify({ config }));
+    // The workloads reach Marathon without `drover deploy`, which would build PostGIS.
+    await this.drover("setup");
     await this.drover("up", stack);
     const args = ["stack", "output", "--json", "--show-secrets", "-s", stack];
     const { stdout } = await succeeded(this.command(join(drillState, "bin", "pulumi"), args).ended);
