@@ -2,6 +2,7 @@ import { Agent } from "node:http";
 import { createConnection } from "node:net";
 import type { Duplex } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
+import { inspect } from "node:util";
 import { untilAborted, withDeadline } from "@drover/lib/poll";
 import type Docker from "dockerode";
 import { pauseAfterRejectionMs } from "../ssh/penalties";
@@ -165,7 +166,8 @@ function createAgent(address: Address, sshOpts: readonly string[]): Agent {
     address.kind === "unix"
       ? createConnection(address.path)
       : new SshConnection(sshArguments(address, sshOpts, SSH_CONNECT_SECONDS));
-  return Object.assign(agent, { createConnection: open });
+  // For every request, dockerode formats its options for a debug log, even a disabled one. That would include all sockets.
+  return Object.assign(agent, { createConnection: open, [inspect.custom]: () => "Agent" });
 }
 
 /**

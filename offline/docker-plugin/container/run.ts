@@ -4,7 +4,7 @@ import type Docker from "dockerode";
 import type { Container, ContainerInspectInfo } from "dockerode";
 import type { ContainerInputs } from "../schema/container";
 
-const POLL_MS = 250;
+const POLL_MS = 100;
 
 /** How many lines of a failed container's log go into the error. */
 const LOG_LINES = 20;
