@@ -15,7 +15,11 @@ export async function pluginScript(target: Target): Promise<string> {
     `${target.output}.cache`,
     writeCacheAfterMs,
   ].map((value) => JSON.stringify(value));
-  return `#!/usr/bin/env node\nrequire(${loader}).requireCached(${args.join(", ")});\n`;
+  // A plugin mostly waits. Optimizing its code would cost more CPU time than it saves.
+  return `#!/usr/bin/env node
+require("node:v8").setFlagsFromString("--no-opt");
+require(${loader}).requireCached(${args.join(", ")});
+`;
 }
 
 export async function writePluginScript(file: string, target: Target): Promise<void> {

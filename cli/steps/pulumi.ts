@@ -25,7 +25,7 @@ function sdkLauncher(module: string, shortcut = ""): string {
 }
 
 /** Drover's own policy pack has a quicker start. */
-const ownPack = `[ ! . -ef ${shellWord(join(packageRoot, "policy"))} ] || exec node main.cjs "$@"\n`;
+const ownPack = `[ ! . -ef ${shellWord(join(packageRoot, "policy"))} ] || exec node --no-opt --single-threaded-gc main.cjs "$@"\n`;
 
 /** The scripts that set-up writes, by path. */
 function scripts(): [string, string][] {

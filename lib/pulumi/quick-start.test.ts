@@ -1,6 +1,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, it } from "vitest";
+import { wantsDebugLog } from "./no-traces";
 import { replace } from "./patch";
 
 const tsx = ["--require", "tsx/cjs"];
@@ -16,6 +17,16 @@ it("loads the SDK's compiler and dependency resolver only on use, and keeps its 
     console.log(typeof require("typescript").transpile, typeof require("@npmcli/arborist").Arborist);
     console.log(String(log.debug).includes("DEBUG"));`;
   expect(run(program)).toBe("false\nfunction function\ntrue");
+});
+
+it.each([
+  [["up", "--yes", "--diff", "-s", "dev"], {}, false],
+  [["up", "--debug"], {}, true],
+  [["up", "-yd"], {}, true],
+  [["preview", "--event-log", "events.json"], {}, true],
+  [["up"], { PULUMI_OPTION_DEBUG: "true" }, true],
+])("sends debug messages only when Pulumi uses them: %j %j", (args, variables, expected) => {
+  expect(wantsDebugLog(args, variables)).toBe(expected);
 });
 
 it("leaves other versions of the SDK alone", () => {

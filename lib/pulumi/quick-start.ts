@@ -1,5 +1,4 @@
 import Module from "node:module";
-import { dirname } from "node:path";
 import { speedUpStructs } from "./fast-structs";
 import { cacheModules } from "./module-cache";
 import { disableTraces, disableUnusedDebugLog } from "./no-traces";
@@ -34,7 +33,7 @@ function cacheCompiledCode(): void {
   // From version 22 on, Node.js has a cache of its own, and another loader.
   if (!process.version.startsWith("v20.")) return void Reflect.get(Module, "enableCompileCache")?.();
   const [installation = ""] = require.resolve("@pulumi/pulumi/version").split("/node_modules/");
-  const isProgram = dirname(process.argv[1] ?? "").endsWith("/@pulumi/pulumi/cmd");
+  const isProgram = /\/@pulumi\/pulumi\/cmd\/run(\/|$)/.test(process.argv[1] ?? "");
   const save = cacheModules(installation, isProgram ? "program" : "policy");
   if (isProgram) process.on("exit", save);
   // Pulumi kills a policy pack instead of letting it exit.
