@@ -16,6 +16,7 @@ import { microservices } from "./microservices";
 import { monitoring } from "./monitoring";
 import { overhead } from "./overhead";
 import { benchPlans } from "./plan";
+import { planScale } from "./plan-scale";
 import { routeLoad } from "./route-load";
 import { routes } from "./routes";
 import { scaling } from "./scaling";
@@ -42,6 +43,7 @@ const benches: Record<string, () => Promise<number>> = {
   monitoring,
   overhead,
   plan: benchPlans,
+  "plan-scale": planScale,
   "route-load": routeLoad,
   routes,
   scaling,
