@@ -2,7 +2,7 @@ import { isBackendShared } from "../pulumi/backend";
 import { exportState, importState, resourcesIn, type StateResource, withoutResources } from "../pulumi/deployment";
 
 /** Resources of the provider `drover` that only order an update, so that a full destroy does nothing for them. */
-export const orderingTypes: readonly string[] = [
+const orderingTypes: readonly string[] = [
   ...["Certificate", "ClusterReady", "CoreHandOver", "CoreSettled", "Gate", "MachineConfig", "MachinesTidy"],
   ...["RotationDone", "ZooKeeperRights"],
 ].map((name) => `drover:index:${name}`);

@@ -53,7 +53,11 @@ export function runAppRegistry(
   opts: pulumi.CustomResourceOptions,
 ): MarathonApp {
   const { caCertificate, caKey, username, password } = identity;
-  const issued = new Certificate("app-registry", { caCertificate, caKey, commonName: appRegistry.host }, opts);
+  const issued = new Certificate(
+    "app-registry",
+    { caCertificate, caKey, commonName: appRegistry.host },
+    { parent: opts.parent },
+  );
   const clientCas = logins?.apply(async (known) => (await deriveMutualTlsCredentials(known, "registry")).authorities);
   const secrets = pulumi
     .all([issued.certificate, issued.key, username, password, clientCas])
