@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { installPackages } from "./packages";
 
+vi.mock("node:timers/promises", () => import("@drover/lib/test/instant-delay"));
+
 const bin = mkdtempSync(join(tmpdir(), "drover-packages-"));
 beforeEach(() => {
   vi.stubEnv("PATH", `${bin}:${process.env.PATH}`);

@@ -2,11 +2,14 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { agentFolder } from "../../components/core/ports";
 import type { SshTarget } from "../ssh/connection";
 import { overSsh, withVolumeCopy } from "./copy";
 import { localSlave } from "./test/local-slave";
+
+// The system's Python, as on a slave. A version manager's wrapper would take most of each test's time.
+vi.stubEnv("PATH", `/usr/bin:${process.env.PATH}`);
 
 const volume = { role: "shop", persistenceId: "shop_db#my data#1" };
 const isRoot = process.getuid?.() === 0;

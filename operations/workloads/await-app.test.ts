@@ -1,11 +1,13 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import type { Cluster } from "../../cli/cluster/cluster";
 import { anApp, aQueueEntry } from "../../cli/test/app";
 import { mockCluster } from "../../cli/test/cluster";
 import { awaitApp } from "./await-app";
+
+vi.mock("node:timers/promises", () => import("@drover/lib/test/instant-delay"));
 
 /** A mock agent that serves the `stderr` of the task web.3. */
 async function agentWith(cluster: Cluster, log: string): Promise<void> {

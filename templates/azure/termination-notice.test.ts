@@ -84,7 +84,8 @@ async function slaveWith(events: object[], { isEphemeral = false, onDrain = () =
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content, { mode: 0o755 });
   const env = {
     ...process.env,
-    PATH: `${folder}:${process.env.PATH}`,
+    // The system's Python, as on a slave, starts faster than a version manager's wrapper.
+    PATH: `${folder}:/usr/bin:${process.env.PATH}`,
     STATE_DIRECTORY: folder,
     MESOS_IP: address,
     MESOS_CREDENTIAL: join(folder, "own"),
