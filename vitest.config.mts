@@ -1,6 +1,9 @@
 import { availableParallelism } from "node:os";
+import { relative } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { moduleCache } from "./cli/testing/module-cache.mts";
+import { reusedWorkers } from "./cli/testing/worker-pool.mts";
 
 const integration = "**/*.integration.test.ts";
 const long = "**/*.long.test.ts";
@@ -15,6 +18,16 @@ const inFullSize = [
   "services/volumes/failover.long.test.ts",
 ];
 
+/** The Pulumi program with the SDK's mocks. These files start no servers. */
+const program = `test/program/${integration}`;
+const longEngine = `test/engine/${long}`;
+
+/** Fails a test that tries to use Docker, and spares each Node.js process from parsing the host's certificates. */
+const offline = { DOCKER_HOST: "unix:///nonexistent", NODE_EXTRA_CA_CERTS: "" };
+
+/** A larger young generation saves most garbage collections. */
+const fewerCollections = "--min-semi-space-size=32";
+
 const testCluster = "test/cluster/support/global-setup.ts";
 const newClusterAfterFailure = "test/cluster/support/after-failure.ts";
 
@@ -23,12 +36,21 @@ type Options = NonNullable<TestProjectInlineConfiguration["test"]>;
 function project(name: string, timeoutSeconds: number, options: Options): TestProjectInlineConfiguration {
   const exclude = ["**/node_modules/**", ".drover/**", ...(options.exclude ?? [])];
   const timeout = timeoutSeconds * 1000;
-  return { test: { name, testTimeout: timeout, hookTimeout: timeout, ...options, exclude } };
+  const execArgv = [fewerCollections];
+  return {
+    plugins: [moduleCache],
+    test: { name, testTimeout: timeout, hookTimeout: timeout, execArgv, ...options, exclude },
+  };
 }
 
 /** A project whose files share a cluster or the host's network, and so run one at a time. */
 function serial(name: string, timeoutSeconds: number, options: Options): TestProjectInlineConfiguration {
   return project(name, timeoutSeconds, { fileParallelism: false, ...options });
+}
+
+/** The files in test/ span folders and take longest. Starting them first leaves short files for the end of a pool. */
+function startsEarly({ project, moduleId }: TestSpecification): boolean {
+  return project.config.maxWorkers !== 1 && relative(project.config.root, moduleId).startsWith("test/");
 }
 
 /**
@@ -37,7 +59,12 @@ function serial(name: string, timeoutSeconds: number, options: Options): TestPro
  */
 class ByName extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return files.sort((a, b) => a.project.name.localeCompare(b.project.name) || a.moduleId.localeCompare(b.moduleId));
+    return files.sort(
+      (a, b) =>
+        a.project.name.localeCompare(b.project.name) ||
+        Number(startsEarly(b)) - Number(startsEarly(a)) ||
+        a.moduleId.localeCompare(b.moduleId),
+    );
   }
 }
 
@@ -46,15 +73,23 @@ export default defineConfig({
     // Many tests start ZooKeeper, Mesos and a service. More than one such file per core starves their sessions.
     maxWorkers: availableParallelism(),
     sequence: { sequencer: ByName },
-    // cli/commands/test.ts groups these into tiers.
+    // cli/testing/phases.ts groups these into tiers.
     projects: [
       project("unit", 90, {
         include: ["**/*.test.ts"],
         exclude: [suites, integration, long, browser],
-        // Fails a unit test that tries to use Docker.
-        env: { DOCKER_HOST: "unix:///nonexistent" },
+        ...reusedWorkers,
+        // The files are too short for optimized code to pay off, and no core is free for V8's helper threads.
+        execArgv: [fewerCollections, "--no-opt", "--single-threaded-gc"],
+        // The extra workers use the time that the others wait.
+        maxWorkers: Math.ceil(availableParallelism() * 1.5),
+        // Vitest requires a group for each number of workers.
+        sequence: { groupOrder: 1 },
+        env: offline,
       }),
-      project("integration", 120, { include: [integration], exclude: [suites] }),
+      // `npm test` runs it with a low priority, hence the long timeout.
+      project("program", 900, { include: [program], ...reusedWorkers, env: offline }),
+      project("integration", 120, { include: [integration], exclude: [suites, program] }),
       // Chromium drops its connections whenever another test creates a Docker network.
       serial("browser", 120, { include: [browser] }),
       // The real Pulumi CLI with mock clouds.
@@ -67,7 +102,8 @@ export default defineConfig({
         globalSetup: testCluster,
       }),
 
-      serial("long", 240, { include: [long], exclude: ["test/cluster/**"] }),
+      project("engine-long", 480, { include: [longEngine] }),
+      serial("long", 240, { include: [long], exclude: ["test/cluster/**", longEngine] }),
       // A real cluster without internal authentication, like `local`.
       serial("cluster-long", 900, {
         include: ["test/cluster/**/*.long.test.ts"],

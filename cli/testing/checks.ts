@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { root } from "../host/paths";
+import { root, stateDir } from "../host/paths";
 import { runStep } from "../steps/step";
 import { linters } from "../steps/system-tools";
 import { say } from "../terminal/progress";
@@ -10,6 +10,12 @@ import { findScripts } from "./scripts";
 /** The path of a command that an npm package provides. */
 export const npmBinary = (name: string): string => join(root, "node_modules", ".bin", name);
 
+/** Checks only the files that the changes since the last run affect. */
+function typeCheck(config: string): string[] {
+  const lastRun = join(stateDir, "types", `${config}.tsbuildinfo`);
+  return [npmBinary("tsc"), "--noEmit", "-p", config, "--incremental", "--tsBuildInfoFile", lastRun];
+}
+
 /** Lints and type-checks. The commands run at once, because the compiler uses only one core. */
 export async function checks(): Promise<Result> {
   await runStep(linters);
@@ -19,8 +25,8 @@ export async function checks(): Promise<Result> {
     // SC2154 reports unassigned variables, but some scripts get them from the environment or a sourced file.
     "shell scripts": ["shellcheck", "--severity=warning", "--exclude=SC2154", ...shell],
     "Python scripts": ["pyflakes3", ...python],
-    types: [npmBinary("tsc"), "--noEmit"],
-    "types of the console's page": [npmBinary("tsc"), "--noEmit", "-p", "services/console/page"],
+    types: typeCheck("tsconfig.json"),
+    "types of the console's page": typeCheck("services/console/page/tsconfig.json"),
   };
   const running = Object.entries(commands).map(async ([name, [command = "", ...args]]) => {
     say(`check: ${name}`);

@@ -19,7 +19,7 @@ const lists = [
   "components/clouds/index.ts",
   "policy/clouds/index.ts",
   "cli/init/clouds.ts",
-  "cli/commands/test.ts",
+  "cli/testing/phases.ts",
   "operations/data/clouds/index.ts",
 ];
 

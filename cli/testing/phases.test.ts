@@ -1,0 +1,20 @@
+import { expect, it } from "vitest";
+import config from "../../vitest.config.mts";
+import { phasesOf, type Selection } from "./phases";
+
+const projectsOf = (selection: Selection) =>
+  phasesOf(selection).flatMap(({ pool, background = [] }) => [...pool, ...background]);
+
+it("runs every project in exactly one of the two tiers", () => {
+  const projects = config.test.projects.map(({ test }) => test.name);
+  expect([...projectsOf({}), ...projectsOf({ long: true })].sort()).toEqual(projects.sort());
+});
+
+it.each([
+  ["unit", ["unit"]],
+  ["integration", ["integration", "program"]],
+  ["long", ["engine-long", "long"]],
+  ["fast", ["unit", "integration", "program", "engine-long", "long"]],
+])("--only %s runs %j", (only, projects) => {
+  expect(projectsOf({ only })).toEqual(projects);
+});
