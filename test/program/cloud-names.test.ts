@@ -1,6 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import ts from "typescript";
+
+// `import` would first scan the whole compiler for its exports.
+import ts = require("typescript");
+
 import { expect, it } from "vitest";
 
 /** The volume driver in services/ is exempt, because clouds are its backends. */

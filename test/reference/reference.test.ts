@@ -2,7 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import Ajv from "ajv";
-import ts from "typescript";
+
+// `import` would first scan the whole compiler for its exports.
+import ts = require("typescript");
+
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { environments } from "../../cli/environments";

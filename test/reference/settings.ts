@@ -1,4 +1,6 @@
-import ts from "typescript";
+// `import` would first scan the whole compiler for its exports.
+import ts = require("typescript");
+
 import * as z from "zod";
 import { configuration } from "../../stacks/schema";
 

@@ -1,5 +1,8 @@
 import { dirname, join } from "node:path";
-import ts from "typescript";
+
+// `import` would first scan the whole compiler for its exports.
+import ts = require("typescript");
+
 import { describe, expect, it } from "vitest";
 import { networkInputs } from "../resources/network";
 import { volumeInputs } from "../resources/volume";
