@@ -4,7 +4,7 @@ import { createMasterDetector } from "@drover/lib/mesos/master-detector";
 import { mesosMasterPort } from "@drover/lib/ports";
 import { TestFramework, task } from "@drover/lib/test/test-framework";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import type { MarathonProcess } from "../../services/marathon/test/marathon-process";
 import { TestCluster, webServer } from "../../services/marathon/test/test-cluster";
 import { assertNotLastActiveSlave, drain, markUnreachableAgentsGone } from "./drain";
@@ -32,11 +32,26 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(cluster.mesos.logs());
 });
 
-let tunnelDownUntilMs = 0;
+/** Longer than an agent may be unresponsive before it counts as dead. */
+const longOutageMs = 18_000;
+
+/** Moves this process's clock forward, so that a drain's timeouts expire without a real wait. */
+function skip(ms: number): void {
+  skippedMs += ms;
+}
+let skippedMs = 0;
+const realNow = Date.now;
+vi.spyOn(Date, "now").mockImplementation(() => realNow() + skippedMs);
+
+/** Runs before each connection of the current test. */
+let onDial: ((port: number) => void) | undefined;
+afterEach(() => {
+  onDial = undefined;
+});
 
 /** Maps the cluster's addresses and ports to the local test processes. */
 async function dial(address: string, port: number) {
-  if (Date.now() < tunnelDownUntilMs) throw new Error("the tunnel is down");
+  onDial?.(port);
   const agent = cluster.mesos.agents[address === one.address ? 0 : 1];
   return connect(
     port === mesosMasterPort ? Number(new URL(cluster.mesos.masterUrl).port) : (agent?.port ?? 0),
@@ -111,7 +126,7 @@ test("apps move without losing capacity, and other tasks are killed after the ti
   await marathon.waitForDeployments();
   expect(await hostsOf("/web", 2)).toEqual([one.address, two.address]);
 
-  const detector = createMasterDetector(cluster.mesos.zk);
+  const detector = createMasterDetector(new URL(cluster.mesos.masterUrl).host);
   const endless = new TestFramework(detector, { name: "endless" });
   onTestFinished(async () => {
     endless.driver.stop();
@@ -135,7 +150,10 @@ test("apps move without losing capacity, and other tasks are killed after the ti
     const alive = (await marathon.running("/web")).filter(({ healthCheckResults: [result] }) => result?.alive);
     fewest = Math.min(fewest, alive.length);
   }, 100);
-  const { drained, lines } = await drainSlave(one, 15).finally(() => clearInterval(sampler));
+  const expireOnceMoved = (line: string) => {
+    if (line.endsWith("waiting for endless")) skip(15_000);
+  };
+  const { drained, lines } = await drainSlave(one, 15, expireOnceMoved).finally(() => clearInterval(sampler));
 
   expect(drained?.isAlive).toBe(true);
   expect(fewest).toBe(2);
@@ -151,9 +169,16 @@ test("apps move without losing capacity, and other tasks are killed after the ti
 }, 60_000);
 
 test("a long tunnel outage does not make the agent count as dead", async () => {
-  const { drained } = await drainSlave(one, 60, (line) => {
-    if (line.includes("gets no new tasks")) tunnelDownUntilMs = Date.now() + 18_000;
+  // The outage lasts until the drain suspects the agent, and fails to reach a master too.
+  const failToConnect = (port: number) => {
+    if (port === mesosMasterPort) onDial = undefined;
+    else skip(longOutageMs);
+    throw new Error("the tunnel is down");
+  };
+  const { drained } = await drainSlave(one, 600, (line) => {
+    if (line.includes("gets no new tasks")) onDial = failToConnect;
   });
+  expect(onDial, "the outage has ended").toBeUndefined();
   expect(drained?.isAlive).toBe(true);
 }, 60_000);
 
@@ -180,6 +205,9 @@ test("an app with a persistent volume moves only after its agent is marked gone"
 test("a dead slave is not waited for, and its volume is still listed", async () => {
   await cluster.mesos.agents[0]?.end("SIGKILL");
   expect((await mesos.agentOf(one))?.volumes).toHaveLength(1);
+  onDial = (port) => {
+    if (port !== mesosMasterPort) skip(longOutageMs);
+  };
   // Run both at once, because this master soon marks the agent unreachable.
   const [{ drained, lines }, volumes] = await Promise.all([drainSlave(one, 600), volumesOn(one)]);
   expect(volumes).toMatchObject([dbVolume]);
