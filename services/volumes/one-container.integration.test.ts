@@ -1,5 +1,5 @@
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { VolumeSlaves } from "./test/slaves";
 import type { TestSlave } from "./test/test-slave";
 
@@ -16,27 +16,11 @@ beforeAll(async () => {
   all = await VolumeSlaves.start(["slave-000"], graceSeconds);
   slave = all.first;
 }, 600_000);
-afterEach(() => slave.sh("docker ps -aq | xargs -r docker rm -f"));
 afterAll(() => all?.remove());
 
-const running = async () => (await slave.sh("docker ps --format '{{.Names}}'")).split("\n").filter(Boolean);
-
-test("a second container is rejected under either driver name and spelling, also after a driver restart", async () => {
-  await slave.run("db", "echo kept >/data/file; sleep 600", "-d", "--name=first");
-  await slave.signalDriver();
-  await slave.startDriver();
-  const attempts = await Promise.allSettled([
-    slave.sh(`${run} -d -v db:/data ${sleeper}`),
-    slave.sh(`${run} -d --volume-driver=drover -v DB:/data:ro ${sleeper}`),
-    slave.sh(`${run} -d --volumes-from=first ${sleeper}`),
-  ]);
-  for (const attempt of attempts) {
-    const message = expect.stringContaining("cannot mount volume db: container first is using it");
-    expect(attempt).toMatchObject({ status: "rejected", reason: { message } });
-  }
-  expect(await running()).toEqual(["first"]);
-  expect(await slave.sh("docker cp first:/data/file - | tar -xO")).toBe("kept");
-});
+async function running(label: string): Promise<string[]> {
+  return (await slave.sh(`docker ps --filter=label=${label} --format '{{.Names}}'`)).split("\n").filter(Boolean);
+}
 
 test("containers that start at the same time never run together", async () => {
   await slave.sh("docker volume create -d rexray race");
@@ -50,32 +34,62 @@ test("containers that start at the same time never run together", async () => {
   }
 });
 
-test("one container can mount a volume twice, be copied from, be entered and be restarted", async () => {
-  await slave.run("twice", "echo same >/data/file; sleep 600", "-d", "--name=only", "--volume=twice:/again");
-  await waitFor("the file at the second path", () => slave.sh("docker exec only busybox cat /again/file"), timeoutMs);
-  expect(await slave.sh("docker cp only:/again/file - | tar -xO")).toBe("same");
-  await slave.sh("docker restart -t 0 only");
-  expect(await running()).toEqual(["only"]);
-  await slave.sh("docker kill only");
-  await slave.released("twice");
-});
+// These tests mostly wait, and each has its own volume.
+describe.concurrent("with a restarted driver", () => {
+  beforeAll(async () => {
+    await slave.run("db", "echo kept >/data/file; sleep 600", "-d", "--name=first", "--label=db");
+    await slave.signalDriver();
+    await slave.startDriver();
+  });
 
-test("a mount whose Unmount never comes blocks neither the next container nor other slaves", async () => {
-  await slave.run("orphan", "sleep 600", "-d", "--name=dead");
-  await slave.call("VolumeDriver.Mount", { Name: "orphan", ID: "unanswered" });
-  await slave.sh("docker kill dead");
-  await slave.call("VolumeDriver.Mount", { Name: "orphan", ID: "never-unmounted" });
-  await slave.run("orphan", "sleep 600", "-d", "--name=next");
-  // Any Unmount call makes the driver notice the running container. One that it never saw holds the volume for 2 minutes.
-  await slave.call("VolumeDriver.Unmount", { Name: "orphan", ID: "unknown" });
-  await slave.sh("docker kill next");
-  await slave.released("orphan");
-});
+  test("a second container is rejected under either driver name and spelling", async () => {
+    const attempts = await Promise.allSettled([
+      slave.sh(`${run} -d --label=db -v db:/data ${sleeper}`),
+      slave.sh(`${run} -d --label=db --volume-driver=drover -v DB:/data:ro ${sleeper}`),
+      slave.sh(`${run} -d --label=db --volumes-from=first ${sleeper}`),
+    ]);
+    for (const attempt of attempts) {
+      const message = expect.stringContaining("cannot mount volume db: container first is using it");
+      expect(attempt).toMatchObject({ status: "rejected", reason: { message } });
+    }
+    expect(await running("db")).toEqual(["first"]);
+    expect(await slave.sh("docker cp first:/data/file - | tar -xO")).toBe("kept");
+  });
 
-test("a volume that is grown from outside the slave grows under its running container", async () => {
-  await slave.control("store make growing size=1 fs=xfs");
-  await slave.run("growing", "sleep 600", "-d", "--name=user");
-  await slave.control("store make growing size=3 fs=xfs");
-  const sizeMb = async () => Number(await slave.sh("docker exec user busybox df -m /data | awk 'END { print $2 }'"));
-  await waitFor("the larger file system", async () => (await sizeMb()) > 2900, 60_000, 500);
+  test("one container can mount a volume twice, be copied from, be entered and be restarted", async () => {
+    await slave.run(
+      "twice",
+      "echo same >/data/file; sleep 600",
+      "-d",
+      "--name=only",
+      "--label=twice",
+      "--volume=twice:/again",
+    );
+    await waitFor("the file at the second path", () => slave.sh("docker exec only busybox cat /again/file"), timeoutMs);
+    expect(await slave.sh("docker cp only:/again/file - | tar -xO")).toBe("same");
+    await slave.sh("docker restart -t 0 only");
+    expect(await running("twice")).toEqual(["only"]);
+    await slave.sh("docker kill only");
+    await slave.released("twice");
+  });
+
+  test("a mount whose Unmount never comes blocks neither the next container nor other slaves", async () => {
+    await slave.run("orphan", "sleep 600", "-d", "--name=dead");
+    await slave.call("VolumeDriver.Mount", { Name: "orphan", ID: "unanswered" });
+    await slave.sh("docker kill dead");
+    await slave.call("VolumeDriver.Mount", { Name: "orphan", ID: "never-unmounted" });
+    await slave.run("orphan", "sleep 600", "-d", "--name=next");
+    // Any Unmount call makes the driver notice the running container. One that it never saw holds the volume for 2 minutes.
+    await slave.call("VolumeDriver.Unmount", { Name: "orphan", ID: "unknown" });
+    await slave.sh("docker kill next");
+    await slave.released("orphan");
+  });
+
+  test("a volume that is grown from outside the slave grows under its running container", async () => {
+    await slave.control("store make growing size=1 fs=xfs");
+    await slave.run("growing", "sleep 600", "-d", "--name=user");
+    await slave.control("store make growing size=3 fs=xfs");
+    const sizeMb = async () => Number(await slave.sh("docker exec user busybox df -m /data | awk 'END { print $2 }'"));
+    await waitFor("the larger file system", async () => (await sizeMb()) > 2900, 60_000, 500);
+  });
 });

@@ -31,11 +31,17 @@ describe("Marathon's API", () => {
 
   const api = (): MarathonApi => target.api;
   describe("system routes", () => systemCalls(api));
-  describe("/v2/apps", () => appCalls(api));
   describe("/v2/apps: normalization", () => definitions(api));
-  describe("/v2/tasks", () => taskCalls(api));
-  describe("/v2/pods", () => podCalls(api));
-  describe("persistent volumes", () => persistentVolumes(api));
+  // These suites mostly wait for tasks to drain, and each reads only its own apps.
+  const workloads = {
+    "/v2/apps": appCalls,
+    "/v2/tasks": taskCalls,
+    "/v2/pods": podCalls,
+    "persistent volumes": persistentVolumes,
+  };
+  for (const [name, suite] of Object.entries(workloads)) {
+    describe.concurrent(name, () => describe("in order", { concurrent: false }, () => suite(api)));
+  }
   describe("/v2/groups", () => groupCalls(api));
   describe("/v2/deployments", () => deploymentCalls(api));
   describe("/v2/queue", () => queueCalls(api));
