@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { createMasterDetector } from "@drover/lib/mesos/master-detector";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
@@ -17,7 +16,6 @@ import { MesosAgent, MesosMaster } from "@drover/lib/test/mesos-process";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { TestFramework } from "@drover/lib/test/test-framework";
 import { waitFor } from "@drover/lib/test/wait";
-import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 
 /** A task without the ids that the framework adds. */
 export type TaskOptions = Partial<Omit<TaskInfo, "task_id" | "agent_id">> & { ports?: number[] };
@@ -30,24 +28,21 @@ export class TestExecutors {
 
   private constructor(
     private readonly name: string,
-    private readonly zookeeper: TestZookeeper,
     private readonly master: MesosMaster,
     readonly agent: MesosAgent,
-    private readonly directory: string,
     private readonly framework: TestFramework,
   ) {}
 
   /** @param name containers with the label `drover.test=<name>` are removed at the end */
   static async start(name: string, flags: Record<string, string> = {}): Promise<TestExecutors> {
-    const directory = mkdtempSync(join(tmpdir(), `${name}-`));
-    const [zookeeper, programs] = await Promise.all([startZookeeper(name), mesosPrograms()]);
-    const zk = `zk://${zookeeper.server}/mesos`;
-    const agent = await MesosAgent.create(programs, { MESOS_MASTER: zk, ...flags });
+    const programs = await mesosPrograms();
+    const master = await MesosMaster.start(programs, { MESOS_REGISTRY: "in_memory" });
+    const address = `127.0.0.1:${master.port}`;
+    const agent = await MesosAgent.create(programs, { MESOS_MASTER: address, ...flags });
     agent.start();
-    const master = await MesosMaster.start(programs, { MESOS_ZK: zk, MESOS_WORK_DIR: join(directory, "master") });
-    const detector = createMasterDetector(`127.0.0.1:${master.port}`);
+    const detector = createMasterDetector(address);
     const framework = new TestFramework(detector, { name, capabilities: [{ type: "TASK_KILLING_STATE" }] });
-    return new TestExecutors(name, zookeeper, master, agent, directory, framework);
+    return new TestExecutors(name, master, agent, framework);
   }
 
   launch(id: string, { ports = [], ...task }: TaskOptions): Promise<void> {
@@ -148,10 +143,8 @@ export class TestExecutors {
     await this.framework.driver.teardown().catch(() => {});
     await this.agent.remove();
     await this.master.end("SIGKILL");
-    await this.zookeeper.remove();
     const containers = await docker("ps", "--all", "--quiet", "--filter", `label=drover.test=${this.name}`);
     if (containers !== "") await docker("rm", "--force", "--volumes", ...containers.split("\n"));
-    rmSync(this.directory, { recursive: true, force: true });
   }
 
   private errorOutput({ executor_id }: TaskStatus): string {
