@@ -117,7 +117,11 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
   it("a new size replaces each slave after its drain, and keeps one that cannot be drained", async () => {
     const before = ids();
     project.store.setFaults({
-      "slave-001-drain": { operation: "delete", fail: "slave-000 is not back", delayMs: 5_000 },
+      "slave-001-drain": {
+        operation: "delete",
+        fail: "slave-000 is not back",
+        afterDeletionOf: before.get("slave-000"),
+      },
     });
     project.configure(withLargerSlaves(3));
     const failed = await project.run("up", "--yes", "--skip-preview");

@@ -23,6 +23,7 @@ function subject(urn: string): { type: string; name: string } {
 async function meet(name: string, operation: Fault["operation"]): Promise<void> {
   const fault = store.fault(name, operation);
   if (fault?.delayMs) await delay(fault.delayMs);
+  while (fault?.afterDeletionOf && store.read(fault.afterDeletionOf)) await delay(50);
   if (fault?.fail) throw new Error(fault.fail);
 }
 

@@ -18,6 +18,8 @@ export interface Fault {
   fail?: string;
   /** Makes the operation take this long. */
   delayMs?: number;
+  /** Makes the operation wait until the resource with this id is deleted. */
+  afterDeletionOf?: string;
 }
 
 /** A mock cloud with one file for each resource, so that it persists between CLI runs. */

@@ -8,6 +8,7 @@ import { ExecError, exec } from "../../../cli/host/exec";
 import { binDir, root, stateDir } from "../../../cli/host/paths";
 import { imageNames, optionalImageNames } from "../../../stacks/settings/services";
 import { Store } from "../../mocks/store";
+import { SharedMock } from "./shared-mock";
 
 /** The providers that are always mocked. */
 const packages = ["openstack", "azure-native", "docker", "drover"];
@@ -41,6 +42,7 @@ export interface Run {
 export class Project {
   readonly store: Store;
   private readonly env: Record<string, string>;
+  private sharedMock: SharedMock | undefined;
 
   private constructor(
     readonly folder: string,
@@ -98,9 +100,12 @@ export class Project {
     };
     writeFileSync(join(folder, ".drover", "images.json"), JSON.stringify(setUp));
     const mock = await compile(mockTarget);
+    if (!program) project.sharedMock = await SharedMock.start(mock.code, join(folder, "cloud"));
     for (const name of packages) {
       const launcher = join(folder, "bin", `pulumi-resource-${name}`);
-      writeFileSync(launcher, `#!/bin/sh\nMOCK_PACKAGE=${name} exec node '${mock.code}' "$@"\n`);
+      // The data check of `drover` needs the environment of its run.
+      const shared = name === "drover" ? undefined : project.sharedMock?.launcher;
+      writeFileSync(launcher, shared ?? `#!/bin/sh\nMOCK_PACKAGE=${name} exec node '${mock.code}' "$@"\n`);
       chmodSync(launcher, 0o755);
     }
     project.configure(config);
@@ -118,6 +123,7 @@ export class Project {
 
   /** Removes the folder with everything in it. */
   remove(): void {
+    this.sharedMock?.stop();
     rmSync(this.folder, { recursive: true, force: true });
   }
 
