@@ -34,7 +34,7 @@ async function buildWithOptions(stack: string): Promise<{ built: Built; requests
   let calls: Inputs[][] = [];
   const built = await build(stack, undefined, undefined, () => {
     calls = vi.spyOn(pulumi.runtime.getMonitor() as Inputs, "registerResource").mock.calls;
-    return import("../../index");
+    return stockProgram();
   });
   return { built, requests: new Map(calls.map(([request]) => [request.getName(), request])) };
 }

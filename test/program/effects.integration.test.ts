@@ -1,9 +1,22 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { linesOf } from "../../plugins/drover/server/machine-plan";
 import { type Effect, effectOn, effects, roles } from "../../stacks/effects";
 import { serviceNames } from "../../stacks/settings/services";
 import { argsOf, type Cloud, type Edit, editsOf } from "./effects/edits";
 import { isRejected, preview, type Run, reachOf, run, unseenChanges } from "./effects/engine";
+
+// Nearly all runs have the same seeds, and so derive the same certificates.
+vi.mock(import("../../components/auth/mutual-tls"), async (original) => {
+  const real = await original();
+  const known = new Map<string, ReturnType<typeof real.deriveMutualTlsCredentials>>();
+  const deriveMutualTlsCredentials: typeof real.deriveMutualTlsCredentials = (logins, name) => {
+    const key = JSON.stringify([logins.seedInUse, logins.acceptedSeeds, name]);
+    const credentials = known.get(key) ?? real.deriveMutualTlsCredentials(logins, name);
+    known.set(key, credentials);
+    return credentials;
+  };
+  return { ...real, deriveMutualTlsCredentials };
+});
 
 const bases = new Map<string, Run>();
 

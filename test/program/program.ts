@@ -2,9 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { settingsType } from "../../stacks/cluster-resources";
-// The program loads a cloud's code with require().
+// The program is loaded with require().
 import "tsx/cjs";
 import { disableTraces } from "@drover/lib/pulumi/no-traces";
+import { replace } from "@drover/lib/pulumi/patch";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, vi } from "vitest";
 import { parse } from "yaml";
@@ -84,6 +85,8 @@ export const identity = {
 };
 
 disableTraces();
+// The SDK tracks every promise, to report leaks when a program exits. No program exits here.
+replace(require("@pulumi/pulumi/runtime/debuggable"), "debuggablePromise", (promise: Promise<unknown>) => promise);
 
 /** The result of set-up. `digest` is the images' tag. */
 function setUp(digest: string): LocalSetUp {
@@ -127,7 +130,8 @@ function computed({ type, name, inputs }: pulumi.runtime.MockResourceArgs): Reco
       return { instance: `${name}-instance` };
     case "drover:index:MachineConfig":
     case "drover:index:PoolConfig":
-      return configOutputs(inputs);
+      // Like the provider, which does not return the files.
+      return { ...configOutputs(inputs), parts: [] };
     case "docker:index/volume:Volume":
       return { mountpoint: `/var/lib/docker/volumes/${inputs.name}/_data` };
     case "openstack:networking/floatingIp:FloatingIp":
@@ -151,6 +155,12 @@ function computed({ type, name, inputs }: pulumi.runtime.MockResourceArgs): Reco
   }
 }
 
+/** Runs index.ts. Its imports stay loaded, because loading them takes longer than running them. */
+export async function stockProgram(): Promise<object> {
+  delete require.cache[require.resolve("../../index.ts")];
+  return require("../../index.ts");
+}
+
 /**
  * Runs a program, by default index.ts, against Pulumi's mocks.
  * @param config the stack's configuration; the shipped one by default
@@ -160,7 +170,7 @@ export async function build(
   stack: string,
   config: Readonly<Record<string, unknown>> = shipped(stack),
   digest = "0123456789ab",
-  program: () => Promise<object> = () => import("../../index"),
+  program = stockProgram,
 ): Promise<Built> {
   const resources = new Map<string, Registered>();
   const settings = new Map<string, Registered>();
@@ -199,7 +209,6 @@ export async function build(
       texts[key] = typeof value === "string" ? value : JSON.stringify(value);
     }
     pulumi.runtime.setAllConfig(texts);
-    vi.resetModules();
     const exported: Record<string, unknown> = { ...(await program()) };
     const secretOutputs = new Set<string>();
     const outputs: Record<string, unknown> = {};

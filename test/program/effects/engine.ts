@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { disksByCloud } from "../../../operations/data/clouds";
 import { deletedData } from "../../../operations/data/losses";
 import { deletesMembers, unsupportedChange } from "../../../operations/drain/scale-set-change";
-import { summarize } from "../../../operations/machine-config/summary";
+import { type Summary, summarize } from "../../../operations/machine-config/summary";
 import { blockVolume } from "../../../plugins/drover/resources/block-volume";
 import { coreSize } from "../../../plugins/drover/resources/core-size";
 import { glusterVolume } from "../../../plugins/drover/resources/gluster-volume";
@@ -55,15 +55,12 @@ function varyMocks(): void {
   };
 }
 
-/** Loaded once, because loading it takes longer than running it. */
-let library: typeof import("../../../components") | undefined;
-
 /** @param digest the tag of the images */
 export async function run(args: Record<string, unknown>, digest?: string): Promise<Run> {
   const options = new Map<string, pulumi.ResourceOptions>();
   const observe: pulumi.ResourceTransformation = ({ type, name, opts }) => void options.set(`${type}::${name}`, opts);
   const built = await build("shop", {}, digest, async () => {
-    library ??= await import("../../../components");
+    const library = await import("../../../components");
     varyMocks();
     return { machines: new library.Cluster("drover-shop", args, { transformations: [observe] }).machines };
   });
@@ -127,7 +124,13 @@ export function preview(before: Run, after: Run): MachineChange[] {
   return [...plan.start(), ...diffs];
 }
 
-const outputsOf = (parts: ConfigPart[]) => ({ summary: summarize(parts), behind: [], parts: [] });
+/** A base run takes part in many previews. */
+const summaries = new WeakMap<ConfigPart[], Summary>();
+
+function outputsOf(parts: ConfigPart[]) {
+  if (!summaries.has(parts)) summaries.set(parts, summarize(parts));
+  return { summary: summaries.get(parts), behind: [], parts: [] };
+}
 
 /** The changes that the provider gets no call for, and so derives from the settings, as "machine: action". */
 export function unseenChanges(before: Run, after: Run): string[] {
