@@ -1,11 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { createMasterDetector } from "@drover/lib/mesos/master-detector";
 import { MesosMasters } from "@drover/lib/test/mesos-masters";
+import { serviceProgram } from "@drover/lib/test/service-program";
 import { waitFor } from "@drover/lib/test/wait";
 import { startZookeeper } from "@drover/lib/test/zookeeper";
-import { bundleMarathon, MarathonProcess } from "../services/marathon/test/marathon-process";
+import { MarathonProcess } from "../services/marathon/test/marathon-process";
 import { computer } from "./computer";
 import { ports, SimulatedAgent, scalar } from "./mesos-agents/simulated-agent";
 import { type Measured, missesTarget, renderTable } from "./table";
@@ -22,7 +20,6 @@ const sizes: [instances: number, timeoutSeconds: number][] = [
  * three masters and Marathon are real and use their default settings.
  */
 export async function marathonScale(): Promise<number> {
-  const directory = mkdtempSync(join(tmpdir(), "marathon-scale-"));
   const zookeeper = await startZookeeper("bench");
   const zk = `zk://${zookeeper.server}/mesos`;
   const masters = await MesosMasters.start(zk);
@@ -35,7 +32,7 @@ export async function marathonScale(): Promise<number> {
       agents.push(new SimulatedAgent(detector, `10.0.0.${number}`, resources));
     }
     await waitFor("the agents", () => agents.every((agent) => agent.isRegistered), 60_000);
-    marathon = await MarathonProcess.start(await bundleMarathon(directory), {
+    marathon = await MarathonProcess.start(await serviceProgram("marathon"), {
       MARATHON_MASTER: zk,
       MARATHON_ZK: `zk://${zookeeper.server}/marathon`,
       MARATHON_MIN_REVIVE_OFFERS_INTERVAL: "5000",
@@ -51,7 +48,6 @@ export async function marathonScale(): Promise<number> {
     await detector.close();
     await masters.remove();
     await zookeeper.remove();
-    rmSync(directory, { recursive: true, force: true });
   }
 }
 

@@ -81,10 +81,8 @@ export class TestMesos {
   }
 
   async remove(): Promise<void> {
-    for (const instance of this.frameworks) if (!instance.hasEnded) await instance.end("SIGKILL");
-    for (const agent of this.agents) await agent.remove();
-    await this.master.end("SIGKILL");
-    await this.zookeeper.remove();
+    await Promise.all([...this.frameworks, this.master].map((instance) => instance.end("SIGKILL")));
+    await Promise.all([...this.agents, this.zookeeper].map((server) => server.remove()));
     rmSync(this.directory, { recursive: true, force: true });
   }
 }

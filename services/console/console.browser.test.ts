@@ -1,11 +1,12 @@
 import { loginTicket, viewerLogin } from "@drover/lib/access";
 import { docker } from "@drover/lib/test/image";
+import { serviceProgram } from "@drover/lib/test/service-program";
 import { waitFor } from "@drover/lib/test/wait";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { baseImage } from "../../cli/steps/base-image";
 import { writePageTo } from "../../cli/terminal/browser";
-import { bundleChronos, ChronosProcess } from "../chronos/test/chronos-process";
+import { ChronosProcess } from "../chronos/test/chronos-process";
 import { TestCluster } from "../marathon/test/test-cluster";
 import { Commands } from "../mesos/test/commands";
 import { accessibilityViolations, startBrowser, visit } from "./test/browser";
@@ -25,12 +26,12 @@ beforeAll(async () => {
   [cluster, browser] = await Promise.all([TestCluster.start("console"), startBrowser()]);
   const { mesos } = cluster;
   const marathon = await cluster.marathon("/console");
-  const chronos = await ChronosProcess.start(await bundleChronos(mesos.directory), {
+  const chronos = await ChronosProcess.start(await serviceProgram("chronos"), {
     ...{ master: mesos.zk, zk_hosts: mesos.zookeeper.server, zk_path: "/console-jobs" },
     ...{ min_revive_offers_interval: "200", decline_offer_duration: "500" },
   });
   mesos.add(chronos.process);
-  const console = await startConsole(mesos.directory, {
+  const console = await startConsole({
     CONSOLE_MESOS_URLS: mesos.masterUrl,
     CONSOLE_MARATHON_URLS: marathon.url,
     CONSOLE_CHRONOS_URLS: chronos.url,
@@ -166,7 +167,13 @@ it(
   "opens a shell in a Docker container, which cleans up its processes and exits with the task",
   async () => {
     const box = { image: baseImage, parameters: [{ key: "label", value: "drover.test=console" }] };
-    const app = { id: "/boxed", cmd: "sleep 600", cpus: 0.1, mem: 32, container: { type: "DOCKER", docker: box } };
+    const app = {
+      id: "/boxed",
+      cmd: "trap exit TERM; sleep 600 & wait",
+      cpus: 0.1,
+      mem: 32,
+      container: { type: "DOCKER", docker: box },
+    };
     await createApp(page, { Definition: JSON.stringify(app) });
     await page.getByText("1 of 1 running").waitFor();
 
@@ -253,8 +260,13 @@ it(
 
     // Simulates an expired session.
     await visitor.route(/\/(api\/live|health)$/, (route) => route.fulfill({ status: 401 }));
+    await visitor.clock.install();
     await visitor.reload();
-    await visitor.getByRole("link", { name: "Log in again" }).waitFor();
+    await waitFor("the link to log in again", async () => {
+      // The page reports only an interruption that lasts.
+      await visitor.clock.fastForward(5_000);
+      return visitor.getByRole("link", { name: "Log in again" }).isVisible();
+    });
     await visitor.context().close();
   },
   timeoutMs,

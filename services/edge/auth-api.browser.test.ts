@@ -77,7 +77,7 @@ beforeAll(async () => {
     "127.0.0.1",
   );
   const url = `http://127.0.0.1:${service.port}`;
-  const console = await startConsole(dir, {
+  const console = await startConsole({
     ...{ CONSOLE_MESOS_URLS: url, CONSOLE_MARATHON_URLS: url, CONSOLE_EDGE_URLS: "http://127.0.0.1:1" },
     ...{ CONSOLE_FRONT_DOOR: frontDoor, CONSOLE_CLUSTER: "local" },
   });

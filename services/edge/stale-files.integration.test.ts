@@ -88,7 +88,7 @@ it("starts without Marathon when another program has taken a saved service port"
   await superviseProxy();
   expect((await slave.get("web")).status).toBe(404);
   // Restarting kills the other program.
-  await docker("restart", slave.edge);
+  await docker("restart", "--time=0", slave.edge);
 });
 
 it("recovers an HAProxy whose older configuration lacks a table that the saved routes need", async () => {

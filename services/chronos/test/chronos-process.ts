@@ -1,14 +1,6 @@
-import { join } from "node:path";
 import { freePort } from "@drover/lib/test/port";
 import { ServerProcess } from "@drover/lib/test/server-process";
-import { bundle } from "../../../cli/images/bundle";
 import { ChronosApi } from "./chronos-api";
-
-/** Bundles Chronos into one file, as for its image. */
-export async function bundleChronos(directory: string): Promise<string> {
-  await bundle({ chronos: join(__dirname, "../main.ts") }, directory);
-  return join(directory, "chronos.cjs");
-}
 
 /** A Chronos child process. */
 export class ChronosProcess extends ChronosApi {

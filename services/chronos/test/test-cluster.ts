@@ -1,5 +1,6 @@
 import { TestMesos } from "@drover/lib/test/mesos";
-import { bundleChronos, ChronosProcess } from "./chronos-process";
+import { serviceProgram } from "@drover/lib/test/service-program";
+import { ChronosProcess } from "./chronos-process";
 
 const name = "chronos";
 
@@ -15,7 +16,7 @@ export class TestCluster {
 
   static async start(): Promise<TestCluster> {
     const mesos = await TestMesos.start(name);
-    return new TestCluster(mesos, await bundleChronos(mesos.directory));
+    return new TestCluster(mesos, await serviceProgram("chronos"));
   }
 
   /** @param path the ZooKeeper path; instances with the same path share state and elect a leader */

@@ -1,20 +1,11 @@
-import { copyFile, mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { buildTestImage } from "@drover/lib/test/image";
-import { build } from "esbuild";
+import { buildImages } from "../../../cli/images/build";
+import { catalogue } from "../../../cli/images/catalogue";
 
-/** Builds the edge's image the way set-up does: this node binary and one bundled file. Returns its tag. */
+/** The edge's image. It is built only if set-up's is out of date. */
 export async function buildEdgeImage(): Promise<string> {
-  const context = await mkdtemp(join(tmpdir(), "edge-image-"));
-  try {
-    await copyFile(process.execPath, join(context, "node"));
-    await build({
-      entryPoints: [join(__dirname, "..", "main.ts")],
-      ...{ bundle: true, platform: "node", target: "node20", outfile: join(context, "edge.cjs"), logLevel: "error" },
-    });
-    return await buildTestImage("edge", context);
-  } finally {
-    await rm(context, { recursive: true });
-  }
+  const { edge = "" } = await buildImages(
+    catalogue.filter(({ name }) => name === "edge"),
+    () => {},
+  );
+  return edge;
 }

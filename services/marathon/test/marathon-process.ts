@@ -1,15 +1,7 @@
-import { join } from "node:path";
 import { type Answer, callJson, type Json } from "@drover/lib/framework/test/call-json";
 import { freePort } from "@drover/lib/test/port";
 import { ServerProcess } from "@drover/lib/test/server-process";
 import { waitFor } from "@drover/lib/test/wait";
-import { bundle } from "../../../cli/images/bundle";
-
-/** Bundles Marathon into one file, as for its image. */
-export async function bundleMarathon(directory: string): Promise<string> {
-  await bundle({ marathon: join(__dirname, "../main.ts") }, directory);
-  return join(directory, "marathon.cjs");
-}
 
 /** A Marathon child process. */
 export class MarathonProcess extends ServerProcess {

@@ -1,5 +1,6 @@
 import { TestMesos } from "@drover/lib/test/mesos";
-import { bundleMarathon, MarathonProcess } from "./marathon-process";
+import { serviceProgram } from "@drover/lib/test/service-program";
+import { MarathonProcess } from "./marathon-process";
 
 /** A Mesos cluster with any number of Marathon processes. */
 export class TestCluster {
@@ -11,7 +12,7 @@ export class TestCluster {
   /** @param name see {@link TestMesos.start} */
   static async start(name = "marathon"): Promise<TestCluster> {
     const mesos = await TestMesos.start(name);
-    return new TestCluster(mesos, await bundleMarathon(mesos.directory));
+    return new TestCluster(mesos, await serviceProgram("marathon"));
   }
 
   /** @param path the ZooKeeper path; instances with the same path share state and elect a leader */
