@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Json } from "@drover/lib/framework/test/call-json";
 import { waitFor, waitForStatus } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { MarathonProcess } from "./test/marathon-process";
@@ -47,17 +48,26 @@ describe("a single Marathon", () => {
     await marathon.waitUntilLeader();
   }, 30_000);
 
+  async function deploymentsOf(id: string): Promise<unknown[]> {
+    const all: { affectedApps: string[] }[] = (await marathon.get("/v2/deployments")).body;
+    return all.filter(({ affectedApps }) => affectedApps.includes(id));
+  }
+
+  async function deployed(id: string): Promise<void> {
+    await waitFor(`the deployments of ${id} to finish`, async () => (await deploymentsOf(id)).length === 0, 60_000);
+  }
+
   /** Creates an app and waits for its deployment. */
   async function run(app: { id: string; [field: string]: unknown }): Promise<TaskJson[]> {
     const { status, body } = await marathon.call("PUT", `/v2/apps${app.id}`, app);
     expect([200, 201], JSON.stringify(body)).toContain(status);
-    await marathon.waitForDeployments();
+    await deployed(app.id);
     return marathon.running(app.id);
   }
 
   async function remove(id: string): Promise<void> {
     expect((await marathon.call("DELETE", `/v2/apps${id}`)).status).toBe(200);
-    await marathon.waitForDeployments();
+    await deployed(id);
   }
 
   test("an app becomes healthy, and a killed task is replaced", async () => {
@@ -160,53 +170,6 @@ describe("a single Marathon", () => {
     await remove("/demo");
   });
 
-  test("an unhealthy task is replaced, and a failing task gets launch backoff", async () => {
-    const [task] = await run({ id: "/unhealthy", cmd: webServer, ...small, healthChecks: [httpCheck] });
-    const agent = cluster.mesos.agents.find((_, index) => task?.host === `127.0.0.${index + 1}`);
-    const sandbox = (
-      await agent?.json<{ frameworks: { executors: { id: string; directory: string }[] }[] }>("/state")
-    )?.frameworks
-      .flatMap(({ executors }) => executors)
-      .find(({ id }) => id === task?.id)?.directory;
-    writeFileSync(`${sandbox}/status`, "500");
-    await waitFor("another task", async () => {
-      const ids = idsOf(await marathon.running("/unhealthy"));
-      return ids.length === 1 && !ids.includes(task?.id ?? "");
-    });
-    await remove("/unhealthy");
-    await marathon.call("POST", "/v2/apps", { id: "/fails", cmd: "exit 3", ...small, backoffSeconds: 30 });
-    await waitFor("the delay", async () => {
-      const [first] = (await marathon.get("/v2/queue")).body.queue;
-      return first?.delay.timeLeftSeconds > 20 && first.delay.overdue === false;
-    });
-    const { body } = await marathon.get("/v2/apps/fails");
-    expect(body.app.lastTaskFailure).toMatchObject({ state: "TASK_FAILED", appId: "/fails" });
-    expect((await marathon.call("DELETE", "/v2/queue/fails/delay")).status).toBe(204);
-    await remove("/fails");
-  });
-
-  test("the leader runs TCP checks; the agent runs command checks and kills on failure", async () => {
-    const times = { gracePeriodSeconds: 0, intervalSeconds: 1, maxConsecutiveFailures: 1 };
-    await run({
-      id: "/tcp",
-      cmd: webServer,
-      ...small,
-      healthChecks: [{ ...times, protocol: "TCP", gracePeriodSeconds: 5 }],
-    });
-    expect((await marathon.get("/v2/apps/tcp")).body.app.tasksHealthy).toBe(1);
-    await remove("/tcp");
-    const unhealthy = join(cluster.mesos.directory, "unhealthy");
-    const check = { protocol: "COMMAND", command: { value: `test ! -e ${unhealthy}` }, delaySeconds: 0, ...times };
-    const [task] = await run({ id: "/command", cmd: "sleep 1000", ...small, healthChecks: [check] });
-    expect((await marathon.get("/v2/apps/command")).body.app.tasksHealthy).toBe(1);
-    writeFileSync(unhealthy, "");
-    const tasks = async (): Promise<TaskJson[]> => (await marathon.get("/v2/apps/command/tasks")).body.tasks;
-    await waitFor("the task to exit", async () => !idsOf(await tasks()).includes(task?.id ?? ""));
-    rmSync(unhealthy);
-    await waitFor("a healthy task", async () => (await marathon.get("/v2/apps/command")).body.app.tasksHealthy === 1);
-    await remove("/command");
-  });
-
   test("a secret reaches its task, and is not exposed by Marathon, Mesos or ZooKeeper", async () => {
     const value = "known-to-the-task";
     const { source } = (await marathon.call("POST", "/v2/secrets", { value })).body;
@@ -252,7 +215,55 @@ describe("a single Marathon", () => {
     await waitFor("the volume to be destroyed", async () => (await volumes()).length === 0, 60_000);
   });
 
-  test("a restart starts the next task only after a slow one has stopped using its volume", async () => {
+  // These tests mostly wait for checks and grace periods, and each reads only its own apps.
+  test.concurrent("an unhealthy task is replaced, and a failing task gets launch backoff", async () => {
+    const [task] = await run({ id: "/unhealthy", cmd: webServer, ...small, healthChecks: [httpCheck] });
+    const agent = cluster.mesos.agents.find((_, index) => task?.host === `127.0.0.${index + 1}`);
+    const sandbox = (
+      await agent?.json<{ frameworks: { executors: { id: string; directory: string }[] }[] }>("/state")
+    )?.frameworks
+      .flatMap(({ executors }) => executors)
+      .find(({ id }) => id === task?.id)?.directory;
+    writeFileSync(`${sandbox}/status`, "500");
+    await waitFor("another task", async () => {
+      const ids = idsOf(await marathon.running("/unhealthy"));
+      return ids.length === 1 && !ids.includes(task?.id ?? "");
+    });
+    await remove("/unhealthy");
+    await marathon.call("POST", "/v2/apps", { id: "/fails", cmd: "exit 3", ...small, backoffSeconds: 30 });
+    await waitFor("the delay", async () => {
+      const { delay } = (await marathon.get("/v2/queue")).body.queue.find(({ app }: Json) => app.id === "/fails");
+      return delay.timeLeftSeconds > 20 && delay.overdue === false;
+    });
+    const { body } = await marathon.get("/v2/apps/fails");
+    expect(body.app.lastTaskFailure).toMatchObject({ state: "TASK_FAILED", appId: "/fails" });
+    expect((await marathon.call("DELETE", "/v2/queue/fails/delay")).status).toBe(204);
+    await remove("/fails");
+  });
+
+  test.concurrent("the leader runs TCP checks; the agent runs command checks and kills on failure", async () => {
+    const times = { gracePeriodSeconds: 0, intervalSeconds: 1, maxConsecutiveFailures: 1 };
+    await run({
+      id: "/tcp",
+      cmd: webServer,
+      ...small,
+      healthChecks: [{ ...times, protocol: "TCP", gracePeriodSeconds: 5 }],
+    });
+    expect((await marathon.get("/v2/apps/tcp")).body.app.tasksHealthy).toBe(1);
+    await remove("/tcp");
+    const unhealthy = join(cluster.mesos.directory, "unhealthy");
+    const check = { protocol: "COMMAND", command: { value: `test ! -e ${unhealthy}` }, delaySeconds: 0, ...times };
+    const [task] = await run({ id: "/command", cmd: "sleep 1000", ...small, healthChecks: [check] });
+    expect((await marathon.get("/v2/apps/command")).body.app.tasksHealthy).toBe(1);
+    writeFileSync(unhealthy, "");
+    const tasks = async (): Promise<TaskJson[]> => (await marathon.get("/v2/apps/command/tasks")).body.tasks;
+    await waitFor("the task to exit", async () => !idsOf(await tasks()).includes(task?.id ?? ""));
+    rmSync(unhealthy);
+    await waitFor("a healthy task", async () => (await marathon.get("/v2/apps/command")).body.app.tasksHealthy === 1);
+    await remove("/command");
+  });
+
+  test.concurrent("a restart starts the next task only after a slow one has stopped using its volume", async () => {
     const journal = join(cluster.mesos.directory, "journal");
     mkdirSync(journal);
     const container = {
@@ -269,7 +280,7 @@ describe("a single Marathon", () => {
     await remove("/writer");
   });
 
-  test("a deployment waits for readiness checks", async () => {
+  test.concurrent("a deployment waits for readiness checks", async () => {
     const readinessChecks = [{ portName: "api", path: "/", intervalSeconds: 1, httpStatusCodesForReady: [204] }];
     const portDefinitions = [{ port: 0, name: "api" }];
     const app = { id: "/ready", cmd: webServer, ...small, portDefinitions, readinessChecks };
@@ -278,11 +289,11 @@ describe("a single Marathon", () => {
       const { body } = await marathon.get("/v2/apps/ready?embed=apps.readiness");
       return body.app.tasksRunning === 1 && body.app.readinessCheckResults[0]?.ready === false;
     });
-    expect((await marathon.get("/v2/deployments")).body).toHaveLength(1);
+    expect(await deploymentsOf("/ready")).toHaveLength(1);
     await marathon.call("PUT", "/v2/apps/ready?force=true", {
       readinessChecks: [{ ...readinessChecks[0], httpStatusCodesForReady: [200] }],
     });
-    await marathon.waitForDeployments();
+    await deployed("/ready");
     await remove("/ready");
   });
 });

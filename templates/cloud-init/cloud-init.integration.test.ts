@@ -10,8 +10,8 @@ const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFvT6g8mDYVQ0L5bT2rI3m1Zc6Wn9eV
 describe("user data", () => {
   const text = renderUserData({ hostname: "slave-000", sshPublicKey: key });
 
-  it("is valid for cloud-init", () => {
-    const { status, output } = inMachine("cat > /tmp/ud && cloud-init schema --config-file /tmp/ud", text);
+  it("is valid for cloud-init", async () => {
+    const { status, output } = await inMachine("cat > /tmp/ud && cloud-init schema --config-file /tmp/ud", text);
     expect(output).toContain("Valid");
     expect(status).toBe(0);
   });

@@ -62,15 +62,18 @@ describe.each(Object.entries(roles))("a %s", (role, { userData, files }) => {
     await expect(userData).toMatchFileSnapshot(`golden/${role.toLowerCase().replaceAll(" ", "-")}.yaml`);
   });
 
-  it("has user data that cloud-init, systemd and the shell accept", () => {
+  it("has user data that cloud-init, systemd and the shell accept", async () => {
     const schema =
       "cat > /tmp/ud && cloud-init schema --config-file /tmp/ud 2>&1 | grep -vE '^Valid|datasource not detected'";
-    expect(inMachine(`${schema}\n${checkScript(filesOf(userData))}`, userData)).toEqual({ status: 0, output: "" });
+    expect(await inMachine(`${schema}\n${checkScript(filesOf(userData))}`, userData)).toEqual({
+      status: 0,
+      output: "",
+    });
   });
 
-  it("has a configuration that systemd, the shell and Python accept", () => {
+  it("has a configuration that systemd, the shell and Python accept", async () => {
     // The script is too long for an argument.
-    expect(inMachine("cat > /tmp/check && sh /tmp/check", checkScript(files))).toEqual({ status: 0, output: "" });
+    expect(await inMachine("cat > /tmp/check && sh /tmp/check", checkScript(files))).toEqual({ status: 0, output: "" });
   });
 });
 
@@ -120,7 +123,7 @@ it("a scale set member replaces the address, host name and zone placeholders", a
 echo 'echo 2' >hooks/zone
 ./configure prepare >/dev/null
 hostname -i; cat files/etc/drover/*.env`;
-  const { status, output } = inMachine(script, archive.toString("base64"), ["--network=bridge"]);
+  const { status, output } = await inMachine(script, archive.toString("base64"), ["--network=bridge"]);
   expect(status).toBe(0);
   const [address = ""] = output.split("\n");
   expect(output).toContain(`MESOS_IP=${address.trim()}\n`);

@@ -18,12 +18,12 @@ $${name} sh -c 'ip address add ${address} dev eth0; ip link set eth0 up; ip rout
 /**
  * Runs steps on a machine. `knock <who>` prints the reachable targets. Nothing listens, so a refused connection counts.
  */
-function answers(
+async function answers(
   role: "core" | "slave",
   places: readonly string[],
   steps: readonly string[],
   internalAuth = false,
-): string[][] {
+): Promise<string[][]> {
   const { files = [] } = hostFirewall({ role, ...network, internalAuth, cloud });
   const script = `${placeFiles(files)}
 for address in ${[...new Set(places.map((place) => place.split("/")[0]))].join(" ")}; do ip address add $address dev lo; done
@@ -38,7 +38,7 @@ knock() (
 printf '#!/bin/sh\\necho /\\n' >/usr/local/sbin/systemctl; chmod +x /usr/local/sbin/systemctl
 drover-host-firewall up
 ${steps.join("\n")}`;
-  const { output } = inMachine(script, "", ["--network=none", "--cap-add=NET_ADMIN", "--cap-add=SYS_ADMIN"]);
+  const { output } = await inMachine(script, "", ["--network=none", "--cap-add=NET_ADMIN", "--cap-add=SYS_ADMIN"]);
   return output
     .trim()
     .split("\n")
@@ -53,7 +53,8 @@ it("renders rules for the real cloud addresses by default", () => {
   );
 });
 
-it("an active slave firewall blocks containers, but not the slave, from metadata, SSH and the shared volume", () => {
+// Each test has its own container, and mostly waits for blocked connections to time out.
+it.concurrent("an active slave firewall blocks containers, but not the slave, from metadata, SSH and the shared volume", async () => {
   const kept = [`${cloud.metadata}/80`, `${cloud.platform}/80`, "172.17.0.1/22", "10.77.0.10/24007", "10.77.0.20/5051"];
   const open = ["10.77.0.10/2181", "10.77.0.20/31000", `${cloud.platform}/53`];
   const all = [...kept, ...open].sort();
@@ -62,28 +63,28 @@ it("an active slave firewall blocks containers, but not the slave, from metadata
     'drover-host-firewall up; knock; knock "$task"',
     'drover-host-firewall down; knock "$task"',
   ];
-  expect(answers("slave", all, steps)).toEqual([all, open.sort(), all]);
+  expect(await answers("slave", all, steps)).toEqual([all, open.sort(), all]);
 });
 
-it("with internal authentication, the task user is blocked even in a system cgroup", () => {
+it.concurrent("with internal authentication, the task user is blocked even in a system cgroup", async () => {
   const open = ["10.77.0.10/8080"];
   const all = [...open, `${cloud.metadata}/80`, "10.77.0.10/2181"].sort();
   const steps = ['knock; knock "setpriv --reuid=nobody"'];
-  expect(answers("slave", all, steps, true)).toEqual([all, open]);
+  expect(await answers("slave", all, steps, true)).toEqual([all, open]);
 });
 
-it.each([
+it.concurrent.each([
   [false, [2181, 5050]],
   [true, []],
 ])(
   "a core machine opens each port to the sources in the table (internal authentication: %s)",
-  (internalAuth, forStrangers) => {
+  async (internalAuth, forStrangers) => {
     const at = (...ports: number[]) => ports.map((port) => `10.77.0.10/${port}`).sort();
     const all = at(22, 443, 2181, 5050, 24007, 50000, 3888);
     const steps = Object.entries({ core: "10.77.0.14", slave: "10.77.0.20", stranger: "10.78.0.10" }).map(
       ([name, address]) => `${neighbour(name, `to-${name}`, address)}knock "$${name}"`,
     );
-    expect(answers("core", all, steps, internalAuth)).toEqual([
+    expect(await answers("core", all, steps, internalAuth)).toEqual([
       all,
       at(22, 443, 2181, 5050, 24007, 50000),
       at(22, 443, ...forStrangers),

@@ -13,11 +13,16 @@ import { TestExecutors } from "./test/test-executors";
 const NOBODY = 65_534;
 
 let executors: TestExecutors;
+/** An agent that no test restarts. */
+let undisturbed: TestExecutors;
 let files: string;
 let server: Server;
 let url: string;
 
 beforeAll(async () => {
+  // Runs for longer than the executor's connect timeout, beside all other tests.
+  undisturbed = await TestExecutors.start("executors-slow");
+  await undisturbed.launch("slow", { command: { value: "sleep 11; exit 7" } });
   files = mkdtempSync(join(tmpdir(), "executors-files-"));
   chmodSync(files, 0o755);
   server = createServer((request, response) => {
@@ -32,11 +37,9 @@ beforeAll(async () => {
   const flags = { MESOS_SWITCH_USER: "true", MESOS_LAUNCHER_DIR: join(files, "programs/libexec") };
   executors = await TestExecutors.start("executors-command", flags);
   chmodSync(executors.agent.workDir, 0o755);
-  // Runs for longer than the executor's connect timeout.
-  await executors.launch("slow", { command: { value: "sleep 11; exit 7" } });
 }, 90_000);
 afterAll(async () => {
-  await executors?.remove();
+  await Promise.all([executors?.remove(), undisturbed?.remove()]);
   server.close();
   rmSync(files, { recursive: true });
 });
@@ -145,10 +148,6 @@ test("the fetcher never writes outside the sandbox, and logs failures to stderr"
   expect(statSync(known).uid).toBe(0);
 });
 
-test("a command that outlasts the connect timeout still reports its exit", async () => {
-  expect(await executors.reached("slow", "TASK_FAILED")).toMatchObject({ message: "Command exited with status 7" });
-});
-
 test("commands survive an agent restart, and exits during the outage are reported", async () => {
   await executors.launch("short", { command: { value: "until [ -e stop ]; do sleep 0.05; done" } });
   await executors.launch("long", { command: { value: "until [ -e stop ]; do sleep 0.05; done; exit 5" } });
@@ -173,4 +172,8 @@ test("executors kill their tasks after the agent's recovery timeout", async () =
   const isGone = () => !execFileSync("ps", ["-eo", "args"], { encoding: "utf8" }).includes(`sleep ${marker}`);
   await waitFor("the tasks to exit", isGone, 20_000);
   executors.agent.start();
+});
+
+test("a command that outlasts the connect timeout still reports its exit", async () => {
+  expect(await undisturbed.reached("slow", "TASK_FAILED")).toMatchObject({ message: "Command exited with status 7" });
 });

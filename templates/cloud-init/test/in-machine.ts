@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { MachineFile } from "../../machine/config";
@@ -11,14 +11,19 @@ export function inMachine(
   script: string,
   input: string,
   options: readonly string[] = ["--network=none"],
-): { status: number | null; output: string } {
+): Promise<{ status: number | null; output: string }> {
   const { images } = JSON.parse(readFileSync(`${process.env.DROVER_STATE_DIR ?? ".drover"}/images.json`, "utf8")) as {
     images: Readonly<Record<string, string>>;
   };
   const labels = ["--label", "drover.test=cloud-init"];
   const args = ["run", "--rm", "-i", ...labels, ...options, images.machine ?? "", "sh", "-c", script];
-  const { status, stdout, stderr } = spawnSync("docker", args, { input, encoding: "utf8", timeout: 60_000 });
-  return { status, output: stdout + stderr };
+  return new Promise((resolve) => {
+    const child = execFile("docker", args, { timeout: 60_000 }, (_error, stdout, stderr) =>
+      resolve({ status: child.exitCode, output: stdout + stderr }),
+    );
+    // A script may exit without reading its input.
+    child.stdin?.on("error", () => {}).end(input);
+  });
 }
 
 /** The files of a machine's user data. */

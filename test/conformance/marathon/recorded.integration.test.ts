@@ -4,7 +4,7 @@ import { callJson, type Json } from "@drover/lib/framework/test/call-json";
 import { EventStream } from "@drover/lib/marathon/event-stream";
 import type { MarathonEvent } from "@drover/lib/marathon/types";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { webServer } from "../../../services/marathon/test/test-cluster";
 import { differences, expectOnly, type Recorded } from "../recorded";
 import type { MarathonApi } from "./api";
@@ -14,22 +14,6 @@ import recordedEvents from "./recorded-events.json";
 import { startTarget, type Target } from "./target";
 
 const isExternal = process.env.MARATHON_URL !== undefined;
-let target: Target;
-let marathon: MarathonApi;
-beforeAll(async () => {
-  target = await startTarget({ MARATHON_MESOS_AUTHENTICATION_PRINCIPAL: "marathon" });
-  marathon = target.api;
-  const { apps } = (await marathon.get("/v2/apps")).body;
-  // The recorded requests modify the root group.
-  if (apps.length > 0)
-    throw new Error(`${marathon.url} has apps, which this suite would delete: use an empty Marathon`);
-}, 180_000);
-afterAll(() => target?.remove(), 60_000);
-afterEach(async ({ task }) => {
-  if (task.result?.state === "fail") process.stdout.write(target.logs());
-  await marathon.call("PUT", "/v2/groups?force=true", { id: "/", apps: [], groups: [] });
-  await marathon.waitForDeployments();
-}, 60_000);
 
 /** The recordings name a tiny web server that is not installed here. */
 const withServer = (text: string) => text.replaceAll("exec www $PORT0", JSON.stringify(webServer).slice(1, -1));
@@ -75,16 +59,16 @@ const versionPattern = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 const idPattern = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
 /** Replays a recording in order. @returns every field in which the responses differ */
-async function replay(steps: readonly Step[]): Promise<string[]> {
+async function replay(marathon: MarathonApi, steps: readonly Step[]): Promise<string[]> {
   const found: string[] = [];
   const translation = new Translation();
   for (const step of steps) {
     const { method, path, headers = {}, body, afterStartOf } = step;
     const json = step.sameAs ? steps.find(({ name }) => name === step.sameAs)?.json : step.json;
     if (!step.isUnderWay) await marathon.waitForDeployments();
-    if (afterStartOf) await waitFor("the next task", () => allRun(afterStartOf));
+    if (afterStartOf) await waitFor("the next task", () => allRun(marathon, afterStartOf));
     if (path === "/v2/deployments")
-      await waitFor("the recorded step", () => hasReachedStep((json as Json)?.[0]?.currentStep));
+      await waitFor("the recorded step", () => hasReachedStep(marathon, (json as Json)?.[0]?.currentStep));
     const sent = typeof body === "string" ? body : body && translation.translate(withServer(JSON.stringify(body)));
     const url = marathon.url + translation.translate(path);
     const all = { Accept: "application/json", ...marathon.authorization, ...headers };
@@ -97,11 +81,11 @@ async function replay(steps: readonly Step[]): Promise<string[]> {
 }
 
 /** A step with nothing to wait for finishes shortly after the response that starts its deployment. */
-async function hasReachedStep(step = 0): Promise<boolean> {
+async function hasReachedStep(marathon: MarathonApi, step = 0): Promise<boolean> {
   return (await marathon.get("/v2/deployments")).body.every(({ currentStep }: Json) => currentStep >= step);
 }
 
-async function allRun(app: string): Promise<boolean> {
+async function allRun(marathon: MarathonApi, app: string): Promise<boolean> {
   const { tasks } = (await marathon.get(`/v2/apps${app}/tasks`)).body;
   return tasks.length > 0 && tasks.every(({ state }: Json) => state === "TASK_RUNNING");
 }
@@ -110,15 +94,7 @@ function isJson(body: unknown): boolean {
   return typeof body === "object" && body !== null;
 }
 
-const folders = Object.entries(recorded as Record<string, Step[]>);
-
-test.each(folders)(
-  "responses match upstream, except for documented differences: %s",
-  async (folder, steps) => expectOnly(deliberate, folder, await replay(steps), isExternal),
-  240_000,
-);
-
-test("events have upstream's fields throughout an app's lifecycle", async () => {
+async function compareEvents(marathon: MarathonApi): Promise<void> {
   const events: MarathonEvent[] = [];
   let isOpen = false;
   const stream = new EventStream(
@@ -152,7 +128,44 @@ test("events have upstream's fields throughout an app's lifecycle", async () => 
     );
   });
   expectOnly(deliberate, "events", found, isExternal);
-}, 60_000);
+}
+
+const folders = Object.entries(recorded as Record<string, Step[]>);
+
+/** A replay needs a Marathon to itself, and mostly waits for tasks to drain. */
+const marathons = isExternal ? [1] : [1, 2];
+
+describe.concurrent.each(marathons)("Marathon %i", (number) => {
+  describe("in order", { concurrent: false }, () => {
+    let target: Target;
+    let marathon: MarathonApi;
+    beforeAll(async () => {
+      target = await startTarget({ MARATHON_MESOS_AUTHENTICATION_PRINCIPAL: "marathon" });
+      marathon = target.api;
+      const { apps } = (await marathon.get("/v2/apps")).body;
+      // The recorded requests modify the root group.
+      if (apps.length > 0)
+        throw new Error(`${marathon.url} has apps, which this suite would delete: use an empty Marathon`);
+    }, 180_000);
+    afterAll(() => target?.remove(), 60_000);
+    afterEach(async ({ task }) => {
+      if (task.result?.state === "fail") process.stdout.write(target.logs());
+      await marathon.call("PUT", "/v2/groups?force=true", { id: "/", apps: [], groups: [] });
+      await marathon.waitForDeployments();
+    }, 60_000);
+
+    const own = folders.filter((_, index) => index % marathons.length === number - 1);
+    test.each(own)(
+      "responses match upstream, except for documented differences: %s",
+      async (folder, steps) => expectOnly(deliberate, folder, await replay(marathon, steps), isExternal),
+      240_000,
+    );
+
+    if (number === 1) {
+      test("events have upstream's fields throughout an app's lifecycle", () => compareEvents(marathon), 60_000);
+    }
+  });
+});
 
 test("the documentation lists every difference", () => {
   const text = readFileSync(join(__dirname, "../../../docs/marathon.md"), "utf8");
