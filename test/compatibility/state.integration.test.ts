@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { providerTarget } from "../../cli/compile/targets";
 import { root } from "../../cli/host/paths";
-import { bundle } from "../../cli/images/bundle";
 import { nameOf, resourcesIn, type State } from "../../cli/pulumi/deployment";
 import { buildPlugin } from "../../cli/steps/docker-plugin";
+import { writePluginScript } from "../../cli/steps/plugin-script";
 import { plain } from "../../plugins/drover/server/values";
 import { Project } from "../engine/support/project";
 import { passphrase } from "../upgrade/support/checkout";
@@ -33,9 +34,7 @@ const plugins = mkdtempSync(join(tmpdir(), "drover-plugins-"));
 afterAll(() => rmSync(plugins, { recursive: true }));
 
 beforeAll(async () => {
-  await Promise.all([buildPlugin(plugins), bundle({ drover: join(root, "plugins", "drover", "main.ts") }, plugins)]);
-  const launcher = join(plugins, "pulumi-resource-drover");
-  writeFileSync(launcher, `#!/bin/sh\nexec node '${join(plugins, "drover.cjs")}' "$@"\n`, { mode: 0o755 });
+  await Promise.all([buildPlugin(plugins), writePluginScript(join(plugins, "pulumi-resource-drover"), providerTarget)]);
 }, 90_000);
 
 /** This working tree's program and providers, on a release's environment file. Every image differs from the recorded one. */

@@ -1,7 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
+import { speedUpStructs } from "@drover/lib/pulumi/fast-structs";
 import { main, type Provider } from "@pulumi/pulumi/provider";
+import { Struct, Value } from "google-protobuf/google/protobuf/struct_pb";
 import { type CheckDataArgs, checkData } from "../../plugins/drover/server/check-data";
 import { plain } from "../../plugins/drover/server/values";
 import { answerOf, computedOutputs, idOf, replacedBy } from "./cloud";
@@ -69,5 +71,6 @@ const provider: Provider = {
   },
 };
 
+speedUpStructs({ Struct, Value });
 exitWithEngine();
 main(provider, process.argv.slice(2));

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { settingsType } from "../../stacks/cluster-resources";
 // The program is loaded with require().
 import "tsx/cjs";
+import { speedUpStructs } from "@drover/lib/pulumi/fast-structs";
 import { disableTraces } from "@drover/lib/pulumi/no-traces";
 import { replace } from "@drover/lib/pulumi/patch";
 import * as pulumi from "@pulumi/pulumi";
@@ -85,6 +86,7 @@ export const identity = {
 };
 
 disableTraces();
+speedUpStructs(require("google-protobuf/google/protobuf/struct_pb"));
 // The SDK tracks every promise, to report leaks when a program exits. No program exits here.
 replace(require("@pulumi/pulumi/runtime/debuggable"), "debuggablePromise", (promise: Promise<unknown>) => promise);
 

@@ -6,6 +6,7 @@ import { compile, type Target } from "../../../cli/compile/compile";
 import { libraryTargets } from "../../../cli/compile/targets";
 import { ExecError, exec } from "../../../cli/host/exec";
 import { binDir, root, stateDir } from "../../../cli/host/paths";
+import { writePluginScript } from "../../../cli/steps/plugin-script";
 import { imageNames, optionalImageNames } from "../../../stacks/settings/services";
 import { Store } from "../../mocks/store";
 import { SharedMock } from "./shared-mock";
@@ -20,6 +21,7 @@ const mockTarget = {
   output: join(stateDir, "mock-provider"),
   base: root,
   isStandalone: true,
+  isPlugin: true,
 };
 
 /** By default Pulumi rewrites the whole state at every step, which takes most of the time of an update with mocks. */
@@ -99,13 +101,14 @@ export class Project {
       appImages: {},
     };
     writeFileSync(join(folder, ".drover", "images.json"), JSON.stringify(setUp));
-    const mock = await compile(mockTarget);
-    if (!program) project.sharedMock = await SharedMock.start(mock.code, join(folder, "cloud"));
+    const mock = join(folder, "bin", "mock");
+    await writePluginScript(mock, mockTarget);
+    if (!program) project.sharedMock = await SharedMock.start(mock, join(folder, "cloud"));
     for (const name of packages) {
       const launcher = join(folder, "bin", `pulumi-resource-${name}`);
       // The data check of `drover` needs the environment of its run.
       const shared = name === "drover" ? undefined : project.sharedMock?.launcher;
-      writeFileSync(launcher, shared ?? `#!/bin/sh\nMOCK_PACKAGE=${name} exec node '${mock.code}' "$@"\n`);
+      writeFileSync(launcher, shared ?? `#!/bin/sh\nMOCK_PACKAGE=${name} exec node '${mock}' "$@"\n`);
       chmodSync(launcher, 0o755);
     }
     project.configure(config);

@@ -12,10 +12,10 @@ export class SharedMock {
     readonly launcher: string,
   ) {}
 
-  /** @param code the compiled mock @param folder its cloud */
-  static async start(code: string, folder: string): Promise<SharedMock> {
+  /** @param script runs the mock @param folder its cloud */
+  static async start(script: string, folder: string): Promise<SharedMock> {
     const env = { MOCK_PACKAGE: "docker", MOCK_FOLDER: folder };
-    const child = spawn(process.execPath, [code], { env, stdio: ["ignore", "pipe", "inherit"] });
+    const child = spawn(process.execPath, [script], { env, stdio: ["ignore", "pipe", "ignore"] });
     const [port] = await Promise.race([once(child.stdout, "data"), once(child.stdout, "end")]);
     if (!port) throw new Error("the mock provider exited before it printed its port");
     child.stdout.destroy();
