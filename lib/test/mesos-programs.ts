@@ -9,11 +9,18 @@ import { mesos } from "../../cli/images/catalogue";
 
 const run = promisify(execFile);
 
+let programs: Promise<string> | undefined;
+
 /**
  * A cached directory with `mesos-master`, `mesos-agent` and `libexec/`, extracted from the Mesos image. Builds the
  * image if it is out of date.
  */
-export async function mesosPrograms(): Promise<string> {
+export function mesosPrograms(): Promise<string> {
+  programs ??= extract();
+  return programs;
+}
+
+async function extract(): Promise<string> {
   const { mesos: image = "" } = await buildImages([mesos], console.log);
   const folder = join(cacheDir, image.replace(/^.*:/, "mesos-"));
   if (existsSync(folder)) return folder;

@@ -52,7 +52,7 @@ test("a container and a command share a volume and finish independently", async 
 test("tasks on a Docker network share an address and ports, and one failure kills the others", async () => {
   const port = executors.agent.taskPort;
   const network_infos = [{ name: NETWORK, port_mappings: [{ host_port: port, container_port: 80 }] }];
-  const server = `perl -MIO::Socket::INET -e '$SIG{TERM} = sub { exit };
+  const server = `exec perl -MIO::Socket::INET -e '$SIG{TERM} = sub { exit };
     $s = IO::Socket::INET->new(LocalPort => 80, Listen => 5, ReuseAddr => 1) or die;
     while ($c = $s->accept) { <$c>; print $c "HTTP/1.0 200 OK\\r\\n\\r\\nhello"; close $c }'`;
   const fastChecks = { delay_seconds: 0, interval_seconds: 0.2, grace_period_seconds: 20 };
