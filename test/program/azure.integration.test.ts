@@ -14,6 +14,7 @@ import {
   ofType,
   secrets,
   shipped,
+  stockProgram,
 } from "./program";
 
 /** A resource's inputs, untyped. */
