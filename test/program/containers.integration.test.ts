@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { layersFolder } from "../../components/clouds/docker/seed-script";
 import { parseAddress, parseSubnet } from "../../stacks/addresses";
 import { build, containers, isMachine, isSeed, ofType, shipped } from "./program";
 
@@ -78,9 +79,10 @@ describe.each<[string, Record<string, unknown>]>([
   });
 
   it("is not privileged, and no core service mounts the Docker socket or the machine's root", () => {
+    const layers = { type: "volume", source: `drover-${stack}-layers`, target: layersFolder, readOnly: true };
     for (const [name, container] of all) {
       expect(container.privileged ?? false, name).toBe(false);
-      expect(container.mounts, name).toBeUndefined();
+      expect(container.mounts, name).toEqual(isMachine(container) ? [layers] : undefined);
     }
     expect(services.length).toBeGreaterThan(0);
     for (const { name, volumes = [], capabilities } of services) {
