@@ -109,14 +109,12 @@ interface Sample {
 }
 
 /**
- * Runs dnsperf, which shares the host with the servers. It stays on one core, has priority there, wakes once a millisecond
- * instead of for each query, and writes to memory. Otherwise its own delays would count as latency.
+ * Runs dnsperf, which shares the host with the servers. It has priority and large socket buffers, and writes to memory.
+ * Otherwise its own delays would count as latency.
  */
 const dnsperfScript = `
   work=$(mktemp -d -p /dev/shm); trap 'rm -r "$work"' EXIT; cat >"$work/in"
-  echo 1000000 >/proc/$$/timerslack_ns
-  core=$(sed -n 's/^Cpus_allowed_list:.*[^0-9]//p' /proc/self/status)
-  taskset -c "$core" nice -n -20 dnsperf -v -d "$work/in" "$@" >"$work/out"
+  nice -n -20 dnsperf -v -b 4096 -d "$work/in" "$@" >"$work/out"
   cat "$work/out"`;
 
 /** Sends queries at a steady rate from the network namespace of process `clientPid`. */
@@ -135,8 +133,8 @@ async function sendLoad(clientPid: string, server: string, { port, names }: Targ
 /** Measures BIND and mesos-dns under the same load, in turns, because the host's speed varies. */
 async function answerTimes({ outputs }: Cluster, server: string): Promise<Measured[]> {
   if (!(await tryExec("sh", ["-c", "command -v dnsperf"]))) await installPackages("dnsperf", ["dnsperf"], "only these");
-  // The firewall lets only core machines query mesos-dns.
-  const client = outputs.machines.filter(({ role }) => role === "core").at(-1)?.instance ?? "";
+  // Only core machines may query mesos-dns. From another machine, the host's bridge would take much of the CPU time.
+  const client = outputs.machines.find(({ address }) => address === server)?.instance ?? "";
   const clientPid = (await exec("docker", ["inspect", "-f", "{{.State.Pid}}", client], { timeoutMs: 10_000 })).trim();
   const { hostname } = new URL(outputs.endpoints.frontDoor ?? "");
   const mesosNames = ["leader.mesos", "slave.mesos"];
