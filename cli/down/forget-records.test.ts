@@ -23,15 +23,15 @@ const gate = resource("drover:index:Gate", "gate", { parent: service.urn });
 
 it("forgets what disappears with a machine, and what only orders updates", () => {
   const slave = resource(container, "slave-000", { dependencies: [gate.urn] });
-  const expected = ["remote", "marathon", "marathon-ops100", "gate"];
+  const expected = ["marathon", "marathon-ops100", "gate"];
   expect(forgotten(engine, machine, remote, service, member, gate, slave)).toEqual(expected);
 });
 
-it("keeps a container whose machine is not in the state, with its parent and provider", () => {
+it("keeps a container whose machine is not in the state, with its parent", () => {
   expect(forgotten(remote, service, member, gate)).toEqual(["gate"]);
 });
 
-it("keeps the provider of a container that the user's program has added to a machine", () => {
+it("keeps a container that the user's program has added to a machine", () => {
   const own = resource(container, "own", { provider: `${remote.urn}::2` });
   expect(forgotten(engine, machine, remote, service, member, own)).toEqual(["marathon", "marathon-ops100"]);
 });

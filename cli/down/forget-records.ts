@@ -20,17 +20,20 @@ export async function forgetRecords(stack: string): Promise<void> {
   if (urns.size > 0) await importState(stack, withoutResources(state, urns));
 }
 
-/** The resources that a full destroy only removes from the state, unless another needs them as its parent or provider. */
+/**
+ * The resources that a full destroy only removes from the state, unless another needs them as its parent. Providers
+ * stay, because the next `up` finds a machine's unrecorded containers through them.
+ */
 export function needingNoDeletion(resources: readonly StateResource[]): Set<string> {
   const recorded = new Set(resources.map(({ urn }) => urn));
   const isRecord = ({ type, deletedWith = "" }: StateResource) =>
-    recorded.has(deletedWith) || orderingTypes.includes(type) || /^(pulumi:providers:|drover:core:)/.test(type);
+    recorded.has(deletedWith) || orderingTypes.includes(type) || type === "drover:core:CoreService";
   const needed = new Set<string | undefined>();
   // The state lists each resource after those that it refers to.
   for (const resource of resources.toReversed()) {
-    const { urn, parent, provider, deletedWith } = resource;
+    const { urn, parent, deletedWith } = resource;
     if (isRecord(resource) && !needed.has(urn)) continue;
-    for (const each of [urn, parent, provider?.replace(/::[^:]*$/, ""), deletedWith]) needed.add(each);
+    for (const each of [urn, parent, deletedWith]) needed.add(each);
   }
   return new Set([...recorded].filter((urn) => !needed.has(urn)));
 }
