@@ -1,4 +1,5 @@
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
+import { lookup } from "node:dns";
 import { isIPv6, type Server } from "node:net";
 import type { Logger } from "@drover/lib/log";
 import { type DecodedPacket, decode, encode, type Packet } from "dns-packet";
@@ -36,7 +37,12 @@ export class DnsServer {
 
   /** @throws the system's error when the port cannot be bound */
   async listen(host: string, port: number): Promise<void> {
-    const udp = createSocket({ type: isIPv6(host) ? "udp6" : "udp4", recvBufferSize: RECEIVE_BUFFER_BYTES });
+    const udp = createSocket({
+      type: isIPv6(host) ? "udp6" : "udp4",
+      recvBufferSize: RECEIVE_BUFFER_BYTES,
+      // Node.js would pass the client's address through its resolver for every response.
+      lookup: (address, options, done) => (address === host ? lookup(address, options, done) : done(null, address, 0)),
+    });
     udp.on("message", (message, { address, port }) => {
       this.reply(message, "udp", address)
         .then((answer) => answer && udp.send(answer, port, address))
