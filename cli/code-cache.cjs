@@ -46,7 +46,10 @@ exports.requireCached = (file, cacheFile, writeAfterMs) => {
   const cachedData = readCache(cacheFile, header);
   const script = new Script(wrap(source), { filename: file, cachedData });
   if (!cachedData || script.cachedDataRejected) {
-    const write = () => writeCache(cacheFile, header, script);
+    // If the process changes a flag of V8, the next start would reject the cache and write it again.
+    const { cachedDataVersionTag } = require("node:v8");
+    const flags = cachedDataVersionTag();
+    const write = () => cachedDataVersionTag() === flags && writeCache(cacheFile, header, script);
     if (writeAfterMs === undefined) process.once("exit", (code) => code === 0 && write());
     else setTimeout(write, writeAfterMs).unref();
   }

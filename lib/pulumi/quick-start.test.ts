@@ -29,6 +29,15 @@ it.each([
   expect(wantsDebugLog(args, variables)).toBe(expected);
 });
 
+it.runIf(process.version.startsWith("v20."))("sets V8's flags before it loads the first cached module", () => {
+  const program = `const v8 = require("node:v8"), vm = require("node:vm"), tags = new Set();
+    vm.Script = class extends vm.Script { constructor(...args) { super(...args); tags.add(v8.cachedDataVersionTag()); } };
+    require("@drover/lib/pulumi/quick-start.ts");
+    require("./components");
+    console.log([...tags].join() === String(v8.cachedDataVersionTag()));`;
+  expect(run(program, tsx)).toBe("true");
+});
+
 it("leaves other versions of the SDK alone", () => {
   const program = `const Module = require("node:module"), load = Module._load;
     require("@pulumi/pulumi/version").version = "3.999.0";

@@ -1,4 +1,5 @@
 import Module from "node:module";
+import { setFlagsFromString } from "node:v8";
 import { speedUpStructs } from "./fast-structs";
 import { cacheModules } from "./module-cache";
 import { disableTraces, disableUnusedDebugLog } from "./no-traces";
@@ -32,6 +33,8 @@ function placeholder(load: () => object): object {
 function cacheCompiledCode(): void {
   // From version 22 on, Node.js has a cache of its own, and another loader.
   if (!process.version.startsWith("v20.")) return void Reflect.get(Module, "enableCompileCache")?.();
+  // The SDK and Drover set these flags while they load, and V8 rejects code that was cached under other flags.
+  setFlagsFromString("--allow-natives-syntax --enable-experimental-regexp-engine-on-excessive-backtracks");
   const [installation = ""] = require.resolve("@pulumi/pulumi/version").split("/node_modules/");
   const isProgram = /\/@pulumi\/pulumi\/cmd\/run(\/|$)/.test(process.argv[1] ?? "");
   const save = cacheModules(installation, isProgram ? "program" : "policy");
