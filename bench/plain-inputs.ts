@@ -32,6 +32,7 @@ interface ContainerInputs {
   capabilities?: { adds?: string[]; drops?: string[] };
   securityOpts?: string[];
   volumes?: { volumeName?: string; hostPath?: string; containerPath: string; readOnly?: boolean }[];
+  mounts?: object[];
   readOnly?: boolean;
   tmpfs?: Record<string, string>;
   devices?: { hostPath: string; containerPath: string; permissions: string }[];
@@ -113,6 +114,8 @@ const flags: { [Key in keyof Required<ContainerInputs>]: (value: Required<Contai
   ],
   logDriver: (name) => [`--log-driver=${name}`],
   logOpts: (values) => Object.entries(values).map(([name, value]) => `--log-opt=${name}=${value}`),
+  // The script gives each machine its own hard links instead of shared layers.
+  mounts: () => [],
   image: () => [],
   command: () => [],
   uploads: () => [],
@@ -200,7 +203,7 @@ export async function writePlainInputs(
       .join(""),
   );
   write("volumes", volumes.map(({ inputs }) => `${inputs.name}\n`).join(""));
-  write("seeds", seeds.map(({ inputs }) => `${inputs.command?.slice(-2).join(" ")}\n`).join(""));
+  write("seeds", seeds.map(({ inputs }) => `${inputs.command?.slice(-3, -1).join(" ")}\n`).join(""));
   write("containers", containers.join(""));
   write("ssh-key", outputs.ssh.privateKey);
   write("ca.pem", outputs.caCertificate);

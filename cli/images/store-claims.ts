@@ -34,7 +34,7 @@ export function claimStore(store: string): Promise<void> {
 
 /**
  * Drops this project's claims on other stores and the claims of deleted projects, and removes stores without claims.
- * Running machines are not affected: they have their own hard links.
+ * Running machines are not affected: their cluster has its own hard links.
  */
 export function releaseOtherStores(current: string): Promise<void> {
   return locked(async () => {

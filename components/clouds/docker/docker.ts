@@ -185,7 +185,8 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   /** Creates a machine: an image disk, a data disk, and the container that boots from them. */
   private machine(planned: PlannedMachine, userData: UserData): docker.Container {
     const { hostname } = planned;
-    const images = this.disk(hostname, "images", this.adoptImageDisk(hostname));
+    // The image disk links into the layers, so it must be deleted first.
+    const images = this.disk(hostname, "images", { ...this.adoptImageDisk(hostname), dependsOn: this.layers });
     const data = this.disk(hostname, "data", planned.role === "core" ? keepData(this.environment) : {});
     const seed = this.seed(hostname, images);
     const backups = planned.role === "core" ? repositoryFolder(this.environment.backup) : undefined;
