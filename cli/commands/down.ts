@@ -2,6 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { keyFile } from "../../components/machines/ssh-options";
+import { cloudFacts } from "../../stacks/clouds";
 import { environmentArgument, examples, exitCodes } from "../command-line";
 import { asRecorded, dataRetention } from "../down/data-retention";
 import { forgetRecords } from "../down/forget-records";
@@ -76,7 +77,8 @@ async function down(stack: string, skipsPrompt: boolean): Promise<number> {
   }
   if (exists) {
     await repairBeforeDestroy(stack, state);
-    await forgetRecords(stack);
+    // On a cloud, the machines take most of the time, and the destroy may fail before it deletes any.
+    if (cloudFacts(environment).isSingleHost) await forgetRecords(stack);
     const code = await runUpdate(stack, ["destroy", "--yes", "--skip-preview", "--stack", stack]);
     if (code !== 0) {
       process.stderr.write(`\n${stack} was not completely destroyed. To retry, run: drover down ${stack}\n`);
