@@ -20,13 +20,14 @@ RUN rm -rf /etc/init.d/docker /etc/init.d/glusterd /usr/lib/*/glusterfs/gsyncd /
       systemd-networkd.service systemd-networkd-wait-online.service systemd-resolved.service systemd-timesyncd.service \
       systemd-binfmt.service proc-sys-fs-binfmt_misc.automount sshd-keygen.service \
       apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service fstrim.timer man-db.timer motd-news.timer \
-# A new container always looks like a system that was just updated, and these would repeat the image build's work.
- && systemctl mask ldconfig.service systemd-journal-catalog-update.service systemd-sysusers.service systemd-update-done.service \
-      systemd-tmpfiles-setup-dev-early.service systemd-tmpfiles-setup-dev.service xfs_scrub_all.timer \
  && systemctl disable docker.service docker.socket containerd.service glusterd.service rsyslog.service \
-# Generators run at every reload. The cloud-init.service in files/ replaces the four stages that cloud-init's would enable.
- && mkdir -p /etc/systemd/system-generators \
- && for generator in $(ls /usr/lib/systemd/system-generators | grep -v fstab); do ln -s /dev/null /etc/systemd/system-generators/$generator; done \
+# The cloud-init.service in files/ replaces the package's four stages.
+ && mkdir -p /etc/systemd/system-generators && ln -s /dev/null /etc/systemd/system-generators/cloud-init-generator \
+# Generators run at every reload, and these units repeat the image build's work at a first boot. Like package versions,
+# this tuning belongs to the image, so it is in /usr/lib and reaches only new machines.
+ && find /usr/lib/systemd/system-generators -mindepth 1 ! -name '*fstab*' -delete \
+ && for unit in ldconfig systemd-journal-catalog-update systemd-sysusers systemd-update-done \
+      systemd-tmpfiles-setup-dev-early systemd-tmpfiles-setup-dev; do ln -sf /dev/null /usr/lib/systemd/system/$unit.service; done \
  && truncate -s 0 /etc/machine-id
 COPY files/ /
 RUN systemctl enable cloud-init.service
