@@ -53,7 +53,12 @@ async function change(parts: ConfigPart[], work?: (machine: MachineConfigurator)
 
 /** What the services have logged since the last call. */
 const events = (name: string) => machines.run(slave, `cat /run/${name}.log; : >/run/${name}.log`);
-const started = (name: string) => until(`the start of ${name}`, 60, async () => (await events(name)) || undefined);
+
+/** Empties the log only once it has a line, because a line that is written meanwhile would be lost. */
+async function started(name: string): Promise<string> {
+  await until(`the start of ${name}`, 60, async () => (await machines.run(slave, `cat /run/${name}.log`)) || undefined);
+  return events(name);
+}
 
 beforeAll(async () => {
   machines = await Machines.make("config");
@@ -172,12 +177,13 @@ describe("a slave that was down", () => {
   it("fetches what was published for it, and reports that to the core", async () => {
     await leave(service("one", "fetched"));
     await machines.run(slave, "systemctl restart drover-fetch-config");
-    expect(await started("one")).toBe("start fetched");
+    // The part's health check reads the log until then.
     await until(
       "its report",
       60,
       async () => (await machines.run(core, "cat /run/drover-slave-config/m2")) === `web ${serial}` || undefined,
     );
+    expect(await events("one")).toBe("start fetched");
     await machines.run(slave, "systemctl stop drover-fetch-config");
   });
 
