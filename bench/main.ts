@@ -6,7 +6,6 @@ import { consolePages } from "./console";
 import { dns } from "./dns";
 import { electedMaster } from "./elected-master";
 import { firstLight } from "./first-light";
-import { imageBuilds } from "./image-builds";
 import { internalAuth } from "./internal-auth";
 import { marathon } from "./marathon";
 import { marathonScale } from "./marathon-scale";
@@ -33,7 +32,7 @@ const benches: Record<string, () => Promise<number>> = {
   console: consolePages,
   dns,
   "elected-master": electedMaster,
-  "image-builds": imageBuilds,
+  "image-builds": () => compare(["--rows", "images"]),
   "internal-auth": internalAuth,
   marathon,
   "marathon-scale": marathonScale,
