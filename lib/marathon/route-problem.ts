@@ -1,7 +1,7 @@
-/** Why an app is not routed as requested. The route controller's `/health` lists these as `problems`. */
+/** Why an app or a pod is not routed as requested. The route controller's `/health` lists these as `problems`. */
 export interface RouteProblem {
   appId: string;
   message: string;
-  /** False if the app has no route at all. */
+  /** False if the workload has no route at all, or lacks an address at which its clients expect it. */
   isServed: boolean;
 }
