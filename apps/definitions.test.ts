@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
 import { confinementProblems } from "@drover/lib/marathon/model/confinement";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
@@ -7,7 +8,6 @@ import { stackEnvironment } from "../cli/pulumi/stack";
 import { testApp, testName } from "../cli/verify/test-app";
 import { checkDefinitions } from "../components/apps/check-definitions";
 import { empty, putApp, putGroup } from "../operations/workloads/marathon-rules";
-import { readDependentJob, readScheduledJob } from "../services/chronos/model/job-request";
 
 const pod = "apps/rabbitworker/pod.json";
 

@@ -1,8 +1,8 @@
+import type { Job } from "@drover/lib/chronos/model/job";
+import { jobView } from "@drover/lib/chronos/model/job-view";
 import type { GroupInfo } from "@drover/lib/marathon/model/root";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import { type DataFormat, supportedVersion } from "@drover/lib/zookeeper/format-version";
-import type { Job } from "../../services/chronos/model/job";
-import { jobView } from "../../services/chronos/model/job-view";
 import { format as chronosFormat } from "../../services/chronos/state/store";
 import { definitionView } from "../../services/marathon/api/app-view";
 import { podView } from "../../services/marathon/api/pod-view";

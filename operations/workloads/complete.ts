@@ -1,4 +1,9 @@
 import { jobSchema } from "@drover/lib/chronos/job-schema";
+import type { Job } from "@drover/lib/chronos/model/job";
+import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { afterPost } from "@drover/lib/chronos/model/job-update";
+import { listedJobView } from "@drover/lib/chronos/model/job-view";
+import { noActivity } from "@drover/lib/chronos/model/run";
 import { withoutState } from "@drover/lib/definitions/exported";
 import type { Fields } from "@drover/lib/definitions/problem";
 import { jobDefaults } from "@drover/lib/definitions/read";
@@ -18,11 +23,6 @@ import { rolesFor } from "@drover/lib/marathon/model/roles";
 import type { Root } from "@drover/lib/marathon/model/root";
 import { strictValidationProblems } from "@drover/lib/marathon/model/strict-validation";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
-import type { Job } from "../../services/chronos/model/job";
-import { readDependentJob, readScheduledJob } from "../../services/chronos/model/job-request";
-import { afterPost } from "../../services/chronos/model/job-update";
-import { listedJobView } from "../../services/chronos/model/job-view";
-import { noActivity } from "../../services/chronos/model/run";
 
 /** The parts of a Marathon's configuration that decide what it accepts. */
 export interface MarathonRules {

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
 import { HttpError } from "@drover/lib/http/reply";
 import type { Operation } from "../../../operations/operation";
 import type { SshTarget } from "../../../operations/ssh/connection";
@@ -6,7 +7,6 @@ import { type AskChronos, type ChronosPlacement, withChronos } from "../../../op
 import { declaredIn } from "../../../operations/workloads/declared";
 import { areAllReplaced, notRemoved, sealed } from "../../../operations/workloads/definition";
 import { type JobDefinition, type Variable, withJobVariables } from "../../../operations/workloads/job-definition";
-import { readDependentJob, readScheduledJob } from "../../../services/chronos/model/job-request";
 import type { Failure, ResourceHandler } from "../server/resource";
 import { isUnknown } from "../server/values";
 

@@ -1,4 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
+import { requirementFailed, unknownJob } from "@drover/lib/chronos/model/bad-request";
+import { csvGraph, dotGraph } from "@drover/lib/chronos/model/graph";
+import { currentState } from "@drover/lib/chronos/model/run";
 import { LeaderProxy } from "@drover/lib/framework/leader-proxy";
 import { type Leadership, leadershipSettled } from "@drover/lib/framework/leadership";
 import { isAuthenticated, sendUnauthorized } from "@drover/lib/http/basic-auth";
@@ -8,9 +11,6 @@ import { originForm, Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
 import { jobActions } from "../leader/job-actions";
 import type { Leader } from "../leader/leader";
-import { requirementFailed, unknownJob } from "../model/bad-request";
-import { csvGraph, dotGraph } from "../model/graph";
-import { currentState } from "../model/run";
 import type { Settings } from "../settings";
 import { addJobRoutes, jsonBody } from "./job-routes";
 import { metrics } from "./metrics";

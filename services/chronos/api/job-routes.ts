@@ -1,15 +1,15 @@
 import type { JobDefaults } from "@drover/lib/chronos/job-schema";
+import { requirementFailed, unknownJob } from "@drover/lib/chronos/model/bad-request";
+import { isScheduled, type Job, lastState, parentsOf } from "@drover/lib/chronos/model/job";
+import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { jobView, listedJobView } from "@drover/lib/chronos/model/job-view";
+import { currentState, type JobRecord } from "@drover/lib/chronos/model/run";
+import { parseTaskId } from "@drover/lib/chronos/model/task-id";
 import { HttpError, json, text } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
 import { isSealed, unseal } from "@drover/lib/sealed-secret";
 import { type JobActions, jobActions } from "../leader/job-actions";
 import type { Leader } from "../leader/leader";
-import { requirementFailed, unknownJob } from "../model/bad-request";
-import { isScheduled, type Job, lastState, parentsOf } from "../model/job";
-import { readDependentJob, readScheduledJob } from "../model/job-request";
-import { jobView, listedJobView } from "../model/job-view";
-import { currentState, type JobRecord } from "../model/run";
-import { parseTaskId } from "../model/task-id";
 import { done } from "./replies";
 import { jobStatistics } from "./statistics-view";
 

@@ -1,8 +1,8 @@
+import { isScheduled, lastState } from "@drover/lib/chronos/model/job";
+import type { JobRecord } from "@drover/lib/chronos/model/run";
+import { nextRunMs } from "@drover/lib/chronos/model/timetable";
 import { counter, gauge, type Metric, type Sample } from "@drover/lib/http/metrics";
 import type { Leader } from "../leader/leader";
-import { isScheduled, lastState } from "../model/job";
-import type { JobRecord } from "../model/run";
-import { nextRunMs } from "../model/timetable";
 
 /** `GET /metrics/prometheus`. Only the leader reports jobs. The label is `job_name`, because Prometheus reserves `job`. */
 export function prometheusMetrics(

@@ -1,6 +1,6 @@
+import type { JobRecord, RunReport } from "@drover/lib/chronos/model/run";
 import { DateTime } from "luxon";
 import type { Statistics } from "../leader/statistics";
-import type { JobRecord, RunReport } from "../model/run";
 
 /** `GET job/stat/{name}` */
 export function jobStatistics({ job, activity }: JobRecord, statistics: Statistics) {

@@ -1,8 +1,8 @@
+import { readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { noActivity } from "@drover/lib/chronos/model/run";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readScheduledJob } from "../model/job-request";
-import { noActivity } from "../model/run";
 import { Store } from "../state/store";
 import { Clock } from "./clock";
 import { JobRegistry } from "./job-registry";

@@ -1,6 +1,6 @@
-import { isScheduled, type Job } from "../model/job";
-import type { JobRecord } from "../model/run";
-import { nextRunMs } from "../model/timetable";
+import { isScheduled, type Job } from "@drover/lib/chronos/model/job";
+import type { JobRecord } from "@drover/lib/chronos/model/run";
+import { nextRunMs } from "@drover/lib/chronos/model/timetable";
 import type { JobRegistry } from "./job-registry";
 import { isBusy, withDueRun } from "./run-rules";
 

@@ -1,9 +1,9 @@
-import { requirementFailed, unknownJob } from "../model/bad-request";
-import { volumesHeldBy } from "../model/block-volumes";
-import { childrenOf, orphaned, wouldCreateCycle } from "../model/graph";
-import { type Job, parentsOf } from "../model/job";
-import { afterPost } from "../model/job-update";
-import { type JobRecord, newRun } from "../model/run";
+import { requirementFailed, unknownJob } from "@drover/lib/chronos/model/bad-request";
+import { volumesHeldBy } from "@drover/lib/chronos/model/block-volumes";
+import { childrenOf, orphaned, wouldCreateCycle } from "@drover/lib/chronos/model/graph";
+import { type Job, parentsOf } from "@drover/lib/chronos/model/job";
+import { afterPost } from "@drover/lib/chronos/model/job-update";
+import { type JobRecord, newRun } from "@drover/lib/chronos/model/run";
 import type { Draft } from "./job-registry";
 import type { Leader } from "./leader";
 import { afterSuccess, enqueued, killed, reported, withActive, withoutScheduledRun } from "./run-rules";

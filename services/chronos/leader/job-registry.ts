@@ -1,6 +1,6 @@
-import { volumesHeldBy } from "../model/block-volumes";
-import type { Job } from "../model/job";
-import type { DetachedTask, JobRecord } from "../model/run";
+import { volumesHeldBy } from "@drover/lib/chronos/model/block-volumes";
+import type { Job } from "@drover/lib/chronos/model/job";
+import type { DetachedTask, JobRecord } from "@drover/lib/chronos/model/run";
 import { encodeJob, type RecordChange, type Store } from "../state/store";
 
 /** The jobs as seen and modified by one change. */

@@ -1,10 +1,10 @@
+import { blockVolumesOf, needsAny } from "@drover/lib/chronos/model/block-volumes";
+import type { JobRecord } from "@drover/lib/chronos/model/run";
 import type { Confinement } from "@drover/lib/framework/confinement";
 import type { Logger } from "@drover/lib/log";
 import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import { plainResources, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource, TaskInfo } from "@drover/lib/mesos/types";
-import { blockVolumesOf, needsAny } from "../model/block-volumes";
-import type { JobRecord } from "../model/run";
 import { satisfiesConstraint } from "../placement/constraints";
 import { taskInfo } from "../placement/task-info";
 import type { JobRegistry } from "./job-registry";

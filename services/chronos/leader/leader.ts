@@ -1,10 +1,10 @@
+import { needsAny } from "@drover/lib/chronos/model/block-volumes";
+import type { ActiveRun } from "@drover/lib/chronos/model/run";
 import { OfferInterest } from "@drover/lib/framework/revive-offers";
 import type { Logger } from "@drover/lib/log";
 import type { MasterDetector } from "@drover/lib/mesos/master-detector";
 import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import { type Event, isTerminal, type TaskStatus } from "@drover/lib/mesos/types";
-import { needsAny } from "../model/block-volumes";
-import type { ActiveRun } from "../model/run";
 import { Notifier } from "../notifications/notifier";
 import type { Settings } from "../settings";
 import type { Store } from "../state/store";

@@ -1,7 +1,7 @@
+import type { ActiveRun } from "@drover/lib/chronos/model/run";
+import { parseTaskId } from "@drover/lib/chronos/model/task-id";
 import type { Logger } from "@drover/lib/log";
 import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
-import type { ActiveRun } from "../model/run";
-import { parseTaskId } from "../model/task-id";
 import type { JobRegistry } from "./job-registry";
 
 /** A launch that is still unconfirmed after this time is reconciled with the master. */

@@ -1,6 +1,6 @@
+import { readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { type JobRecord, noActivity } from "@drover/lib/chronos/model/run";
 import { expect, test } from "vitest";
-import { readScheduledJob } from "../model/job-request";
-import { type JobRecord, noActivity } from "../model/run";
 import { isBusy, launched, requeued, succeeded, withDueRun } from "./run-rules";
 
 const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };

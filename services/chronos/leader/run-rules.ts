@@ -1,9 +1,9 @@
+import { blockVolumesOf } from "@drover/lib/chronos/model/block-volumes";
+import { isScheduled, type Job } from "@drover/lib/chronos/model/job";
+import type { ActiveRun, Activity, DelayedRun, JobRecord, Run, RunReport } from "@drover/lib/chronos/model/run";
+import { newRun } from "@drover/lib/chronos/model/run";
+import { nextRunMs, withNextStart } from "@drover/lib/chronos/model/timetable";
 import { DateTime } from "luxon";
-import { blockVolumesOf } from "../model/block-volumes";
-import { isScheduled, type Job } from "../model/job";
-import type { ActiveRun, Activity, DelayedRun, JobRecord, Run, RunReport } from "../model/run";
-import { newRun } from "../model/run";
-import { nextRunMs, withNextStart } from "../model/timetable";
 
 export interface RetryRules {
   /** `--failure_retry` */

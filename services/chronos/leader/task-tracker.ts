@@ -1,8 +1,8 @@
+import { blockVolumesOf, volumesHeldBy } from "@drover/lib/chronos/model/block-volumes";
+import type { ActiveRun, JobRecord } from "@drover/lib/chronos/model/run";
+import { parseTaskId } from "@drover/lib/chronos/model/task-id";
 import type { Logger } from "@drover/lib/log";
 import { isKilledByDrain, isTerminal, type TaskStatus } from "@drover/lib/mesos/types";
-import { blockVolumesOf, volumesHeldBy } from "../model/block-volumes";
-import type { ActiveRun, JobRecord } from "../model/run";
-import { parseTaskId } from "../model/task-id";
 import type { JobFailure } from "../notifications/notification";
 import type { Draft, JobRegistry } from "./job-registry";
 import { failed, killed, type RetryRules, reported, reportOf, requeued, succeeded, withActive } from "./run-rules";

@@ -1,6 +1,6 @@
-import { childrenOf, countSuccess } from "../model/graph";
-import { isScheduled } from "../model/job";
-import { newRun } from "../model/run";
+import { childrenOf, countSuccess } from "@drover/lib/chronos/model/graph";
+import { isScheduled } from "@drover/lib/chronos/model/job";
+import { newRun } from "@drover/lib/chronos/model/run";
 import type { Draft } from "./job-registry";
 import { enqueued } from "./run-rules";
 

@@ -1,5 +1,5 @@
+import type { Job } from "@drover/lib/chronos/model/job";
 import { sendRequest } from "@drover/lib/http/client";
-import type { Job } from "../model/job";
 import type { Settings } from "../settings";
 import { type Channel, deliveryTimeoutMs, ownersOf } from "./notification";
 

@@ -1,5 +1,5 @@
-import type { Job } from "../model/job";
-import type { Run } from "../model/run";
+import type { Job } from "@drover/lib/chronos/model/job";
+import type { Run } from "@drover/lib/chronos/model/run";
 
 /** A run that failed after its last retry. */
 export interface JobFailure {

@@ -1,6 +1,6 @@
+import type { Constraint } from "@drover/lib/chronos/model/job";
 import { matchesWhole } from "@drover/lib/framework/matches-whole";
 import type { Attribute, Offer } from "@drover/lib/mesos/types";
-import type { Constraint } from "../model/job";
 
 /** Whether an offer satisfies a constraint. `hostname` is the agent's host name, unless it has such an attribute. */
 export function satisfiesConstraint([name, operator, wanted]: Constraint, offer: Offer): boolean {

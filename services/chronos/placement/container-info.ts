@@ -1,5 +1,5 @@
+import type { Container, NetworkInfo as JobNetwork, KeyValue, Volume } from "@drover/lib/chronos/model/job";
 import type { ContainerInfo, Volume as MesosVolume, NetworkInfo } from "@drover/lib/mesos/types";
-import type { Container, NetworkInfo as JobNetwork, KeyValue, Volume } from "../model/job";
 
 /** The Mesos container of a job with an image. Agents can only run images through Docker. */
 export function containerInfo(container: Container): ContainerInfo {

@@ -1,7 +1,7 @@
+import { readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { newRun } from "@drover/lib/chronos/model/run";
 import type { Offer } from "@drover/lib/mesos/types";
 import { describe, expect, test } from "vitest";
-import { readScheduledJob } from "../model/job-request";
-import { newRun } from "../model/run";
 import { satisfiesConstraint } from "./constraints";
 import { taskInfo } from "./task-info";
 

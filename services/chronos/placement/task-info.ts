@@ -1,8 +1,8 @@
+import type { Job } from "@drover/lib/chronos/model/job";
+import type { Run } from "@drover/lib/chronos/model/run";
 import { type Confinement, isConfined, unprivilegedUser } from "@drover/lib/framework/confinement";
 import { taskVariables } from "@drover/lib/mesos/task-variables";
 import type { CommandInfo, Offer, Resource, TaskInfo } from "@drover/lib/mesos/types";
-import type { Job } from "../model/job";
-import type { Run } from "../model/run";
 import { decimal } from "./constraints";
 import { containerInfo } from "./container-info";
 

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
+import type { Job } from "@drover/lib/chronos/model/job";
+import { type Activity, type DetachedTask, type JobRecord, noActivity } from "@drover/lib/chronos/model/run";
 import { inChunks } from "@drover/lib/framework/in-chunks";
 import { HttpError } from "@drover/lib/http/reply";
 import type { MultiOperation, ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
 import { assertSupportedFormat, claimFormat, type DataFormat } from "@drover/lib/zookeeper/format-version";
-import type { Job } from "../model/job";
-import { type Activity, type DetachedTask, type JobRecord, noActivity } from "../model/run";
 
 /** A change to one job. Without `after`, the job is deleted. */
 export interface RecordChange {

@@ -1,3 +1,5 @@
+import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { jobView } from "@drover/lib/chronos/model/job-view";
 import { createLogger } from "@drover/lib/log";
 import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import type { Offer, Operation, TaskState, TaskStatus } from "@drover/lib/mesos/types";
@@ -8,8 +10,6 @@ import { Launcher } from "../leader/launcher";
 import type { Leader } from "../leader/leader";
 import { Statistics } from "../leader/statistics";
 import { TaskTracker } from "../leader/task-tracker";
-import { readDependentJob, readScheduledJob } from "../model/job-request";
-import { jobView } from "../model/job-view";
 import type { JobFailure } from "../notifications/notification";
 import { Store } from "../state/store";
 import { MemoryZookeeper } from "./memory-zookeeper";

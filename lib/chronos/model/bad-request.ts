@@ -1,4 +1,4 @@
-import { HttpError } from "@drover/lib/http/reply";
+import { HttpError } from "../../http/reply";
 
 /** Upstream's response to a failed requirement: 400 with the exception's message. */
 export function requirementFailed(message: string): HttpError {

@@ -1,7 +1,7 @@
-import { type JobDefaults, jobSchema, type PostedJob } from "@drover/lib/chronos/job-schema";
-import { confinementViolations, type HostAccess } from "@drover/lib/framework/confinement";
-import { HttpError } from "@drover/lib/http/reply";
-import { nearest } from "@drover/lib/nearest";
+import { confinementViolations, type HostAccess } from "../../framework/confinement";
+import { HttpError } from "../../http/reply";
+import { nearest } from "../../nearest";
+import { type JobDefaults, jobSchema, type PostedJob } from "../job-schema";
 import { requirementFailed } from "./bad-request";
 import { cronProblem, isCron } from "./cron";
 import type { DependentJob, ScheduledJob } from "./job";

@@ -1,4 +1,4 @@
-import { blockDrivers, namedVolumesIn } from "@drover/lib/framework/docker-volumes";
+import { blockDrivers, namedVolumesIn } from "../../framework/docker-volumes";
 import type { Job } from "./job";
 import type { ActiveRun } from "./run";
 
