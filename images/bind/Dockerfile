@@ -15,6 +15,9 @@ RUN apt-get update -qq \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/bind/* \
  && mkdir -p /var/lib/kea /run/kea && chown root:root /var/lib/bind /var/lib/kea /run/kea && chmod 755 /var/lib/bind /var/lib/kea
 
+# In a machine container, the host's AppArmor profiles attach to programs by path, and deny this image's directories.
+RUN ln /usr/bin/curl /usr/sbin/named /usr/sbin/kea-dhcp4 /usr/local/bin/
+
 ENV KEA_LOCKFILE_DIR=none KEA_PIDFILE_DIR=/run/kea
 
 COPY follow-config number-subnets /usr/local/bin/

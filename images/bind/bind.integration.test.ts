@@ -4,7 +4,7 @@ import { chmod, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { buildTestImage, docker } from "@drover/lib/test/image";
+import { buildTestImage, confinedByHost, docker } from "@drover/lib/test/image";
 import { freePort } from "@drover/lib/test/port";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
@@ -62,6 +62,7 @@ beforeAll(async () => {
     ...["--env", "CONFIG_GIT_INTERVAL_SECONDS=1", "--cap-drop", "ALL", configImage],
   );
   bind = await start(
+    ...confinedByHost("/usr/bin/curl", "/usr/sbin/named"),
     ...["--cap-drop", "ALL"],
     ...["CHOWN", "KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"].flatMap((name) => ["--cap-add", name]),
     ...["--env", "CONFIG_URLS=http://127.0.0.1:1,http://127.0.0.1:8090", "--env", "CONFIG_POLL_SECONDS=1"],

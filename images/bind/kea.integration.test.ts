@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { type HttpServer, listen } from "@drover/lib/http/server";
-import { buildTestImage, docker, testNetwork } from "@drover/lib/test/image";
+import { buildTestImage, confinedByHost, docker, testNetwork } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
 
@@ -55,6 +55,7 @@ beforeAll(async () => {
   kea = await docker(
     ...["run", "--detach", "--label", "drover.test=edge", "--network", bridge.name],
     ...["--read-only", "--volume=/run/kea", "--volume=/var/lib/kea", "--security-opt=no-new-privileges"],
+    ...confinedByHost("/usr/bin/curl", "/usr/sbin/kea-dhcp4"),
     ...["--cap-drop", "ALL", "--cap-add", "NET_BIND_SERVICE", "--cap-add", "NET_RAW"],
     ...["--env", `CONFIG_URLS=http://${host}:${server.port}`, "--env", "CONFIG_POLL_SECONDS=1", image, "kea"],
   );

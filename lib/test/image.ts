@@ -30,6 +30,9 @@ export async function docker(...args: string[]): Promise<string> {
   }
 }
 
+/** Flags of `docker run` that make programs unusable by path, as the host's AppArmor profiles do inside a machine. */
+export const confinedByHost = (...paths: string[]): string[] => paths.map((path) => `--volume=/dev/null:${path}:ro`);
+
 /** A bridge network, and the host's address on it. */
 export interface TestNetwork {
   name: string;
