@@ -1,4 +1,4 @@
-import { MesosOperator } from "../../operations/drain/mesos-operator";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import type { Member } from "../../operations/ready/checks";
 import type { Cluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";

@@ -4,7 +4,7 @@ import { Evacuation } from "./evacuation";
 
 vi.mock("../cluster/ssh-targets");
 // As Mesos answers once it has dropped a slave that is switched off.
-vi.mock("../../operations/drain/mesos-operator", () => ({
+vi.mock("@drover/lib/mesos/operator", () => ({
   MesosOperator: class {
     agentOf = async () => undefined;
     registeredAgents = async () => [];

@@ -1,7 +1,7 @@
+import { moveApps, tasksOn } from "@drover/lib/drain/tasks";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { poll } from "@drover/lib/poll";
-import { MesosOperator } from "../../operations/drain/mesos-operator";
-import { moveApps, tasksOn } from "../../operations/drain/tasks";
 import { describeVolume, readVolumeInventory, volumesOnSlave } from "../../operations/drain/volume-inventory";
 import {
   type AgentEntry,

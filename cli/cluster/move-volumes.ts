@@ -1,5 +1,5 @@
 import type { InstanceVolumes } from "@drover/lib/marathon/types";
-import { MesosOperator } from "../../operations/drain/mesos-operator";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { readVolumeInventory } from "../../operations/drain/volume-inventory";
 import { overSsh } from "../../operations/volumes/copy";
 import { isMovable, obstacleToMoving } from "../../operations/volumes/evacuate";

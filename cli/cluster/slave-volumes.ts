@@ -1,5 +1,5 @@
 import type { App } from "@drover/lib/marathon/types";
-import { MesosOperator } from "../../operations/drain/mesos-operator";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { deletesMembers, poolOf } from "../../operations/drain/scale-set-change";
 import { howToLeavePool } from "../../operations/drain/volume-guard";
 import {

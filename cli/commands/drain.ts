@@ -1,7 +1,7 @@
+import { drain } from "@drover/lib/drain/drain";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import type { Command } from "commander";
 import { startAgent } from "../../operations/drain/agent-service";
-import { drain } from "../../operations/drain/drain";
-import { MesosOperator } from "../../operations/drain/mesos-operator";
 import { withCluster } from "../cluster/cluster";
 import { findSlave } from "../cluster/slave";
 import { coreTargets } from "../cluster/ssh-targets";

@@ -1,6 +1,6 @@
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { withDeadline } from "@drover/lib/poll";
 import type { ReportedVolume, VolumeReport } from "@drover/lib/volume-report";
-import { MesosOperator } from "../../operations/drain/mesos-operator";
 import { describeVolume, readVolumeInventory, type VolumeInventory } from "../../operations/drain/volume-inventory";
 import { withMarathon } from "../../operations/workloads/marathon";
 import { Cluster } from "../cluster/cluster";

@@ -10,6 +10,12 @@ export interface Dial {
   credentialsFor?: (port: number) => Promise<Credentials | undefined>;
 }
 
+/** A machine's name and private address. */
+export interface Member {
+  hostname: string;
+  address: string;
+}
+
 export interface TunnelResponse {
   status: number;
   body: string;

@@ -1,9 +1,9 @@
 import type { Readable } from "node:stream";
 import { temporaryPrefix } from "@drover/lib/backup/service";
 import { type Dial, get } from "@drover/lib/http/tunnel";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { volumesPort } from "@drover/lib/ports";
 import type { ReportedVolume, VolumeReport } from "@drover/lib/volume-report";
-import { MesosOperator } from "../drain/mesos-operator";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
 import { shellWord } from "../ssh/shell";

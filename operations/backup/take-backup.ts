@@ -2,8 +2,8 @@ import { addAbortSignal, pipeline, type Readable, Transform } from "node:stream"
 import { formatBytes } from "@drover/lib/backup/format-bytes";
 import { restoreJournal } from "@drover/lib/backup/service";
 import { fileSystems } from "@drover/lib/block-volume";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { retry } from "@drover/lib/poll";
-import { MesosOperator } from "../drain/mesos-operator";
 import { describeVolume, readVolumeInventory } from "../drain/volume-inventory";
 import type { ChronosPlacement } from "../workloads/chronos";
 import { withMarathon } from "../workloads/marathon";

@@ -1,14 +1,14 @@
 import { connect } from "node:net";
+import { assertNotLastActiveSlave, drain, markUnreachableAgentsGone } from "@drover/lib/drain/drain";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { createMasterDetector } from "@drover/lib/mesos/master-detector";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { mesosMasterPort } from "@drover/lib/ports";
 import { TestFramework, task } from "@drover/lib/test/test-framework";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import type { MarathonProcess } from "../../services/marathon/test/marathon-process";
 import { TestCluster, webServer } from "../../services/marathon/test/test-cluster";
-import { assertNotLastActiveSlave, drain, markUnreachableAgentsGone } from "./drain";
-import { MesosOperator } from "./mesos-operator";
 import { readVolumeInventory, volumesOnSlave } from "./volume-inventory";
 
 const core = [{ hostname: "ops100", address: "127.0.0.10" }];

@@ -1,4 +1,6 @@
+import { assertNotLastActiveSlave, drain, markAllGone, markUnreachableAgentsGone } from "@drover/lib/drain/drain";
 import type { ClusterAccess } from "@drover/lib/marathon/client";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { retry } from "@drover/lib/poll";
 import { howToAllow } from "../../stacks/delete-data";
 import { mayDelete, type Operation } from "../operation";
@@ -12,8 +14,6 @@ import { defaultTargetTimeoutSeconds } from "../volumes/move";
 import type { SlaveTargets } from "../volumes/slave-targets";
 import { withMarathon } from "../workloads/marathon";
 import { shutDownAgent } from "./agent-service";
-import { assertNotLastActiveSlave, drain, markAllGone, markUnreachableAgentsGone } from "./drain";
-import { MesosOperator } from "./mesos-operator";
 import type { RollingUpdate } from "./rolling-update";
 import type { SlaveVolumeGuard, VolumeSources } from "./volume-guard";
 import type { PersistentVolume } from "./volume-inventory";

@@ -1,11 +1,11 @@
 import type { MarathonClient } from "@drover/lib/marathon/client";
+import type { MesosOperator } from "@drover/lib/mesos/operator";
 import { retry } from "@drover/lib/poll";
 import { type DataName, howToAllow } from "../../stacks/delete-data";
 import { mayDelete, type Operation } from "../operation";
 import type { Progress } from "../progress";
 import type { SshTarget } from "../ssh/connection";
 import { obstacleToMoving } from "../volumes/evacuate";
-import type { MesosOperator } from "./mesos-operator";
 import {
   describeVolume,
   type PersistentVolume,

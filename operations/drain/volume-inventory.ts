@@ -1,8 +1,8 @@
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import type { App, InstanceVolumes, Task } from "@drover/lib/marathon/types";
+import type { Agent, MesosOperator } from "@drover/lib/mesos/operator";
 import type { Attribute } from "@drover/lib/mesos/types";
 import type { Member } from "../ready/checks";
-import type { Agent, MesosOperator } from "./mesos-operator";
 
 /** A persistent volume. If its slave is lost, its app restarts elsewhere on an empty one. */
 export interface PersistentVolume {

@@ -1,11 +1,11 @@
+import { assertNotLastActiveSlave, drain } from "@drover/lib/drain/drain";
+import { tasksOn } from "@drover/lib/drain/tasks";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { retry } from "@drover/lib/poll";
 import type { Environment } from "../../stacks/environment";
 import { agentUnit } from "../../templates/cloud-init/mesos-agent";
 import { glusterdUnit } from "../../templates/storage/glusterd";
 import { releaseVolumesCommand } from "../../templates/storage/release-volumes";
-import { assertNotLastActiveSlave, drain } from "../drain/drain";
-import { MesosOperator } from "../drain/mesos-operator";
-import { tasksOn } from "../drain/tasks";
 import type { Progress } from "../progress";
 import { type Quorum, quorumProblems } from "../quorum/health";
 import { waitUntilStable } from "../quorum/stability";

@@ -1,9 +1,9 @@
+import { assertNotLastActiveSlave, drain } from "@drover/lib/drain/drain";
 import { get } from "@drover/lib/http/tunnel";
 import type { ClusterAccess } from "@drover/lib/marathon/client";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { loadBalancerPolicy } from "../../templates/haproxy/settings";
 import { releaseVolumesCommand } from "../../templates/storage/release-volumes";
-import { assertNotLastActiveSlave, drain } from "../drain/drain";
-import { MesosOperator } from "../drain/mesos-operator";
 import type { Progress } from "../progress";
 import { type Quorum, quorumProblems } from "../quorum/health";
 import { waitUntilStable } from "../quorum/stability";

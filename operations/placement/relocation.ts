@@ -4,19 +4,13 @@ import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { App, InstanceVolumes, Task } from "@drover/lib/marathon/types";
+import type { AgentEntry } from "@drover/lib/mesos/operator";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
 import { demandOf } from "../../services/marathon/placement/demand";
 import { agentOf, matchOffer } from "../../services/marathon/placement/resource-matcher";
 
-/** An agent as Mesos' GET_AGENTS lists it. */
-export interface AgentEntry {
-  agent_info: Pick<Offer, "hostname" | "attributes" | "domain"> & { id: { value: string } };
-  active?: boolean;
-  deactivated?: boolean;
-  total_resources?: Resource[];
-  allocated_resources?: Resource[];
-}
+export type { AgentEntry };
 
 /** An app or a pod, with the address of each instance's agent. */
 export interface Workload {

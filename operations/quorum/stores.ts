@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import type { Dial } from "@drover/lib/http/tunnel";
-import { MesosOperator } from "../drain/mesos-operator";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { electedMaster, type Member, zooKeeperMode } from "../ready/checks";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { shellCommand } from "../ssh/shell";

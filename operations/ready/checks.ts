@@ -1,17 +1,14 @@
 import type { Duplex } from "node:stream";
 import { sendRequest } from "@drover/lib/http/client";
 import { fixedLookup } from "@drover/lib/http/fixed-lookup";
-import { type Dial, get } from "@drover/lib/http/tunnel";
+import { type Dial, get, type Member } from "@drover/lib/http/tunnel";
+import { findLeader } from "@drover/lib/mesos/operator";
 import { withDeadline } from "@drover/lib/poll";
 import { chronosPort, marathonPort, mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
 import * as dns from "dns-packet";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
 
-/** A machine's name and private address. */
-export interface Member {
-  hostname: string;
-  address: string;
-}
+export type { Member };
 
 /** A failed readiness check, which the caller retries. */
 export class NotReadyError extends Error {
@@ -76,19 +73,10 @@ export async function zooKeeperQuorum(dial: Dial, core: readonly Member[]): Prom
 }
 
 /** Finds the elected Mesos master that has recovered its registry. */
-export async function electedMaster(dial: Dial, core: readonly Member[]): Promise<Member> {
-  const problems: string[] = [];
-  for (const member of core) {
-    try {
-      const { status, body } = await get(dial, member.address, mesosMasterPort, "/metrics/snapshot", probeTimeoutMs);
-      const metrics = status === 200 ? (JSON.parse(body) as Record<string, number>) : {};
-      if (metrics["master/elected"] === 1 && metrics["registrar/log/recovered"] === 1) return member;
-      problems.push(`${member.hostname} is not the leader`);
-    } catch (error) {
-      problems.push(`${member.hostname}: ${(error as Error).message}`);
-    }
-  }
-  throw new NotReadyError(`no elected Mesos master (${problems.join("; ")})`, core[0]?.hostname, "mesos-master");
+export function electedMaster(dial: Dial, core: readonly Member[]): Promise<Member> {
+  return findLeader(dial, core).catch((error: Error) => {
+    throw new NotReadyError(error.message, core[0]?.hostname, "mesos-master");
+  });
 }
 
 /**

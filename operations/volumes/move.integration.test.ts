@@ -1,15 +1,15 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { drain } from "@drover/lib/drain/drain";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import type { InstanceVolumes } from "@drover/lib/marathon/types";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import { mesosMasterPort } from "@drover/lib/ports";
 import type { MesosAgent } from "@drover/lib/test/mesos-process";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { TestCluster } from "../../services/marathon/test/test-cluster";
-import { drain } from "../drain/drain";
-import { MesosOperator } from "../drain/mesos-operator";
 import { evacuateVolumes } from "./evacuate";
 import { type MoveContext, moveVolumes } from "./move";
 import { localSlave } from "./test/local-slave";

@@ -1,10 +1,10 @@
+import { tasksOn } from "@drover/lib/drain/tasks";
 import type { ClusterAccess, MarathonClient } from "@drover/lib/marathon/client";
 import { isTransient, MarathonError } from "@drover/lib/marathon/error";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { InstanceVolumes, VolumeMove } from "@drover/lib/marathon/types";
+import type { MesosOperator } from "@drover/lib/mesos/operator";
 import { poll, retry, untilAborted } from "@drover/lib/poll";
-import type { MesosOperator } from "../drain/mesos-operator";
-import { tasksOn } from "../drain/tasks";
 import { describeReasons } from "../placement/relocation";
 import type { Progress } from "../progress";
 import { CannotMove, folderOf, type VolumeHost, withVolumeCopy } from "./copy";

@@ -1,4 +1,4 @@
-import { MesosOperator } from "../../../operations/drain/mesos-operator";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import type { Configuration } from "../../../operations/machine-config/archive";
 import { bastionGate, coreGate, slaveGate } from "../../../operations/machine-config/health-gates";
 import { booted, MachineConfigurator } from "../../../operations/machine-config/machine";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { MesosOperator } from "../../../operations/drain/mesos-operator";
+import { MesosOperator } from "@drover/lib/mesos/operator";
 import {
   deletesMembers,
   poolOf,

@@ -1,9 +1,7 @@
-import { type Dial, tunnelRequest } from "@drover/lib/http/tunnel";
-import type { Attribute, Resource } from "@drover/lib/mesos/types";
-import { poll, retry } from "@drover/lib/poll";
-import { mesosMasterPort } from "@drover/lib/ports";
-import type { AgentEntry } from "../placement/relocation";
-import { electedMaster, type Member } from "../ready/checks";
+import { type Dial, get, type Member, tunnelRequest } from "../http/tunnel";
+import { poll, retry } from "../poll";
+import { mesosMasterPort } from "../ports";
+import type { Attribute, Offer, Resource } from "./types";
 
 /** An agent as the leading master reports it. */
 export interface Agent {
@@ -17,6 +15,15 @@ export interface Agent {
   isConnected: boolean;
   /** The ids of its persistent volumes, whether or not a task uses them. Marathon's ids start with the app's name. */
   volumes: string[];
+}
+
+/** An agent as Mesos' GET_AGENTS lists it. */
+export interface AgentEntry {
+  agent_info: Pick<Offer, "hostname" | "attributes" | "domain"> & { id: { value: string } };
+  active?: boolean;
+  deactivated?: boolean;
+  total_resources?: Resource[];
+  allocated_resources?: Resource[];
 }
 
 interface AgentsResponse {
@@ -48,6 +55,7 @@ function toAgent(listed: NonNullable<AgentsResponse["agents"]>[number]): Agent {
 }
 
 const requestTimeoutMs = 10_000;
+const probeTimeoutMs = 3_000;
 
 /** How long to wait for a new leader: several times the duration of an election. */
 const defaultLeaderTimeoutMs = 60_000;
@@ -65,6 +73,22 @@ export class MesosRejection extends Error {
   ) {
     super(`Mesos rejected ${type}: ${text}`);
   }
+}
+
+/** Finds the elected Mesos master that has recovered its registry. @throws Error that lists what each master reported */
+export async function findLeader(dial: Dial, core: readonly Member[]): Promise<Member> {
+  const problems: string[] = [];
+  for (const member of core) {
+    try {
+      const { status, body } = await get(dial, member.address, mesosMasterPort, "/metrics/snapshot", probeTimeoutMs);
+      const metrics = status === 200 ? (JSON.parse(body) as Record<string, number>) : {};
+      if (metrics["master/elected"] === 1 && metrics["registrar/log/recovered"] === 1) return member;
+      problems.push(`${member.hostname} is not the leader`);
+    } catch (error) {
+      problems.push(`${member.hostname}: ${(error as Error).message}`);
+    }
+  }
+  throw new Error(`no elected Mesos master (${problems.join("; ")})`);
 }
 
 /** A client of the leading master's operator API. Calls are retried, so all of them must be idempotent. */
@@ -157,7 +181,7 @@ export class MesosOperator {
     const body = JSON.stringify({ type, ...(fields && { [type.toLowerCase()]: fields }) });
     const send = async () => {
       try {
-        this.leader ??= await electedMaster(this.dial, this.core);
+        this.leader ??= await findLeader(this.dial, this.core);
         const request = { method: "POST", path: "/api/v1", body, timeoutMs: requestTimeoutMs };
         const { status, body: text } = await tunnelRequest(this.dial, this.leader.address, mesosMasterPort, request);
         if (status === 200) return (text === "" ? undefined : JSON.parse(text)) as T;

@@ -1,10 +1,9 @@
-import type { ClusterAccess, MarathonClient } from "@drover/lib/marathon/client";
-import type { Task } from "@drover/lib/marathon/types";
-import { poll } from "@drover/lib/poll";
-import type { Progress } from "../progress";
-import type { Member } from "../ready/checks";
+import type { Member } from "../http/tunnel";
+import type { ClusterAccess, MarathonClient } from "../marathon/client";
+import type { Task } from "../marathon/types";
+import { MesosOperator, MesosRejection } from "../mesos/operator";
+import { poll } from "../poll";
 import { AgentWatch } from "./agent-watch";
-import { MesosOperator, MesosRejection } from "./mesos-operator";
 import { failingElsewhere, moveApps, withReasons } from "./tasks";
 
 export interface DrainArgs {
@@ -22,6 +21,8 @@ export interface Drained {
   /** False when the agent was unresponsive for long enough to count as dead. */
   isAlive: boolean;
 }
+
+type Progress = (text: string) => void;
 
 const pollMs = 1_000;
 

@@ -1,10 +1,10 @@
-import { type Dial, tunnelRequest } from "@drover/lib/http/tunnel";
-import type { MarathonClient } from "@drover/lib/marathon/client";
-import { isTransient, MarathonError } from "@drover/lib/marathon/error";
-import type { Task } from "@drover/lib/marathon/types";
-import { whyWaiting } from "@drover/lib/marathon/why-waiting";
-import { mesosAgentPort } from "@drover/lib/ports";
-import { type Member, withTimeout } from "../ready/checks";
+import { type Dial, type Member, tunnelRequest } from "../http/tunnel";
+import type { MarathonClient } from "../marathon/client";
+import { isTransient, MarathonError } from "../marathon/error";
+import type { Task } from "../marathon/types";
+import { whyWaiting } from "../marathon/why-waiting";
+import { withDeadline } from "../poll";
+import { mesosAgentPort } from "../ports";
 
 /** A task as its agent reports it. */
 export interface AgentTask {
@@ -24,7 +24,9 @@ const requestTimeoutMs = 3_000;
 /** An agent's running and pending tasks. @throws Error when it does not respond */
 export async function tasksOn(dial: Dial, { hostname, address }: Member): Promise<AgentTask[]> {
   const request = { method: "POST", path: "/api/v1", body: '{"type":"GET_TASKS"}', timeoutMs: requestTimeoutMs };
-  const { status, body } = await withTimeout(hostname, tunnelRequest(dial, address, mesosAgentPort, request));
+  const timeout = new Error(`${hostname}: no response within ${requestTimeoutMs / 1000} s`);
+  const response = tunnelRequest(dial, address, mesosAgentPort, request);
+  const { status, body } = await withDeadline(response, requestTimeoutMs, timeout);
   if (status !== 200) throw new Error(`the agent on ${hostname} returned HTTP ${status}`);
   const { get_tasks } = JSON.parse(body) as { get_tasks: Record<string, MesosTask[] | undefined> };
   return ["pending_tasks", "queued_tasks", "launched_tasks"]

@@ -1,6 +1,5 @@
-import type { Dial } from "@drover/lib/http/tunnel";
-import type { Member } from "../ready/checks";
-import type { MesosOperator } from "./mesos-operator";
+import type { Dial, Member } from "../http/tunnel";
+import type { MesosOperator } from "../mesos/operator";
 import { type AgentTask, tasksOn } from "./tasks";
 
 /** An agent restarts in a second or two. One that is unresponsive for this long has nothing left to drain. */
