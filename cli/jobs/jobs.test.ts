@@ -35,7 +35,7 @@ it("starts a job, and rejects a misspelt name", async () => {
 });
 
 it.each([
-  [{ disabled: true }, "cannot start job: the job is disabled. Post it with"],
+  [{ disabled: true }, "cannot start job: the job is disabled. Enable it"],
   [{ disabled: true, schedule: "R0/2026-01-01T03:00:00Z/P1D" }, "its schedule has no repetitions left"],
   [{ state: "queued" }, "a run is already queued"],
   [{ state: "1 running", queued: true }, "a run is already queued"],

@@ -9,7 +9,7 @@ export interface TaskOwner {
  * `instance-shop_web.<uuid>`. Chronos' task ids are `ct:<time>:<attempt>:<job>:…`.
  */
 export function taskOwner(id: string): TaskOwner {
-  const job = /^ct:\d+:\d+:([\w.-]+)/.exec(id)?.[1];
+  const job = /^ct:\d+:\d+:([^:]+)/.exec(id)?.[1];
   if (job) return { job };
   const app = (/^(.+)\.instance-[^.]+\.[^.]+\.\d+$/.exec(id) ?? /^instance-(.+)\.[\da-f-]{36}$/.exec(id))?.[1];
   return app ? { app: `/${app.replaceAll("_", "/")}` } : {};

@@ -19,7 +19,7 @@ export const securitySettings = {
       /** Ids of apps and pods. */
       apps: z.array(z.string().regex(/^(\/[a-z0-9.-]+)+$/, "an id such as /monitoring/agent")).default([]),
       /** Names of jobs. */
-      jobs: z.array(z.string().regex(/^\w[\w.-]*$/, "a job's name")).default([]),
+      jobs: z.array(z.string().regex(/^[\w#]([\w.# -]*[\w.#-])?$/, "a job's name")).default([]),
     })
     .prefault({}),
 

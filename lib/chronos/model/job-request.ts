@@ -8,13 +8,14 @@ import type { DependentJob, ScheduledJob } from "./job";
 import { earliestStart, parseSchedule, withPaddedStart } from "./schedule";
 import { findZone } from "./time-zone";
 
-const namePattern = /^[\w.-]+$/;
-
 /** A job whose name does not fit in a URL could never be deleted. */
 const maxNameLength = 1000;
 
 /** Longer than any time zone name; bounds the search for a similar one. */
 const maxZoneLength = 64;
+
+const scheduleHint =
+  "Use a repeating interval such as R/2030-01-01T03:00:00Z/P1D, or a cron expression such as 0 3 * * *";
 
 /** Upstream's default for a job without a schedule or parents. */
 const defaultSchedule = "R1//PT24H";
@@ -42,7 +43,7 @@ function checkSchedule(job: ScheduledJob): void {
     throw new HttpError(400, `Cannot parse schedule '${schedule}' as a cron expression: ${problem}`);
   }
   const parsed = parseSchedule(schedule, scheduleTimeZone);
-  if (parsed === undefined) throw new HttpError(400, `Cannot parse schedule '${schedule}'`);
+  if (parsed === undefined) throw new HttpError(400, `Cannot parse schedule '${schedule}'. ${scheduleHint}`);
   if (parsed.start < earliestStart) {
     throw new HttpError(400, `Scheduled start date '${parsed.start.toISO()}' is before 1970!`);
   }
@@ -64,9 +65,8 @@ function read(body: Buffer, defaults: JobDefaults): Common {
     throw requirementFailed(errors.join("; "));
   }
   const { gpus: _, ...job } = result.data;
-  if (!namePattern.test(job.name)) {
-    throw requirementFailed("the job's name is invalid. Allowed names: '([\\w\\.-]+)'");
-  }
+  const problem = nameProblem(job.name);
+  if (problem !== undefined) throw requirementFailed(`the job's name is invalid: ${problem}`);
   if (/^\.\.?$/.test(job.name) || job.name.length > maxNameLength) {
     throw requirementFailed(
       `the job's name must be usable in a URL: not . or .., and at most ${maxNameLength} characters`,
@@ -78,6 +78,16 @@ function read(body: Buffer, defaults: JobDefaults): Common {
   const violations = confinementViolations(job.name, accessOf(job), defaults.confinement);
   if (violations.length > 0) throw requirementFailed(violations.join("; "));
   return job;
+}
+
+/** Chronos 2 allowed spaces and `#`, and definitions in use still have them. */
+function nameProblem(name: string): string | undefined {
+  if (name === "") return "it is empty";
+  const [character] = /[^\w.# -]/u.exec(name) ?? [];
+  if (character === undefined) return name === name.trim() ? undefined : "it starts or ends with a space";
+  const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0");
+  const shown = /[\p{C}\p{Z}]/u.test(character) ? `the character U+${code}` : `'${character}'`;
+  return `it contains ${shown}. Use the letters A to Z in either case, digits, spaces, and . _ - #`;
 }
 
 function accessOf({ container, environmentVariables, executor, fetch, uris }: Common): HostAccess {

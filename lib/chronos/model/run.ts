@@ -1,6 +1,6 @@
 import type { Rounds } from "./graph";
 import type { Job } from "./job";
-import { formatTaskId } from "./task-id";
+import { formatTaskId, parseTaskId } from "./task-id";
 
 /** One run of a job, from the moment it is due. */
 export interface Run {
@@ -10,6 +10,8 @@ export interface Run {
   attempt: number;
   /** From `PUT job/{name}?arguments=`; replaces the job's arguments. */
   arguments?: string;
+  /** Set on a retry: the id of the run that it repeats. See {@link runIdOf}. */
+  runId?: string;
 }
 
 /** A run that waits for an offer. */
@@ -33,6 +35,12 @@ export interface ActiveRun extends Run {
   startedAtMs?: number;
   /** A user requested the kill, so the run is not retried. */
   isToBeKilled?: true;
+  /** When the run was told to stop, or its task exited without the report that {@link awaitsReport} expects. */
+  endingSinceMs?: number;
+  /** The kill enforces the job's timeout, so the run counts as failed. */
+  isTimedOut?: true;
+  /** When the job's parents first triggered a run that was dropped because of this one. */
+  blocksSinceMs?: number;
   /** Mesos has reported TASK_KILLING, because the slave is drained or for another reason. */
   killedBy?: "drain" | "other";
   /** The block volumes that the task mounts; the job's definition may change while it runs. */
@@ -52,12 +60,20 @@ export interface DetachedTask {
 /** A history entry for a running or finished run. */
 export interface RunReport {
   taskId: string;
+  /** As in {@link Run}. */
+  runId?: string;
+  /** Empty for a run that was stopped before its launch. */
   agentId: string;
   startedAtMs?: number;
   endedAtMs?: number;
   status: "Running" | "Success" | "Fail";
   /** Why the run failed, such as its exit code. */
   message?: string;
+  /** Mesos' reason for the failure. */
+  reason?: string;
+  /** The run was stopped on request. Upstream has no status for that, so it is `Fail`. */
+  isStopped?: true;
+  isRetried?: true;
   elementsProcessed?: number;
 }
 
@@ -83,6 +99,11 @@ export function newRun(job: Job, dueMs: number, attempt = 0, runArguments?: stri
   const words = runArguments ?? job.arguments.join(" ");
   const taskId = formatTaskId({ dueMs, attempt, jobName: job.name, arguments: words });
   return { taskId, dueMs, attempt, ...(runArguments === undefined ? {} : { arguments: runArguments }) };
+}
+
+/** The id that all attempts of a run share: the due time of the first. */
+export function runIdOf({ runId, taskId }: Run | RunReport): string {
+  return runId ?? String(parseTaskId(taskId)?.dueMs ?? 0);
 }
 
 /** `idle`, `queued` or `2 running` */

@@ -7,7 +7,7 @@ export interface TaskIdParts {
   arguments: string;
 }
 
-const pattern = /^ct:(\d+):(\d+):([\w.-]+):?(.*)$/s;
+const pattern = /^ct:(\d+):(\d+):([^:]+):?(.*)$/s;
 
 /** Mesos rejects longer ids. */
 const maxLength = 255;

@@ -12,6 +12,7 @@ import { type JobActions, jobActions } from "../leader/job-actions";
 import type { Leader } from "../leader/leader";
 import { done } from "./replies";
 import { jobStatistics } from "./statistics-view";
+import { briefly, jobStatus } from "./status-view";
 
 export interface JobRoutesOptions {
   leaderOf: () => Leader;
@@ -36,6 +37,10 @@ export function addJobRoutes(router: Router, base: string, isLegacy: boolean, op
     if (record === undefined) throw unknownJob(name);
     return record;
   };
+  const setDisabled = async (context: Context, disabled: boolean) => {
+    await actions().setDisabled(findJob(context).job.name, disabled);
+    return done;
+  };
   for (const method of isLegacy ? ["POST", "PUT"] : ["POST"]) {
     router
       .on(method, `${base}/iso8601`, async (context) => {
@@ -54,6 +59,22 @@ export function addJobRoutes(router: Router, base: string, isLegacy: boolean, op
       ),
     )
     .on("GET", `${base}/jobs/summary`, () => json({ jobs: leaderOf().registry.all().map(summary) }))
+    .on("GET", `${base}/jobs/status`, () => {
+      const { registry, launcher } = leaderOf();
+      const inUse = registry.volumesInUse();
+      return json({ jobs: registry.all().map((record) => briefly(jobStatus(record, inUse, launcher))) });
+    })
+    .on("GET", `${base}/job/status/:name`, (context) =>
+      json(jobStatus(findJob(context), leaderOf().registry.volumesInUse(), leaderOf().launcher)),
+    )
+    .on("POST", `${base}/job/run/:name`, async (context) =>
+      json({ id: await actions().start(findJob(context).job.name, argumentsOf(context)) }),
+    )
+    .on("POST", `${base}/job/stop/:name`, async (context) =>
+      json({ ids: await actions().stop(findJob(context).job.name, context.query.get("run") ?? undefined) }),
+    )
+    .on("POST", `${base}/job/disable/:name`, (context) => setDisabled(context, true))
+    .on("POST", `${base}/job/enable/:name`, (context) => setDisabled(context, false))
     .on("GET", `${base}/jobs/search`, ({ query }) => json(search(leaderOf().registry.all(), query)))
     .on("GET", `${base}/job/stat/:name`, (context) => json(jobStatistics(findJob(context), leaderOf().statistics)))
     .on("PUT", `${base}/job/success/:name`, async ({ params: { name = "" } }) => {
@@ -73,14 +94,17 @@ export function addJobRoutes(router: Router, base: string, isLegacy: boolean, op
     })
     .on("GET", `${base}/job/:name`, (context) => json(jobView(findJob(context).job)))
     .on("PUT", `${base}/job/:name`, async (context) => {
-      const given = context.query.get("arguments")?.trim();
-      await actions().runNow(findJob(context).job.name, given || undefined);
+      await actions().runNow(findJob(context).job.name, argumentsOf(context));
       return done;
     })
     .on("DELETE", `${base}/job/:name`, async (context) => {
       await actions().remove(findJob(context).job.name);
       return done;
     });
+}
+
+function argumentsOf({ query }: Context): string | undefined {
+  return query.get("arguments")?.trim() || undefined;
 }
 
 /** @throws HttpError 415 unless the content type is JSON */

@@ -5,6 +5,7 @@ const names: Record<number, string> = {
   400: "Bad Request",
   404: "Not Found",
   405: "Method Not Allowed",
+  409: "Conflict",
   413: "Request Entity Too Large",
   415: "Unsupported Media Type",
   500: "Internal Server Error",

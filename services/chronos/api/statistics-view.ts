@@ -6,7 +6,9 @@ import type { Statistics } from "../leader/statistics";
 export function jobStatistics({ job, activity }: JobRecord, statistics: Statistics) {
   return {
     histogram: histogramView(statistics, job.name),
-    taskStatHistory: activity.history.map((report) => reportView(job.name, report)),
+    taskStatHistory: activity.history
+      .filter(({ agentId }) => agentId !== "")
+      .map((report) => reportView(job.name, report)),
   };
 }
 

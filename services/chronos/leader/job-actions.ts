@@ -1,12 +1,24 @@
 import { requirementFailed, unknownJob } from "@drover/lib/chronos/model/bad-request";
 import { volumesHeldBy } from "@drover/lib/chronos/model/block-volumes";
 import { childrenOf, orphaned, wouldCreateCycle } from "@drover/lib/chronos/model/graph";
-import { type Job, parentsOf } from "@drover/lib/chronos/model/job";
+import { isScheduled, type Job, parentsOf } from "@drover/lib/chronos/model/job";
 import { afterPost } from "@drover/lib/chronos/model/job-update";
-import { type JobRecord, newRun } from "@drover/lib/chronos/model/run";
+import { type ActiveRun, currentState, type JobRecord, newRun, type Run, runIdOf } from "@drover/lib/chronos/model/run";
+import { nextRunMs, withNextStart } from "@drover/lib/chronos/model/timetable";
+import { whyDropped } from "@drover/lib/chronos/summary";
+import { HttpError } from "@drover/lib/http/reply";
 import type { Draft } from "./job-registry";
 import type { Leader } from "./leader";
-import { afterSuccess, enqueued, killed, reported, withActive, withoutScheduledRun } from "./run-rules";
+import {
+  afterSuccess,
+  cancelled,
+  enqueued,
+  killed,
+  reported,
+  waitingRuns,
+  withActive,
+  withoutScheduledRun,
+} from "./run-rules";
 import { triggerChildren } from "./triggers";
 
 /** The API's operations on jobs. Each resolves once its change is stored. */
@@ -22,6 +34,20 @@ export interface JobActions {
   remove(name: string): Promise<void>;
   /** @param runArguments replaces the job's arguments for this run */
   runNow(name: string, runArguments: string | undefined): Promise<void>;
+  /**
+   * Like {@link runNow}, but never drops the run silently.
+   * @returns the run's id
+   * @throws HttpError 409 with the reason if the job cannot run now
+   */
+  start(name: string, runArguments: string | undefined): Promise<string>;
+  /**
+   * Stops one run or all, whether running, queued or waiting for a retry.
+   * @returns their ids
+   * @throws HttpError 409 if there is none
+   */
+  stop(name: string, id?: string): Promise<string[]>;
+  /** Disabling cancels the runs that wait, and lets running ones finish. Enabling skips the starts that were missed. */
+  setDisabled(name: string, disabled: boolean): Promise<void>;
   /** @returns false for an unknown job */
   markSuccess(name: string): Promise<boolean>;
   killTasks(name: string): Promise<void>;
@@ -40,7 +66,9 @@ export function jobActions(leader: Leader, historyLimit: number): JobActions {
   };
   const kill = async (names: readonly string[]) => {
     await registry.changeEach((draft) => {
-      for (const name of names) draft.put(toBeKilled(recordOf(draft, name), historyLimit));
+      for (const record of names.map((name) => recordOf(draft, name))) {
+        draft.put(toBeKilled(record, record.activity.active, historyLimit));
+      }
     });
     leader.kill(names.flatMap((name) => registry.get(name)?.activity.active ?? []));
   };
@@ -83,6 +111,46 @@ export function jobActions(leader: Leader, historyLimit: number): JobActions {
         draft.put(enqueued(record, newRun(record.job, nowMs, 0, runArguments), nowMs));
       }),
 
+    start: async (name, runArguments) => {
+      const record = recordOf(registry, name);
+      const { job, activity } = record;
+      const summary = { ...job, state: currentState(activity), ...(activity.queued && { queued: true as const }) };
+      const reason = whyDropped(summary, job.concurrent);
+      if (reason !== undefined) throw new HttpError(409, `cannot start ${name}: ${reason}`);
+      const nowMs = Date.now();
+      const usedIds = new Set([...activity.active, ...activity.delayed, ...activity.history].map(runIdOf));
+      let dueMs = nowMs;
+      while (usedIds.has(String(dueMs))) dueMs++;
+      const run = newRun(job, dueMs, 0, runArguments);
+      await registry.change((draft) => draft.put(enqueued(record, run, nowMs)));
+      return runIdOf(run);
+    },
+
+    stop: async (name, id) => {
+      const record = recordOf(registry, name);
+      const isWanted = (run: Run): boolean => id === undefined || runIdOf(run) === id;
+      const active = record.activity.active.filter(isWanted);
+      const waiting = waitingRuns(record.activity).filter(isWanted);
+      if (active.length + waiting.length === 0) {
+        throw new HttpError(409, `${name} has no run ${id === undefined ? "" : `${id} `}to stop`);
+      }
+      await registry.change((draft) =>
+        draft.put(withoutWaiting(toBeKilled(record, active, historyLimit), waiting, historyLimit)),
+      );
+      leader.kill(active.filter((run) => !run.awaitsReport));
+      return [...active, ...waiting].map(runIdOf);
+    },
+
+    setDisabled: (name, disabled) =>
+      registry.change((draft) => {
+        const { job, activity } = recordOf(draft, name);
+        if (job.disabled === disabled) return;
+        if (!disabled) return draft.put({ job: withoutMissedStarts({ ...job, disabled }, Date.now()), activity });
+        // A scheduled run that has not started keeps its repetition.
+        const record = { job: { ...job, disabled }, activity: withoutScheduledRun(activity) };
+        draft.put(withoutWaiting(record, waitingRuns(record.activity), historyLimit));
+      }),
+
     markSuccess: async (name) => {
       if (registry.get(name) === undefined) return false;
       await registry.change((draft) => {
@@ -111,14 +179,24 @@ export function jobActions(leader: Leader, historyLimit: number): JobActions {
 }
 
 /** A run that only awaits its report has no task left to kill, so it ends at once. */
-function toBeKilled(record: JobRecord, historyLimit: number): JobRecord {
-  return record.activity.active.reduce(
-    (result, run) =>
+function toBeKilled(record: JobRecord, runs: readonly ActiveRun[], historyLimit: number): JobRecord {
+  return runs.reduce(
+    (result, { isTimedOut: _, ...run }) =>
       run.awaitsReport
         ? killed(result, run, Date.now(), historyLimit)
-        : withActive(result, { ...run, isToBeKilled: true }),
+        : withActive(result, { endingSinceMs: Date.now(), ...run, isToBeKilled: true }),
     record,
   );
+}
+
+function withoutWaiting(record: JobRecord, runs: readonly Run[], historyLimit: number): JobRecord {
+  return runs.reduce((result, run) => cancelled(result, run, Date.now(), historyLimit), record);
+}
+
+/** Enabling a nightly job must not run it at noon. A job that runs only once has no later start, so it runs now. */
+function withoutMissedStarts(job: Job, nowMs: number): Job {
+  if (!isScheduled(job) || job.schedule.startsWith("R1/")) return job;
+  return (nextRunMs(job, nowMs) ?? Infinity) <= nowMs ? withNextStart(job, nowMs, 0) : job;
 }
 
 /** Records the volumes of runs that an earlier release launched, before their definition is replaced. */

@@ -1,5 +1,7 @@
+import type { ResourceName, RunWait } from "@drover/lib/chronos/job-status";
 import { blockVolumesOf, needsAny } from "@drover/lib/chronos/model/block-volumes";
-import type { JobRecord } from "@drover/lib/chronos/model/run";
+import type { Job } from "@drover/lib/chronos/model/job";
+import type { JobRecord, QueuedRun } from "@drover/lib/chronos/model/run";
 import type { Confinement } from "@drover/lib/framework/confinement";
 import type { Logger } from "@drover/lib/log";
 import type { SchedulerDriver } from "@drover/lib/mesos/scheduler";
@@ -24,6 +26,8 @@ export interface LauncherOptions {
   watch: (work: Promise<unknown>) => void;
 }
 
+const resourceNames: readonly ResourceName[] = ["cpus", "mem", "disk"];
+
 interface OpenOffer {
   offer: Offer;
   left: readonly Resource[];
@@ -32,7 +36,20 @@ interface OpenOffer {
 
 /** Matches offers to queued runs, and declines the rest. */
 export class Launcher {
+  /** For each queued run, what the latest offer of each agent lacked. */
+  private readonly misses = new WeakMap<QueuedRun, Map<string, ResourceName[] | "constraints">>();
+
   constructor(private readonly options: LauncherOptions) {}
+
+  /** Why no offer has fitted a queued run so far. */
+  whyUnplaced({ cpus, mem, disk, constraints }: Job, run: QueuedRun): RunWait {
+    const misses = [...(this.misses.get(run)?.values() ?? [])];
+    const [closest] = misses.filter((miss) => miss !== "constraints").sort((a, b) => a.length - b.length);
+    if (misses.length > 0 && closest === undefined) {
+      return { kind: "constraints", constraints: constraints.map((constraint) => constraint.join(" ")) };
+    }
+    return { kind: "resources", needs: { cpus, mem, disk }, short: closest ?? [] };
+  }
 
   onOffers(offers: readonly Offer[]): void {
     this.options.watch(this.respond(offers));
@@ -84,10 +101,16 @@ export class Launcher {
   private place(record: JobRecord, open: OpenOffer[]): OpenOffer | undefined {
     const { job, activity } = record;
     if (activity.queued === undefined) return undefined;
+    const misses = this.misses.get(activity.queued) ?? new Map();
+    this.misses.set(activity.queued, misses);
     for (const place of open) {
-      if (!job.constraints.every((constraint) => satisfiesConstraint(constraint, place.offer))) continue;
-      const taken = takeAll(place.left, { cpus: job.cpus, mem: job.mem, disk: job.disk });
-      if (taken === undefined) continue;
+      const isAllowed = job.constraints.every((constraint) => satisfiesConstraint(constraint, place.offer));
+      const taken = isAllowed ? takeAll(place.left, { cpus: job.cpus, mem: job.mem, disk: job.disk }) : undefined;
+      if (taken === undefined) {
+        const short = resourceNames.filter((name) => !takeScalar(place.left, name, job[name]));
+        misses.set(place.offer.agent_id.value, isAllowed ? short : "constraints");
+        continue;
+      }
       place.left = taken.left;
       const placement = { job, run: activity.queued, offer: place.offer, resources: taken.taken };
       const task = taskInfo(placement, this.options.secretsKey, this.options.confinement);

@@ -16,6 +16,8 @@ import { Reconciler } from "./reconciler";
 import { Statistics } from "./statistics";
 import { TaskTracker } from "./task-tracker";
 
+const timeoutCheckMs = 2_000;
+
 export interface LeaderOptions {
   settings: Settings;
   store: Store;
@@ -31,10 +33,11 @@ export class Leader {
   readonly statistics = new Statistics();
   readonly notifier: Notifier;
   readonly tracker: TaskTracker;
+  readonly launcher: Launcher;
   private readonly driver: SchedulerDriver;
   private readonly clock: Clock;
   private readonly interest: OfferInterest;
-  private readonly launcher: Launcher;
+  private readonly timeoutTimer: NodeJS.Timeout;
   private readonly reconciler: Reconciler;
   private isClosed = false;
 
@@ -80,6 +83,7 @@ export class Leader {
       kill: (taskId, agentId) => this.reconciler.kill(taskId, agentId),
       onFailure: (failure) => void this.notifier.notify(failure),
     });
+    this.timeoutTimer = setInterval(() => watch(this.tracker.enforceTimeouts(Date.now())), timeoutCheckMs);
     this.clock = new Clock(registry, settings.leader_max_idle_time, watch);
     this.interest = new OfferInterest(driver, settings.min_revive_offers_interval);
     this.launcher = new Launcher({
@@ -103,6 +107,7 @@ export class Leader {
   /** Stops scheduling. Tasks keep running. */
   close(): void {
     this.isClosed = true;
+    clearInterval(this.timeoutTimer);
     this.clock.close();
     this.interest.close();
     this.reconciler.close();

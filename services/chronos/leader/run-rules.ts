@@ -1,7 +1,7 @@
 import { blockVolumesOf } from "@drover/lib/chronos/model/block-volumes";
 import { isScheduled, type Job } from "@drover/lib/chronos/model/job";
 import type { ActiveRun, Activity, DelayedRun, JobRecord, Run, RunReport } from "@drover/lib/chronos/model/run";
-import { newRun } from "@drover/lib/chronos/model/run";
+import { newRun, runIdOf } from "@drover/lib/chronos/model/run";
 import { nextRunMs, withNextStart } from "@drover/lib/chronos/model/timetable";
 import { DateTime } from "luxon";
 
@@ -13,6 +13,9 @@ export interface RetryRules {
   /** `--job_history_limit` */
   historyLimit: number;
 }
+
+/** Why a run failed. */
+export type Failure = Pick<RunReport, "message" | "reason">;
 
 /** The history shares one ZooKeeper node with the rest of a job's state. */
 const maxMessageLength = 1_000;
@@ -94,8 +97,8 @@ export function afterSuccess(record: JobRecord, nowMs: number): Job {
 }
 
 /**
- * Records a failed run. It is retried after a delay if attempts are left and the job has had no error since its last
- * success; otherwise it counts as an error.
+ * Records a failed run. It is retried after a delay if attempts are left, and the job is enabled and has had no error
+ * since its last success; otherwise it counts as an error.
  * @returns `isFinal` if there is no retry
  */
 export function failed(
@@ -103,17 +106,23 @@ export function failed(
   run: ActiveRun,
   nowMs: number,
   rules: RetryRules,
-  message?: string,
+  { message, reason }: Failure = {},
 ): { record: JobRecord; isFinal: boolean } {
   const rest = withoutActive(record, run);
-  const report = { ...reportOf(run, "Fail", nowMs), ...(message && { message: message.slice(0, maxMessageLength) }) };
-  const activity = reported(rest.activity, report, rules.historyLimit);
   const { job } = record;
   const isClean =
     job.lastError === "" || (job.lastSuccess !== "" && Date.parse(job.lastSuccess) >= Date.parse(job.lastError));
-  if (run.attempt < job.retries && isClean) {
+  const isRetried = run.attempt < job.retries && isClean && !job.disabled;
+  const report: RunReport = {
+    ...reportOf(run, "Fail", nowMs),
+    ...(message && { message: message.slice(0, maxMessageLength) }),
+    ...(reason && { reason }),
+    ...(isRetried && { isRetried }),
+  };
+  const activity = reported(rest.activity, report, rules.historyLimit);
+  if (isRetried) {
     const notBeforeMs = nowMs + rules.retryMs;
-    const retry = { ...newRun(job, notBeforeMs, run.attempt + 1, run.arguments), notBeforeMs };
+    const retry = { ...newRun(job, notBeforeMs, run.attempt + 1, run.arguments), runId: runIdOf(run), notBeforeMs };
     return { record: withDelayed({ job, activity }, retry), isFinal: false };
   }
   const errors = job.errorsSinceLastSuccess + 1;
@@ -131,7 +140,25 @@ export function failed(
 /** Killed on request: neither a success nor an error. */
 export function killed(record: JobRecord, run: ActiveRun, nowMs: number, historyLimit: number): JobRecord {
   const rest = withoutActive(record, run);
-  return { ...rest, activity: reported(rest.activity, reportOf(run, "Fail", nowMs), historyLimit) };
+  const report: RunReport = { ...reportOf(run, "Fail", nowMs), isStopped: true };
+  return { ...rest, activity: reported(rest.activity, report, historyLimit) };
+}
+
+/** Stops a run that is queued or waits for its retry. A scheduled run uses up its start, or it would be queued again. */
+export function cancelled({ job, activity }: JobRecord, run: Run, nowMs: number, historyLimit: number): JobRecord {
+  const { queued, ...rest } = activity;
+  const isQueued = queued?.taskId === run.taskId;
+  const delayed = activity.delayed.filter(({ taskId }) => taskId !== run.taskId);
+  const report: RunReport = { ...reportOf({ ...run, agentId: "" }, "Fail", nowMs), isStopped: true };
+  return {
+    job: isQueued && queued.isScheduled && isScheduled(job) ? withNextStart(job, nowMs, 1) : job,
+    activity: reported({ ...(isQueued ? rest : activity), delayed }, report, historyLimit),
+  };
+}
+
+/** The runs that are queued or wait for their retry. */
+export function waitingRuns({ queued, delayed }: Activity): Run[] {
+  return [...(queued ? [queued] : []), ...delayed];
 }
 
 export function withActive({ job, activity }: JobRecord, run: ActiveRun): JobRecord {
@@ -146,9 +173,14 @@ export function reported(activity: Activity, report: RunReport, limit: number): 
   return { ...activity, history: [{ ...known, ...report }, ...others].slice(0, limit) };
 }
 
-export function reportOf(run: ActiveRun, status: RunReport["status"], nowMs: number): RunReport {
+export function reportOf(
+  run: Run & Pick<ActiveRun, "agentId" | "startedAtMs">,
+  status: RunReport["status"],
+  nowMs: number,
+): RunReport {
   return {
     taskId: run.taskId,
+    ...(run.runId === undefined ? {} : { runId: run.runId }),
     agentId: run.agentId,
     ...(run.startedAtMs === undefined ? {} : { startedAtMs: run.startedAtMs }),
     ...(status === "Running" ? {} : { endedAtMs: nowMs }),

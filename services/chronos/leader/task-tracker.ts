@@ -1,11 +1,22 @@
 import { blockVolumesOf, volumesHeldBy } from "@drover/lib/chronos/model/block-volumes";
+import type { Job } from "@drover/lib/chronos/model/job";
 import type { ActiveRun, JobRecord } from "@drover/lib/chronos/model/run";
 import { parseTaskId } from "@drover/lib/chronos/model/task-id";
 import type { Logger } from "@drover/lib/log";
 import { isKilledByDrain, isTerminal, type TaskStatus } from "@drover/lib/mesos/types";
 import type { JobFailure } from "../notifications/notification";
 import type { Draft, JobRegistry } from "./job-registry";
-import { failed, killed, type RetryRules, reported, reportOf, requeued, succeeded, withActive } from "./run-rules";
+import {
+  type Failure,
+  failed,
+  killed,
+  type RetryRules,
+  reported,
+  reportOf,
+  requeued,
+  succeeded,
+  withActive,
+} from "./run-rules";
 import type { Statistics } from "./statistics";
 import { triggerChildren } from "./triggers";
 
@@ -14,11 +25,16 @@ export interface TrackerOptions {
   statistics: Statistics;
   rules: RetryRules;
   log: Logger;
-  /** Kills a task that belongs to no run. */
+  /** Kills a task, and retries until it is terminal. */
   kill: (taskId: string, agentId: string) => void;
   /** Called for a run that failed after its last retry, once that is stored. */
   onFailure: (failure: JobFailure) => void;
 }
+
+/** Drover's executors enforce a job's timeout themselves. Chronos gives them this long to do so. */
+const timeoutGraceMs = 5_000;
+
+const timeoutReason = "REASON_MAX_COMPLETION_TIME_REACHED";
 
 /** Tracks every run from launch to termination. */
 export class TaskTracker {
@@ -56,6 +72,29 @@ export class TaskTracker {
     return true;
   }
 
+  /**
+   * Fails the runs that have outlived their job's timeout: those of custom executors, those that await a report, and
+   * those that started before the timeout was set.
+   */
+  async enforceTimeouts(nowMs: number): Promise<void> {
+    const { registry, kill } = this.options;
+    const late = registry.all().flatMap(({ job, activity }) => {
+      const limitMs = job.maxCompletionTime > 0 ? job.maxCompletionTime * 1000 + timeoutGraceMs : Infinity;
+      const isLate = (run: ActiveRun): boolean => !isKilled(run) && nowMs - (run.startedAtMs ?? nowMs) >= limitMs;
+      return activity.active.filter(isLate).map((run) => ({ job, run }));
+    });
+    const changes = late.map(({ job, run }) =>
+      registry.change((draft) => {
+        const record = draft.get(job.name);
+        if (record === undefined) return;
+        if (run.awaitsReport) return this.conclude(draft, job.name, run, false, timedOut(job));
+        draft.put(withActive(record, { ...run, isToBeKilled: true, isTimedOut: true, endingSinceMs: nowMs }));
+        draft.afterCommit.push(() => kill(run.taskId, run.agentId));
+      }),
+    );
+    await Promise.all(changes);
+  }
+
   find(taskId: string): { name: string; run: ActiveRun } | undefined {
     const name = parseTaskId(taskId)?.jobName;
     const run = name && this.options.registry.get(name)?.activity.active.find((each) => each.taskId === taskId);
@@ -84,24 +123,27 @@ export class TaskTracker {
     if (isKilled(run)) {
       this.endKilled(draft, record, run);
     } else if (status.state === "TASK_FINISHED" && record.job.async) {
-      draft.put(withActive(record, { ...run, isConfirmed: true, awaitsReport: true }));
+      draft.put(withActive(record, { ...run, isConfirmed: true, awaitsReport: true, endingSinceMs: Date.now() }));
     } else if (status.state === "TASK_FINISHED") {
       this.conclude(draft, name, run, true);
     } else if (neverStarted(run, status)) {
       draft.put(requeued(record, run, Date.now()));
     } else {
       this.options.log.warn({ taskId: run.taskId, state: status.state, message: status.message }, "task failed");
-      this.conclude(draft, name, run, false, status.message || status.state);
+      const failure = { message: status.message || status.state, reason: status.reason };
+      this.conclude(draft, name, run, false, status.reason === timeoutReason ? timedOut(record.job) : failure);
     }
   }
 
-  /** A run that a drain interrupts has failed, and is retried as its job allows. Other kills are not errors. */
+  /** A run that a drain or its timeout interrupts has failed, and is retried as its job allows. Other kills are not errors. */
   private endKilled(draft: Draft, record: JobRecord, run: ActiveRun): void {
-    if (run.killedBy === "drain" && !run.isToBeKilled) this.conclude(draft, record.job.name, run, false);
+    const drained = { message: "its slave was drained", reason: "REASON_AGENT_DRAINING" };
+    if (run.isTimedOut) this.conclude(draft, record.job.name, run, false, timedOut(record.job));
+    else if (run.killedBy === "drain" && !run.isToBeKilled) this.conclude(draft, record.job.name, run, false, drained);
     else draft.put(killed(record, run, Date.now(), this.options.rules.historyLimit));
   }
 
-  private conclude(draft: Draft, name: string, run: ActiveRun, isSuccess: boolean, message?: string): void {
+  private conclude(draft: Draft, name: string, run: ActiveRun, isSuccess: boolean, failure?: Failure): void {
     const { rules, statistics } = this.options;
     const record = draft.get(name);
     if (record === undefined) return;
@@ -112,15 +154,15 @@ export class TaskTracker {
       triggerChildren(draft, name, nowMs);
       return;
     }
-    const outcome: { record: JobRecord; isFinal: boolean } = failed(record, run, nowMs, rules, message);
+    const outcome: { record: JobRecord; isFinal: boolean } = failed(record, run, nowMs, rules, failure);
     draft.put(outcome.record);
     if (!outcome.isFinal) return;
     statistics.failed(name);
     const { job } = outcome.record;
-    const reason = isKilled(run) ? "its slave was drained" : message;
+    const reason = failure?.message;
     const isDisabledNow = job.disabled && !record.job.disabled;
     draft.afterCommit.push(() => this.options.onFailure({ job, run, reason, isDisabledNow }));
-    if (record.job.softError && !isKilled(run)) triggerChildren(draft, name, nowMs);
+    if (record.job.softError && (run.isTimedOut || !isKilled(run))) triggerChildren(draft, name, nowMs);
   }
 
   /** Kills a task whose job was deleted or whose run was abandoned. */
@@ -134,6 +176,10 @@ export class TaskTracker {
     const job = registry.get(parseTaskId(task.taskId)?.jobName ?? "")?.job;
     if (job) await registry.change((draft) => draft.detach(task, blockVolumesOf(job)));
   }
+}
+
+function timedOut({ maxCompletionTime }: Job): Failure {
+  return { message: `timed out after ${maxCompletionTime} s (maxCompletionTime)`, reason: timeoutReason };
 }
 
 function isKilled(run: ActiveRun): boolean {

@@ -1,8 +1,8 @@
 import { childrenOf, countSuccess } from "@drover/lib/chronos/model/graph";
 import { isScheduled } from "@drover/lib/chronos/model/job";
-import { newRun } from "@drover/lib/chronos/model/run";
+import { type JobRecord, newRun } from "@drover/lib/chronos/model/run";
 import type { Draft } from "./job-registry";
-import { enqueued } from "./run-rules";
+import { enqueued, withActive } from "./run-rules";
 
 /** Records a job's success with its children, and queues those whose parents have all succeeded. */
 export function triggerChildren(draft: Draft, parent: string, nowMs: number): void {
@@ -12,6 +12,13 @@ export function triggerChildren(draft: Draft, parent: string, nowMs: number): vo
     const { rounds, isDue } = countSuccess(record.job.parents, record.activity.rounds, parent);
     const counted =
       rounds === record.activity.rounds ? record : { ...record, activity: { ...record.activity, rounds } };
-    draft.put(isDue ? enqueued(counted, newRun(record.job, nowMs), nowMs) : counted);
+    draft.put(isDue ? triggered(counted, nowMs) : counted);
   }
+}
+
+/** A running child that is not concurrent misses the trigger. Its status reports that. */
+function triggered(record: JobRecord, nowMs: number): JobRecord {
+  const [run] = record.activity.active;
+  if (run === undefined || record.job.concurrent) return enqueued(record, newRun(record.job, nowMs), nowMs);
+  return run.blocksSinceMs === undefined ? withActive(record, { ...run, blocksSinceMs: nowMs }) : record;
 }

@@ -20,7 +20,7 @@ export const deliberate: readonly Deliberate[] = [
   { where: /: "" \| \{"status":/, why: "A JSON message" },
   { where: / status: 500 \| "400 /, why: "400 with the cause" },
   { where: / status: 406 \| "20/, why: "The header is ignored" },
-  { where: /\(wtf bro\)/, why: "The message alone" },
+  { where: /\(wtf bro\)/, why: "A message with examples" },
   { where: /Job '\w+' not found/, why: "One message" },
   // Requests.
   { where: /^empty\/(info|leader-old|unprefixed-jobs) status: 404/, why: "Served" },
@@ -32,6 +32,8 @@ export const deliberate: readonly Deliberate[] = [
   { where: /^empty\/logging status: 200/, why: "404: no loggers" },
   { where: /^progress\/data(-empty)? status: 204 .*has no task/, why: "The unknown task is rejected" },
   // Definitions.
+  { where: /^(definitions\/name-space|dependencies\/create-bad-name) status: 400/, why: "Accepted, as in Chronos 2" },
+  { where: /Allowed names: /, why: "The message names the character" },
   { where: /^definitions\/name-dot(\.read)? /, why: "Rejected, since no URL could delete it" },
   { where: /^ending\/(self-parent|cycle-of-two) status: 204/, why: "The cycle is rejected" },
   { where: /^ending\/(empty|negative)-period.* status: 204/, why: "Rejected with the field's name" },
