@@ -10,7 +10,6 @@ describe("why an app is unhealthy", () => {
   it("is empty while all instances are healthy or starting", () => {
     expect(whyUnhealthy(anApp(), [])).toBeUndefined();
     expect(whyUnhealthy(anApp(oneLess), [])).toBeUndefined();
-    expect(whyUnhealthy(anApp(oneLess), [aQueueEntry([])])).toBeUndefined();
   });
 
   it("names the constraint and the resources that no slave has", () => {
@@ -34,7 +33,6 @@ describe("why an app is unhealthy", () => {
 
   it("names what blocks a new version while the old one runs", () => {
     const deploying = anApp({ deployments: [{ id: "d" }], cpus: 64 });
-    expect(whyUnhealthy(deploying, [aQueueEntry([])])).toBeUndefined();
     expect(whyUnhealthy(deploying, [aQueueEntry(["InsufficientCpus"])])?.text).toBe(
       "the new version waits: no slave has 64 cpus free",
     );

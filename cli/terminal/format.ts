@@ -1,25 +1,12 @@
 import { inspect } from "node:util";
 
+export { formatDuration } from "@drover/lib/duration";
+
 /** Colors text if standard output is a terminal with colors. Node.js honors NO_COLOR. */
 export function colorize(color: "green" | "yellow" | "red", text: string): string {
   if (!process.stdout.isTTY || !process.stdout.hasColors()) return text;
   const [begin, end] = inspect.colors[color] ?? [];
   return `\x1b[${begin}m${text}\x1b[${end}m`;
-}
-
-const units = [
-  ["day", 86_400],
-  ["h", 3_600],
-  ["min", 60],
-  ["s", 1],
-] as const;
-
-/** A duration in its largest unit: "40 s", "5 min", "1 day". */
-export function formatDuration(ms: number): string {
-  const seconds = Math.max(0, Math.round(ms / 1000));
-  const [name, size] = units.find(([, unit]) => seconds >= unit) ?? ["s", 1];
-  const count = Math.floor(seconds / size);
-  return `${count} ${name}${name === "day" && count !== 1 ? "s" : ""}`;
 }
 
 /** Aligns rows in columns. */

@@ -1,9 +1,12 @@
 import type {
+  AppDefinition,
   Constraint,
+  FailureHistory,
   Fetch,
   Network,
   ResourceLimits,
   Secrets,
+  TaskFailure,
   UnreachableStrategy,
   UpgradeStrategy,
   Variables,
@@ -98,9 +101,23 @@ export interface PodStatus {
   statusSince: string;
   message?: string;
   instances: PodInstanceStatus[];
-  terminationHistory: never[];
+  /** The last instances that exited unrequested, newest first. */
+  terminationHistory: TerminatedInstance[];
   lastUpdated: string;
   lastChanged: string;
+  /** Drover extensions, with the meaning that they have in an app. */
+  versionInfo?: AppDefinition["versionInfo"];
+  lastTaskFailure?: TaskFailure;
+  failureHistory?: FailureHistory;
+}
+
+export interface TerminatedInstance {
+  instanceID: string;
+  startedAt: string;
+  terminatedAt: string;
+  message: string;
+  /** The container that ended the instance. */
+  containers: { containerId: string; lastKnownState: string; termination: { message: string } }[];
 }
 
 export interface PodInstanceStatus {

@@ -106,7 +106,9 @@ export interface FailureHistory {
   /** The run has ended if no task exits before this time. */
   expiresAt: string;
   /** The last five, newest first. */
-  recent: TaskFailure[];
+  recent: (TaskFailure & { startedAt?: string })[];
+  /** The last task had passed its health checks. */
+  wasHealthy?: true;
 }
 
 export interface ReadinessCheckResult {
@@ -114,6 +116,8 @@ export interface ReadinessCheckResult {
   taskId: string;
   ready: boolean;
   lastResponse?: { status: number; contentType: string; body: string };
+  /** Why the last check failed. A Drover extension. */
+  lastFailureCause?: string;
 }
 
 /** An app in `GET /v2/apps`. The optional fields need `embed`. */
@@ -146,8 +150,8 @@ export interface VolumeHolder {
 /** An app or pod that is waiting for offers, in `GET /v2/queue`. */
 export interface QueueEntry {
   app?: AppDefinition;
-  /** Present instead of `app`. Only its resources are typed. */
-  pod?: { containers: { resources: Needs }[]; executorResources: Needs };
+  /** Present instead of `app`. Only its id, role and resources are typed. */
+  pod?: { id?: string; role?: string; containers: { resources: Needs }[]; executorResources: Needs };
   count: number;
   since: string;
   /** The launch backoff. */

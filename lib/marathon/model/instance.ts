@@ -20,6 +20,8 @@ export interface InstanceContainer {
   /** When the state was reported, ISO 8601. */
   since: string;
   networks: { name?: string; addresses: string[] }[];
+  /** Present on the first container that failed. The executor then kills the others. */
+  failure?: Pick<TaskStatus, "message" | "reason">;
 }
 
 /** A persistent volume that was created for an instance. */
@@ -105,8 +107,12 @@ const stateOrder: TaskState[] = ["TASK_UNREACHABLE", "TASK_KILLING", "TASK_STAGI
 /** Applies a status update. The instance becomes terminal only when all its tasks are. */
 export function withStatus(instance: Instance, status: TaskStatus, now: string): Instance {
   const { unreachableSince, ...rest } = instance;
+  const hasFailed = hasEnded(status.state) && status.state !== "TASK_FINISHED";
+  // The kills that follow a failure can be reported first.
+  const isOwnFailure = hasFailed && (status.state !== "TASK_KILLED" || status.healthy === false);
+  const endsPod = isOwnFailure && !instance.containers?.some(({ failure }) => failure);
   const containers = instance.containers?.map((each) =>
-    each.taskId === status.task_id.value ? withContainerStatus(each, status, now) : each,
+    each.taskId === status.task_id.value ? withContainerStatus(each, status, now, endsPod) : each,
   );
   const states = containers?.map(({ state }) => state) ?? [status.state];
   const state = stateOrder.find((each) => states.includes(each)) ?? status.state;
@@ -125,7 +131,12 @@ export function withStatus(instance: Instance, status: TaskStatus, now: string):
   };
 }
 
-function withContainerStatus(container: InstanceContainer, status: TaskStatus, now: string): InstanceContainer {
+function withContainerStatus(
+  container: InstanceContainer,
+  status: TaskStatus,
+  now: string,
+  endsPod: boolean,
+): InstanceContainer {
   const networks = (status.container_status?.network_infos ?? []).map(({ name, ip_addresses = [] }) => ({
     ...(name === undefined ? {} : { name }),
     addresses: ip_addresses.flatMap(({ ip_address }) => ip_address ?? []),
@@ -136,7 +147,15 @@ function withContainerStatus(container: InstanceContainer, status: TaskStatus, n
     ...(status.healthy === undefined ? {} : { healthy: status.healthy }),
     since: status.state === container.state ? container.since : now,
     networks: networks.length > 0 ? networks : container.networks,
+    ...(endsPod ? { failure: { message: status.message, reason: status.reason } } : {}),
   };
+}
+
+/** The status that says why an instance ended: that of a pod's failed container, or else the last one. */
+export function decisiveStatus({ containers }: Instance, last: TaskStatus): TaskStatus {
+  const failed = containers?.find(({ failure }) => failure);
+  if (!failed) return last;
+  return { ...failed.failure, task_id: { value: failed.taskId }, state: failed.state, healthy: failed.healthy };
 }
 
 /** Whether the task is terminal, or unknown to the master. */

@@ -1,6 +1,7 @@
 import { empty, json, type Reply } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
 import { ApiError, unknown, unknownPod } from "@drover/lib/marathon/model/api-error";
+import { restarted } from "@drover/lib/marathon/model/app-change";
 import type { AppRequestRules } from "@drover/lib/marathon/model/app-request";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { checkShape, parseJsonBody } from "@drover/lib/marathon/model/json-shape";
@@ -19,7 +20,7 @@ import * as z from "zod";
 import type { Draft } from "../leader/change-preparation";
 import type { Leader } from "../leader/leader";
 import { instanceStatus, killedInstanceView, podStatus, podView } from "./pod-view";
-import { queryFlag } from "./replies";
+import { deploymentReply, queryFlag } from "./replies";
 
 const idsSchema = z.array(z.string());
 
@@ -32,6 +33,7 @@ export function addPodRoutes(router: Router, leaderOf: () => Leader, rules: AppR
     .on("GET", "/v2/pods/::status", () => allStatus(leaderOf()))
     .on("GET", "/v2/pods::status", () => allStatus(leaderOf()))
     .on("GET", "/v2/pods/*id", (context) => read(leaderOf(), context))
+    .on("POST", "/v2/pods/*id", (context) => restart(leaderOf(), context))
     .on("PUT", "/v2/pods/*id", (context) => update(leaderOf(), context, rules))
     .on("DELETE", "/v2/pods/*id", (context) => remove(leaderOf(), context));
 }
@@ -100,6 +102,18 @@ async function update(leader: Leader, context: Context, rules: AppRequestRules):
   return json(podView(findPod(leader, id)), 200, { "Marathon-Deployment-Id": deploymentId });
 }
 
+/** `POST /v2/pods/<id>::restart`, a Drover extension. */
+async function restart(leader: Leader, context: Context): Promise<Reply> {
+  const { id, subresource } = target(context);
+  if (subresource !== "restart") throw new ApiError(405, "POST is allowed only on ::restart of a pod");
+  findPod(leader, id);
+  const change = (root: Root, version: string): Draft => {
+    const spec = podOf(root, id);
+    return spec ? withPod(root, restarted(spec, version)) : root;
+  };
+  return deploymentReply(await deploy(leader, context, change));
+}
+
 async function remove(leader: Leader, context: Context): Promise<Reply> {
   const { id, subresource, item } = target(context);
   const spec = findPod(leader, id);
@@ -137,7 +151,7 @@ async function killInstances(leader: Leader, context: Context, spec: PodSpec, it
   return json(item === undefined ? views : views[0]);
 }
 
-function deploy(leader: Leader, { query }: Context, change: (root: Root) => Draft) {
+function deploy(leader: Leader, { query }: Context, change: (root: Root, version: string) => Draft) {
   return leader.deployments.deploy(change, { force: queryFlag(query, "force", false) });
 }
 

@@ -1,8 +1,17 @@
 import { conditionOf, hasEnded, type Instance, type InstanceContainer } from "@drover/lib/marathon/model/instance";
 import { endpointsOf } from "@drover/lib/marathon/model/pod-request";
 import { isPod, type PodSpec } from "@drover/lib/marathon/model/run-spec";
-import type { ContainerStatus, Pod, PodInstanceStatus, PodStatus, Resources } from "@drover/lib/marathon/pod-types";
+import type {
+  ContainerStatus,
+  Pod,
+  PodInstanceStatus,
+  PodStatus,
+  Resources,
+  TerminatedInstance,
+} from "@drover/lib/marathon/pod-types";
+import type { FailureHistory } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
+import { ownerOf } from "../placement/task-id";
 
 /** A pod's definition without the empty fields that upstream omits. */
 export function podView(spec: PodSpec): object {
@@ -57,6 +66,7 @@ export function podStatus(leader: Leader, spec: PodSpec): PodStatus {
   const isDeploying = leader.state.deploymentsOf(spec.id).length > 0;
   const isStable = stable === spec.instances && instances.length === spec.instances && !isDeploying;
   const since = [spec.version, ...instances.map(({ statusSince }) => statusSince)].sort().at(-1) ?? spec.version;
+  const failureHistory = leader.tracker.histories.get(spec.id);
   return {
     id: spec.id,
     spec: podView(spec),
@@ -64,9 +74,20 @@ export function podStatus(leader: Leader, spec: PodSpec): PodStatus {
     statusSince: since,
     ...(isStable ? {} : { message: `${stable} of ${spec.instances} instances are stable` }),
     instances,
-    terminationHistory: [],
+    terminationHistory: (failureHistory?.recent ?? []).map(terminatedInstance),
     lastUpdated: since,
     lastChanged: since,
+    versionInfo: spec.versionInfo,
+    lastTaskFailure: leader.tracker.failures.get(spec.id),
+    failureHistory,
+  };
+}
+
+function terminatedInstance(exit: FailureHistory["recent"][number]): TerminatedInstance {
+  const { taskId, state, message, timestamp, startedAt = timestamp } = exit;
+  return {
+    ...{ instanceID: ownerOf(taskId).instanceId, startedAt, terminatedAt: timestamp, message },
+    containers: [{ containerId: taskId, lastKnownState: state, termination: { message } }],
   };
 }
 

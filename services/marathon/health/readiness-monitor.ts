@@ -73,8 +73,9 @@ async function runCheck({ app, instance, check, result }: Watched): Promise<Read
   try {
     const response = await probeHttp(urlOf(check.protocol, target, check.path), timerMs(check.timeoutSeconds));
     const ready = check.httpStatusCodesForReady.includes(response.status);
-    return { ...result, ready, ...(check.preserveLastResponse ? { lastResponse: response } : {}) };
-  } catch {
-    return result;
+    const lastFailureCause = ready ? undefined : `HTTP status ${response.status}`;
+    return { ...result, ready, lastFailureCause, ...(check.preserveLastResponse ? { lastResponse: response } : {}) };
+  } catch (error) {
+    return { ...result, lastFailureCause: (error as Error).message };
   }
 }

@@ -25,7 +25,7 @@ async function exit(state: TaskState, status: Partial<TaskStatus> = {}): Promise
 
 async function app(): Promise<App> {
   const { app } = await marathon.ok("GET", `/v2/apps/web?${healthEmbeds.map((each) => `embed=${each}`).join("&")}`);
-  return { healthChecks: [], ...app };
+  return { healthChecks: [], readinessChecks: [], fetch: [], ...app };
 }
 
 test("a crash loop keeps its start and count across a failover, and shows while a task is running", async () => {

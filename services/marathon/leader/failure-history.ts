@@ -11,9 +11,10 @@ const quietMs = 15 * 60_000;
 /** Adds a task's exit to the current run of failures, or starts a new run. Outdated tasks do not count. */
 export function withFailure(
   history: FailureHistory | undefined,
-  failure: TaskFailure,
+  failure: FailureHistory["recent"][number],
   configVersion: string,
   maxLaunchDelaySeconds: number,
+  wasHealthy = false,
 ): FailureHistory {
   if (history && configVersion < history.configVersion) return history;
   const current =
@@ -25,5 +26,6 @@ export function withFailure(
     since: current?.since ?? failure.timestamp,
     expiresAt: new Date(Date.parse(failure.timestamp) + longestBackoffMs + quietMs).toISOString(),
     recent: [failure, ...(current?.recent ?? [])].slice(0, keptTasks),
+    ...(wasHealthy && { wasHealthy }),
   };
 }

@@ -1,6 +1,7 @@
 import { configVersion } from "@drover/lib/marathon/model/app-change";
 import {
   conditionOf,
+  decisiveStatus,
   hasEnded,
   type Instance,
   isFailure,
@@ -11,6 +12,7 @@ import {
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { FailureHistory, TaskFailure } from "@drover/lib/marathon/types";
 import type { TaskStatus } from "@drover/lib/mesos/types";
+import { launchTimedOut } from "@drover/lib/verdict/reasons";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
 import { type StoredFailure, withFailure } from "./failure-history";
@@ -162,17 +164,19 @@ export class InstanceTracker {
       ? undefined
       : this.releaseOrKeepVolumes(instance, hasEmptyVolumes(instance, status.state));
     for (const taskId of taskIdsOf(instance)) killer.remove(taskId);
+    const wasHealthy = health.isHealthy(instance.id) === true;
+    const cause = decisiveStatus(instance, status);
     health.forget(instance.id);
     readiness.forget(instance.id);
-    if (app && instance.goal === "run") this.updateBackoff(app, instance, status, now);
-    if (instance.goal === "run" && isFailure(status.state)) {
+    if (app && instance.goal === "run") this.updateBackoff(app, instance, cause, now);
+    if (instance.goal === "run" && isFailure(cause.state)) {
       this.countAsDeployed(instance);
       if (!reserved) this.context.queue.failed(instance);
     }
     this.publishStatus({ ...instance, state: status.state }, status);
     this.publishChange({ ...instance, state: status.state }, conditionOf(status.state));
     this.onResourcesFreed();
-    const recorded = this.recordExit(instance, app, status);
+    const recorded = this.recordExit(instance, app, cause, wasHealthy);
     const kept = reserved ? store.saveInstance(reserved) : store.removeInstance(instance.id);
     await Promise.all([released, kept, recorded]);
   }
@@ -184,22 +188,48 @@ export class InstanceTracker {
     await Promise.all([instance.goal === "run" && this.record(instance, exit, true, true), this.stop(instance)]);
   }
 
-  private async recordExit(instance: Instance, spec: RunSpec | undefined, status: TaskStatus): Promise<void> {
+  /** Kills a task that has not started in time, and records that as its failure. */
+  async stopLate(instance: Instance): Promise<void> {
+    const status: TaskStatus = { task_id: { value: instance.taskId }, state: "TASK_KILLED", message: launchTimedOut };
+    const exit = exitOf(instance, undefined, status, new Date());
+    await Promise.all([this.record(instance, exit, true, true), this.stop(instance)]);
+  }
+
+  private async recordExit(
+    instance: Instance,
+    spec: RunSpec | undefined,
+    status: TaskStatus,
+    wasHealthy: boolean,
+  ): Promise<void> {
     const isUnrequested = instance.goal === "run";
     const isUnhealthy = isUnrequested && status.state === "TASK_KILLED" && status.healthy === false;
     // A lost slave is not the app's fault, so it does not count as a restart.
     const hasExited = isUnrequested && ["TASK_FAILED", "TASK_ERROR", "TASK_FINISHED"].includes(status.state);
     const exit = exitOf(instance, spec, status, new Date());
-    await this.record(instance, exit, isUnhealthy || failureStates.includes(status.state), isUnhealthy || hasExited);
+    await this.record(
+      instance,
+      exit,
+      isUnhealthy || failureStates.includes(status.state),
+      isUnhealthy || hasExited,
+      wasHealthy,
+    );
   }
 
   /** The history is stored with `lastTaskFailure`, so a successful exit costs no write. */
-  private async record(instance: Instance, exit: TaskFailure, isFailed: boolean, isRestart: boolean): Promise<void> {
+  private async record(
+    instance: Instance,
+    exit: TaskFailure,
+    isFailed: boolean,
+    isRestart: boolean,
+    wasHealthy = false,
+  ): Promise<void> {
     const { appId } = instance;
     if (isRestart) {
       this.restarts.set(appId, (this.restarts.get(appId) ?? 0) + 1);
       const backoff = this.context.definitions.of(instance)?.maxLaunchDelaySeconds ?? 0;
-      this.histories.set(appId, withFailure(this.histories.get(appId), exit, instance.configVersion, backoff));
+      const ended = { ...exit, startedAt: instance.startedAt };
+      const history = withFailure(this.histories.get(appId), ended, instance.configVersion, backoff, wasHealthy);
+      this.histories.set(appId, history);
     }
     if (!isFailed) return;
     this.failures.set(appId, exit);

@@ -2,6 +2,7 @@ import type { Instance } from "@drover/lib/marathon/model/instance";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { HealthCheck, TaskFailure } from "@drover/lib/marathon/types";
 import type { TaskStatus } from "@drover/lib/mesos/types";
+import { exitMessage } from "@drover/lib/verdict/reasons";
 
 /** The terminal states that are recorded as `lastTaskFailure`. */
 export const failureStates = [
@@ -22,13 +23,15 @@ export function exitOf(instance: Instance, spec: RunSpec | undefined, status: Ta
   const checks = isUnhealthy
     ? (spec?.healthChecks.filter(({ protocol }) => /^(MESOS_|COMMAND)/.test(protocol)) ?? [])
     : [];
+  const container = instance.containers?.find(({ taskId }) => taskId === status.task_id.value)?.name;
+  const message =
+    checks.length > 0
+      ? `${checks.map(checkName).join(" or ")} failed`
+      : exitMessage(status, spec && limitsOf(spec, container));
   return {
     appId: instance.appId,
     host: instance.host,
-    message:
-      checks.length > 0
-        ? `${checks.map(checkName).join(" or ")} failed`
-        : messageOf(status, spec && memoryLimitOf(instance, spec, status.task_id.value)),
+    message: container ? `container ${container}: ${message || status.state}` : message,
     slaveId: instance.agentId,
     state: status.state,
     taskId: status.task_id.value,
@@ -41,19 +44,10 @@ export function checkName({ protocol, path }: HealthCheck): string {
   return `${protocol} health check${path && protocol.includes("HTTP") ? ` of ${path}` : ""}`;
 }
 
-/** Older executors, which keep running after an upgrade, report an out-of-memory kill only in the status's reason. */
-function messageOf({ message = "", reason }: TaskStatus, limitMb: number | undefined): string {
-  if (reason !== "REASON_CONTAINER_LIMITATION_MEMORY" || /memory limit/i.test(message)) return message;
-  const cause = limitMb === undefined ? "out of memory" : `out of memory (memory limit: ${limitMb} MB)`;
-  return message === "" ? cause : `${message}: ${cause}`;
-}
-
-function memoryLimitOf({ containers = [] }: Instance, spec: RunSpec, taskId: string): number | undefined {
-  const container = isPod(spec)
-    ? spec.pod.containers[containers.findIndex((each) => each.taskId === taskId)]
-    : undefined;
-  const limit = isPod(spec)
-    ? (container?.resourceLimits?.mem ?? container?.resources.mem)
-    : (spec.resourceLimits?.mem ?? spec.mem);
-  return limit === "unlimited" ? undefined : limit;
+/** The limits of an app's task or a pod's container, in MB. */
+function limitsOf(spec: RunSpec, containerName: string | undefined): { mem?: number; disk?: number } {
+  const container = isPod(spec) ? spec.pod.containers.find(({ name }) => name === containerName) : undefined;
+  const { mem, disk, resourceLimits } = isPod(spec) ? { ...container, ...container?.resources } : spec;
+  const limit = resourceLimits?.mem ?? mem;
+  return { mem: limit === "unlimited" ? undefined : limit, disk };
 }

@@ -147,7 +147,7 @@ test("a second app with the same volume waits, and the queue names the volume an
   await marathon.ok("POST", "/v2/apps", { id: "/repair", container: byDriver("vol-a") });
   await marathon.advance(5);
   const [{ app }, { queue }] = [await marathon.ok("GET", "/v2/apps/repair"), await marathon.ok("GET", "/v2/queue")];
-  expect(whyWaiting({ ...app, healthChecks: [] }, queue[0])).toEqual([
+  expect(whyWaiting({ ...app, healthChecks: [], readinessChecks: [] }, queue[0])).toEqual([
     `waiting for task ${holder.id} of /db to release the block volume vol-a`,
   ]);
   await marathon.ok("PUT", "/v2/apps/db", { instances: 0 });

@@ -41,7 +41,7 @@ export class Watchdog {
     const verdict = instance && overdue(instance, limits, nowMs);
     if (instance === undefined || verdict === undefined) return;
     log.warn({ taskId: instance.taskId, verdict }, "task launch timed out");
-    watch(verdict === "lost" ? tracker.expunge(instance, "not confirmed in time") : tracker.stop(instance));
+    watch(verdict === "lost" ? tracker.expunge(instance, "not confirmed in time") : tracker.stopLate(instance));
   }
 
   private checkUnreachable(id: string, nowMs: number): void {

@@ -1,0 +1,30 @@
+import { formatDuration } from "../duration";
+import type { Service } from "../marathon/services";
+import type { Verdict } from "./reasons";
+import { serviceVerdict, type VerdictContext } from "./service-verdict";
+
+export type { Cause, Reason, Verdict, VerdictState } from "./reasons";
+export type { MesosRole, VerdictContext } from "./service-verdict";
+
+/** Whether a workload works, and why not. Every command, the console and the metrics behind the alerts call this. */
+export function verdictOf(workload: Service, context: VerdictContext = {}, nowMs = Date.now()): Verdict {
+  return serviceVerdict(workload, context, nowMs);
+}
+
+/** Whether the workload needs attention. One that is merely starting does not, but it does not work yet either. */
+export function isProblem({ state }: Verdict): boolean {
+  return state === "waiting" || state === "failing";
+}
+
+/** Whether the workload is in the state that its definition requests. */
+export function isSettled({ state }: Verdict): boolean {
+  return state === "healthy" || state === "stopped";
+}
+
+/** One line. @param nowMs adds the duration of each reason */
+export function describeVerdict({ summary, reasons }: Verdict, nowMs?: number): string {
+  const texts = reasons.map(({ text, since }) =>
+    since === undefined || nowMs === undefined ? text : `${text}, for ${formatDuration(nowMs - Date.parse(since))}`,
+  );
+  return texts.length > 0 ? `${summary}: ${texts.join(", ")}` : summary;
+}
