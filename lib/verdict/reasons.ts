@@ -78,6 +78,8 @@ export function shortMessage(message: string): string {
   return line.length > maxMessageLength ? `${line.slice(0, 70)} … ${line.slice(73 - maxMessageLength)}` : line;
 }
 
+const diskLimit = /out of disk space|disk usage .* exceeds/i;
+
 /**
  * The message of a task's last status, with the cause that Mesos gives only as a reason code.
  * @param limits in MB
@@ -90,7 +92,7 @@ export function exitMessage(
   const limit = (name: string, mb: number | undefined): string => (mb ? ` (${name} limit: ${mb} MB)` : "");
   if (reason === "REASON_CONTAINER_LIMITATION_MEMORY" && !/memory limit/i.test(message))
     return explained(`out of memory${limit("memory", limits.mem)}`);
-  if (reason === "REASON_CONTAINER_LIMITATION_DISK" && !/disk limit/i.test(message))
+  if (reason === "REASON_CONTAINER_LIMITATION_DISK" && !diskLimit.test(message))
     return explained(`out of disk space${limit("disk", limits.disk)}`);
   // The agent gives up on a launch that has not produced an executor, and reports only that it discarded it.
   if (reason === "REASON_EXECUTOR_REGISTRATION_TIMEOUT" || /\bdiscarded\b/.test(message))
@@ -103,7 +105,7 @@ export const launchTimedOut = "did not start in time, because pulling its image 
 /** Marathon's format of a failure has no field for Mesos's reason code, so {@link exitMessage} puts it in the text. */
 const exitCauses: [Cause, RegExp][] = [
   ["out-of-memory", /out of memory|memory limit/i],
-  ["disk-limit", /out of disk space|disk limit/i],
+  ["disk-limit", diskLimit],
   ["health-check", /health check.* failed/],
   ["image-pull", /\bpull(ing)?\b/i],
 ];

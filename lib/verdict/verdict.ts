@@ -1,5 +1,7 @@
+import type { JobStatus, RunStatus } from "../chronos/job-status";
 import { formatDuration } from "../duration";
 import type { Service } from "../marathon/services";
+import { jobVerdict, runVerdict } from "./job-verdict";
 import type { Verdict } from "./reasons";
 import { serviceVerdict, type VerdictContext } from "./service-verdict";
 
@@ -7,7 +9,13 @@ export type { Cause, Reason, Verdict, VerdictState } from "./reasons";
 export type { MesosRole, VerdictContext } from "./service-verdict";
 
 /** Whether a workload works, and why not. Every command, the console and the metrics behind the alerts call this. */
-export function verdictOf(workload: Service, context: VerdictContext = {}, nowMs = Date.now()): Verdict {
+export function verdictOf(
+  workload: Service | JobStatus | RunStatus,
+  context: VerdictContext = {},
+  nowMs = Date.now(),
+): Verdict {
+  if ("attempt" in workload) return runVerdict(workload, nowMs);
+  if ("current" in workload) return jobVerdict(workload, nowMs);
   return serviceVerdict(workload, context, nowMs);
 }
 
