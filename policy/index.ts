@@ -3,7 +3,7 @@ import { type Policies, PolicyPack, type ReportViolation } from "@pulumi/policy"
 import * as pulumi from "@pulumi/pulumi";
 import { recordedResources } from "../stacks/recorded-state";
 import { fromPulumi } from "./from-pulumi";
-import { fromState, type RecordedResource } from "./resource";
+import { fromState, type RecordedResource, type Resource } from "./resource";
 import type { Rule } from "./rule";
 import { rules } from "./rules";
 import { type Finding, StackReview, settingsRule } from "./stack-review";
@@ -40,6 +40,9 @@ export function policyPack(name: string, extraRules: readonly Rule[] = []): void
   const recorded = recordedResources<RecordedResource>(stack, { cwd: projectRoot }).then((all) => all.map(fromState));
   recorded.catch(() => {});
   const review = new StackReview(stack, pulumi.runtime.allConfig(), recorded);
+  // Pulumi passes a new copy to each policy, and reading through its proxies is slow. The first copy serves all.
+  const registered = new Map<string, Resource>();
+  let whole: readonly Resource[] | undefined;
   const common = ({ name, description, level }: Omit<Rule, "stack" | "resource">) => ({
     name,
     description,
@@ -49,18 +52,26 @@ export function policyPack(name: string, extraRules: readonly Rule[] = []): void
     "stack" in rule
       ? {
           ...common(rule),
-          validateStack: async (args, report) =>
-            reportAll(await review.stack(rule, args.resources.map(fromPulumi)), report),
+          validateStack: async (args, report) => {
+            whole ??= args.resources.map(fromPulumi);
+            reportAll(await review.stack(rule, whole), report);
+          },
         }
       : {
           ...common(rule),
-          validateResource: async (args, report) => reportAll(await review.resource(rule, fromPulumi(args)), report),
+          validateResource: async (args, report) =>
+            reportAll(await review.resource(rule, registered.get(args.urn) ?? fromPulumi(args)), report),
         },
   );
   // Pulumi runs policies in order, so this one reads a cluster's settings before the others need them.
   policies.unshift({
     ...common(settingsRule),
-    validateResource: (args, report) => reportAll(review.register(fromPulumi(args)), report),
+    validateResource: (args, report) => {
+      const resource = fromPulumi(args);
+      registered.set(resource.urn, resource);
+      whole = undefined;
+      reportAll(review.register(resource), report);
+    },
   });
   new PolicyPack(name, { policies });
 }

@@ -19,6 +19,7 @@ export function speedUpStructs({
   Value: typeof Value;
 }): void {
   const encoded = new WeakMap<Struct, Buffer[]>();
+  const decoded = new WeakMap<Buffer[], Fields>();
   const { serializeBinaryToWriter, prototype } = StructClass;
   const { getFieldsMap, toJavaScript } = prototype;
 
@@ -43,7 +44,11 @@ export function speedUpStructs({
   });
   replace(prototype, "toJavaScript", function (this: Struct) {
     const entries = encoded.get(this);
-    return entries ? decodeEntries(entries) : toJavaScript.call(this);
+    if (!entries) return toJavaScript.call(this);
+    // The policy SDK converts a resource again for each policy, and only copies from the result.
+    const fields = decoded.get(entries) ?? decodeEntries(entries);
+    decoded.set(entries, fields);
+    return fields;
   });
   // All other methods go through this one, and get the library's own objects.
   replace(prototype, "getFieldsMap", function (this: Struct, ...args: []) {
