@@ -22,6 +22,13 @@ const inFullSize = [
 const program = `test/program/${integration}`;
 const longEngine = `test/engine/${long}`;
 
+/** Long files with servers, networks and names of their own, which mostly wait for machines to boot. */
+const selfContained = [
+  `{apps,components,operations,plugins,templates}/${long}`,
+  `services/{chronos,marathon,mesos/executors,registry}/${long}`,
+  `test/{clients,program}/${long}`,
+];
+
 /** Fails a test that tries to use Docker, and spares each Node.js process from parsing the host's certificates. */
 const offline = { DOCKER_HOST: "unix:///nonexistent", NODE_EXTRA_CA_CERTS: "" };
 
@@ -103,7 +110,8 @@ export default defineConfig({
       }),
 
       project("engine-long", 480, { include: [longEngine] }),
-      serial("long", 240, { include: [long], exclude: ["test/cluster/**", longEngine] }),
+      project("long-parallel", 360, { include: selfContained }),
+      serial("long", 240, { include: [long], exclude: ["test/cluster/**", longEngine, ...selfContained] }),
       // A real cluster without internal authentication, like `local`.
       serial("cluster-long", 900, {
         include: ["test/cluster/**/*.long.test.ts"],

@@ -18,9 +18,9 @@ export interface Selection {
   long?: boolean;
 }
 
-/** The names of `--only` that stand for two projects. */
+/** The names of `--only` that stand for several projects. */
 const integration = ["integration", "program"];
-const long = ["engine-long", "long"];
+const long = ["engine-long", "long-parallel", "long"];
 
 const inTurn = (...pools: Pool[]): Phase[] => pools.map((pool) => ({ pool }));
 
