@@ -1,51 +1,61 @@
-import { stateOf } from "@drover/lib/marathon/app-health";
-import type { TaskFailure } from "@drover/lib/marathon/types";
-import { awaitApp } from "../../operations/workloads/await-app";
+import { nameOf } from "@drover/lib/definitions/workloads";
+import type { Outcome } from "../../operations/workloads/await-app";
+import { Deployer } from "../../operations/workloads/deployer";
 import type { ClusterApi } from "../cluster/api";
 import { say } from "../terminal/progress";
 import { awaitAddress } from "./await-address";
 
-interface Wait {
-  timeoutSeconds: number;
-  /** What to do if the app does not become healthy. */
+/** A deployer that reports its progress in the terminal. */
+export function deployerFor(cluster: ClusterApi, timeoutSeconds: number): Deployer {
+  return new Deployer(cluster, { timeoutSeconds, progress: say });
+}
+
+/** An app or a pod to wait for. */
+interface Awaited {
+  id: string;
+  /** What to do if it does not become healthy. */
   advice?: string;
 }
 
-/** Changes an app, waits until it is healthy, and prints only its address to standard output, for scripts. */
-export async function applyToApp(
-  cluster: ClusterApi,
-  id: string,
-  wait: Wait,
-  change: () => Promise<unknown>,
-): Promise<number> {
-  const before = (await cluster.marathon.tryFindApp(id, ["apps.lastTaskFailure"]))?.lastTaskFailure;
-  await change();
-  const address = await reportWhenUp(cluster, id, before, wait);
-  if (address) process.stdout.write(`${address}\n`);
-  return 0;
-}
+/** The number of addresses that are checked at once. */
+const batchSize = 10;
 
 /**
- * Waits until an app is healthy, and shows its progress.
- * @param before the app's last failure before the change
- * @returns the app's address, if it has one
+ * Waits until apps and pods work and are served. By default, only their addresses go to standard output, for scripts.
+ * @param onAddress receives the addresses in the given order
+ * @throws Error with the reason for each one that does not work
  */
 export async function reportWhenUp(
   cluster: ClusterApi,
-  id: string,
-  before: TaskFailure | undefined,
-  { timeoutSeconds, advice }: Wait,
-): Promise<string | undefined> {
-  const name = id.slice(1);
-  const printed = new Set<string>();
-  const progress = (line: string): void => {
-    // A crashing app cycles through the same states.
-    if (!printed.has(line)) say(line);
-    printed.add(line);
-  };
-  const app = await awaitApp(cluster, id, { before, timeoutSeconds }, progress).catch((error: Error) => {
-    throw new Error(`${error.message}\nMarathon keeps trying.${advice ? ` ${advice}` : ""}`);
-  });
-  say(app.instances === 0 ? `${name} is stopped` : `${name} is up, ${stateOf(app)}`);
-  return awaitAddress(cluster, app, (warning) => say(`warning: ${warning}`));
+  awaited: readonly Awaited[],
+  timeoutSeconds: number,
+  onAddress: (address: string) => void = (address) => process.stdout.write(`${address}\n`),
+): Promise<void> {
+  const outcomes = await deployerFor(cluster, timeoutSeconds).awaitUp(awaited.map(({ id }) => id));
+  const errors: string[] = [];
+  for (let start = 0; start < outcomes.length; start += batchSize) {
+    const batch = outcomes.slice(start, start + batchSize);
+    const reports = batch.map((outcome, index) => report(cluster, outcome, awaited[start + index]?.advice));
+    for (const result of await Promise.allSettled(reports)) {
+      if (result.status === "rejected") errors.push((result.reason as Error).message);
+      else if (result.value) onAddress(result.value);
+    }
+  }
+  if (errors.length > 0) throw new Error(errors.join("\n\n"));
+}
+
+/** @returns the address, if there is one */
+async function report(cluster: ClusterApi, outcome: Outcome, advice = ""): Promise<string | undefined> {
+  const { service, verdict, problem } = outcome;
+  const name = nameOf(outcome);
+  if (problem) {
+    const isOnly = (wanted: string): boolean => verdict?.reasons.length === 1 && verdict.reasons[0]?.cause === wanted;
+    // The advice is for a definition that is at fault, and retrying does not repair a route.
+    const lastLine = outcome.isFinal ? advice : `Marathon keeps trying. ${isOnly("dependency") ? "" : advice}`;
+    throw new Error(`${problem}\n${lastLine}`.trim());
+  }
+  if (!service || !verdict) throw new Error(`${name} was removed while it was being deployed`);
+  const address = await awaitAddress(cluster, service, (warning) => say(`warning: ${warning}`));
+  say(verdict.state === "stopped" ? `${name} is stopped` : `${name} is up, ${verdict.summary}`);
+  return address;
 }

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import { ChronosClient } from "@drover/lib/chronos/client";
 import fc from "fast-check";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { apps, pods } from "../../services/marathon/test/any-definition";
@@ -13,7 +14,6 @@ import { addRollback } from "../commands/rollback";
 import { addSecrets } from "../commands/secrets";
 import { addShow } from "../commands/show";
 import { addVolumes } from "../commands/volumes";
-import { allJobs } from "../jobs/jobs";
 import { jobsFinding } from "../status/services";
 import { renderFindings } from "../terminal/format";
 import { SimulatedCluster } from "../test/simulated-cluster";
@@ -71,6 +71,14 @@ describe("deploy", () => {
     const { stderr } = await deploy({ id: "shop", apps: [], groups: [] });
     expect(ids()).toEqual(["/shop/data/db", "/shop/web"]);
     expect(stderr).toContain("shop/data/db is not in the group's file, and is kept");
+  });
+
+  it("does not advise removing what a root group's file omits, such as the cluster's registry", async () => {
+    await deploy({ ...stopped, id: "docker" });
+    const { stderr } = await deploy({ id: "/", apps: [stopped] });
+    expect(stderr).toContain("The apps and pods that it omits are kept");
+    expect(stderr).not.toContain("drover remove");
+    expect(ids()).toEqual(["/docker", "/web"]);
   });
 
   it("shows the differences with --dry-run, and changes nothing", async () => {
@@ -245,7 +253,10 @@ it("a failed job shows its exit code in jobs, status and logs, and its output", 
   await cluster.chronos.tracker.update({ task_id: { value: taskId }, state: "TASK_FAILED", message });
   cluster.sandboxes[`${taskId}/stderr`] = "disk is full\n";
   expect((await cluster.run(addJobs)).stdout).toContain(message);
-  const finding = jobsFinding(await allJobs(cluster.api), Date.now());
+  const finding = jobsFinding(
+    await new ChronosClient((path) => cluster.api.request("chronos", path)).statuses(),
+    Date.now(),
+  );
   expect(finding.ok).toBe(true);
   expect(renderFindings([finding])).toBe(`  !   jobs  warning: report failed 0 s ago: ${message}\n`);
   const { stdout, stderr } = await cluster.run(addLogs, "report", "--follow");

@@ -1,9 +1,14 @@
 import type { JobSummary } from "@drover/lib/chronos/summary";
 import type { Kind } from "@drover/lib/definitions/exported";
 import type { Fields } from "@drover/lib/definitions/problem";
-import { type AppEmbed, type MarathonClient, resourcePath } from "@drover/lib/marathon/client";
-import type { App } from "@drover/lib/marathon/types";
+import { taskName } from "@drover/lib/marathon/app-log";
+import { type MarathonClient, resourcePath } from "@drover/lib/marathon/client";
+import { findService, listServices } from "@drover/lib/marathon/read-services";
+import { containersOf, type Service } from "@drover/lib/marathon/services";
+import type { Task } from "@drover/lib/marathon/types";
 import { nearest } from "@drover/lib/nearest";
+import { type ClusterContext, readContext } from "@drover/lib/verdict/context";
+import type { VerdictContext } from "@drover/lib/verdict/verdict";
 import type { ClusterApi } from "../cluster/api";
 
 /** Marathon's absolute id for a name: `/web` for `web`. */
@@ -17,14 +22,49 @@ export function notFound(what: string, name: string, known: readonly string[], l
   return new Error(`there is no ${what} ${name}${meant ? `, did you mean ${meant}?` : `; ${listCommand} lists them`}`);
 }
 
-const appNames = async (marathon: MarathonClient): Promise<string[]> =>
-  (await marathon.apps()).map(({ id }) => id.slice(1));
+const appNames = async (marathon: MarathonClient): Promise<string[]> => {
+  const [apps, pods = []] = await Promise.all([marathon.apps(), marathon.tryGet<{ id: string }[]>("/v2/pods")]);
+  return [...apps, ...pods].map(({ id }) => id.slice(1));
+};
 
-/** @throws Error if there is no such app */
-export async function findApp(marathon: MarathonClient, name: string, embed: readonly AppEmbed[] = []): Promise<App> {
-  const found = await marathon.tryFindApp(name, embed);
+/** The app or pod with a name, with its tasks. @throws Error if there is none */
+export async function findApp(marathon: MarathonClient, name: string): Promise<Service> {
+  const found = await findService(marathon, name);
   if (found) return found;
   throw notFound("app", appId(name).slice(1), await appNames(marathon), "`drover apps`");
+}
+
+/** All apps and pods, and what their verdicts need. */
+export async function readServices(
+  cluster: ClusterApi,
+): Promise<{ services: Service[]; context: ClusterContext & VerdictContext }> {
+  const sources = { publicUrl: cluster.endpoints.frontDoor, readRoles: () => cluster.readRoles() };
+  const [services, context] = await Promise.all([
+    listServices(cluster.marathon),
+    readContext(cluster.marathon, sources),
+  ]);
+  return { services, context: { ...context, machineName: (address) => cluster.machineName(address) } };
+}
+
+/**
+ * The instance that a user means: by its id, or by the short id that `drover logs` prints, with or without the slave.
+ * @throws Error that lists the instances, unless exactly one matches
+ */
+export function findInstance(cluster: Pick<ClusterApi, "machineName">, service: Service, wanted: string): Task {
+  const { id, tasks = [] } = service;
+  const nameOf = (task: Task): string => taskName(task.id, cluster.machineName(task.host));
+  const namesOf = (task: Task): string[] => {
+    const containers = containersOf(service).filter(({ instanceId }) => instanceId === task.id);
+    const prefixes = containers.flatMap(({ name }) => (name ? `${nameOf(task)}/${name}` : []));
+    return [task.id, nameOf(task), ...nameOf(task).split("/"), ...prefixes, ...containers.map(({ taskId }) => taskId)];
+  };
+  const matches = tasks.filter((task) => namesOf(task).includes(wanted));
+  const [only] = matches;
+  if (only && matches.length === 1) return only;
+  if (only)
+    throw new Error(`${wanted} matches several instances. Choose one of: ${matches.map(({ id }) => id).join(", ")}`);
+  const known = tasks.length > 0 ? `Its instances are: ${tasks.map(nameOf).join(", ")}` : "It has none";
+  throw new Error(`${id.slice(1)} has no instance ${wanted}. ${known}`);
 }
 
 export const jobPath = (name: string): string => `/v1/scheduler/job/${encodeURIComponent(name)}`;

@@ -42,7 +42,7 @@ async function registryAddress(cluster: Cluster): Promise<string> {
       `${cluster.name} has no registry: drover:appRegistry in stacks/Pulumi.${cluster.name}.yaml enables it`,
     );
   }
-  const wait = { before: found.lastTaskFailure, timeoutSeconds: registryLimitSeconds };
+  const wait = { timeoutSeconds: registryLimitSeconds };
   return (await awaitAddress(cluster, await awaitApp(cluster, found.id, wait, say))) ?? "";
 }
 

@@ -3,6 +3,7 @@ import type { Dial } from "@drover/lib/http/tunnel";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { type Answer, type ConnectionOptions, exchange, open, readText } from "@drover/lib/marathon/connection";
 import { wordsOf } from "@drover/lib/marathon/error";
+import type { MesosRole } from "@drover/lib/verdict/verdict";
 
 /** The services behind the load balancer, by their name in the stack's `endpoints`. */
 export type Service = "frontDoor" | "mesos" | "marathon" | "chronos";
@@ -58,6 +59,10 @@ export class ClusterApi {
   getPublic(url: string): Promise<Answer> {
     const { urls, ca, lookup } = this.connection;
     return exchange(new URL(url), { urls, ca, lookup }, { method: "GET", timeoutMs: this.timeoutMs });
+  }
+
+  readRoles(): Promise<{ roles: MesosRole[] }> {
+    return this.request("mesos", "/roles");
   }
 
   /** The name of the machine with this address, or the address if it is unknown. */

@@ -1,8 +1,8 @@
-import { appAddress } from "@drover/lib/marathon/app-address";
-import { healthEmbeds, whyUnhealthy } from "@drover/lib/marathon/app-health";
-import type { App, QueueEntry } from "@drover/lib/marathon/types";
+import type { Service } from "@drover/lib/marathon/services";
+import type { ClusterContext } from "@drover/lib/verdict/context";
+import { describeVerdict, isProblem, isSettled, type VerdictContext, verdictOf } from "@drover/lib/verdict/verdict";
 import type { Command } from "commander";
-import type { ClusterApi } from "../cluster/api";
+import { readServices } from "../apps/find";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { renderTable } from "../terminal/format";
@@ -10,7 +10,7 @@ import { renderTable } from "../terminal/format";
 export function addApps(drover: Command): void {
   drover
     .command("apps")
-    .description("List apps with their instance counts and addresses, and why any is unhealthy.")
+    .description("List apps and pods with their instance counts and addresses, and why any does not work.")
     .addOption(environmentOption())
     .option("--json", "print JSON")
     .addHelpText("after", examples("apps", "apps -e ci --json"))
@@ -18,35 +18,45 @@ export function addApps(drover: Command): void {
 }
 
 /** An entry of `drover apps --json`. */
-function appRow(app: App, queue: readonly QueueEntry[], cluster: ClusterApi) {
-  const { id, tasksHealthy, tasksRunning, instances } = app;
+function appRow(service: Service, context: ClusterContext & VerdictContext, nowMs: number) {
+  const { id, tasksHealthy, tasksRunning, instances } = service;
+  const verdict = verdictOf(service, context, nowMs);
   return {
     id,
-    healthy: app.healthChecks.length > 0 ? tasksHealthy : null,
+    kind: service.pod ? "pod" : "app",
+    healthy: service.healthChecks.length > 0 ? tasksHealthy : null,
     running: tasksRunning,
     wanted: instances,
-    address: appAddress(app, cluster.endpoints.frontDoor ?? "") ?? null,
-    trouble: whyUnhealthy(app, queue, (address) => cluster.machineName(address))?.text ?? null,
+    address: context.routes(service).address ?? null,
+    trouble: isProblem(verdict) ? describeVerdict(verdict) : null,
+    state: verdict.state,
+    reasons: verdict.reasons.map(({ cause, text, since = null }) => ({ cause, text, since })),
+    note: isSettled(verdict) ? "" : describeVerdict(verdict, nowMs),
   };
 }
 
 function apps({ environment, json = false }: { environment: string; json?: boolean }): Promise<number> {
   return withClusterApi(environment, async (cluster) => {
-    const { marathon } = cluster;
-    const [found, queue] = await Promise.all([marathon.apps(healthEmbeds), marathon.queue()]);
-    const rows = found.map((app) => appRow(app, queue, cluster));
+    const { services, context } = await readServices(cluster);
+    const rows = services.map((service) => appRow(service, context, Date.now()));
     if (json) {
-      process.stdout.write(`${JSON.stringify(rows, null, 2)}\n`);
+      process.stdout.write(
+        `${JSON.stringify(
+          rows.map(({ note: _, ...row }) => row),
+          null,
+          2,
+        )}\n`,
+      );
     } else if (rows.length === 0) {
       process.stderr.write("There are no apps. Create one with: drover deploy <file>\n");
     } else {
-      const lines = rows.map(({ id, healthy, running, wanted, address, trouble }) => [
+      const lines = rows.map(({ id, healthy, running, wanted, address, state, note }) => [
         id.slice(1),
         String(healthy ?? "-"),
         String(running),
         String(wanted),
         address ?? "-",
-        trouble ?? "",
+        state === "starting" ? `starting, ${note}` : note,
       ]);
       process.stdout.write(renderTable([["APP", "HEALTHY", "RUNNING", "WANTED", "ADDRESS", ""], ...lines]));
     }

@@ -2,6 +2,7 @@ import { dcosWarnings } from "@drover/lib/definitions/dcos";
 import { formatProblem } from "@drover/lib/definitions/problem";
 import { readDefinitionFile } from "@drover/lib/definitions/read-file";
 import { nameOf, type Workload, workloadsIn } from "@drover/lib/definitions/workloads";
+import { isWithin } from "@drover/lib/marathon/model/path-id";
 import type { Command } from "commander";
 import { assertValid, awaitPlan, sendPlan } from "../apps/deploy-plan";
 import { provideExamples } from "../apps/example-images";
@@ -64,10 +65,18 @@ function deploy(paths: string[], { environment, timeout, dryRun, strict = false 
       await sendPlan(cluster, plan, timeout);
       for (const step of plan.steps) say(summarizeStep(step));
     }
-    for (const name of plan.unlisted.map((id) => nameOf({ id }))) {
-      say(`${name} is not in the group's file, and is kept. To remove it, run: drover remove ${name}`);
-    }
+    reportUnlisted(plan.unlisted, workloads);
     if (!dryRun) await awaitPlan(cluster, plan, timeout);
     return 0;
   });
+}
+
+/** The root group holds everything, also the cluster's registry and the declared apps, so its members get no advice. */
+function reportUnlisted(ids: readonly string[], workloads: readonly Workload[]): void {
+  const groups = workloads.filter(({ kind, id }) => kind === "group" && id !== "/");
+  const members = ids.filter((id) => groups.some((group) => isWithin(id, group.id)));
+  for (const name of members.map((id) => nameOf({ id }))) {
+    say(`${name} is not in the group's file, and is kept. To remove it, run: drover remove ${name}`);
+  }
+  if (members.length < ids.length) say("The file defines the root group. The apps and pods that it omits are kept.");
 }

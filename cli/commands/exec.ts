@@ -1,7 +1,9 @@
+import type { Pod } from "@drover/lib/marathon/pod-types";
+import { containersOf, type Service, type ServiceContainer } from "@drover/lib/marathon/services";
 import type { Command } from "commander";
-import { findApp } from "../apps/find";
+import { findApp, findInstance } from "../apps/find";
 import { lineInTask } from "../apps/task-shell";
-import { withCluster } from "../cluster/cluster";
+import { type Cluster, withCluster } from "../cluster/cluster";
 import { slaveLogin } from "../cluster/slave";
 import { sshInTerminal } from "../cluster/ssh-terminal";
 import { environmentOption, examples, exitsWith } from "../command-line";
@@ -9,9 +11,11 @@ import { environmentOption, examples, exitsWith } from "../command-line";
 export function addExec(drover: Command): void {
   drover
     .command("exec")
-    .description("Open a shell in a running instance of an app, or run a command there.")
-    .argument("<app>", "the app's id")
+    .description("Open a shell in a running instance of an app or a pod, or run a command there.")
+    .argument("<app>", "the id of an app or a pod")
     .argument("[command...]", "after --; one argument is run by a shell, and several are passed unchanged")
+    .option("--instance <id>", "an instance, as `drover logs` names it (default: the oldest)")
+    .option("--container <name>", "a container of a pod (default: the first)")
     .addOption(environmentOption())
     .addHelpText(
       "after",
@@ -20,14 +24,38 @@ export function addExec(drover: Command): void {
     .action(exitsWith(execute));
 }
 
-function execute(name: string, command: readonly string[], { environment }: { environment: string }): Promise<number> {
+interface ExecOptions {
+  environment: string;
+  instance?: string;
+  container?: string;
+}
+
+function execute(name: string, command: readonly string[], options: ExecOptions): Promise<number> {
+  const { environment } = options;
   return withCluster(environment, async (cluster) => {
-    const { id, tasks = [] } = await findApp(cluster.marathon, name, ["apps.tasks"]);
-    const task = tasks.find(({ state }) => state === "TASK_RUNNING");
-    if (!task)
-      throw new Error(`${id.slice(1)} has no running instance. See \`drover apps\` and \`drover logs ${id.slice(1)}\``);
+    const { taskId, host } = chooseTask(cluster, await findApp(cluster.marathon, name), options);
     const hasTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
-    const line = lineInTask(task.id, command, hasTerminal);
-    return sshInTerminal(environment, cluster.outputs, await slaveLogin(cluster, task.host), { line, hasTerminal });
+    const line = lineInTask(taskId, command, hasTerminal);
+    return sshInTerminal(environment, cluster.outputs, await slaveLogin(cluster, host), { line, hasTerminal });
   });
+}
+
+/** @throws Error unless the options match a running task */
+function chooseTask(cluster: Cluster, service: Service, { instance, container }: ExecOptions): ServiceContainer {
+  const name = service.id.slice(1);
+  const names = (service.pod?.spec as Pod | undefined)?.containers.map((each) => each.name);
+  if (container !== undefined && !names?.includes(container)) {
+    const known = names ? `Its containers are: ${names.join(", ")}` : "It is an app, and only pods have containers";
+    throw new Error(`${name} has no container ${container}. ${known}`);
+  }
+  const instanceId = instance === undefined ? undefined : findInstance(cluster, service, instance).id;
+  const candidates = containersOf(service).filter(
+    (each) => (instanceId ?? each.instanceId) === each.instanceId && (container ?? each.name) === each.name,
+  );
+  const running = candidates.filter(({ state }) => state === "TASK_RUNNING");
+  // The prefix of a pod's log line names the container too.
+  const task = running.find((each) => each.taskId === instance || instance?.endsWith(`/${each.name}`)) ?? running[0];
+  if (task) return task;
+  const what = container ? `container ${container}` : `instance${instance ? ` ${instance}` : ""}`;
+  throw new Error(`${name} has no running ${what}. See \`drover apps\` and \`drover logs ${name}\``);
 }

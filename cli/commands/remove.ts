@@ -1,8 +1,8 @@
 import { nameOf } from "@drover/lib/definitions/workloads";
 import type { Command } from "commander";
+import { removeAndWait } from "../../operations/workloads/deployer";
 import { persistentPaths } from "../../operations/workloads/members";
-import { type Found, findWorkload, jobPath, jobSummaries } from "../apps/find";
-import { removeApp, removePod } from "../apps/remove";
+import { type Found, findApp, findWorkload, jobPath, jobSummaries } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
@@ -56,13 +56,14 @@ function remove(name: string, { environment, yes, job }: RemoveOptions): Promise
     }
     const effects = await sideEffects(cluster, found);
     if (effects) say(effects);
-    const instances = kind === "app" ? `, with its ${found.value.tasksRunning} running instances` : "";
+    const running = kind === "job" ? undefined : (await findApp(cluster.marathon, id)).tasksRunning;
+    const instances = running === undefined ? "" : `, with its ${running} running instances`;
     if (!yes && !(await isConfirmed(`Remove the ${kind} ${nameOf(found)} from ${environment}${instances}?`))) {
       process.stderr.write("Nothing was removed.\n");
       return exitCodes.failed;
     }
     if (kind === "job") await cluster.request("chronos", jobPath(id), { method: "DELETE" });
-    else await (kind === "app" ? removeApp : removePod)(cluster.marathon, id);
+    else await removeAndWait(cluster, id);
     say(`Removed the ${kind} ${nameOf(found)}`);
     return 0;
   });

@@ -1,6 +1,7 @@
 import { changeApp } from "@drover/lib/marathon/change-app";
+import { restartService } from "@drover/lib/marathon/change-service";
 import type { Command } from "commander";
-import { applyToApp } from "../apps/apply";
+import { reportWhenUp } from "../apps/apply";
 import { findApp } from "../apps/find";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
@@ -8,8 +9,8 @@ import { environmentOption, examples, exitsWith, timeoutOption } from "../comman
 export function addRestart(drover: Command): void {
   drover
     .command("restart")
-    .description("Replace an app's instances in a rolling restart, and wait until they are healthy.")
-    .argument("<app>", "the app's id")
+    .description("Replace the instances of an app or a pod in a rolling restart, and wait until they are healthy.")
+    .argument("<app>", "the id of an app or a pod")
     .addOption(environmentOption())
     .addOption(timeoutOption())
     .addHelpText("after", examples("restart demo-nginx"))
@@ -18,9 +19,10 @@ export function addRestart(drover: Command): void {
 
 function restart(name: string, options: { environment: string; timeout: number }): Promise<number> {
   return withClusterApi(options.environment, async (cluster) => {
-    const { id } = await findApp(cluster.marathon, name);
-    return applyToApp(cluster, id, { timeoutSeconds: options.timeout }, () =>
-      changeApp(cluster.marathon, id, (force) => cluster.marathon.restartApp(id, force)),
-    );
+    const { marathon } = cluster;
+    const service = await findApp(marathon, name);
+    await changeApp(marathon, service.id, (force) => restartService(marathon, service, force));
+    await reportWhenUp(cluster, [service], options.timeout);
+    return 0;
   });
 }

@@ -156,7 +156,7 @@ function report(plan: Plan, unhealthy: readonly string[], stack: string, timeout
   }
   const lines = [
     `${stack} is restored, but not everything is healthy after ${timeoutSeconds} s:`,
-    ...unhealthy.map((line) => `  ${line}`),
+    ...unhealthy.map((problem) => problem.replace(/^/gm, "  ")),
     `Marathon keeps trying. Check with: drover apps -e ${stack}`,
   ];
   process.stderr.write(`${lines.join("\n")}\n`);

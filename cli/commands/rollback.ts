@@ -1,9 +1,8 @@
-import type { AppRequest } from "@drover/lib/marathon/types";
+import { rollBackService } from "@drover/lib/marathon/change-service";
 import type { Command } from "commander";
-import { applyToApp } from "../apps/apply";
+import { deployerFor, reportWhenUp } from "../apps/apply";
 import { findApp } from "../apps/find";
-import { reconfigure } from "../apps/reconfigure";
-import { appVersion, previousVersion } from "../apps/versions";
+import { assertHasVersion, previousVersion } from "../apps/versions";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
 import { say } from "../terminal/progress";
@@ -11,8 +10,10 @@ import { say } from "../terminal/progress";
 export function addRollback(drover: Command): void {
   drover
     .command("rollback")
-    .description("Deploy an earlier version of an app, and wait until it is healthy. Keeps the number of instances.")
-    .argument("<app>", "the app's id")
+    .description(
+      "Deploy an earlier version of an app or a pod, and wait until it is healthy. Keeps the number of instances.",
+    )
+    .argument("<app>", "the id of an app or a pod")
     .argument("[version]", "from `drover show <app> --versions` (default: the previous configuration)")
     .addOption(environmentOption())
     .addOption(timeoutOption())
@@ -27,13 +28,16 @@ function rollback(
 ): Promise<number> {
   return withClusterApi(environment, async (cluster) => {
     const { marathon } = cluster;
-    const { id, instances } = await findApp(marathon, name);
-    const version = wanted ?? (await previousVersion(marathon, id));
-    const definition = { ...(await appVersion(marathon, id, version)), instances } as AppRequest;
+    const service = await findApp(marathon, name);
+    const { id } = service;
+    const version = wanted ?? (await previousVersion(marathon, service));
+    await assertHasVersion(marathon, service, version);
     say(`${id.slice(1)}: rolling back to ${version}`);
-    const advice = `To choose another version, see: drover show ${id.slice(1)} --versions`;
-    return applyToApp(cluster, id, { timeoutSeconds: timeout, advice }, () =>
-      reconfigure(marathon, [id], ({ force }) => marathon.putApp(id, definition, { force })),
+    await deployerFor(cluster, timeout).reconfigure([id], (force) =>
+      rollBackService(marathon, service, version, force),
     );
+    const advice = `To choose another version, see: drover show ${id.slice(1)} --versions`;
+    await reportWhenUp(cluster, [{ id, advice }], timeout);
+    return 0;
   });
 }

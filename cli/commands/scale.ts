@@ -1,6 +1,5 @@
-import { changeApp } from "@drover/lib/marathon/change-app";
 import type { Command } from "commander";
-import { applyToApp } from "../apps/apply";
+import { deployerFor, reportWhenUp } from "../apps/apply";
 import { findApp } from "../apps/find";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption, wholeNumber } from "../command-line";
@@ -8,9 +7,9 @@ import { environmentOption, examples, exitsWith, timeoutOption, wholeNumber } fr
 export function addScale(drover: Command): void {
   drover
     .command("scale")
-    .description("Set an app's number of instances, and wait until they are healthy.")
-    .argument("<app>", "the app's id")
-    .argument("<instances>", "0 stops the app and keeps its definition", wholeNumber)
+    .description("Set the number of instances of an app or a pod, and wait until they are healthy.")
+    .argument("<app>", "the id of an app or a pod")
+    .argument("<instances>", "0 stops it and keeps its definition", wholeNumber)
     .addOption(environmentOption())
     .addOption(timeoutOption())
     .addHelpText("after", examples("scale demo-nginx 3"))
@@ -19,11 +18,11 @@ export function addScale(drover: Command): void {
 
 function scale(name: string, instances: number, options: { environment: string; timeout: number }): Promise<number> {
   return withClusterApi(options.environment, async (cluster) => {
-    const { marathon } = cluster;
-    const { id, instances: previous } = await findApp(marathon, name);
+    const service = await findApp(cluster.marathon, name);
+    const { id, instances: previous } = service;
     const advice = previous === instances ? undefined : `To undo this, run: drover scale ${id.slice(1)} ${previous}`;
-    return applyToApp(cluster, id, { timeoutSeconds: options.timeout, advice }, () =>
-      changeApp(marathon, id, ({ force }) => marathon.putApp(id, { instances }, { replace: false, force })),
-    );
+    await deployerFor(cluster, options.timeout).scale(service, instances);
+    await reportWhenUp(cluster, [{ id, advice }], options.timeout);
+    return 0;
   });
 }

@@ -2,8 +2,8 @@ import { withoutState } from "@drover/lib/definitions/exported";
 import { nameOf } from "@drover/lib/definitions/workloads";
 import type { Command } from "commander";
 import { stringify } from "yaml";
-import { findWorkload } from "../apps/find";
-import { appVersion, versionsOf } from "../apps/versions";
+import { findApp, findWorkload } from "../apps/find";
+import { assertHasVersion, definitionAt, versionsOf } from "../apps/versions";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { renderTable } from "../terminal/format";
@@ -13,8 +13,8 @@ export function addShow(drover: Command): void {
     .command("show")
     .description("Print the definition of an app, pod, job or group, in a form that `drover deploy` accepts.")
     .argument("<name>", "an id, or a job's name")
-    .argument("[version]", "an earlier version of an app")
-    .option("--versions", "list an app's versions and what each changed")
+    .argument("[version]", "an earlier version of an app or a pod")
+    .option("--versions", "list the versions of an app or a pod, and what each changed")
     .option("--yaml", "print YAML instead of JSON")
     .option("--job", "the job, if an app has the same name")
     .addOption(environmentOption())
@@ -33,19 +33,25 @@ function show(name: string, version: string | undefined, options: ShowOptions): 
   return withClusterApi(options.environment, async (cluster) => {
     const found = await findWorkload(cluster, name, options.job);
     const { kind, id, value } = found;
-    if ((version || options.versions) && kind !== "app") {
-      throw new Error(`${nameOf(found)} is a ${kind}. Versions are available only for apps`);
-    }
-    if (options.versions) {
-      const rows = [["VERSION", "CHANGED"]];
-      for await (const { version, changed } of versionsOf(cluster.marathon, id)) {
-        rows.push([version, changed ? changed.join(", ") || "(restarted)" : "(oldest stored version)"]);
-      }
-      process.stdout.write(renderTable(rows));
+    const print = (definition: object): number => {
+      process.stdout.write(options.yaml ? stringify(definition) : `${JSON.stringify(definition, null, 2)}\n`);
       return 0;
+    };
+    if (!version && !options.versions) return print(withoutState(kind, value));
+    if (kind !== "app" && kind !== "pod") {
+      throw new Error(`${nameOf(found)} is a ${kind}. Versions are available only for apps and pods`);
     }
-    const definition = version ? await appVersion(cluster.marathon, id, version) : withoutState(kind, value);
-    process.stdout.write(options.yaml ? stringify(definition) : `${JSON.stringify(definition, null, 2)}\n`);
+    const { marathon } = cluster;
+    const service = await findApp(marathon, id);
+    if (version && !options.versions) {
+      await assertHasVersion(marathon, service, version);
+      return print(await definitionAt(marathon, service, version));
+    }
+    const rows = [["VERSION", "CHANGED"]];
+    for await (const { version, changed } of versionsOf(marathon, service)) {
+      rows.push([version, changed ? changed.join(", ") || "(restarted)" : "(oldest stored version)"]);
+    }
+    process.stdout.write(renderTable(rows));
     return 0;
   });
 }

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { runningOutputs } from "../cluster/outputs";
 import { environmentArgument, examples, exitCodes, exitsWith, timeoutOption } from "../command-line";
-import { statusReport } from "../status/report";
+import { overallState, statusReport } from "../status/report";
 import { renderClusterSummary } from "../status/summary";
 import { renderFindings } from "../terminal/format";
 
@@ -22,8 +22,7 @@ async function status(stack: string, { json, timeout }: { json?: boolean; timeou
   const { isWell, findings } = report;
   if (json) process.stdout.write(`${JSON.stringify(report, null, 2)}\n`);
   else {
-    const failed = findings.filter(({ ok }) => !ok).length;
-    const state = isWell ? "healthy" : `unhealthy, ${failed} of ${findings.length} checks failed`;
+    const state = overallState(findings);
     // Scripts match the name in JSON.
     const shown = findings.map((each) => (each.what === "front door" ? { ...each, what: "load balancer" } : each));
     process.stdout.write(`\n${renderFindings(shown)}${renderClusterSummary(stack, outputs, state)}`);

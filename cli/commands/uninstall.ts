@@ -3,9 +3,9 @@ import { resourcePath } from "@drover/lib/marathon/client";
 import type { Command } from "commander";
 import { blockVolumesOf } from "../../components/apps/app-settings";
 import { shellCommand } from "../../operations/ssh/shell";
+import { removeAndWait } from "../../operations/workloads/deployer";
 import { persistentPaths } from "../../operations/workloads/members";
 import { type Found, jobPath, tryGet } from "../apps/find";
-import { removeApp, removePod } from "../apps/remove";
 import { type Cluster, withCluster } from "../cluster/cluster";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { currentSettings } from "../install/current-settings";
@@ -75,7 +75,7 @@ async function removeAll(cluster: Cluster, service: Service, members: readonly F
   for (const member of members.toReversed()) {
     const { kind, id } = member;
     if (kind === "job") await cluster.request("chronos", jobPath(id), { method: "DELETE" });
-    else await (kind === "app" ? removeApp : removePod)(marathon, id);
+    else await removeAndWait(cluster, id);
     say(`Removed the ${kind} ${nameOf(member)}`);
   }
   for (const { id } of service.workloads.filter(({ kind, id }) => kind === "group" && id !== "/").reverse()) {

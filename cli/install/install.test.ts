@@ -42,7 +42,8 @@ vi.mock("../terminal/ask", () => ({ isConfirmed: async () => true }));
 vi.mock("./delete-volumes", () => ({ deleteBlockVolume: async (_: unknown, name: string) => deleted.push(name) }));
 // The simulated agents would not pass the examples' health checks.
 vi.mock("../../operations/workloads/await-app", () => ({
-  awaitApp: ({ marathon }: SimulatedCluster["api"], id: string) => marathon.tryFindApp(id, ["apps.counts"]),
+  awaitServices: ({ marathon }: SimulatedCluster["api"], ids: string[]) =>
+    Promise.all(ids.map(async (id) => ({ id, service: await marathon.tryFindApp(id), verdict: { state: "healthy" } }))),
 }));
 vi.mock("node:timers/promises", () => ({ setTimeout: () => tick() }));
 

@@ -47,10 +47,10 @@ export async function withTarget<T>(
     say(`${stack}: restored ${await restoreChangedFiles(core, read)} missing or changed files and directories`);
   };
 
-  return withMarathon(core, ({ marathon }) =>
+  return withMarathon(core, (cluster) =>
     withChronos(core, chronos.placement, (askChronos) =>
       work({
-        marathon,
+        ...cluster,
         chronos: askChronos,
         journal: zookeeperJournal((use) => withZooKeeper(core, use)),
         secretsKey,

@@ -12,6 +12,14 @@ export interface StatusReport extends Pick<Outputs, "endpoints" | "machines" | "
   username: string;
 }
 
+/** Completes "Cluster local: …". A cluster whose workloads do not all work is not called healthy. */
+export function overallState(findings: readonly Finding[]): string {
+  const failed = findings.filter(({ ok }) => !ok).length;
+  if (failed > 0) return `unhealthy, ${failed} of ${findings.length} checks failed`;
+  const warned = findings.filter(({ what, isWarning }) => isWarning && (what === "apps" || what === "jobs"));
+  return warned.length > 0 ? `up, with warnings about ${warned.map(({ what }) => what).join(" and ")}` : "healthy";
+}
+
 export async function statusReport(stack: string, outputs: Outputs, timeoutMs?: number): Promise<StatusReport> {
   const findings = await checkCluster(stack, outputs, timeoutMs);
   const { endpoints, machines, zookeeper, dnsServers, credentials } = outputs;

@@ -1,8 +1,9 @@
-import { healthEmbeds, whyUnhealthy } from "@drover/lib/marathon/app-health";
-import type { App, QueueEntry } from "@drover/lib/marathon/types";
-import type { MachineName } from "@drover/lib/marathon/why-waiting";
+import { ChronosClient } from "@drover/lib/chronos/client";
+import type { JobStatus } from "@drover/lib/chronos/job-status";
+import type { Service } from "@drover/lib/marathon/services";
+import { describeVerdict, isProblem, type Verdict, type VerdictContext, verdictOf } from "@drover/lib/verdict/verdict";
+import { readServices } from "../apps/find";
 import type { Cluster } from "../cluster/cluster";
-import { allJobs, hasFailed, type Job, lastRun } from "../jobs/jobs";
 import type { Finding } from "../terminal/format";
 import { formatDuration } from "../terminal/format";
 import { someOf } from "./edge";
@@ -48,29 +49,33 @@ export function slavesFinding(
   return { what: "slaves", ok, text: drained.length > 0 && missing.length === 0 ? text : text + lasting(lostAt, now) };
 }
 
-/** Lists the unhealthy apps with the reasons. */
-export function appsFinding(
-  apps: readonly App[],
-  queue: readonly QueueEntry[],
-  now: number,
-  machineName?: MachineName,
-): Finding {
-  const problems = apps.flatMap((app) => {
-    const problem = whyUnhealthy(app, queue, machineName);
-    const since = problem?.since === undefined ? undefined : Date.parse(problem.since);
-    return problem ? [`${app.id.slice(1)}: ${problem.text}${lasting(since, now)}`] : [];
-  });
-  if (problems.length === 0) return { what: "apps", ok: true, text: `${apps.length} healthy` };
-  return { what: "apps", ok: false, text: someOf(problems) };
+/** Lists the apps and pods that do not work, with the reasons. Those that are starting only cause a warning. */
+export function appsFinding(services: readonly Service[], context: VerdictContext, now: number): Finding {
+  const all = services.map((service) => ({ name: service.id.slice(1), verdict: verdictOf(service, context, now) }));
+  const described = (wanted: (verdict: Verdict) => boolean): string[] =>
+    all
+      .filter(({ verdict }) => wanted(verdict))
+      .map(({ name, verdict }) => `${name}: ${describeVerdict(verdict, now)}`);
+  const [problems, starting] = [described(isProblem), described(({ state }) => state === "starting")];
+  const what = "apps";
+  if (problems.length > 0) return { what, ok: false, text: someOf(problems) };
+  if (starting.length > 0) return { what, ok: true, isWarning: true, text: `still starting: ${someOf(starting)}` };
+  const stopped = all.filter(({ verdict }) => verdict.state === "stopped").length;
+  return { what, ok: true, text: `${all.length - stopped} healthy${stopped > 0 ? `, ${stopped} stopped` : ""}` };
 }
 
-/** Warns about enabled jobs whose last run failed. They do not make the cluster unhealthy. */
-export function jobsFinding(jobs: readonly Job[], now: number): Finding {
-  const failed = jobs
-    .filter((job) => hasFailed(job) && job.state !== "disabled")
-    .map((job) => `${job.name} ${lastRun(job, now)}${job.failure ? `: ${job.failure}` : ""}`);
-  if (failed.length === 0) return { what: "jobs", ok: true, text: `${jobs.length}, none failing` };
-  return { what: "jobs", ok: true, isWarning: true, text: `warning: ${someOf(failed)}` };
+/** Warns about jobs that failed or are stuck. They do not make the cluster unhealthy. */
+export function jobsFinding(jobs: readonly JobStatus[], now: number): Finding {
+  const problems = jobs.flatMap((job) => {
+    const verdict = verdictOf(job, {}, now);
+    const [only, ...more] = verdict.reasons;
+    if (!isProblem(verdict)) return [];
+    if (only?.state !== "failing" || more.length > 0) return `${job.name}: ${describeVerdict(verdict, now)}`;
+    const age = formatDuration(now - Date.parse(only.since ?? ""));
+    return `${job.name} ${only.text.replace(/^the last run failed/, `failed ${age} ago`)}`;
+  });
+  if (problems.length === 0) return { what: "jobs", ok: true, text: `${jobs.length}, none failing` };
+  return { what: "jobs", ok: true, isWarning: true, text: `warning: ${someOf(problems)}` };
 }
 
 async function mesosFindings(cluster: Cluster): Promise<Finding[]> {
@@ -87,26 +92,21 @@ async function mesosFindings(cluster: Cluster): Promise<Finding[]> {
 }
 
 async function marathonFindings(cluster: Cluster): Promise<Finding[]> {
-  const { marathon } = cluster;
-  const [leader = "", apps, queue] = await Promise.all([
-    marathon.leader(),
-    marathon.apps(healthEmbeds),
-    marathon.queue(),
-  ]);
+  const [leader = "", { services, context }] = await Promise.all([cluster.marathon.leader(), readServices(cluster)]);
   return [
     {
       what: "marathon",
       ok: leader !== "",
       text: leader ? `leader ${cluster.machineName(hostOf(leader))}` : "no leader",
     },
-    appsFinding(apps, queue, Date.now(), (address) => cluster.machineName(address)),
+    appsFinding(services, context, Date.now()),
   ];
 }
 
 async function chronosFindings(cluster: Cluster): Promise<Finding[]> {
   const [{ leader }, jobs] = await Promise.all([
     cluster.request<{ leader: string }>("chronos", "/v1/scheduler/leader"),
-    allJobs(cluster),
+    new ChronosClient((path) => cluster.request("chronos", path)).statuses(),
   ]);
   const text = leader ? `leader ${cluster.machineName(hostOf(leader))}` : "no leader";
   return [{ what: "chronos", ok: Boolean(leader), text }, jobsFinding(jobs, Date.now())];

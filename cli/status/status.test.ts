@@ -43,10 +43,10 @@ it("distinguishes a drained slave from a missing one", () => {
 
 it("names the first few unhealthy apps", () => {
   const broken = Array.from({ length: 9 }, (_, i) => anApp({ id: `/a${i}`, tasksHealthy: 0, tasksUnhealthy: 2 }));
-  const { ok, text } = appsFinding([anApp(), ...broken], [], now);
+  const { ok, text } = appsFinding([anApp(), ...broken], {}, now);
   expect(ok).toBe(false);
   expect(text).toMatch(/^a0: 0 of 2 healthy: 2 of its tasks fail their health check; .*; … 9 in all$/);
-  expect(appsFinding([anApp()], [], now)).toEqual({ what: "apps", ok: true, text: "1 healthy" });
+  expect(appsFinding([anApp()], {}, now)).toEqual({ what: "apps", ok: true, text: "1 healthy" });
 });
 
 it("reports unreachable core machines, stopped services and ZooKeeper's leader", () => {

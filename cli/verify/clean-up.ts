@@ -1,7 +1,7 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
 import { execOn } from "../../operations/ssh/connection";
 import { shellCommand } from "../../operations/ssh/shell";
-import { removeApp } from "../apps/remove";
+import { removeAndWait } from "../../operations/workloads/deployer";
 import type { Cluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
@@ -21,7 +21,7 @@ rm -rf ${sharedVolume.mountPoint}/${testName}
 
 /** Removes everything that this run, or a killed one, has created. */
 export async function cleanUp(cluster: Cluster): Promise<void> {
-  await removeApp(cluster.marathon, `/${testName}`);
+  await removeAndWait(cluster, `/${testName}`);
   if ((await allJobs(cluster)).some(({ name }) => name === testName)) {
     await cluster.request("chronos", `/v1/scheduler/job/${testName}`, { method: "DELETE" });
   }

@@ -32,7 +32,7 @@ export class SmokeTest {
   }
 
   private async awaitApp(): Promise<string> {
-    const wait = { before: undefined, timeoutSeconds: appTimeoutSeconds };
+    const wait = { timeoutSeconds: appTimeoutSeconds };
     this.app = await awaitApp(this.cluster, `/${testName}`, wait, () => {});
     return this.cluster.machineName(this.app.tasks?.[0]?.host ?? "");
   }

@@ -1,4 +1,5 @@
 import type { Dial } from "../http/tunnel";
+import type { MesosRole } from "../verdict/service-verdict";
 import { type Answer, type ConnectionOptions, exchange, type Request } from "./connection";
 import { MarathonError, MarathonUnreachable, parseErrorBody } from "./error";
 import type { App, AppRequest, Deployment, DeploymentResult, Info, InstanceVolumes, QueueEntry, Task } from "./types";
@@ -206,4 +207,6 @@ export interface ClusterAccess {
   link: { dial: Dial };
   /** The name of the machine with an address, or the address if it is unknown. */
   machineName(address: string): string;
+  /** The leading Mesos master's `GET /roles`, which has the quotas. */
+  readRoles?(): Promise<{ roles: MesosRole[] }>;
 }

@@ -17,20 +17,30 @@ const batchSize = 10;
 
 /** All apps and pods, by id. Only unsettled apps have `tasks`, because a large cluster's tasks take megabytes. */
 export async function listServices(marathon: MarathonClient): Promise<Service[]> {
-  const [apps, pods = []] = await Promise.all([
-    marathon.apps(healthEmbeds),
-    marathon.tryGet<PodStatus[]>("/v2/pods/::status"),
-  ]);
-  const services = new Map<string, Service>(apps.map((app) => [app.id, app]));
+  const [apps, pods] = await Promise.all([marathon.apps(healthEmbeds), listPods(marathon)]);
+  const services = new Map<string, Service>([...apps, ...pods].map((service) => [service.id, service]));
   const unsettled = apps.filter((app) => app.deployments.length > 0 || !isUp(app));
   for (let start = 0; start < unsettled.length; start += batchSize) {
     const batch = unsettled.slice(start, start + batchSize);
     for (const app of await Promise.all(batch.map(({ id }) => marathon.tryFindApp(id, taskEmbeds))))
       if (app) services.set(app.id, app);
   }
-  const deployments = pods.length > 0 ? await marathon.deployments() : [];
-  for (const pod of pods) services.set(pod.id, podAsService(pod, deployments));
   return [...services.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+}
+
+/** Those of the apps and pods that exist, with their tasks, by id. */
+export async function findServices(marathon: MarathonClient, ids: readonly string[]): Promise<Map<string, Service>> {
+  const lists =
+    ids.length > batchSize
+      ? await Promise.all([marathon.apps(taskEmbeds), listPods(marathon)])
+      : await Promise.all(ids.map(async (id) => (await findService(marathon, id)) ?? []));
+  return new Map(lists.flat().map((service) => [service.id, service]));
+}
+
+async function listPods(marathon: MarathonClient): Promise<Service[]> {
+  const pods = (await marathon.tryGet<PodStatus[]>("/v2/pods/::status")) ?? [];
+  const deployments = pods.length > 0 ? await marathon.deployments() : [];
+  return pods.map((pod) => podAsService(pod, deployments));
 }
 
 /** The app or pod with an id, with its tasks. */

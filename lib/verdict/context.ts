@@ -9,11 +9,13 @@ export interface ContextSources {
   readRoles?(): Promise<{ roles: MesosRole[] }>;
 }
 
+export type ClusterContext = Required<Pick<VerdictContext, "queue" | "deployments" | "roles">> & { routes: Routes };
+
 /** Reads what the verdicts of all apps and pods share. */
 export async function readContext(
   marathon: MarathonClient,
   { publicUrl, readRoles }: ContextSources = {},
-): Promise<Required<Omit<VerdictContext, "machineName" | "routes">> & { routes: Routes }> {
+): Promise<ClusterContext> {
   const [queue, deployments, routes] = await Promise.all([
     marathon.queue(),
     marathon.deployments(),

@@ -35,6 +35,8 @@ export interface Reason {
   text: string;
   /** ISO 8601. */
   since?: string;
+  /** A task has exited, and its log may say why. */
+  isExit?: true;
 }
 
 export interface Verdict {

@@ -111,6 +111,7 @@ function failureReasons(
     state: "failing",
     text: `${restarts}a task failed on ${machineName(failure.host)}: ${shortMessage(message)}`,
     since: history?.since ?? failure.timestamp,
+    isExit: true,
   };
   return [...backoff, exit];
 }

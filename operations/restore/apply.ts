@@ -1,12 +1,21 @@
 import { poll } from "@drover/lib/poll";
+import type { Definition } from "../workloads/definition";
+import { Deployer, type Submission } from "../workloads/deployer";
 import { isChange } from "./definitions";
 import type { Journal } from "./journal";
 import { callChronos, readJobs } from "./live-definitions";
 import { type Plan, wasInterrupted } from "./plan";
 import { withoutOverdueRuns } from "./plan-jobs";
+import { isPodDefinition } from "./plan-services";
 import type { VolumeStep } from "./plan-volumes";
-import { type DeployOptions, ServiceDeployer } from "./service-deployer";
 import type { RestoreTarget } from "./target";
+
+export interface RestoreOptions {
+  /** The timeout of each wait. */
+  timeoutMs: number;
+  intervalMs?: number;
+  progress(line: string): void;
+}
 
 const union = (a: readonly string[], b: readonly string[]): string[] => [...new Set([...a, ...b])];
 
@@ -49,14 +58,67 @@ async function volumeProblem(target: RestoreTarget, { action, volume }: VolumeSt
   return (await target.usedBlockVolumes([volume.name])).length > 0 ? "it is no longer empty" : undefined;
 }
 
+/** Removes the pruned apps and pods, and those that cannot be changed in place. */
+async function removeServices(
+  { services }: Plan,
+  { marathon }: RestoreTarget,
+  deployer: Deployer,
+  { timeoutMs, intervalMs = 500, progress }: RestoreOptions,
+): Promise<void> {
+  const replaced = services.filter(({ action }) => action === "replace");
+  for (const { id } of [...services.filter(({ action }) => action === "remove"), ...replaced]) {
+    progress(`removing ${id}`);
+    await deployer.remove([id]);
+  }
+  await deployer.awaitStop(replaced);
+  // An app that is deployed again would take back the volumes that Marathon has not destroyed yet.
+  const ids = replaced.flatMap(({ id, loss }) => (loss ? id : []));
+  const areDestroyed = async (): Promise<boolean> => {
+    const volumes = (await deployer.request(() => marathon.persistentVolumes())) ?? [];
+    return !volumes.some(({ appId, status }) => ids.includes(appId) && status !== "unknown");
+  };
+  if (ids.length === 0 || (await poll(areDestroyed, { timeoutMs, intervalMs }))) return;
+  throw new Error(`the persistent volumes of ${ids.join(", ")} were not destroyed within ${timeoutMs / 1000} s`);
+}
+
+/** The groups, each batch of apps, and the pods. */
+function requestsOf({ groups, batches, services }: Plan): Submission[][] {
+  const submission = (kind: Submission["kind"], definition: Definition): Submission => {
+    // Marathon takes a definition with a version as a request to roll back to that version.
+    const { version: _version, versionInfo: _info, ...value } = definition;
+    return { kind, id: definition.id, value };
+  };
+  const pods = services.flatMap(({ wanted }) => wanted ?? []).filter(isPodDefinition);
+  return [
+    groups.map(({ wanted }) => submission("group", { ...wanted })),
+    ...batches.map((apps) => apps.map((app) => submission("app", app))),
+    pods.map((pod) => submission("pod", pod)),
+  ];
+}
+
 /**
  * Carries out a plan. Data comes first, so that no app or job starts without its images and files. After a failure, a
  * new plan continues where this one stopped.
- * @returns a line for each restored app or pod that is not healthy when the time is up
+ * @returns the reason for each restored app or pod that is not healthy when the time is up
  */
-export async function applyPlan(plan: Plan, target: RestoreTarget, options: DeployOptions): Promise<string[]> {
-  const { progress } = options;
-  const deployer = new ServiceDeployer(target.marathon, options);
+export async function applyPlan(plan: Plan, target: RestoreTarget, options: RestoreOptions): Promise<string[]> {
+  const { progress, intervalMs } = options;
+  const timeoutSeconds = options.timeoutMs / 1000;
+  const deployer = new Deployer(target, {
+    timeoutSeconds,
+    retrySeconds: timeoutSeconds,
+    intervalMs,
+    progress,
+    force: true,
+  });
+  /** Scales stopped apps up again, unless someone has scaled or removed them meanwhile. */
+  const start = async (apps: readonly (readonly [id: string, instances: number])[]): Promise<void> => {
+    for (const [id, instances] of apps) {
+      if ((await deployer.find(id))?.instances !== 0) continue;
+      progress(`starting ${id}`);
+      await deployer.scale({ id }, instances);
+    }
+  };
   let { journal } = plan;
   const record = async (change: Partial<Journal>): Promise<void> => {
     journal = { ...journal, ...change };
@@ -86,7 +148,12 @@ export async function applyPlan(plan: Plan, target: RestoreTarget, options: Depl
       disabledJobs: union(journal.disabledJobs, plan.stop.jobs),
     });
     await disableJobs(target, plan.stop.jobs);
-    await deployer.stop(Object.keys(plan.stop.apps));
+    const stopped = Object.keys(plan.stop.apps).map((id) => ({ id }));
+    for (const app of stopped) {
+      progress(`stopping ${app.id}`);
+      await deployer.scale(app, 0);
+    }
+    await deployer.awaitStop(stopped);
   }
   for (const step of volumes) {
     const { name } = step.volume;
@@ -94,7 +161,7 @@ export async function applyPlan(plan: Plan, target: RestoreTarget, options: Depl
     if (problem !== undefined) {
       // Without a half-written volume, nothing has to stay stopped.
       if (Object.keys(journal.incomplete).length === 0) {
-        await deployer.start(Object.entries(journal.stoppedApps));
+        await start(Object.entries(journal.stoppedApps));
         await restoreJobs(target, { ...plan, jobs: [] }, journal);
         await target.journal.release({ ...journal, stoppedApps: {}, disabledJobs: [] });
       }
@@ -109,12 +176,13 @@ export async function applyPlan(plan: Plan, target: RestoreTarget, options: Depl
 
   const ids = plan.services.filter(isChange).map(({ id }) => id);
   await record({ deployed: union(journal.deployed, [...ids, ...Object.keys(journal.stoppedApps)]) });
-  await deployer.start(Object.entries(journal.stoppedApps).filter(([id]) => !ids.includes(id)));
-  await deployer.deploy(plan);
+  await start(Object.entries(journal.stoppedApps).filter(([id]) => !ids.includes(id)));
+  await removeServices(plan, target, deployer, options);
+  for (const submissions of requestsOf(plan)) await deployer.send(submissions);
   await restoreJobs(target, plan, journal);
   await target.journal.release({ ...journal, incomplete: {}, stoppedApps: {}, disabledJobs: [] });
 
-  const unhealthy = await deployer.waitUntilDeployed(journal.deployed);
+  const outcomes = await deployer.awaitUp(journal.deployed);
   await target.journal.clear();
-  return unhealthy;
+  return outcomes.flatMap(({ problem }) => problem ?? []);
 }

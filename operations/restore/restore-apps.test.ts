@@ -201,7 +201,9 @@ test("an app that does not start is reported, and the others are restored", asyn
   await cluster.marathon.ok("POST", "/v2/apps", app("/picky", { constraints: [["rack", "CLUSTER", "none"]] }));
   const backup = await cluster.backUp();
   await replaceCluster();
-  expect(await cluster.apply(await cluster.plan(backup), backup)).toEqual([expect.stringMatching(/^\/picky: 0 of 1/)]);
+  expect(await cluster.apply(await cluster.plan(backup), backup)).toEqual([
+    expect.stringMatching(/^picky is not up after 60 s: 0 of 1 .*rack CLUSTER none/),
+  ]);
   expect(cluster.tasks("fits")).toHaveLength(1);
   expect(await cluster.client.deployments()).toMatchObject([{ affectedApps: ["/picky"] }]);
 });

@@ -1,4 +1,4 @@
-import type { MarathonClient } from "@drover/lib/marathon/client";
+import type { ClusterAccess } from "@drover/lib/marathon/client";
 import type { Manifest, SavedBlockVolume } from "../backup/contents";
 import type { AskChronos } from "../workloads/chronos";
 import type { Definitions } from "./definitions";
@@ -12,8 +12,7 @@ export interface RestoreSource {
 }
 
 /** The cluster that is restored. */
-export interface RestoreTarget {
-  marathon: MarathonClient;
+export interface RestoreTarget extends ClusterAccess {
   chronos: AskChronos;
   journal: JournalStore;
   secretsKey?: string;

@@ -1,9 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { tunnelRequest } from "@drover/lib/http/tunnel";
+import { get, tunnelRequest } from "@drover/lib/http/tunnel";
 import type { ClusterAccess } from "@drover/lib/marathon/client";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import type { Answer } from "@drover/lib/marathon/connection";
-import { marathonPort } from "@drover/lib/ports";
+import { findLeader } from "@drover/lib/mesos/operator";
+import { marathonPort, mesosMasterPort } from "@drover/lib/ports";
 import { ClusterLink } from "../ready/link";
 import type { SshTarget } from "../ssh/connection";
 
@@ -43,7 +44,11 @@ export function connectToMarathon(
       ),
   });
   const machineName = (address: string) => core.find((machine) => machine.address === address)?.hostname ?? address;
-  return { marathon, link, machineName };
+  const readRoles = async () => {
+    const { address } = await findLeader(link.dial, core);
+    return JSON.parse((await get(link.dial, address, mesosMasterPort, "/roles", 10_000)).body);
+  };
+  return { marathon, link, machineName, readRoles };
 }
 
 /** Connects to Marathon for as long as `work` takes. */

@@ -168,6 +168,8 @@ export class SimulatedCluster {
       );
     return {
       marathon,
+      link: { dial: () => Promise.reject(new Error("the simulated agents have no sandboxes")) },
+      machineName: (address) => address,
       chronos: (method, path, body) => this.observed(`${method} ${path}`, () => this.askChronos(method, path, body)),
       journal: zookeeperJournal((work) => work(this.zookeeper.client)),
       secretsKey: this.key,

@@ -7,7 +7,6 @@ import type { Root } from "@drover/lib/marathon/model/root";
 import { isPod } from "@drover/lib/marathon/model/run-spec";
 import type { Operation } from "../../../operations/operation";
 import type { SshTarget } from "../../../operations/ssh/connection";
-import { awaitApp } from "../../../operations/workloads/await-app";
 import { type Declared, declaredIn } from "../../../operations/workloads/declared";
 import {
   areAllReplaced,
@@ -17,6 +16,7 @@ import {
   withoutVariables,
   withVariables,
 } from "../../../operations/workloads/definition";
+import { Deployer } from "../../../operations/workloads/deployer";
 import { groupRequests } from "../../../operations/workloads/group-requests";
 import { withMarathon } from "../../../operations/workloads/marathon";
 import { empty, isSame, type Put, putApp, putGroup } from "../../../operations/workloads/marathon-rules";
@@ -130,10 +130,7 @@ function workload(kind: Kind): Handler {
     const declared = declaredIn(operation).add(definition);
     await withMarathon(core, async (cluster) => {
       const { marathon } = cluster;
-      const failures = ids.map(
-        async (id) => (await marathon.tryFindApp(id, ["apps.lastTaskFailure"]))?.lastTaskFailure,
-      );
-      const before = await Promise.all(failures);
+      const deployer = new Deployer(cluster, { timeoutSeconds, progress, force: true });
       const path = pathOf(kind, definition);
       const former = await find(marathon, kind, definition);
       const lost = former ? lostByDeploying(appsIn(former), definition, declared) : [];
@@ -141,15 +138,19 @@ function workload(kind: Kind): Handler {
       // Marathon would keep the volumes of an app that a group merely omits.
       for (const { id } of lost) if (!ids.includes(id)) await marathon.deleteApp(id);
       const { group: body, apps } = groupRequests(withSecrets(news), declared);
-      const query = { force: "true", partialUpdate: "false" };
-      await marathon.call("PUT", path, { query, body });
-      if (apps.length > 0) await marathon.call("PUT", "/v2/apps", { query, body: apps });
-      const up = ids.map((id, index) => awaitApp(cluster, id, { before: before[index], timeoutSeconds }, progress));
-      await Promise.all(up).catch(async (error: Error) => {
-        if (!rollBack) throw new Error(`${error.message}\nMarathon keeps retrying the deployment.`);
-        await restorePrevious(marathon, path, former);
-        throw new Error(`${error.message}\nThe change was rolled back.`);
-      });
+      await deployer.send([
+        { kind: kind.collection === "apps" ? "app" : "group", id: absoluteId(definition.id), value: body },
+        ...apps.map((value) => ({ kind: "app" as const, id: value.id, value })),
+      ]);
+      const problems = (await deployer.awaitUp(ids)).flatMap(
+        ({ id, service, problem }) =>
+          problem ?? (service ? [] : `${id.slice(1)} was removed while it was being deployed`),
+      );
+      if (problems.length > 0) {
+        if (rollBack) await restorePrevious(marathon, path, former);
+        const result = rollBack ? "The change was rolled back." : "Marathon keeps retrying the deployment.";
+        throw new Error(`${problems.join("\n")}\n${result}`);
+      }
       await releaseVolumes(marathon, lost);
     });
     return {};

@@ -13,7 +13,7 @@ import { marathonApp, marathonGroup } from "./marathon-workload";
 vi.mock("@drover/lib/mesos/scheduler", () => import("../../../services/marathon/test/simulated-mesos"));
 vi.mock("../../../operations/workloads/marathon");
 vi.mock("../../../operations/workloads/chronos");
-vi.mock("../../../operations/workloads/await-app");
+vi.mock("../../../operations/workloads/await-app", () => ({ awaitServices: async () => [] }));
 
 const quiet = () => {};
 const web = (id: string) => ({ id, cmd: "sleep 1000", cpus: 0.1, mem: 32 });

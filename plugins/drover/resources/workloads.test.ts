@@ -9,7 +9,7 @@ import { marathonApp, marathonGroup } from "./marathon-workload";
 
 vi.mock("../../../operations/workloads/marathon");
 vi.mock("../../../operations/workloads/chronos");
-vi.mock("../../../operations/workloads/await-app");
+vi.mock("../../../operations/workloads/await-app", () => ({ awaitServices: async () => [] }));
 
 const quiet = () => {};
 const done = [{ body: {} }];
