@@ -86,6 +86,24 @@ async function expectDataKept(project: Project, state: State, keepsMachines: boo
   return names;
 }
 
+it("a preview replaces no container because the host's daemon.json added log options to it", async () => {
+  const { commit = "" } = releases.find(({ hasSameMachines }) => hasSameMachines) ?? {};
+  const state = fixtureJson<State>(commit, "state.json.br");
+  const onHost = resourcesIn(state).filter(({ urn }) => /DockerCloud\$docker:index\/container:/.test(urn));
+  expect(onHost.map(nameOf)).toEqual(expect.arrayContaining(["front-door", "ops100", "ops100-images-seed"]));
+  // The engine merges its defaults into a container's options, and the plugin reads them back.
+  for (const { outputs } of onHost) Object.assign(outputs?.logOpts as object, { compress: "true", env: "os,customer" });
+  const project = await projectOn(commit);
+  await importState(project, state);
+
+  const { ok, output } = await project.run("preview", "--json");
+
+  expect(ok, output.slice(-6000)).toBe(true);
+  const { steps } = JSON.parse(output) as { steps: { op: string; urn: string }[] };
+  const replaced = steps.filter(({ op, urn }) => op === "replace" && onHost.some((each) => each.urn === urn));
+  expect(replaced.map(nameOf)).toEqual([]);
+}, 300_000);
+
 describe.each(releases)("a preview on the state of $commit", { timeout: 300_000 }, (release) => {
   const { commit, hasInternalAuth, upgradesInPlace, hasSameMachines } = release;
 

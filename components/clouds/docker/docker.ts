@@ -45,6 +45,9 @@ const loadBalancerMemoryMb = 64;
 /** Moving a checkout changes the labels, which must not replace machines and disks. */
 const ignoreLabels = ["labels"];
 
+/** The engine adds the `log-opts` of the host's daemon.json to a container's own, which would replace it at every update. */
+const ignoreHostValues = [...ignoreLabels, "logOpts"];
+
 /** Containers have neither a machine size nor spot pricing. */
 function check({ name, pools }: Environment): void {
   const problems = pools.flatMap((pool) => [
@@ -169,7 +172,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         // Otherwise it would be deleted before an unsafe change of the core is rejected.
         dependsOn: core.map(({ resource }) => resource),
         // It owns the host's ports, so replacing it drops requests. A new build of Drover's image must not cause that.
-        ignoreChanges: this.environment.images.haproxy ? ignoreLabels : [...ignoreLabels, "image"],
+        ignoreChanges: this.environment.images.haproxy ? ignoreHostValues : [...ignoreHostValues, "image"],
         deleteBeforeReplace: true,
       },
     );
@@ -231,7 +234,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         dependsOn: planned.role === "slave" ? [seed, ...this.beforeSlaves] : seed,
         // A running machine is updated in place. Those of earlier releases have a hash of their user data in `envs`,
         // and their own copy of the layers instead of `mounts`.
-        ignoreChanges: [...ignoreLabels, "uploads", "image", "envs", "mounts"],
+        ignoreChanges: [...ignoreHostValues, "uploads", "image", "envs", "mounts"],
         deleteBeforeReplace: true,
       },
     );
@@ -276,7 +279,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       pulumi.mergeOptions(this.adoptImageDisk(hostname, "-seed"), {
         parent: this,
         deleteBeforeReplace: true,
-        ignoreChanges: [...ignoreLabels, "image", "command"],
+        ignoreChanges: [...ignoreHostValues, "image", "command"],
       }),
     );
   }

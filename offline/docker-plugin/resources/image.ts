@@ -9,6 +9,7 @@ import { type BuildInputs, type ImageInputs, imageDerived, imageInputs } from ".
 import { hasUnknown, UNKNOWN, type Values } from "../server/values";
 import type { Operation, ResourceType } from "./resource";
 
+/** As with the official plugin, deleting the resource keeps the image: other containers may use it. */
 export const image: ResourceType<ImageInputs> = {
   inputs: imageInputs,
   derived: imageDerived,
@@ -40,9 +41,6 @@ export const image: ResourceType<ImageInputs> = {
   async update(operation, _id, _olds, news) {
     return buildAndPush(operation, news);
   },
-
-  // Like the official plugin, keep the image: other containers may use it.
-  async delete() {},
 };
 
 /** Builds the image, pushes it unless `skipPush` is set, and returns the outputs. */

@@ -42,8 +42,8 @@ export interface ResourceType<Inputs extends object = object> {
   read(operation: Operation, id: string, known: Partial<Inputs>): Promise<State | undefined>;
   /** Required if any input can change in place. Returns the outputs. */
   update?(operation: Operation, id: string, known: Partial<Inputs>, news: Inputs): Promise<Values>;
-  /** Succeeds when the resource is already deleted. */
-  delete(operation: Operation, id: string, known: Partial<Inputs>): Promise<void>;
+  /** Succeeds when the resource is already deleted. Without it, deleting needs no engine. */
+  delete?(operation: Operation, id: string, known: Partial<Inputs>): Promise<void>;
 }
 
 /** The resource was created but is not ready. Pulumi keeps it in the state, and retries with an update. */

@@ -105,10 +105,14 @@ export class Provider {
     return { inputs: { ...inputs, [DEFAULTED]: defaulted }, failures: [] };
   }
 
-  /** Compares with the state, whichever plugin wrote it; see {@link diff}. */
-  diff(subject: Subject, state: Values, news: Values): Difference {
+  /**
+   * Compares with the state, whichever plugin wrote it; see {@link diff}.
+   * @param ignored the program's `ignoreChanges`. Pulumi passes their old inputs, which may differ from what was read back.
+   */
+  diff(subject: Subject, state: Values, news: Values, ignored: readonly string[] = []): Difference {
     const type = resourceType(subject.type);
-    const changes = diff(knownState(state), news, { ...type.inputs, ...type.derived }, type.computed);
+    const all = diff(knownState(state), news, { ...type.inputs, ...type.derived }, type.computed);
+    const changes = all.filter(({ name }) => !ignored.includes(name));
     // The old and new resource cannot share an explicit name.
     const nameGiven = type.autoNamed && generatedName(news) === undefined;
     return {
@@ -166,8 +170,10 @@ export class Provider {
 
   async delete(subject: Subject, id: string, state: Values, timeoutSeconds: number): Promise<void> {
     const type = resourceType(subject.type);
+    const remove = type.delete?.bind(type);
+    if (remove === undefined) return;
     try {
-      await this.operate(subject, "short", timeoutSeconds, (operation) => type.delete(operation, id, state));
+      await this.operate(subject, "short", timeoutSeconds, (operation) => remove(operation, id, state));
     } catch (error) {
       if (!isMachineUnreachable(error)) throw error;
       this.log.write("warning", `${error.message}. Nothing was removed on that machine`, subject.urn);

@@ -71,7 +71,14 @@ function methods(provider: Provider, log: EngineLog): UntypedServiceImplementati
       return checkResponse(inputs, secrets, failures);
     }),
     diff: unary((request: proto.DiffRequest) =>
-      diffResponse(provider.diff(subject(request), decode(request.getOlds()).values, decode(request.getNews()).values)),
+      diffResponse(
+        provider.diff(
+          subject(request),
+          decode(request.getOlds()).values,
+          decode(request.getNews()).values,
+          request.getIgnorechangesList(),
+        ),
+      ),
     ),
     create: unary(async (request: proto.CreateRequest) => {
       const { values, secrets } = decode(request.getProperties());
