@@ -64,6 +64,14 @@ async function receiver(...[transport, address, filter]: Parameters<typeof start
 const taskLine = (text: string) =>
   new RegExp(`^<14>1 \\d{4}-\\S+ m0 web - stdout \\[drover@32473 app="/web" task="web.1"\\] ${text}$`);
 
+it("runs rsyslog from a path that no AppArmor profile of the host attaches to", async () => {
+  await deliver({ logForwarding: { url: `tcp://${host}:${await freePort()}`, queueMb: 16 } });
+  const program = await run("readlink /proc/$(systemctl show -P MainPID drover-log-forwarding)/exe");
+  expect(program).toMatch(/^\/usr\/local\/.*rsyslogd$/);
+  await deliver({});
+  expect(await run(`ls ${program} 2>/dev/null || true`)).toBe("");
+});
+
 it("removes old unused images, and truncates GlusterFS's logs", async () => {
   const [current, inUse, old] = ["c", "d", "e"].map((digit) => `drover/edge:${digit.repeat(12)}`) as [
     string,

@@ -6,6 +6,7 @@ import {
   renderShipperConfig,
   renderShipperInstall,
   shipperFolder,
+  shipperProgram,
   shipperUnit,
 } from "./log-forwarding";
 import { housekeepingFolder, periodicUnits } from "./units";
@@ -59,6 +60,6 @@ export function logShipper(settings: LogForwarding, role: "core" | "slave"): Con
       ...(settings.caCertificate && { "syslog-ca.pem": settings.caCertificate }),
     }),
     units: { "drover-log-forwarding.service": shipperUnit },
-    creates: [shipperFolder],
+    creates: [shipperFolder, shipperProgram],
   };
 }

@@ -13,6 +13,12 @@ export const taskLogSocket = "/run/drover-logs/tasks.sock";
 /** The queue, and the positions in the journal and in containers' logs. */
 export const shipperFolder = `${stateFolder}/log-forwarding`;
 
+/**
+ * A copy of rsyslogd, renewed at every start. The host's AppArmor profile attaches to the package's path, even inside a
+ * machine container, and denies Drover's files. It follows symbolic links.
+ */
+export const shipperProgram = "/usr/local/libexec/drover/rsyslogd";
+
 const taskInput = `module(load="imuxsock" SysSock.Use="off")
 input(type="imuxsock" Socket="${taskLogSocket}" UseSpecialParser="off" ruleset="tasks")
 ruleset(name="tasks") {
@@ -99,7 +105,8 @@ StartLimitIntervalSec=0
 Type=notify
 ExecStartPre=/bin/sh ${housekeepingFolder}/install-rsyslog
 ExecStartPre=/usr/bin/install -d -m 0700 ${shipperFolder}
-ExecStart=/usr/sbin/rsyslogd -n -iNONE -f ${housekeepingFolder}/rsyslog.conf
+ExecStartPre=/usr/bin/install -D /usr/sbin/rsyslogd ${shipperProgram}
+ExecStart=${shipperProgram} -n -iNONE -f ${housekeepingFolder}/rsyslog.conf
 RuntimeDirectory=drover-logs
 MemoryMax=384M
 Restart=always
