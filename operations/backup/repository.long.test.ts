@@ -14,6 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { listen } from "@drover/lib/http/server";
 import { startS3 } from "@drover/lib/test/s3";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { resticStep } from "../../cli/backup/repository";
@@ -86,6 +87,22 @@ it("stores only the changes, in a real S3 server", async () => {
   // Only the last chunk is new, and restic's chunks have at most 8 MB.
   expect(next.addedBytes).toBeLessThan(9 * megabyte);
   expect(await hasData(await repository.open(next.manifest.id), longer)).toBe(true);
+});
+
+it("reports a rejected login, instead of trying to create the repository", async () => {
+  const methods: string[] = [];
+  const server = await listen(
+    ({ method = "" }, reply) => {
+      methods.push(method);
+      reply.writeHead(401).end();
+    },
+    0,
+    "127.0.0.1",
+  );
+  onTestFinished(() => server.close(0));
+  const location = `rest:http://127.0.0.1:${server.port}/backups`;
+  await expect(writeSample(at(location).destination(), data)).rejects.toThrow(/^cannot open a repository at .*401/s);
+  expect(methods).not.toContain("POST");
 });
 
 it("a wrong password fails and changes nothing", async () => {

@@ -15,6 +15,10 @@ export interface ResticOptions {
   user?: { uid: number; gid: number };
 }
 
+/** restic says "repository does not exist" since 0.17. Earlier releases have only the storage's own words. */
+const notFound =
+  /(repository|key|bucket|blob|container|object|file|<config\/>) does(n't| not) exist|not ?found|no such (file|object)|[ =]404\b/i;
+
 /** restic failed. `output` has its own words. */
 export class ResticError extends Error {
   constructor(
@@ -25,7 +29,9 @@ export class ResticError extends Error {
   }
 
   get isMissingRepository(): boolean {
-    return /Is there a repository at the following location/.test(this.output);
+    // restic asks this after any error on the config file, even a rejected login.
+    const [cause = "", location] = this.output.split("Is there a repository at the following location");
+    return location !== undefined && notFound.test(cause);
   }
 
   get isLocked(): boolean {
