@@ -25,11 +25,14 @@ export async function bootstrapDebian(host: BuildHost, suite: string, archive: s
   host.note(`bootstrapping Debian ${suite} with mmdebstrap`);
   const partial = `${archive}.half.tar`;
   const args = [
-    ...["--variant=minbase", "--include=ca-certificates", `--keyring=${keyring}`],
+    ...["--variant=minbase", `--keyring=${keyring}`],
     ...excluded.map((path) => `--dpkgopt=path-exclude=${path}`),
     "--dpkgopt=path-include=/usr/share/doc/*/copyright",
     // As in the official image: no translated descriptions, and no fsync after each file.
     ...['--aptopt=Acquire::Languages "none"', "--dpkgopt=force-unsafe-io"],
+    // Like that image, it has no ca-certificates, and installing a package starts no service.
+    "--skip=chroot/policy-rc.d",
+    `--customize-hook=printf '#!/bin/sh\\nexit 101\\n' | install -m 755 /dev/stdin "$1/usr/sbin/policy-rc.d"`,
     ...[suite, partial, ...sources(suite)],
   ];
   await host.execAsRoot("mmdebstrap", args, { timeoutMs: 10 * 60_000 });
