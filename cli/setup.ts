@@ -1,7 +1,7 @@
 import { cloudFacts } from "../stacks/clouds";
 import type { Environment } from "../stacks/environment";
-import { checkEngine, platformProblem } from "./host/platform";
-import { checkArchitecture } from "./images/mesos-library";
+import { checkArchitecture, checkEngine, checkPlatform } from "./host/platform";
+import { checkEngineDisk } from "./host/preflight";
 import { baseImageStep } from "./steps/base-image";
 import { checkCloudSdk, cloudPlugin } from "./steps/cloud-plugin";
 import { dockerEngine } from "./steps/docker-engine";
@@ -15,8 +15,7 @@ import { systemTools } from "./steps/system-tools";
 // Every function here installs only what is missing.
 
 async function setUpHost(): Promise<void> {
-  const problem = platformProblem(process.platform);
-  if (problem) throw new Error(problem);
+  checkPlatform();
   await runStep(state);
   await runStep(systemTools);
 }
@@ -28,16 +27,21 @@ export async function setUpPulumi(): Promise<void> {
   await runStep(plugins);
 }
 
+/** Sets up a Docker engine, local or remote. */
+export async function setUpDocker(): Promise<void> {
+  await setUpHost();
+  await runStep(dockerEngine);
+}
+
 /**
  * Sets up Docker and Pulumi.
  * @param runsMachines whether machines run on this host, which not every Docker engine supports
  */
 export async function setUpTools(runsMachines = false): Promise<void> {
-  await setUpHost();
-  await runStep(dockerEngine);
+  checkPlatform(runsMachines);
+  await setUpDocker();
   // An unsuitable engine is reported before the slow steps.
-  if (runsMachines) await checkEngine();
-  await checkArchitecture();
+  if (runsMachines) await checkEngine().then(checkArchitecture);
   await setUpPulumi();
 }
 
@@ -50,19 +54,26 @@ async function setUpCloud(environment: Environment): Promise<void> {
 /** Sets up the images that an environment uses, and its cloud's plugin. Without an environment it builds all images. */
 export async function setUpImages(environment?: Environment): Promise<void> {
   if (environment) await setUpCloud(environment);
+  await checkEngineDisk();
   await runStep(await imagesStep(environment));
+  await checkEngineDisk();
 }
 
 /** Sets up what a preview needs. It builds no image, and uses Docker only if the machines run on it. */
 export async function setUpPreview(environment: Environment): Promise<void> {
-  await (cloudFacts(environment).isSingleHost ? setUpTools() : setUpPulumi());
+  const runsMachines = cloudFacts(environment).isSingleHost === true;
+  checkPlatform(runsMachines);
+  await (runsMachines ? setUpTools() : setUpPulumi());
   await setUpCloud(environment);
   await recordImages(environment);
 }
 
 /** Sets up everything that a cluster on Docker needs. */
 export async function setUp(): Promise<void> {
-  await setUpTools();
+  checkPlatform(true);
+  await setUpDocker();
+  await checkArchitecture();
+  await setUpPulumi();
   await runStep(baseImageStep);
   await setUpImages();
 }

@@ -16,6 +16,8 @@ export interface LocalSetUp {
   clone: string;
   /** The cgroup version of the host's Docker engine. */
   cgroupVersion: 1 | 2;
+  /** The address of the engine that has the images, if a Docker context selects it. */
+  engine?: string | undefined;
   /** The reference of each of Drover's images, by name. */
   images: Readonly<Record<string, string>>;
   /** The example apps' images that slaves on Docker have, each with the name that definitions use. */

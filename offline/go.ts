@@ -40,7 +40,7 @@ export async function findGo({ cacheDir, exec, tryExec, installPackages, note }:
   if (onPath && isNewEnough(onPath)) return "go";
 
   const modules = join(cacheDir, "go", "mod");
-  const toolchain = join(modules, "golang.org", `toolchain@v0.0.1-go${goVersion}.linux-${goArch()}`);
+  const toolchain = join(modules, "golang.org", `toolchain@v0.0.1-go${goVersion}.${goPlatform()}`);
   const binary = join(toolchain, "bin", "go");
   if (existsSync(binary) && (await tryExec(binary, ["version"]))) return binary;
 
@@ -49,7 +49,7 @@ export async function findGo({ cacheDir, exec, tryExec, installPackages, note }:
     await installPackages("Go", ["golang-go", "ca-certificates"], "only these");
   }
   note(`fetching Go ${goVersion} from the module proxy`);
-  await exec("go", ["mod", "download", `golang.org/toolchain@v0.0.1-go${goVersion}.linux-${goArch()}`], {
+  await exec("go", ["mod", "download", `golang.org/toolchain@v0.0.1-go${goVersion}.${goPlatform()}`], {
     timeoutMs: 5 * minutesMs,
     env: { GOMODCACHE: modules, GOFLAGS: "-modcacherw", GO111MODULE: "on" },
     cwd: "/",
@@ -59,8 +59,8 @@ export async function findGo({ cacheDir, exec, tryExec, installPackages, note }:
   return binary;
 }
 
-function goArch(): string {
-  return process.arch === "x64" ? "amd64" : process.arch;
+function goPlatform(): string {
+  return `${process.platform}-${process.arch === "x64" ? "amd64" : process.arch}`;
 }
 
 /** Builds the tool that a module in offline/ names. Go verifies every download against the module's go.sum. */

@@ -11,16 +11,22 @@ import { findVolumes, volumeList } from "../down/volume-list";
 import { root } from "../host/paths";
 import { missingStateHint } from "../pulumi/conflicts";
 import { outputsIn, protectedIn, resourcesIn, type State } from "../pulumi/deployment";
-import type { DockerObject } from "../pulumi/engines";
+import { type DockerObject, usesHostEngine } from "../pulumi/engines";
 import { removeStaleLocks } from "../pulumi/file-backend";
 import { loadStack } from "../pulumi/load-stack";
 import { withStackLock } from "../pulumi/lock";
 import { forgetMachineSteps } from "../pulumi/machine-steps";
-import { compareWithHost, isProvisioned, removeUnrecorded, repairBeforeDestroy } from "../pulumi/recovery";
+import {
+  compareWithHost,
+  isProvisioned,
+  noDifferences,
+  removeUnrecorded,
+  repairBeforeDestroy,
+} from "../pulumi/recovery";
 import { deleteRecords } from "../pulumi/shared-records";
 import { dropEncryptionSalt, pulumi, stackEnvironment, stackExists } from "../pulumi/stack";
 import { runUpdate } from "../pulumi/update";
-import { setUpTools } from "../setup";
+import { setUpDocker, setUpPulumi } from "../setup";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
 
@@ -45,12 +51,14 @@ export function addDown(drover: Command): void {
 }
 
 async function down(stack: string, skipsPrompt: boolean): Promise<number> {
-  await setUpTools();
+  await setUpPulumi();
   const opened = await loadStack(stack);
   const [exists, state] = [opened !== undefined, opened ?? {}];
   assertUnprotected(stack, state);
-  const { unrecorded, foreign, volumes } = await compareWithHost(stack, state);
   const environment = stackEnvironment(stack);
+  const usesHost = usesHostEngine(environment, state);
+  if (usesHost) await setUpDocker();
+  const { unrecorded, foreign, volumes } = usesHost ? await compareWithHost(stack, state) : noDifferences;
   const { kept, stays, lines } = dataRetention(environment, new Set(volumes), resourcesIn(state));
   const isDeleted = (object: DockerObject) => !kept.has(object.name);
   const list = removalList(resourcesIn(state), unrecorded.filter(isDeleted));
@@ -76,7 +84,7 @@ async function down(stack: string, skipsPrompt: boolean): Promise<number> {
     throw new Error(`${stack} was created meanwhile, so nothing was removed. Run \`drover down ${stack}\` again.`);
   }
   if (exists) {
-    await repairBeforeDestroy(stack, state);
+    await repairBeforeDestroy(stack, state, usesHost);
     // On a cloud, the machines take most of the time, and the destroy may fail before it deletes any.
     if (cloudFacts(environment).isSingleHost) await forgetRecords(stack);
     const code = await runUpdate(stack, ["destroy", "--yes", "--skip-preview", "--stack", stack]);
@@ -86,7 +94,7 @@ async function down(stack: string, skipsPrompt: boolean): Promise<number> {
     }
     await pulumi(["stack", "rm", "--yes", "--preserve-config", stack]);
   }
-  await removeUnrecorded(stack, (await compareWithHost(stack, {})).unrecorded.filter(isDeleted));
+  if (usesHost) await removeUnrecorded(stack, (await compareWithHost(stack, {})).unrecorded.filter(isDeleted));
   dropEncryptionSalt(stack);
   await deleteRecords(stack);
   forgetMachineSteps(stack);

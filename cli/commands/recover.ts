@@ -8,7 +8,7 @@ import { examples, exitCodes, exitsWith } from "../command-line";
 import { outputsIn, resourcesIn } from "../pulumi/deployment";
 import { withStackLock } from "../pulumi/lock";
 import { recoverState } from "../restore/recover-state";
-import { setUpTools } from "../setup";
+import { setUpPulumi } from "../setup";
 import { say } from "../terminal/progress";
 
 interface RecoverOptions extends RepositoryOptions {
@@ -55,7 +55,7 @@ async function recover(location: string, name: string | undefined, options: Reco
   if (name !== undefined && name !== stack) throw new Error(`backup ${manifest.id} is of ${stack}, not of ${name}`);
   if (!saved) throw new Error(`backup ${manifest.id} has no Pulumi state. Choose another one with --backup.`);
 
-  await setUpTools();
+  await setUpPulumi();
   const state = await withStackLock(stack, () => recoverState(stack, saved));
   say(`${stack}: recovered the state as of ${saved.savedAt}, with ${resourcesIn(state).length} resources`);
   try {

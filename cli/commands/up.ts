@@ -1,14 +1,17 @@
+import { resolve } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { checkDefinitions } from "../../components/apps/check-definitions";
 import { localPorts } from "../../components/clouds/docker/names";
+import { keyFile } from "../../components/machines/ssh-options";
 import { cloudFacts } from "../../stacks/clouds";
 import { type DataName, dataNameForms, isDataName } from "../../stacks/delete-data";
 import type { Environment } from "../../stacks/environment";
 import { createRepositoryFolder, handOverState } from "../backup/state";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
+import { raiseInotifyLimit } from "../host/inotify";
 import { root } from "../host/paths";
-import { appArmorHintHere } from "../host/platform";
-import { checkFreeDisk, checkPorts, dockerFolder } from "../host/preflight";
+import { appArmorHintHere, checkPlatform } from "../host/platform";
+import { checkFreeDisk, checkPorts, checkPrivateFiles } from "../host/preflight";
 import { checkSubnet } from "../host/subnet";
 import { checkAccount } from "../init/check-account";
 import { confirmDeletion } from "../pulumi/confirm-deletion";
@@ -90,16 +93,23 @@ async function allInOrder(checks: readonly Promise<void>[]): Promise<void> {
 async function update(stack: string, options: UpOptions): Promise<number> {
   const { check, deleteData = [], neverAsk, replacesLoadBalancer, beforeUpdate } = options;
   // An invalid file is reported before anything is installed.
-  checkedEnvironment(stack);
-  checkFreeDisk(root);
+  const inFile = checkedEnvironment(stack);
+  // A program of the user's may choose another cloud than the file.
+  const isSurelyLocal = cloudFacts(inFile).isSingleHost === true && !hasCustomProgram();
+  checkPlatform(isSurelyLocal);
+  checkFreeDisk(isSurelyLocal);
   await setUpPulumi();
+  checkPrivateFiles(resolve(root, keyFile(stack)));
   const found = await loadStack(stack);
   const [exists, state] = [found !== undefined, found ?? {}];
   await readProgramSettings(stack, found);
   const environment = checkedEnvironment(stack);
   const isLocal = cloudFacts(environment).isSingleHost === true;
   await setUpTools(isLocal);
-  if (isLocal) await runStep(kernelDevices);
+  if (isLocal) {
+    await runStep(kernelDevices);
+    await raiseInotifyLimit(environment.core.length + environment.slaves.length);
+  }
   await assertRotationStepIsSafe(stack, environment.rotation, state);
   // Before the slow steps. An existing cluster is skipped, because it already counts against the quotas.
   if (check && !isProvisioned(state)) await checkAccount(environment, "nothing was created");
@@ -111,7 +121,6 @@ async function update(stack: string, options: UpOptions): Promise<number> {
     ]);
   }
   await setUpImages(environment);
-  checkFreeDisk(await dockerFolder());
 
   removeStaleLocks(stack);
   const ordered = machineToReplace(stack, state);

@@ -1,8 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
 import { exclusively } from "./mutex";
+import { platforms, stubPlatform } from "./test/other-hosts";
 
-it("makes the second caller wait for the first, even if that one fails", async () => {
+it.each(platforms)("makes the second caller wait for the first, even if that one fails, on %s", async (platform) => {
+  stubPlatform(platform);
   const name = randomUUID();
   const events: string[] = [];
   let second: Promise<unknown> | undefined;

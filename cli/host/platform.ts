@@ -1,49 +1,67 @@
 import { existsSync, readdirSync } from "node:fs";
-import { type DockerInfo, dockerInfo } from "./docker-info";
-import { exec } from "./exec";
+import { defaultSocket } from "../../operations/docker/address";
+import {
+  type DockerInfo,
+  dockerContext,
+  dockerInfo,
+  hasSecurityOption,
+  isDefaultEndpoint,
+} from "../../operations/docker/host-engine";
 
 export type EngineInfo = Pick<DockerInfo, "OperatingSystem" | "SecurityOptions">;
 
-/** The socket that Pulumi's docker plugin uses, whatever context the Docker CLI is in. */
-const defaultSocket = "unix:///var/run/docker.sock";
-
 const useLocal =
   "Use a local Docker engine (`sudo apt-get install docker.io`, then `docker context use default`), or a Linux virtual machine: docs/docker.md.";
+
+const useCloud =
+  "Use an x86-64 Linux machine for it. Clusters on clouds and existing servers can be operated from here: run `drover init`, and name that environment. See docs/laptops.md.";
 
 /**
  * Why machines cannot run on a Docker engine, if so. Their addresses must be reachable from the host.
  * @param endpoint where the Docker CLI finds the engine
  * @param chosen DOCKER_HOST
  */
-export function engineProblem(info: EngineInfo, endpoint: string, chosen?: string): string | undefined {
+export function engineProblem(info: EngineInfo, endpoint: string, chosen = ""): string | undefined {
   if (info.OperatingSystem === "Docker Desktop") {
     return `Docker Desktop runs containers in a virtual machine of its own, where the cluster's addresses are unreachable. ${useLocal}`;
   }
-  if (info.SecurityOptions?.some((option) => option.startsWith("name=rootless"))) {
+  if (hasSecurityOption(info, "rootless")) {
     return `this Docker engine is rootless: its containers are in a private network, so the cluster's addresses are unreachable. ${useLocal}`;
   }
   if (!endpoint.startsWith("unix://")) {
     return `the Docker engine at ${endpoint} is remote, so the cluster's addresses are unreachable. ${useLocal}`;
   }
-  if (endpoint !== (chosen || defaultSocket)) {
+  if (!isDefaultEndpoint(endpoint, chosen)) {
     return `\`docker\` uses the engine at ${endpoint}, and Pulumi would use the one at ${defaultSocket}: run \`docker context use default\`, or set DOCKER_HOST=${endpoint}.`;
+  }
+  if (hasSecurityOption(info, "no-new-privileges")) {
+    return 'this Docker engine sets "no-new-privileges" for all containers, so sudo cannot work in the machines. Remove it from /etc/docker/daemon.json, and restart Docker.';
   }
   return undefined;
 }
 
 /** Throws when machines cannot run on the Docker engine in use. */
 export async function checkEngine(): Promise<void> {
-  const inspect = ["context", "inspect", "--format", "{{.Endpoints.docker.Host}}"];
-  const endpoint = (await exec("docker", inspect, { timeoutMs: 30_000 })).trim();
-  const problem = engineProblem(await dockerInfo(), endpoint, process.env.DOCKER_HOST);
+  const problem = engineProblem(await dockerInfo(), (await dockerContext()).endpoint, process.env.DOCKER_HOST);
   if (problem) throw new Error(problem);
 }
 
-/** Why Drover cannot run on a value of `process.platform`, if so. */
-export function platformProblem(platform: string): string | undefined {
-  if (platform === "linux") return undefined;
-  const name = platform === "darwin" ? "macOS" : platform;
-  return `Drover runs on Linux, and this is ${name}: use a Linux virtual machine with 8 GB of memory or more. See docs/docker.md.`;
+/** Throws when the engine's processor cannot run machines. Emulation is enough to build images, but not for this. */
+export async function checkArchitecture(): Promise<void> {
+  const { Architecture: architecture } = await dockerInfo();
+  if (architecture === "x86_64") return;
+  throw new Error(
+    `Apache Mesos is published for x86-64 only, so a cluster on Docker cannot run on this ${architecture} engine. ${useCloud}`,
+  );
+}
+
+/** @param runsMachines whether the host is to run a cluster on Docker */
+export function checkPlatform(runsMachines = false): void {
+  const { platform } = process;
+  if (platform === "linux" || (platform === "darwin" && !runsMachines)) return;
+  if (platform === "darwin") throw new Error(`a cluster on Docker needs Linux, and this is macOS. ${useCloud}`);
+  const instead = platform === "win32" ? "Windows: use WSL2" : `${platform}: use a Linux virtual machine`;
+  throw new Error(`Drover runs on Linux and macOS, and this is ${instead}. See docs/laptops.md.`);
 }
 
 /**
@@ -52,7 +70,6 @@ export function platformProblem(platform: string): string | undefined {
  */
 const sharedPrograms: Readonly<Record<string, string>> = {
   "unix-chkpwd": "unix_chkpwd, which logins use",
-  "usr.sbin.named": "named, the cluster's DNS server",
   "usr.sbin.haproxy": "haproxy, the cluster's proxies",
   "usr.sbin.sshd": "sshd, which Drover connects to",
 };

@@ -1,18 +1,8 @@
 import { once } from "node:events";
-import type { statfsSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { expect, it, onTestFinished } from "vitest";
-import { checkFreeDisk, checkPorts, environmentIn } from "./preflight";
-
-const withFree = (bytes: number) => (() => ({ bavail: bytes / 4096, bsize: 4096 })) as unknown as typeof statfsSync;
-
-it("rejects a disk with less than 10 GB free", () => {
-  expect(() => checkFreeDisk("/data", withFree(9.9e9))).toThrow(
-    "not enough disk: 9.9 GB are free in /data, and 10 GB are needed",
-  );
-  expect(() => checkFreeDisk("/data", withFree(10.1e9))).not.toThrow();
-});
+import { checkPorts, environmentIn } from "./preflight";
 
 it("reads an environment without decrypting its secrets", () => {
   const yaml = "config: { drover:certificate: { file: a.pem, key: { secure: v1:abc } } }";

@@ -1,27 +1,60 @@
-import { statfsSync } from "node:fs";
+import { chmodSync, existsSync, statfsSync, statSync } from "node:fs";
 import { createServer } from "node:net";
+import { dockerInfo, isEngineOnHost } from "../../operations/docker/host-engine";
 import { type Environment, environmentOf } from "../../stacks/environment";
 import { readStackFile } from "../../stacks/file/read";
-import { dockerInfo } from "./docker-info";
 import { tryExec } from "./exec";
+import { cacheDir, passphraseFile, root, stateDir } from "./paths";
 
-/** Enough for the images, the image store, the machines' disks and some of the user's images. */
-const neededGb = 10;
+/** The free disk space that each stage needs, in GB. What an earlier stage has used is not demanded again. */
+const neededGb = {
+  /** A host without any of Drover's tools and images. */
+  firstRun: 10,
+  /** The images, their build cache, the image store and the reserve. */
+  firstBuild: 6,
+  /** The state, a few changed images and the machines' disks. */
+  reserve: 2,
+};
 
-/** Throws when the disk has less than {@link neededGb} GB free for the caller. */
-export function checkFreeDisk(folder: string, statfs: typeof statfsSync = statfsSync): void {
-  const { bavail, bsize } = statfs(folder);
-  const freeGb = (bavail * bsize) / 1e9;
-  if (freeGb < neededGb) {
-    throw new Error(
-      `not enough disk: ${freeGb.toFixed(1)} GB are free in ${folder}, and ${neededGb} GB are needed. \`docker system df\` shows Docker's usage.`,
-    );
-  }
+function freeGbIn(folder: string): number {
+  const { bavail, bsize } = statfsSync(folder);
+  return (bavail * bsize) / 1e9;
 }
 
-/** The Docker engine's data directory. */
-export async function dockerFolder(): Promise<string> {
-  return (await dockerInfo()).DockerRootDir;
+function requireFree(folder: string, gb: number): void {
+  const freeGb = freeGbIn(folder);
+  if (freeGb >= gb) return;
+  throw new Error(
+    `not enough disk: ${freeGb.toFixed(1)} GB are free in ${folder}, and ${gb} GB are needed. \`docker system df\` shows Docker's usage.`,
+  );
+}
+
+/** Throws when the project's disk is too full. @param runsMachines whether the cluster runs on this host */
+export function checkFreeDisk(runsMachines: boolean): void {
+  requireFree(root, runsMachines && !existsSync(cacheDir) ? neededGb.firstRun : neededGb.reserve);
+}
+
+/** Throws when the Docker engine's disk is too full. Only an engine on the host can be checked. */
+export async function checkEngineDisk(): Promise<void> {
+  const { DockerRootDir: folder } = await dockerInfo();
+  if (!existsSync(folder) || freeGbIn(folder) >= neededGb.firstBuild || !(await isEngineOnHost())) return;
+  const hasBuilt = (await tryExec("docker", ["image", "ls", "--quiet", "drover/*"]))?.trim();
+  requireFree(folder, hasBuilt ? neededGb.reserve : neededGb.firstBuild);
+}
+
+/**
+ * OpenSSH rejects a key that others can read. This restores the modes that a copy of the project may have lost.
+ * @param key the stack's SSH key, which need not exist yet
+ * @throws Error when the file system has no modes, like Windows drives under WSL2
+ */
+export function checkPrivateFiles(key: string): void {
+  const isOpen = (file: string) => existsSync(file) && (statSync(file).mode & 0o007) !== 0;
+  if (existsSync(key) && statSync(key).mode & 0o077) chmodSync(key, 0o600);
+  if (isOpen(passphraseFile)) chmodSync(passphraseFile, 0o600);
+  if (!isOpen(passphraseFile)) return;
+  throw new Error(
+    `files in ${stateDir} cannot be made private, so OpenSSH would reject the cluster's key. Under WSL2, move the project from the Windows drive to your Linux home directory.`,
+  );
 }
 
 /** A command may read its environment several times. */

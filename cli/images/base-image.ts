@@ -1,13 +1,13 @@
 import { existsSync, statSync } from "node:fs";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { bootstrapDebian } from "../../offline/debian";
+import { imagePlatform } from "../../operations/docker/host-engine";
 import { exec, tryExec } from "../host/exec";
 import { exclusively } from "../host/mutex";
 import { cacheDir } from "../host/paths";
 import { buildHost } from "../steps/build-host";
-import { buildFolder } from "./build-folder";
+import { buildFolder, withBuildContext } from "./build-folder";
 import { patchLevel } from "./patch-level";
 
 type Note = (text: string) => void;
@@ -24,27 +24,29 @@ export function baseImagesOf(dockerfile: string): string[] {
   return baseImages.filter((image) => used.includes(image));
 }
 
-/** Whether the host has the image, and it was created at the patch level or later. */
+/** Whether the host has the image for x86-64, and it was created at the patch level or later. */
 export async function isCurrent(image: string, level = patchLevel()): Promise<boolean> {
-  const created = await tryExec("docker", ["image", "inspect", "--format", "{{.Created}}", image], 60_000);
-  return created !== undefined && new Date(created.trim()) >= new Date(level);
+  const found = await tryExec(
+    "docker",
+    ["image", "inspect", "--format", "{{.Created}} {{.Architecture}}", image],
+    60_000,
+  );
+  const [created = "", architecture] = found?.trim().split(" ") ?? [];
+  return architecture === "amd64" && new Date(created) >= new Date(level);
 }
 
 /** Adds a layer with Debian's current packages. The image gets a new id, so no cached layer on top of it is reused. */
 export async function upgradePackages(image: string): Promise<void> {
-  const context = await mkdtemp(join(tmpdir(), "drover-base-"));
   // The time keeps Docker from reusing an earlier upgrade. Without --error-on, an unreachable archive is only a warning.
   const dockerfile = `FROM ${image}
 RUN : ${new Date().toISOString()} && apt-get update -qq --error-on=any \\
  && DEBIAN_FRONTEND=noninteractive apt-get dist-upgrade -y -qq --no-install-recommends \\
  && apt-get clean && rm -rf /var/lib/apt/lists/*
 `;
-  try {
+  await withBuildContext(async (context) => {
     await writeFile(join(context, "Dockerfile"), dockerfile);
     await buildFolder(context, image, { timeoutMs: 10 * 60_000 });
-  } finally {
-    await rm(context, { recursive: true });
-  }
+  });
 }
 
 async function refresh(image: string, note: Note): Promise<void> {
@@ -52,16 +54,30 @@ async function refresh(image: string, note: Note): Promise<void> {
   const archive = join(cacheDir, `${variant}-with-licences.tar`);
   if (!existsSync(archive) || statSync(archive).mtime < new Date(patchLevel())) {
     note(`pulling ${image}`);
-    if ((await tryExec("docker", ["pull", "-q", image], 10 * 60_000)) !== undefined) {
+    const pull = exec("docker", ["pull", "-q", "--platform", imagePlatform, image], { timeoutMs: 10 * 60_000 });
+    const failure = await pull.then(
+      () => undefined,
+      (error: Error) => error,
+    );
+    if (!failure) {
       if (await isCurrent(image)) return;
       // The official image is rebuilt only every few weeks.
       note(`upgrading the packages of ${image}`);
       return upgradePackages(image);
     }
+    if (process.platform !== "linux" || process.arch !== "x64") {
+      throw new Error(`cannot pull ${image}, and only an x86-64 Linux host can create it instead. ${failure.message}`);
+    }
     await mkdir(cacheDir, { recursive: true });
     await bootstrapDebian(buildHost(note), variant.replace("-slim", ""), archive);
   }
-  await exec("docker", ["import", "--change", 'CMD ["bash"]', archive, image], { timeoutMs: 300_000 });
+  await importBaseImage(archive, image);
+}
+
+/** Creates a base image from a root file system. It goes through standard input, because Docker from snap cannot read the cache. */
+export async function importBaseImage(archive: string, image: string): Promise<void> {
+  const script = `docker import --platform ${imagePlatform} --change 'CMD ["bash"]' - "$1" <"$2"`;
+  await exec("sh", ["-c", script, "sh", image, archive], { timeoutMs: 300_000 });
 }
 
 /** Brings base images to the patch level: pulls them, or bootstraps them if there is no registry. */

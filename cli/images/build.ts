@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
-import { appendFile, chmod, cp, link, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { availableParallelism, tmpdir } from "node:os";
+import { appendFile, chmod, cp, link, lstat, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { availableParallelism } from "node:os";
 import { join, relative } from "node:path";
 import { compile } from "../compile/compile";
-import { tryExec } from "../host/exec";
+import { ExecError, tryExec } from "../host/exec";
 import { exclusively } from "../host/mutex";
 import { baseImagesOf, ensureBaseImage } from "./base-image";
-import { buildFolder } from "./build-folder";
+import { buildFolder, withBuildContext } from "./build-folder";
 import type { ImageSpec } from "./catalogue";
 import { docFolder, renderParts } from "./part";
 import { patchLevel, patchLevelLabel } from "./patch-level";
@@ -48,10 +48,21 @@ async function stage(spec: ImageSpec, context: string, note: Note): Promise<void
   }
 }
 
-/** Whether the host's engine has all of these images. */
+/** Gives a context the modes of a checkout with umask 022. COPY keeps modes, and the tag covers only the executable bit. */
+async function resetModes(folder: string): Promise<void> {
+  for (const name of await readdir(folder)) {
+    const path = join(folder, name);
+    const stats = await lstat(path);
+    if (!stats.isSymbolicLink()) await chmod(path, stats.mode & 0o100 ? 0o755 : 0o644);
+    if (stats.isDirectory()) await resetModes(path);
+  }
+}
+
+/** Whether the host's engine has all of these images. Earlier releases built an app's image for an ARM engine's own platform. */
 export async function hasImages(references: readonly string[]): Promise<boolean> {
   if (references.length === 0) return true;
-  return (await tryExec("docker", ["image", "inspect", "-f", "{{.Id}}", ...references], 60_000)) !== undefined;
+  const found = await tryExec("docker", ["image", "inspect", "-f", "{{.Architecture}}", ...references], 60_000);
+  return found !== undefined && !/^arm/m.test(found);
 }
 
 function buildIfMissing(spec: ImageSpec, reference: string, note: Note): Promise<void> {
@@ -60,14 +71,18 @@ function buildIfMissing(spec: ImageSpec, reference: string, note: Note): Promise
     if (await hasImages([reference])) return;
     await ensureBaseImage(note, baseImagesOf(await readFile(join(spec.folder, "Dockerfile"), "utf8")));
     note(`building ${spec.name}`);
-    const context = await mkdtemp(join(tmpdir(), "drover-image-"));
-    try {
+    await withBuildContext(async (context) => {
       await stage(spec, context, note);
       await appendFile(join(context, "Dockerfile"), `\nLABEL ${patchLevelLabel}=${patchLevel()}\n`);
-      await buildFolder(context, reference, { timeoutMs: 14 * 60_000 });
-    } finally {
-      await rm(context, { recursive: true, force: true });
-    }
+      await resetModes(context);
+      const build = () => buildFolder(context, reference, { timeoutMs: 14 * 60_000 });
+      // Parallel builds on one base image race in Docker 29.0 to 29.3, and package mirrors fail now and then.
+      await build().catch((error: unknown) => {
+        if (!(error instanceof ExecError) || error.code === undefined) throw error;
+        note(`building ${spec.name} again, because the first attempt failed`);
+        return build();
+      });
+    });
   });
 }
 

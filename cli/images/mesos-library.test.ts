@@ -1,8 +1,14 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { checkArchitecture } from "./mesos-library";
+import { testFolder } from "../host/test/other-hosts";
 
-vi.mock("../host/exec", () => ({ exec: async () => '{"Architecture":"aarch64"}' }));
-
-it("rejects a Docker engine on ARM and suggests alternatives", async () => {
-  await expect(checkArchitecture()).rejects.toThrow(/x86-64 only.* aarch64.*x86-64 host/);
+it("reads a saved copy of the egg instead of an index, and verifies it", async () => {
+  const cache = testFolder();
+  vi.stubEnv("DROVER_CACHE_DIR", cache);
+  vi.stubEnv("PIP_NO_INDEX", "1");
+  const egg = join(cache, "mesos.scheduler-1.11.0.egg");
+  writeFileSync(egg, "another file");
+  const { mesosLibrary } = await import("./mesos-library");
+  await expect(mesosLibrary.fetch(() => {})).rejects.toThrow(`${egg} is not the published file`);
 });

@@ -1,5 +1,7 @@
 import { quickKeyExchange } from "../../operations/docker/ssh-connection";
 import { shellCommand } from "../../operations/ssh/shell";
+import { cloudFacts } from "../../stacks/clouds";
+import type { Environment } from "../../stacks/environment";
 import { exec } from "../host/exec";
 import { root } from "../host/paths";
 import { nameOf, resourcesIn, type State } from "./deployment";
@@ -49,15 +51,18 @@ export function enginesIn(state: State): [Engine, ...Engine[]] {
   for (const resource of resourcesIn(state)) {
     const { type, urn, id = "", provider = "" } = resource;
     const host = inputOf<string>(resource.inputs?.host);
-    if (type === "pulumi:providers:docker" && host?.startsWith("ssh://")) {
-      machines.set(
-        `${urn}::${id}`,
-        machineEngine(nameOf(resource), host, inputOf<string[]>(resource.inputs?.sshOpts) ?? []),
-      );
-    }
+    // A provider without SSH options has its address from DOCKER_HOST: that engine builds images, and is no machine.
+    const sshOpts = type === "pulumi:providers:docker" ? inputOf<string[]>(resource.inputs?.sshOpts) : undefined;
+    if (sshOpts && host?.startsWith("ssh://"))
+      machines.set(`${urn}::${id}`, machineEngine(nameOf(resource), host, sshOpts));
     if (onEngines.test(type)) (machines.get(provider) ?? local).known.set(id, urn);
   }
   return [local, ...machines.values()];
+}
+
+/** Whether a stack has machines on the host's engine, or may have left some there. Other stacks need no Docker to be destroyed. */
+export function usesHostEngine(environment: Environment, state: State): boolean {
+  return cloudFacts(environment).isSingleHost === true || enginesIn(state)[0].known.size > 0;
 }
 
 export const kinds = ["container", "network", "volume"] as const;

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { processStatus } from "../host/processes";
 import { say } from "../terminal/progress";
 import { backendFolder, projectName } from "./backend";
 
@@ -21,16 +22,13 @@ function filesIn(...path: string[]): string[] {
 
 /** True when no Pulumi CLI has this process id: the process is gone, is a zombie, or is another program. */
 function hasExited(pid: number): boolean {
+  const status = processStatus(pid);
+  if (status) return status.name !== "pulumi" || status.isZombie;
+  // Other users' processes may be hidden.
   try {
-    const [, name, state] = /^\d+ \((.*)\) (\w)/.exec(readFileSync(`/proc/${pid}/stat`, "utf8")) ?? [];
-    return name !== "pulumi" || state === "Z" || state === "X";
-  } catch {
-    // /proc may hide other users' processes.
-    try {
-      return !process.kill(pid, 0);
-    } catch (error) {
-      return (error as NodeJS.ErrnoException).code === "ESRCH";
-    }
+    return !process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ESRCH";
   }
 }
 

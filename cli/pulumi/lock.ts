@@ -1,5 +1,4 @@
-import type { Server } from "node:net";
-import { tryLock } from "../host/mutex";
+import { type HostLock, tryLock } from "../host/mutex";
 import { stateDir } from "../host/paths";
 import { backendFolder, currentBackend } from "./backend";
 import { hasUnsharedRecords, trySyncRecords } from "./shared-records";
@@ -14,21 +13,21 @@ const held = new Set<string>();
  */
 export async function withStackLock<T>(stack: string, work: () => Promise<T>): Promise<T> {
   if (held.has(stack)) return work();
-  const servers: Server[] = [];
+  const locks: HostLock[] = [];
   try {
     for (const scope of [`state ${stateDir}`, `backend ${backendFolder() ?? currentBackend().url}`]) {
-      const server = await tryLock("drover", `${scope}\n${stack}`);
-      if (!server) {
+      const lock = await tryLock("drover", `${scope}\n${stack}`);
+      if (!lock) {
         throw new Error(
           `another update of ${stack} is running: a drover command on this host is changing it. Nothing was changed. Wait for that command to finish.`,
         );
       }
-      servers.push(server);
+      locks.push(lock);
     }
     held.add(stack);
     return await work().finally(() => hasUnsharedRecords(stack) && trySyncRecords(stack));
   } finally {
     held.delete(stack);
-    for (const server of servers) server.close();
+    for (const lock of locks) lock.close();
   }
 }

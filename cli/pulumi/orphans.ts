@@ -1,7 +1,7 @@
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { connect } from "node:net";
-import { basename } from "node:path";
-import { root } from "../host/paths";
+import { join } from "node:path";
+import { pulumiHome, root } from "../host/paths";
+import { commandLines } from "../host/processes";
 
 const connectTimeoutMs = 1_000;
 
@@ -20,36 +20,18 @@ function isRefused(address: string): Promise<boolean> {
   });
 }
 
-/** A process's command line; empty if it has exited. */
-function argsOf(pid: string): string[] {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8")
-      .split("\0")
-      .filter((arg) => arg !== "");
-  } catch {
-    return [];
-  }
-}
-
-/** Whether a process is a language host or a plugin that Pulumi started for this checkout. */
-function isStartedHere(pid: string, args: readonly string[]): boolean {
-  const program = basename(args[0] ?? "");
-  if (program === "pulumi-language-nodejs") return args.includes(`-root=${root}`);
-  try {
-    return program.startsWith("pulumi-resource-") && readlinkSync(`/proc/${pid}/cwd`) === root;
-  } catch {
-    return false;
-  }
+/** Whether a command line is of a language host or a plugin that Pulumi started for this checkout. */
+function isStartedHere(line: string): boolean {
+  if (line.startsWith(`${join(pulumiHome, "plugins")}/`)) return true;
+  return /(^|\/)pulumi-language-nodejs /.test(line) && line.includes(` -root=${root} `);
 }
 
 /** This checkout's language hosts and plugins whose Pulumi CLI was killed. Their last argument is its address. */
 export async function findOrphans(): Promise<number[]> {
   const orphans: number[] = [];
-  for (const pid of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
-    const args = argsOf(pid);
-    const address = args.at(-1) ?? "";
-    if (!/^127\.0\.0\.1:\d+$/.test(address) || !isStartedHere(pid, args)) continue;
-    if (await isRefused(address)) orphans.push(Number(pid));
+  for (const [pid, line] of commandLines()) {
+    const address = / (127\.0\.0\.1:\d+)$/.exec(line)?.[1];
+    if (address && isStartedHere(line) && (await isRefused(address))) orphans.push(pid);
   }
   return orphans;
 }

@@ -158,3 +158,10 @@ it("marks only the configurations that were being updated as failed", () => {
   const marked = resourcesIn(withUnfinishedConfigs({ deployment: { resources, pending_operations } }));
   expect(marked.filter((resource) => "initErrors" in resource).map(nameOf)).toEqual(["a", "b"]);
 });
+
+it("does not take the remote engine that builds images for a machine", () => {
+  const type = "pulumi:providers:docker";
+  const publisher = { urn: `urn:pulumi:prod::drover::${type}::image-publisher`, type, id: "1" };
+  const resources = [{ ...publisher, inputs: { host: "ssh://me@builder" } }];
+  expect(enginesIn({ deployment: { resources } }).map(({ machine }) => machine)).toEqual([undefined]);
+});

@@ -30,6 +30,8 @@ export interface Differences {
   missing: string[];
 }
 
+export const noDifferences: Differences = { volumes: [], unrecorded: [], foreign: [], missing: [] };
+
 /**
  * Compares an engine's objects with the state.
  * @param project this project's state directory; undefined on a machine, where everything belongs to the stack
@@ -171,10 +173,10 @@ export async function repairBeforeUpdate(stack: string, exported: State): Promis
 }
 
 /** Removes unknown containers, which would keep volumes and the network in use, and forgets what no longer exists. */
-export async function repairBeforeDestroy(stack: string, exported: State): Promise<void> {
+export async function repairBeforeDestroy(stack: string, exported: State, usesHost = true): Promise<void> {
   await repair(stack, exported, async (state) => {
     const [host] = enginesIn(state);
-    const { unrecorded, missing } = await compare(stack, host);
+    const { unrecorded, missing } = usesHost ? await compare(stack, host) : noDifferences;
     return {
       leftovers: [{ engine: host, objects: unrecorded.filter(({ kind }) => kind === "container") }],
       gone: new Set([...missing, ...withoutMachine(withoutResources(state, new Set(missing)))]),

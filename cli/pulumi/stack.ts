@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Login } from "@drover/lib/access";
+import { announceArgs } from "@drover/lib/pulumi/command";
 import {
   type ClusterSettings,
   environmentOfSettings,
@@ -25,7 +26,13 @@ export interface PulumiOptions extends Partial<Pick<ExecOptions, "input" | "time
 
 /** Runs the Pulumi CLI and returns its standard output. */
 export async function pulumi(args: readonly string[], { backend, ...options }: PulumiOptions = {}): Promise<string> {
-  const env = { ...pulumiEnv(), PATH: toolPath(), ...(backend && { PULUMI_BACKEND_URL: backend }), ...options.env };
+  const env = {
+    ...pulumiEnv(),
+    ...announceArgs(args),
+    PATH: toolPath(),
+    ...(backend && { PULUMI_BACKEND_URL: backend }),
+    ...options.env,
+  };
   try {
     return await exec("pulumi", [...args, "--non-interactive"], {
       cwd: root,

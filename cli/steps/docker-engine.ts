@@ -2,7 +2,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { poll } from "@drover/lib/poll";
-import { dockerInfo } from "../host/docker-info";
+import { dockerContext, dockerInfo, isDefaultEndpoint } from "../../operations/docker/host-engine";
 import { tryExec } from "../host/exec";
 import { installPackages } from "../host/packages";
 import { stateDir } from "../host/paths";
@@ -36,17 +36,36 @@ async function start(): Promise<string> {
   return log;
 }
 
+/** @throws Error unless the engine that does not respond is the host's default one, which Drover can install and start */
+async function assertEngineIsOurs(): Promise<void> {
+  const context = await dockerContext().catch(() => undefined);
+  const cause = await dockerInfo().then(
+    () => "",
+    ({ message }: Error) => `\n${message}`,
+  );
+  if (process.env.DOCKER_HOST) {
+    throw new Error(
+      `no Docker daemon answers at DOCKER_HOST=${process.env.DOCKER_HOST}: start it, or unset DOCKER_HOST to use the local one.${cause}`,
+    );
+  }
+  if (context && !isDefaultEndpoint(context.endpoint)) {
+    throw new Error(
+      `no Docker daemon answers at ${context.endpoint}, the context ${context.name}: start it, or choose another with \`docker context use\`.${cause}`,
+    );
+  }
+  if (process.platform === "linux") return;
+  throw new Error(
+    `building images needs a Docker engine, and none answers. Start Docker Desktop or Colima, or set DOCKER_HOST=ssh://<user>@<Linux machine>.${cause}`,
+  );
+}
+
 /** A running Docker engine. An existing one is never restarted or reconfigured. */
 export const dockerEngine: Step = {
   name: "Docker engine",
   limitMinutes: 10,
   check: async () => (await probe()) === "ready",
   async apply(note) {
-    if (process.env.DOCKER_HOST) {
-      throw new Error(
-        `no Docker daemon answers at DOCKER_HOST=${process.env.DOCKER_HOST}: start it, or unset DOCKER_HOST to use the local one.`,
-      );
-    }
+    await assertEngineIsOurs();
     if ((await tryExec("sh", ["-c", "command -v dockerd"])) === undefined) {
       note("installing docker.io from the distribution's packages");
       await installPackages("a Docker engine", ["docker.io"], "with recommended");

@@ -2,12 +2,12 @@ import { join } from "node:path";
 import { imageFolders } from "../../components/apps/app-images";
 import { declaredApps } from "../../components/apps/declared-apps";
 import { type LocalSetUp, projectPatchLevel } from "../../components/local-setup";
+import { dockerContext, dockerInfo, isDefaultEndpoint } from "../../operations/docker/host-engine";
 import { version } from "../../package.json";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { imageNamesOf, optionalImageNames } from "../../stacks/settings/services";
 import { writeAtomically } from "../compile/stamp";
-import { dockerInfo } from "../host/docker-info";
 import { readIfExists } from "../host/files";
 import { cacheDir, imagesFile, root, stateDir } from "../host/paths";
 import { buildImages, hasImages } from "../images/build";
@@ -76,10 +76,21 @@ async function describe(environment: Environment | undefined, specs: readonly Im
     store: storeName(storedImages(images)),
     clone: stateDir,
     cgroupVersion: runsMachines(environment) ? await cgroupVersion() : (previous.cgroupVersion ?? 2),
+    ...(previous.engine && { engine: previous.engine }),
     images,
     examples: Object.fromEntries(storedImages(images).flatMap(({ reference, tag }) => (tag ? [[reference, tag]] : []))),
     appImages: { ...previous.appImages, ...(await referencesOf(appImagesOf(environment))) },
   };
+}
+
+/** The endpoint of the Docker CLI's context, if Pulumi's Docker plugin would not find it by itself. */
+async function contextEndpoint(): Promise<string | undefined> {
+  const { name, endpoint } = await dockerContext();
+  if (isDefaultEndpoint(endpoint)) return undefined;
+  if (!endpoint.startsWith("tcp://")) return endpoint;
+  throw new Error(
+    `Pulumi cannot use the Docker context ${name}. Set DOCKER_HOST=${endpoint}, and for TLS also DOCKER_CERT_PATH.`,
+  );
 }
 
 const referencesIn = ({ images, appImages }: Partial<LocalSetUp>) =>
@@ -126,6 +137,7 @@ export async function recordImages(environment: Environment, requested?: readonl
 export async function imagesStep(environment?: Environment, requested?: readonly ImageSpec[]): Promise<Step> {
   const specs = projectImages(environment, requested);
   const setUp = await describe(environment, specs);
+  if (environment && cloudFacts(environment).plugin) setUp.engine = await contextEndpoint();
   const [services, apps] = [imagesUsedBy(environment, specs), appImagesOf(environment)];
   const references = [
     ...services.map(({ name }) => setUp.images[name] ?? ""),

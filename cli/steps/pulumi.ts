@@ -49,10 +49,11 @@ async function folderOnPath(): Promise<string | undefined> {
 
 /** Downloads and unpacks the official release. @returns false if it is unavailable or fails verification */
 async function unpackRelease(folder: string, note: (text: string) => void): Promise<boolean> {
-  const sha256 = pulumiSha256[process.arch];
+  const platform = `${process.platform}-${process.arch}`;
+  const sha256 = pulumiSha256[platform];
   if (!sha256) return false;
   const archive = `${cached}.tar.gz`;
-  const url = `https://get.pulumi.com/releases/sdk/pulumi-v${pulumiVersion}-linux-${process.arch}.tar.gz`;
+  const url = `https://get.pulumi.com/releases/sdk/pulumi-v${pulumiVersion}-${platform}.tar.gz`;
   note(`downloading Pulumi ${pulumiVersion}`);
   try {
     if (!(await download({ url, sha256 }, archive, note))) return false;

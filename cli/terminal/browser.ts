@@ -5,7 +5,10 @@ import { stateDir } from "../host/paths";
 
 /** Opens a URL in the browser, if there is one. */
 export function openBrowser(address: string): void {
-  const browser = spawn("xdg-open", [address], { stdio: "ignore", detached: true });
+  const browser = spawn(process.platform === "darwin" ? "open" : "xdg-open", [address], {
+    stdio: "ignore",
+    detached: true,
+  });
   browser.on("error", () => {}).unref();
 }
 

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
+import { announceArgs } from "@drover/lib/pulumi/command";
 import { root } from "../host/paths";
 import { pulumiEnv, toolPath } from "../pulumi/pulumi-env";
 import { runVariable, stopDescendantsIfKilled } from "../pulumi/watchdog";
@@ -32,6 +33,6 @@ export function runInTerminal(
 /** Runs the Pulumi CLI with this process's terminal, or with its output in a file. */
 export function runPulumi(args: readonly string[], output?: number): Promise<number> {
   const run = randomUUID();
-  const env = { ...pulumiEnv(), PATH: toolPath(), [runVariable]: run };
+  const env = { ...pulumiEnv(), ...announceArgs(args), PATH: toolPath(), [runVariable]: run };
   return runInTerminal("pulumi", args, env, output, (child) => stopDescendantsIfKilled(child, run));
 }

@@ -2,6 +2,7 @@ import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { imagePlatform } from "../../operations/docker/host-engine";
 import { childName } from "../../plugins/drover/sdk/names";
 import { type LocalSetUp, stateFolder } from "../local-setup";
 
@@ -41,14 +42,20 @@ export function publishImages(
   const references = Object.fromEntries(wanted.map(([name, image]) => [name, `${target.server}/${image}`]));
   const context = retaggingContext();
   // The default provider contacts the Docker engine even in a preview.
-  const provider = new docker.Provider(childName(opts, "image-publisher"), { disableDockerDaemonCheck: true }, opts);
+  const engine = { host: process.env.DOCKER_HOST || local.engine, disableDockerDaemonCheck: true };
+  const provider = new docker.Provider(childName(opts, "image-publisher"), engine, opts);
   const pushed = wanted.map(
     ([name, image]) =>
       new docker.Image(
         childName(opts, `image-${name}`),
         {
           imageName: `${target.server}/${image}`,
-          build: { context, args: { IMAGE: image }, builderVersion: docker.BuilderVersion.BuilderV1 },
+          build: {
+            context,
+            args: { IMAGE: image },
+            platform: imagePlatform,
+            builderVersion: docker.BuilderVersion.BuilderV1,
+          },
           registry: target.login && {
             server: target.server,
             username: target.login.username,

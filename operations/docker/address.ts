@@ -3,14 +3,14 @@ export type Address =
   | { kind: "unix"; path: string; text: string }
   | { kind: "ssh"; user: string; host: string; port: string; text: string };
 
-const DEFAULT_SOCKET = "unix:///var/run/docker.sock";
+export const defaultSocket = "unix:///var/run/docker.sock";
 
 /**
  * Parses the provider's `host`, falling back to DOCKER_HOST and then the default socket.
  * @throws Error for a malformed address or an unsupported scheme
  */
 export function parseAddress(host: string | undefined, env: NodeJS.ProcessEnv = process.env): Address {
-  const text = host || env.DOCKER_HOST || DEFAULT_SOCKET;
+  const text = host || env.DOCKER_HOST || defaultSocket;
   const source = host ? "host" : "DOCKER_HOST";
   if (text.startsWith("unix://")) {
     const path = text.slice("unix://".length);

@@ -1,8 +1,17 @@
-import type Docker from "dockerode";
 import { DockerHost } from "../docker/docker-host";
-import { engineMessage, unlessMissing } from "../docker/engine-errors";
+import { engineMessage } from "../docker/engine-errors";
+import {
+  dockerContext,
+  dockerInfo,
+  hasSecurityOption,
+  imagePlatform,
+  isDefaultEndpoint,
+  isEngineOnHost,
+  queryDocker,
+} from "../docker/host-engine";
 import { registryServer, repository, tagOf } from "../docker/image-name";
 import { followProgress } from "../docker/progress";
+import { type Target, uploadImage } from "./upload-image";
 
 const progressPauseMs = 2_000;
 
@@ -15,21 +24,24 @@ interface Message {
   aux?: { Digest?: string };
 }
 
-export interface Target {
-  /** `host:port` of the registry. */
-  registry: string;
-  username: string;
-  password: string;
-}
-
 /**
  * A local image's name without its registry.
- * @throws Error if the image does not exist or has no name
+ * @throws Error if the image does not exist, has no name, or cannot run on the machines
  */
-async function nameOf(docker: Docker, image: string): Promise<string> {
-  const found = await unlessMissing(docker.getImage(image).inspect());
-  if (!found) throw new Error(`there is neither a folder nor an image ${image} on this host`);
-  const names = found.RepoTags ?? [];
+async function nameOf(image: string): Promise<string> {
+  const format = "{{.Os}}/{{.Architecture}} {{range .RepoTags}}{{.}} {{end}}";
+  const found = await queryDocker("image", "inspect", "--format", format, "--", image).catch((error: Error) => {
+    if (!/no such image|invalid reference/i.test(error.message)) throw error;
+    throw new Error(`there is neither a folder nor an image ${image} on this host`);
+  });
+  const [platform = "", ...names] = found.split(" ");
+  // The containerd store may report no platform for an image that lacks the engine's own.
+  const isUnknown = platform === "/" && (await dockerInfo()).Architecture !== "x86_64";
+  if (platform !== imagePlatform && !isUnknown) {
+    throw new Error(
+      `it is built for ${platform === "/" ? "another platform" : platform}, and the slaves run ${imagePlatform}. Build or pull it with --platform ${imagePlatform}.`,
+    );
+  }
   const name = names.find((one) => one === `${repository(image)}:${tagOf(image)}`) ?? names[0];
   if (!name) throw new Error(`the image ${image} has no name. Run: docker tag ${image} <name>`);
   return name.replace(`${registryServer(name)}/`, "");
@@ -56,32 +68,46 @@ export async function awaitDigest(stream: NodeJS.ReadableStream, progress: (line
   return digest;
 }
 
-/**
- * Pushes a local image. The credentials go to Docker with the request, and are not stored.
- * @returns the name and digest, `web@sha256:…`
- */
-export async function pushImage(
+/** The registry is on the host's loopback interface, which remote, rootless and Docker Desktop engines do not share. */
+async function canEnginePush(): Promise<boolean> {
+  if (!(await isEngineOnHost()) || hasSecurityOption(await dockerInfo(), "rootless")) return false;
+  return isDefaultEndpoint((await dockerContext()).endpoint);
+}
+
+/** @returns the digest */
+async function pushWithEngine(
   image: string,
+  name: string,
   { registry, username, password }: Target,
   progress: (line: string) => void,
 ): Promise<string> {
   const host = new DockerHost(undefined);
   try {
     return await host.use("short", new AbortController().signal, async ({ docker }) => {
-      const name = await nameOf(docker, image);
       const [repo, tag] = [`${registry}/${repository(name)}`, tagOf(name)];
       await docker.getImage(image).tag({ repo, tag });
       try {
         const authconfig = { username, password, serveraddress: registry };
-        const digest = await awaitDigest(await docker.getImage(repo).push({ tag, authconfig }), progress);
-        return `${repository(name)}@${digest}`;
+        return await awaitDigest(await docker.getImage(repo).push({ tag, authconfig }), progress);
       } finally {
         await docker.getImage(`${repo}:${tag}`).remove();
       }
     });
-  } catch (error) {
-    throw new Error(`${image} was not pushed: ${engineMessage(error)}`);
   } finally {
     host.close();
+  }
+}
+
+/**
+ * Pushes an image of the host's engine. The credentials are not stored.
+ * @returns the name and digest, `web@sha256:…`
+ */
+export async function pushImage(image: string, target: Target, progress: (line: string) => void): Promise<string> {
+  try {
+    const name = await nameOf(image);
+    const push = (await canEnginePush()) ? pushWithEngine : uploadImage;
+    return `${repository(name)}@${await push(image, name, target, progress)}`;
+  } catch (error) {
+    throw new Error(`${image} was not pushed: ${engineMessage(error)}`);
   }
 }

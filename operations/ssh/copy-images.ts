@@ -55,7 +55,7 @@ async function savedOnce(names: readonly string[]): Promise<SavedImage[]> {
   const keyOf = (name: string) => `${ids[names.indexOf(name)]} ${name}`;
   const unsaved = names.filter((name) => !saves.has(keyOf(name)));
   if (unsaved.length > 0) {
-    const saving = save(unsaved);
+    const saving = saveImages(unsaved);
     for (const name of unsaved) saves.set(keyOf(name), saving);
     saving.catch(() => {
       for (const name of unsaved) saves.delete(keyOf(name));
@@ -82,7 +82,8 @@ async function idsOnHost(names: readonly string[]): Promise<string[]> {
   return stdout.split("\n");
 }
 
-async function save(names: readonly string[]): Promise<SavedImage[]> {
+/** Reads images from the host's engine. */
+export async function saveImages(names: readonly string[]): Promise<SavedImage[]> {
   const child = spawn("docker", ["save", ...names], { stdio: ["ignore", "pipe", "pipe"], timeout: copyTimeoutMs });
   let stderr = "";
   child.stderr.on("data", (chunk: Buffer) => {

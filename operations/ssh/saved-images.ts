@@ -8,7 +8,7 @@ import { pipeline } from "node:stream/promises";
 import { extract, type Header } from "tar-stream";
 
 /** A file of a `docker save` archive, stored in a temporary file. */
-interface Blob {
+export interface Blob {
   store: FileHandle;
   offset: number;
   size: number;
@@ -33,7 +33,7 @@ const openStores: FileHandle[] = [];
 
 const chunkBytes = 1024 * 1024;
 
-async function* chunksOf({ store, offset, size }: Blob): AsyncGenerator<Buffer> {
+export async function* chunksOf({ store, offset, size }: Blob): AsyncGenerator<Buffer> {
   for (let done = 0; done < size; done += chunkBytes) {
     const buffer = Buffer.allocUnsafe(Math.min(chunkBytes, size - done));
     const { bytesRead } = await store.read(buffer, 0, buffer.length, offset + done);

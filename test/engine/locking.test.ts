@@ -6,10 +6,10 @@ import { Command } from "commander";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { addDown } from "../../cli/commands/down";
 import { up } from "../../cli/commands/up";
-import { backendDir, root, stateDir } from "../../cli/host/paths";
+import { backendDir, packageRoot, root, stateDir } from "../../cli/host/paths";
 import { exportState, nameOf, resourcesIn } from "../../cli/pulumi/deployment";
 import { backendUrl } from "../../cli/pulumi/pulumi-env";
-import { initStack } from "../../cli/pulumi/stack";
+import { initStack, stackExists } from "../../cli/pulumi/stack";
 import { runUpdate } from "../../cli/pulumi/update";
 import { serveBucket } from "./support/s3-mock";
 
@@ -23,11 +23,11 @@ vi.mock("../../cli/host/paths", async (original) => {
 vi.mock("../../cli/host/preflight", async (original) => ({
   ...(await original<object>()),
   checkFreeDisk() {},
-  dockerFolder() {},
   checkPorts() {},
 }));
 vi.mock("../../cli/setup");
 vi.mock("../../cli/steps/step");
+vi.mock("../../cli/host/inotify");
 vi.mock("../../cli/host/subnet");
 vi.mock("../../cli/terminal/progress");
 vi.mock("../../cli/pulumi/update");
@@ -52,6 +52,7 @@ const environmentFile = join(root, "stacks", `Pulumi.${stack}.yaml`);
 writeFileSync(
   join(root, "bin", "docker"),
   `#!/bin/sh
+[ -z "$NO_ENGINE" ] || exit 1
 case $1 in
   ps) printf '%s\\t%s\\t${stack}\\t${stateDir}\\n' known ops100 unknown slave-002 ;;
   rm) echo "$4 with $(ls "$LOCKS" | grep -c 'json$') lock" >>'${removals}' ;;
@@ -131,4 +132,15 @@ describe.each([
     expect(resourcesIn(state)[0]?.outputs).toEqual({ slaves: 2 });
     expect(runUpdate).toHaveBeenCalledOnce();
   });
+});
+
+it("destroys a cluster on a cloud without a Docker engine", async () => {
+  mkdirSync(join(root, "cloud"));
+  vi.stubEnv("PULUMI_BACKEND_URL", "file://cloud");
+  vi.stubEnv("NO_ENGINE", "true");
+  writeFileSync(environmentFile, readFileSync(join(packageRoot, "stacks", "Pulumi.azure.yaml")));
+  await initStack(stack);
+  vi.mocked(runUpdate).mockReset().mockResolvedValue(0);
+  await down();
+  expect(await stackExists(stack)).toBe(false);
 });

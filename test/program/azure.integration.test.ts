@@ -282,6 +282,8 @@ describe.each(["azure", "azure-test"])("%s", async (stack) => {
     const [{ registryName }] = all(built, "containerregistry:Registry");
     for (const image of pushed) {
       expect(image.inputs.imageName).toMatch(new RegExp(`^${registryName}\\.azurecr\\.io/drover/`));
+      // The official plugin's default is the host's architecture.
+      expect(image.inputs.build).toMatchObject({ platform: "linux/amd64" });
       expect(JSON.stringify(image.inputs.registry)).toContain(secrets.registryPassword);
     }
     const text = configText(built, "pool-slave");
