@@ -102,12 +102,12 @@ describe("deploy", () => {
 
   it.each<[unknown, string]>([
     [{ ...stopped, role: "other" }, "app.json:7: role: got other, expected one of: [*]\nNothing was changed."],
-    [[stopped, { id: "empty" }], "app.json:9: [1]: AppDefinition must either contain"],
+    [[stopped, { id: "empty" }], "app.json:9: [1]: needs cmd, args or an image"],
     [[stopped, { ...job, schedule: "soon" }], "Cannot parse schedule 'soon'"],
     [[stopped, { name: "a", command: "true", parents: ["b"] }], "[1].parents: there is no job b"],
     [[stopped, { name: "a", command: "true", parents: ["a"] }], "cycle: a"],
     [[stopped, stopped], "web is defined here"],
-    [[stopped, { ...stopped, id: "gpu", gpus: 1 }], "gpu_resources"],
+    [[stopped, { ...stopped, id: "gpu", gpus: 1 }], "gpus: GPUs are not supported"],
   ])("rejects all of %j", async (content, message) => {
     expect(await deploy(content)).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
     expect(ids()).toEqual([]);
@@ -144,8 +144,9 @@ describe("whatever GET returns deploys again with no change", { timeout: 120_000
       cluster.chronos.registry.all().map(({ job }) => job),
     ];
     const before = stored();
-    const { stdout, stderr } = await deploy(response, "--dry-run", "--strict");
-    expect(`${stderr}${stdout}`).toMatch(/^(\S+ \S+: unchanged\n)+$/);
+    const { stdout, stderr } = await deploy(response, "--dry-run");
+    expect(stdout).toMatch(/^(\S+ \S+: unchanged\n)+$/);
+    expect(stderr).not.toMatch(/unknown field|has no value/);
     expect(await deploy(response)).toMatchObject({ code: 0 });
     expect(stored()).toEqual(before);
   }

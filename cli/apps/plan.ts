@@ -1,10 +1,17 @@
 import { type Difference, differences, formatDifference } from "@drover/lib/definitions/diff";
+import { warningsIn } from "@drover/lib/definitions/lint/lint";
 import type { Fields } from "@drover/lib/definitions/problem";
-import { nameOf, type Workload } from "@drover/lib/definitions/workloads";
-import { newGroup } from "@drover/lib/marathon/model/root";
+import { readDefinitionFile } from "@drover/lib/definitions/read-file";
+import { describeDetails, nameOf, type Workload, workloadsIn } from "@drover/lib/definitions/workloads";
+import type { Confinement } from "@drover/lib/framework/confinement";
+import { ancestorsOf, isWithin } from "@drover/lib/marathon/model/path-id";
+import { appsOf, type GroupInfo, newGroup, type Root } from "@drover/lib/marathon/model/root";
+import { rootProblems } from "@drover/lib/marathon/model/root-validation";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { TaskFailure } from "@drover/lib/marathon/types";
 import { hasParents, type MarathonRules, predict } from "../../operations/workloads/complete";
 import type { ClusterApi } from "../cluster/api";
+import { clusterNotes, type Slave } from "./cluster-fit";
 import { jobSummaries, tryGet } from "./find";
 
 /** What deploying one workload does. */
@@ -25,28 +32,95 @@ export interface Plan {
   unlisted: string[];
 }
 
-/** Everything that can be enabled. Marathon itself rejects what its flags do not allow. */
-const features = new Set(["external_volumes", "secrets", "gpu_resources"]);
+/** Prints warnings. @throws Error with all of them under `--strict` */
+function warn(warnings: readonly string[], strict: boolean): void {
+  if (strict && warnings.length > 0)
+    throw new Error(`${warnings.join("\n")}\nNothing was changed, because of --strict.`);
+  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
+}
 
-/** Compares workloads with what the cluster runs. Changes nothing. @throws Error for duplicates and cycles */
-export async function planDeployment(cluster: ClusterApi, workloads: readonly Workload[]): Promise<Plan> {
+/** Reads the files of a deployment, and prints their warnings. @throws Error for invalid files */
+export function readWorkloads(paths: readonly string[], strict: boolean): Workload[] {
+  const files = paths.map((path) => readDefinitionFile(path));
+  warn(warningsIn(files), strict);
+  return files.flatMap(workloadsIn);
+}
+
+/**
+ * Compares workloads with what the cluster runs. Changes nothing.
+ * @param warnings if given, the warnings that depend on the cluster are printed
+ * @throws Error for duplicates and cycles, and for warnings if they are strict
+ */
+export async function planDeployment(
+  cluster: ClusterApi,
+  workloads: readonly Workload[],
+  warnings?: { strict: boolean },
+): Promise<Plan> {
   assertUnique(workloads);
   const jobs = workloads.filter(({ kind }) => kind === "job");
   const others = workloads.filter(({ kind }) => kind !== "job");
-  const rules = await marathonRules(cluster, others);
+  const [{ rules, root }, jobConfinement, summary] = await Promise.all([
+    marathonState(cluster, others),
+    jobs.length > 0 ? optional(cluster.request<Confinement>("chronos", "/config")) : undefined,
+    warnings && optional(cluster.request<{ slaves: Slave[] }>("mesos", "/state-summary")),
+  ]);
   const knownJobs = jobs.length > 0 ? (await jobSummaries(cluster)).map(({ name }) => name) : [];
   const listed = new Set(others.map(({ id }) => id));
   const plan: Plan = { steps: [], unlisted: [] };
+  const completed = new Map<Workload, object>();
   for (const workload of [...others, ...parentsFirst(jobs, knownJobs)]) {
     const current = await tryGet(cluster, workload.kind, workload.id);
-    const { before, after, errors } = predict(workload, current, rules);
+    const { before, after, errors } = predict(workload, current, { ...rules, jobConfinement });
     const changed = before && after ? differences(before, after) : [];
     const action = !current ? "create" : changed.length > 0 || !before || !after ? "update" : "unchanged";
     const lastFailure = current?.lastTaskFailure as TaskFailure | undefined;
     plan.steps.push({ workload, action, differences: changed, errors, lastFailure });
+    if (after && errors.length === 0) completed.set(workload, after);
     if (workload.kind === "group" && current) plan.unlisted.push(...memberIds(current).filter((id) => !listed.has(id)));
   }
+  const next = withWorkloads(root, completed);
+  addConflicts(plan, next);
+  if (warnings) {
+    const ids = new Set([...memberIds(root), ...next.groups.keys(), ...listed]);
+    const surroundings = { ...rules, jobConfinement, slaves: summary?.slaves ?? [], apps: appsOf(next), ids };
+    const lines = [...completed].flatMap(([workload, after]) =>
+      clusterNotes(workload, after, surroundings).map(({ path, message }) => workload.describe(path, message)),
+    );
+    warn(lines, warnings.strict);
+  }
   return { ...plan, unlisted: [...new Set(plan.unlisted)] };
+}
+
+/** For what earlier releases and upstream's images do not serve, and what a deployment does not depend on. */
+const optional = <T>(request: Promise<T>): Promise<T | undefined> => request.catch(() => undefined);
+
+const groupsIn = (group: Fields): Fields[] => [group, ...((group.groups ?? []) as Fields[]).flatMap(groupsIn)];
+
+/** The cluster's apps and groups as they would be after the deployment. */
+function withWorkloads(root: Fields, completed: ReadonlyMap<Workload, object>): Root {
+  const given = (wanted: string): Fields[] =>
+    [...completed].flatMap(([{ kind, id }, after]) => (kind === wanted ? { ...after, id } : []));
+  const apps = [...groupsIn(root).flatMap(({ apps = [] }) => apps as Fields[]), ...given("app")];
+  const byId = <T>(all: Fields[]): Map<string, T> => new Map(all.map((each) => [String(each.id), each as T]));
+  const [specs, groups] = [byId<RunSpec>(apps), byId<GroupInfo>([...groupsIn(root), ...given("group")])];
+  for (const id of [...specs.keys(), ...groups.keys()].flatMap(ancestorsOf)) {
+    if (!groups.has(id)) groups.set(id, newGroup(id, ""));
+  }
+  return { specs, groups };
+}
+
+/** Adds the errors of rules that span apps, such as a cycle of dependencies, to the step that they most likely concern. */
+function addConflicts({ steps }: Plan, next: Root): void {
+  const candidates = steps.filter(({ workload }) => workload.kind === "app" || workload.kind === "group");
+  if (steps.some(({ errors }) => errors.length > 0)) return;
+  for (const detail of rootProblems(next)) {
+    const words = detail.errors.join(" ").split(/[ ,]+/);
+    const step =
+      candidates.find(({ workload: { id } }) => words.some((word) => word.startsWith("/") && isWithin(id, word))) ??
+      candidates.find(({ workload }) => String(workload.value.dependencies ?? "") !== "") ??
+      candidates[0];
+    step?.errors.push(...describeDetails(step.workload, [detail]));
+  }
 }
 
 function memberIds(group: Fields): string[] {
@@ -54,20 +128,33 @@ function memberIds(group: Fields): string[] {
   return [...[...apps, ...pods].map(({ id }) => String(id)), ...groups.flatMap(memberIds)];
 }
 
-/** A member's default role depends on whether its top-level group enforces one. */
-async function marathonRules(cluster: ClusterApi, workloads: readonly Workload[]): Promise<MarathonRules> {
-  if (workloads.length === 0) return { role: "*", features, groups: new Map() };
-  const [info, root] = await Promise.all([
-    cluster.marathon.info(),
-    cluster.marathon.call<{ groups?: Fields[] }>("GET", "/v2/groups", { query: { embed: "group.groups" } }),
+/** Marathon's root group, and the rules that it would apply to the workloads. */
+async function marathonState(
+  { marathon }: ClusterApi,
+  workloads: readonly Workload[],
+): Promise<{ rules: MarathonRules; root: Fields }> {
+  if (workloads.length === 0) {
+    return { rules: { role: "*", features: new Set(), groups: new Map() }, root: { id: "/", dependencies: [] } };
+  }
+  const [info, root, confinement] = await Promise.all([
+    marathon.info(),
+    marathon.call<Fields & { groups?: Fields[] }>("GET", "/v2/groups"),
+    optional(marathon.call<Confinement>("GET", "/config")),
   ]);
+  // A member's default role depends on whether its top-level group enforces one.
   const given = workloads.filter(({ kind, value }) => kind === "group" && "enforceRole" in value);
   const groups = [...(root.groups ?? []), ...given.map(({ value }) => value)].map(
     ({ id, enforceRole }) => [String(id), { ...newGroup(String(id), ""), enforceRole: enforceRole === true }] as const,
   );
-  const { mesos_role: role, default_network_name: network } = info.marathon_config;
-  const defaultNetworkName = typeof network === "string" ? network : undefined;
-  return { role: String(role ?? "*"), defaultNetworkName, features, groups: new Map(groups) };
+  const { mesos_role: role, default_network_name: network, features } = info.marathon_config;
+  const rules = {
+    role: String(role ?? "*"),
+    defaultNetworkName: typeof network === "string" ? network : undefined,
+    features: new Set(features as string[]),
+    groups: new Map(groups),
+    confinement,
+  };
+  return { rules, root };
 }
 
 function assertUnique(workloads: readonly Workload[]): void {

@@ -1,12 +1,9 @@
-import { dcosWarnings } from "@drover/lib/definitions/dcos";
-import { formatProblem } from "@drover/lib/definitions/problem";
-import { readDefinitionFile } from "@drover/lib/definitions/read-file";
-import { nameOf, type Workload, workloadsIn } from "@drover/lib/definitions/workloads";
+import { nameOf, type Workload } from "@drover/lib/definitions/workloads";
 import { isWithin } from "@drover/lib/marathon/model/path-id";
 import type { Command } from "commander";
 import { assertValid, awaitPlan, sendPlan } from "../apps/deploy-plan";
 import { provideExamples } from "../apps/example-images";
-import { planDeployment, renderPlan, summarizeStep } from "../apps/plan";
+import { planDeployment, readWorkloads, renderPlan, summarizeStep } from "../apps/plan";
 import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
 import { installHints } from "../install/hints";
@@ -19,9 +16,9 @@ export function addDeploy(drover: Command): void {
       "Create or update apps, groups, pods and jobs. Waits until the apps are healthy, and prints their addresses. " +
         "Removes nothing.",
     )
-    .argument("<file...>", "definitions in JSON or YAML")
+    .argument("<file...>", "definitions in JSON or YAML; - reads standard input")
     .option("--dry-run", "show what would change")
-    .option("--strict", "fail on warnings, such as unknown fields")
+    .option("--strict", "fail on warnings, such as fields that are ignored or cannot work")
     .addOption(environmentOption())
     .addOption(timeoutOption())
     .addHelpText("after", examples("deploy apps/demo-nginx/app.json", "deploy web.yaml job.json --dry-run --strict"))
@@ -35,25 +32,11 @@ interface DeployOptions {
   strict?: boolean;
 }
 
-function readWorkloads(paths: readonly string[], strict: boolean): Workload[] {
-  const files = paths.map((path) => readDefinitionFile(path));
-  const workloads = files.flatMap(workloadsIn);
-  const discoveryWarnings = dcosWarnings(workloads);
-  const warnings = [
-    ...files.flatMap(({ file, warnings }) => warnings.map((warning) => formatProblem(file, warning))),
-    ...workloads.flatMap((each) => discoveryWarnings(each).map(({ path, message }) => each.describe(path, message))),
-  ];
-  if (strict && warnings.length > 0)
-    throw new Error(`${warnings.join("\n")}\nNothing was changed, because of --strict.`);
-  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
-  return workloads;
-}
-
 function deploy(paths: string[], { environment, timeout, dryRun, strict = false }: DeployOptions): Promise<number> {
   const workloads = readWorkloads(paths, strict);
   for (const hint of installHints(paths, environment)) process.stderr.write(`warning: ${hint}\n`);
   return withClusterApi(environment, async (cluster) => {
-    const plan = await planDeployment(cluster, workloads);
+    const plan = await planDeployment(cluster, workloads, { strict });
     if (dryRun) {
       assertValid(plan);
       process.stdout.write(renderPlan(plan));

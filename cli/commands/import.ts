@@ -1,6 +1,6 @@
 import { formatProblem } from "@drover/lib/definitions/problem";
 import { inspectDefinitions } from "@drover/lib/definitions/read";
-import { readFileBytes } from "@drover/lib/definitions/read-file";
+import { nameOfPath, readFileBytes } from "@drover/lib/definitions/read-file";
 import type { Command } from "commander";
 import { examples, exitCodes, exitsWith } from "../command-line";
 import { assertEmpty, convert, printable, renderReport, unreported, writeFiles } from "../import/convert";
@@ -33,7 +33,7 @@ async function importFrom(source: string, options: { out: string; ca?: string; j
   assertEmpty(out);
   const [name, content] = /^https?:\/\//i.test(source)
     ? [new URL(source).host, await downloadGroups(source, { ca, token: process.env.DCOS_AUTH_TOKEN })]
-    : [source, readFileBytes(source)];
+    : [nameOfPath(source), readFileBytes(source)];
   // Invalid definitions are reported one by one.
   const inspection = inspectDefinitions(name, content);
   const { skipped, warnings } = inspection;

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { dcosWarnings, type Note } from "@drover/lib/definitions/dcos";
 import type { Kind } from "@drover/lib/definitions/exported";
-import { type Fields, fieldName, type Problem } from "@drover/lib/definitions/problem";
+import { linterFor } from "@drover/lib/definitions/lint/lint";
+import { type Fields, fieldName, type Note, type Problem } from "@drover/lib/definitions/problem";
 import { type DefinitionFile, inspectDefinitions } from "@drover/lib/definitions/read";
 import { nameOf, type Workload, workloadsIn } from "@drover/lib/definitions/workloads";
 import { newGroup } from "@drover/lib/marathon/model/root";
@@ -38,7 +38,7 @@ export function convert(source: DefinitionFile): Converted[] {
     features: new Set(["external_volumes", "secrets"]),
     groups: new Map(enforcing.map(({ id }) => [id, { ...newGroup(id, ""), enforceRole: true }])),
   };
-  const discoveryWarnings = dcosWarnings(all);
+  const lint = linterFor(all);
   const hasSettings = ({ kind, value }: Workload): boolean =>
     kind !== "group" || value.enforceRole === true || String(value.dependencies ?? "") !== "";
   const usedNames = new Set<string>();
@@ -60,8 +60,8 @@ export function convert(source: DefinitionFile): Converted[] {
       id,
       file: `${errors.length > 0 ? "unsupported/" : ""}${name}.json`,
       rewritten: rewritten.map(noteText),
-      warnings: [...[...warnings, ...discoveryWarnings(workload)].map(noteText), ...shape.warnings.map(problemText)],
-      errors: errors.map((error) => (error.includes("sealed value") ? `${error}. See \`drover secrets seal\`` : error)),
+      warnings: [...[...warnings, ...lint(workload)].map(noteText), ...shape.warnings.map(problemText)],
+      errors,
     };
     return { report, value };
   });

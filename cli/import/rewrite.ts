@@ -1,5 +1,4 @@
-import type { Note } from "@drover/lib/definitions/dcos";
-import { type Fields, isFields, type Path } from "@drover/lib/definitions/problem";
+import { type Fields, isFields, type Note, type Path } from "@drover/lib/definitions/problem";
 import type { Workload } from "@drover/lib/definitions/workloads";
 import { rolesFor } from "@drover/lib/marathon/model/roles";
 import type { MarathonRules } from "../../operations/workloads/complete";

@@ -9,7 +9,7 @@ import { serviceFolders } from "./service";
 export function installHints(paths: readonly string[], environment: string): string[] {
   return paths.flatMap((path) => {
     const folder = dirname(resolve(path));
-    if (serviceFolders().get(basename(folder)) !== folder) return [];
+    if (path === "-" || serviceFolders().get(basename(folder)) !== folder) return [];
     const text = JSON.stringify(readDefinitionFile(path).definitions);
     const image = Object.keys(readInstallFile(folder).images).find((name) => text.includes(JSON.stringify(name)));
     if (!image || cloudFacts(stackEnvironment(environment)).isSingleHost) return [];

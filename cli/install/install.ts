@@ -132,7 +132,7 @@ export async function installService(
   const workloads = await configured(cluster, service, await defaultZones(cluster, service, environment, given), given);
   // A build takes minutes, so reject the definitions first.
   assertValid(await planDeployment(cluster, workloads));
-  const plan = await planDeployment(cluster, await withPushedImages(cluster, service, workloads));
+  const plan = await planDeployment(cluster, await withPushedImages(cluster, service, workloads), { strict: false });
   await sendPlan(cluster, plan, timeoutSeconds);
   for (const step of plan.steps) say(summarizeStep(step));
   const dropped = (await cluster.marathon.apps()).filter(

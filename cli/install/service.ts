@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { formatProblem } from "@drover/lib/definitions/problem";
+import { warningsIn } from "@drover/lib/definitions/lint/lint";
 import type { DefinitionFile } from "@drover/lib/definitions/read";
 import { readDefinitionFile } from "@drover/lib/definitions/read-file";
 import { type Workload, workloadsIn } from "@drover/lib/definitions/workloads";
@@ -52,8 +52,7 @@ export function readService(name: string): Service {
 
 export const appsOf = ({ workloads }: Service): Workload[] => workloads.filter(({ kind }) => kind === "app");
 
-export const warningsOf = ({ files }: Service): string[] =>
-  files.flatMap(({ file, warnings }) => warnings.map((warning) => formatProblem(file, warning)));
+export const warningsOf = ({ files }: Service): string[] => warningsIn(files);
 
 /** A service and everything that it requires, requirements first. @throws Error for a cycle */
 export function withRequirements(service: Service, dependents: readonly string[] = []): Service[] {

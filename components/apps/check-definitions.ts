@@ -1,3 +1,4 @@
+import { plainMessage } from "@drover/lib/definitions/explain";
 import { chronosJob } from "../../plugins/drover/resources/chronos-job";
 import { marathonApp, marathonGroup } from "../../plugins/drover/resources/marathon-workload";
 import type { ResourceHandler } from "../../plugins/drover/server/resource";
@@ -15,7 +16,9 @@ export function checkDefinitions(environment: Environment): void {
   const problems = ({ check }: ResourceHandler<object, object>, declared: Declared<object>[]) =>
     declared.flatMap(({ name, definition, settings }) => {
       const failures = check?.({}, { ...settings, definition, core: [], placement }) ?? [];
-      return failures.map(({ reason }) => invalidSetting(`apps.${name}.definition`, settings.definition, reason));
+      return failures.map(({ reason }) =>
+        invalidSetting(`apps.${name}.definition`, settings.definition, plainMessage(reason)),
+      );
     });
   const lines = [
     problems(marathonApp, apps),

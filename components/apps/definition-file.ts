@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Kind } from "@drover/lib/definitions/exported";
+import { warningsIn } from "@drover/lib/definitions/lint/lint";
 import { DefinitionError, type Fields, formatProblem } from "@drover/lib/definitions/problem";
 import type { DefinitionFile } from "@drover/lib/definitions/read";
 import { readDefinitionFile } from "@drover/lib/definitions/read-file";
@@ -21,6 +22,6 @@ export function readDefinition(key: string, file: string, warn: (line: string) =
   if (!definition || others.length > 0) {
     throw new Error(line("the file must hold one app, group or job. Give each its own key, or put apps in a group"));
   }
-  for (const warning of content.warnings) warn(formatProblem(file, warning));
+  for (const warning of warningsIn([content])) warn(warning);
   return definition;
 }

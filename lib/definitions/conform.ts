@@ -1,11 +1,13 @@
 import type * as z from "zod";
 import { nearest } from "../nearest";
-import { isEmpty, isFields, type Path } from "./problem";
+import type { Kind } from "./exported";
+import { fieldName, isEmpty, isFields, noBreakSpace, type Path } from "./problem";
 
 type Schema = z.core.$ZodType;
 type SchemaDefinition = z.core.$ZodTypes["_zod"]["def"];
 
 export interface ConformContext {
+  kind: Kind;
   spellingOf(path: Path): string | undefined;
   warn(path: Path, message: string): void;
 }
@@ -28,8 +30,34 @@ const synonyms = new Map(
     cron: ["schedule"],
     timezone: ["scheduleTimeZone"],
     user: ["runAsUser"],
+    timeout: ["maxCompletionTime", "timeoutSeconds"],
+    interval: ["intervalSeconds"],
   }),
 );
+
+/** What to write instead of a field that is in the wrong place, or that only other tools have. */
+const remedies = new Map(
+  Object.entries({
+    "app image": "Write container.docker.image",
+    "app volumes": "Write container.volumes",
+    "app portMappings": "Write container.portMappings",
+    "app container.image": "Write container.docker.image",
+    "app container.network": "Write networks next to container",
+    "app container.networks": "Write networks next to container",
+    "app container.parameters": "Write container.docker.parameters",
+    "app container.docker.volumes": "Write container.volumes",
+    "app container.docker.credential": "Set the login in drover:registryLogins",
+    "job image": "Write container.image",
+    "job volumes": "Write container.volumes",
+    "job container.docker": "A job's container has the image itself: write container.image",
+  }),
+);
+
+/** API responses of earlier Marathon releases have null for these, and leaving them out selects no default. */
+const nullInExports = new Set([
+  ...["port", "portIndex", "hostPort", "size", "maxSize", "network", "tty"],
+  ...["taskKillGracePeriodSeconds", "delaySeconds", "ignoreHttp1xx", "ipProtocol"],
+]);
 
 const flags = new Map(Object.entries({ true: true, yes: true, on: true, false: false, no: false, off: false }));
 
@@ -54,9 +82,12 @@ export function conform(schema: Schema, value: unknown, path: Path, context: Con
     case "object":
     case "record": {
       if (!isFields(value)) return value;
-      // In a map such as `env`, the key is the user's data, and YAML makes `FOO:` look like an empty string.
-      for (const [key, each] of def.type === "record" ? Object.entries(value) : []) {
-        if (each === null) context.warn([...path, key], 'has no value, ignored. Write "" for an empty string');
+      for (const key of Object.keys(value).filter((name) => value[name] === null)) {
+        // In a map such as `env`, the key is the user's data, and YAML makes `FOO:` look like an empty string.
+        if (def.type === "record") context.warn([...path, key], 'has no value, ignored. Write "" for an empty string');
+        else if (Object.hasOwn(def.shape, key) && isSetting(def.shape[key]) && !nullInExports.has(key)) {
+          context.warn([...path, key], "has no value, so the default is used. Give it one, or remove the field");
+        }
       }
       const given = Object.entries(value).filter(([, each]) => each !== null);
       const entries = given.map(([key, each]) => {
@@ -97,6 +128,13 @@ export function conform(schema: Schema, value: unknown, path: Path, context: Con
   }
 }
 
+/** Whether a field holds a number, a switch or a choice. Without a text, list or object, there just is none. */
+function isSetting(schema: Schema | undefined): boolean {
+  const def = schema && unwrap(schema);
+  if (def?.type === "union") return isSetting(def.options[0]);
+  return ["number", "boolean", "enum", "literal"].includes(def?.type ?? "");
+}
+
 /** `"1.024"` is not plain: it is a thousand and twenty-four in much of the world. */
 function isPlainNumber(text: string): boolean {
   return /^[+-]?(\d+(\.\d+)?|\.\d+)(e[+-]?\d+)?$/i.test(text) && !/^[1-9]\d{0,2}\.\d{3}$/.test(text);
@@ -107,12 +145,15 @@ export function isExtension(name: string): boolean {
   return name === "$schema" || name.startsWith("x-");
 }
 
-function reportUnknown(path: Path, value: unknown, known: readonly string[], { warn }: ConformContext): void {
+function reportUnknown(path: Path, value: unknown, known: readonly string[], { kind, warn }: ConformContext): void {
   const name = String(path.at(-1)).trim().slice(0, 64);
   if (isExtension(name)) return;
   const alias = synonyms.get(nearest(name, [...synonyms.keys()]) ?? "")?.find((each) => known.includes(each));
   const meant = synonyms.get(name)?.find((each) => known.includes(each)) ?? nearest(name, known) ?? alias;
   // Exports of other Marathon releases contain fields that are empty and have no effect.
   if (isEmpty(value)) return;
-  warn(path, meant ? `unknown field, ignored. Did you mean ${meant}?` : "unknown field, ignored");
+  const remedy = String(path.at(-1)).includes("\u00a0")
+    ? `Its name has ${noBreakSpace}`
+    : (remedies.get(`${kind} ${fieldName(path)}`) ?? (meant && `Did you mean ${meant}?`));
+  warn(path, remedy ? `unknown field, ignored. ${remedy}` : "unknown field, ignored");
 }

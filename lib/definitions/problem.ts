@@ -10,6 +10,17 @@ export interface Problem {
   line?: number;
 }
 
+/** A warning about one field of an app, group, pod or job. */
+export interface Note {
+  path: Path;
+  message: string;
+}
+
+/** A list with the note if the condition holds, and an empty one otherwise. */
+export function noteIf(condition: unknown, path: Path, message: string): Note[] {
+  return condition ? [{ path, message }] : [];
+}
+
 export function fieldName(path: Path): string {
   return path.map((part, index) => (typeof part === "number" ? `[${part}]` : index > 0 ? `.${part}` : part)).join("");
 }
@@ -18,6 +29,8 @@ export function fieldName(path: Path): string {
 export function formatProblem(file: string, { line, field, message }: Problem): string {
   return `${file}${line === undefined ? "" : `:${line}`}: ${field ? `${field}: ` : ""}${message}`;
 }
+
+export const noBreakSpace = "a no-break space, as text copied from a web page does. Type a plain space";
 
 const maxListed = 20;
 

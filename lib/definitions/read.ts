@@ -6,7 +6,7 @@ import { podSchema } from "../marathon/model/pod-schema";
 import { conform, isExtension } from "./conform";
 import { explainIssue } from "./explain";
 import { type Kind, kindOf, withoutState } from "./exported";
-import { DefinitionError, type Fields, fieldName, isFields, type Path, type Problem } from "./problem";
+import { DefinitionError, type Fields, fieldName, isFields, noBreakSpace, type Path, type Problem } from "./problem";
 import { limits, parseText, type Source } from "./syntax";
 
 /** An app, group, pod or job with a valid shape. Rules that span fields are checked by Marathon and Chronos. */
@@ -101,6 +101,10 @@ function readEntry(
     skipped.push(problem);
     return [];
   };
+  const foreign = isFields(entry) && foreignFormat(entry);
+  if (foreign) return skip(problemAt([], foreign));
+  if (typeof entry === "string" && entry.includes(":\u00a0"))
+    return skip(problemAt([], `the line has ${noBreakSpace}`));
   const kind = isFields(entry) ? kindOf(entry) : undefined;
   if (!isFields(entry) || kind === undefined) {
     return skip(problemAt([], 'expected an app, group or pod with an "id", or a job with a "name" and a "command"'));
@@ -109,6 +113,7 @@ function readEntry(
     return skip(problemAt(["run"], "Metronome jobs are not supported. Rewrite this as a Chronos job"));
   }
   const value = conform(schemas[kind], withoutState(kind, entry), [], {
+    kind,
     spellingOf: (path) => source.spellingOf(inSource(source.value, [...base, ...path])),
     warn: (path, message) => warnings.push(problemAt(path, message)),
   }) as Fields;
@@ -116,6 +121,22 @@ function readEntry(
     for (const { path, message } of explainIssue(issue, value)) errors.push(problemAt(path, message));
   }
   return [{ kind, value, problemAt }];
+}
+
+/** Names the tool that a file is meant for, if that is not Marathon or Chronos. */
+function foreignFormat(entry: Fields): string | undefined {
+  const rewrite = "which Drover does not read. Write an app definition for each";
+  const isService = (each: unknown): boolean => isFields(each) && ("image" in each || "build" in each);
+  // The first version of the format has its services at the top level.
+  const isOldCompose = kindOf(entry) === undefined && Object.values(entry).some(isService);
+  if ((isFields(entry.services) && !("id" in entry || "command" in entry)) || isOldCompose) {
+    return `this is a Docker Compose file, ${rewrite} service`;
+  }
+  if (kindOf(entry) !== undefined) return undefined;
+  if ("apiVersion" in entry && "kind" in entry) return `this is a Kubernetes manifest, ${rewrite} workload`;
+  if (isFields(entry.Job) || "TaskGroups" in entry) return `this is a Nomad job, ${rewrite} task`;
+  const isEnvironment = isFields(entry.config) && Object.keys(entry.config).some((key) => key.startsWith("drover:"));
+  return isEnvironment ? "this is an environment file. Apply it with: drover up" : undefined;
 }
 
 /** Adds the `spec` that an exported group has around each pod. */

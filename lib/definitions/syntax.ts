@@ -1,6 +1,6 @@
 import { type Node as JsonNode, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser";
-import { type Document, isAlias, isMap, isNode, isScalar, isSeq, parseAllDocuments } from "yaml";
-import { DefinitionError, type Path, type Problem } from "./problem";
+import { type Document, isAlias, isMap, isNode, isScalar, isSeq, parseAllDocuments, type YAMLError } from "yaml";
+import { DefinitionError, noBreakSpace, type Path, type Problem } from "./problem";
 
 /** The JSON limits are those of Marathon's API. YAML takes far longer to parse. */
 export const limits = { jsonBytes: 16 * 2 ** 20, yamlBytes: 2 ** 20, depth: 200, values: 500_000 };
@@ -51,6 +51,22 @@ function lineFinder(text: string): LineAt {
   };
 }
 
+function lineOf(text: string, offset: number): string {
+  const end = text.indexOf("\n", offset);
+  return text.slice(text.slice(0, offset).lastIndexOf("\n") + 1, end < 0 ? undefined : end);
+}
+
+/** A cause of a syntax error that parsers do not recognize. @param token the text that the parser stopped at */
+function commonCause(token: string, line: string): string | undefined {
+  if (/[\u00a0\u2007\u202f]/.test(token)) return `the line has ${noBreakSpace}`;
+  if (/[\u200b-\u200d\u2060\ufeff]/.test(token)) return "the line has an invisible character. Type it again";
+  if (/^(<{7}|={7}|>{7})/.test(line)) return "the file has an unresolved merge conflict";
+  const unquoted = line.replace(/"[^"]*"/g, "");
+  return /\{\{|\{%|\$\{|<%/.test(unquoted)
+    ? "the line has a template's placeholder. Fill in the template first, or put the value in quotes"
+    : undefined;
+}
+
 const jsonErrors: Record<string, string> = {
   InvalidSymbol: 'unexpected text. Strings and field names need straight double quotes (")',
   InvalidNumberFormat: "invalid number",
@@ -64,6 +80,9 @@ const jsonErrors: Record<string, string> = {
   UnexpectedEndOfComment: "the comment is not closed",
   UnexpectedEndOfString: "the string is not closed on this line",
   InvalidEscapeCharacter: "invalid escape sequence. Write a backslash as \\\\",
+  InvalidCommentToken: "a comment must start with // or /*",
+  UnexpectedEndOfNumber: "invalid number",
+  InvalidUnicode: "\\u must be followed by four hex digits. Write a backslash as \\\\",
   InvalidCharacter: "control character in a string. Write a tab as \\t",
 };
 
@@ -97,7 +116,9 @@ function parseJson(text: string, lineAt: LineAt, reject: Reject): { sources: Sou
   }
   if (errors[0]) {
     const code = printParseErrorCode(errors[0].error);
-    reject(`invalid JSON: ${jsonErrors[code] ?? code}`, errors[0].offset);
+    const { offset, length } = errors[0];
+    const cause = commonCause(text.slice(offset, offset + length), lineOf(text, offset));
+    reject(`invalid JSON: ${cause ?? jsonErrors[code] ?? "unexpected text"}`, offset);
   }
   if (!root) return { sources: [], warnings: [] };
   const top = root;
@@ -139,14 +160,54 @@ function parseJson(text: string, lineAt: LineAt, reject: Reject): { sources: Sou
   return { sources: [source], warnings };
 }
 
+const quoteIt = "Put the value in quotes";
+const misaligned = "the indentation does not match the lines around it";
+
+/** The parser's own messages speak of its options and of the specification's terms. */
+const yamlErrors: Partial<Record<YAMLError["code"], string>> = {
+  BAD_DQ_ESCAPE: "invalid escape sequence. Use single quotes, or write a backslash as \\\\",
+  BAD_INDENT: `${misaligned}, or a bracket is not closed`,
+  BAD_SCALAR_START: `a value cannot start with this character. ${quoteIt}`,
+  BLOCK_AS_IMPLICIT_KEY: `the value contains ": ", or the next line is indented too far. ${quoteIt}, or align the line`,
+  BLOCK_IN_FLOW: "a comma is missing between the brackets, or a value needs quotes",
+  DUPLICATE_KEY: "the field is given twice",
+  MULTILINE_IMPLICIT_KEY: 'expected "name: value", with a space after the colon',
+  NON_STRING_KEY: "a field's name must be plain text",
+  TAB_AS_INDENT: "the line is indented with a tab. Use spaces",
+  TAG_RESOLVE_FAILED: `a word that starts with ! is a YAML tag, and is dropped. ${quoteIt}`,
+};
+
+function explainYaml({ code, message, pos }: YAMLError, text: string): string {
+  const line = lineOf(text, pos[0]);
+  return (
+    (code !== "DUPLICATE_KEY" && commonCause(line, line)) ||
+    yamlErrors[code] ||
+    (/^Implicit map keys/.test(message) ? 'expected "name: value", with a space after the colon' : undefined) ||
+    (/must start at the same column|without - indicator|indicator of/.test(message) ? misaligned : undefined) ||
+    (/^Missing closing/.test(message) ? "a quote is not closed" : undefined) ||
+    (code === "UNEXPECTED_TOKEN" ? `unexpected text. Check the indentation, or put the whole value in quotes` : message)
+  );
+}
+
+/** The parser throws these while it resolves aliases. */
+function explainAlias({ message }: Error): string {
+  const [, name] = /^Unresolved alias.*: (.*)$/s.exec(message) ?? [];
+  if (name !== undefined) return `*${name} refers to no anchor above it. If it is text, put it in quotes`;
+  if (/alias count/.test(message)) return "aliases (*name) are repeated too often";
+  return /^Merge sources/.test(message) ? "<< must be followed by an alias of an object, such as *defaults" : message;
+}
+
 function parseYaml(text: string, lineAt: LineAt, reject: Reject): { sources: Source[]; warnings: Problem[] } {
   const warnings: Problem[] = [];
   try {
     const documents = parseAllDocuments(text, { merge: true, prettyErrors: false, stringKeys: true });
     const sources = documents.map((document): Source => {
       const [error] = document.errors;
-      if (error) reject(/call stack/.test(error.message) ? tooDeep : `invalid YAML: ${error.message}`, error.pos[0]);
-      for (const { message, pos } of document.warnings) warnings.push({ line: lineAt(pos[0]), message });
+      if (error && /call stack/.test(error.message)) reject(tooDeep, error.pos[0]);
+      if (error) reject(`invalid YAML: ${explainYaml(error, text)}`, error.pos[0]);
+      for (const { code, message, pos } of document.warnings) {
+        warnings.push({ line: lineAt(pos[0]), message: yamlErrors[code] ?? message });
+      }
       const value: unknown = document.toJS();
       if (isDeeperThan(value, limits.depth)) reject(tooDeep);
       return {
@@ -161,7 +222,7 @@ function parseYaml(text: string, lineAt: LineAt, reject: Reject): { sources: Sou
     return { sources: sources.filter(({ value }) => value !== null), warnings };
   } catch (error) {
     if (error instanceof DefinitionError) throw error;
-    return reject(error instanceof RangeError ? tooDeep : `invalid YAML: ${(error as Error).message}`);
+    return reject(error instanceof RangeError ? tooDeep : `invalid YAML: ${explainAlias(error as Error)}`);
   }
 }
 

@@ -1,7 +1,8 @@
 import { absoluteId } from "../marathon/model/path-id";
 import type { ErrorDetail } from "../marathon/types";
+import { plainMessage } from "./explain";
 import type { Kind } from "./exported";
-import { type Fields, formatProblem, type Path } from "./problem";
+import { type Fields, formatProblem, type Note, type Path } from "./problem";
 import type { DefinitionFile } from "./read";
 
 /** One app, pod or job, or a group without its members. */
@@ -37,10 +38,24 @@ export function workloadsIn({ file, definitions }: DefinitionFile): Workload[] {
   });
 }
 
+/** Marathon's validation errors as notes on the fields, in plain words. */
+export function notesOfDetails(details: readonly ErrorDetail[]): Note[] {
+  return details.flatMap(({ path, errors }) => {
+    const parts = [...path.matchAll(/\((\d+)\)|"([^"]*)"|[^/(]+/g)].map(([name, index, quoted]) =>
+      index ? Number(index) : (quoted ?? name),
+    );
+    return errors.map((error): Note => {
+      // Upstream reports GPUs for the whole app, and some uses of pullConfig as a missing feature.
+      if (path === "/" && error.includes("gpu_resources")) return { path: ["gpus"], message: plainMessage(error) };
+      return {
+        path: parts,
+        message: plainMessage(path.endsWith("/pullConfig") ? "pullConfig is not supported" : error),
+      };
+    });
+  });
+}
+
 /** Marathon's validation errors, with the file and line of each field. */
 export function describeDetails(workload: Workload, details: readonly ErrorDetail[]): string[] {
-  return details.flatMap(({ path, errors }) => {
-    const parts = [...path.matchAll(/\((\d+)\)|[^/(]+/g)].map(([name, index]) => (index ? Number(index) : name));
-    return errors.map((error) => workload.describe(parts, error));
-  });
+  return notesOfDetails(details).map(({ path, message }) => workload.describe(path, message));
 }

@@ -1,13 +1,16 @@
+import { isDeepStrictEqual } from "node:util";
 import { jobSchema } from "@drover/lib/chronos/job-schema";
 import type { Job } from "@drover/lib/chronos/model/job";
 import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
 import { afterPost } from "@drover/lib/chronos/model/job-update";
 import { listedJobView } from "@drover/lib/chronos/model/job-view";
 import { noActivity } from "@drover/lib/chronos/model/run";
+import { plainMessage } from "@drover/lib/definitions/explain";
 import { withoutState } from "@drover/lib/definitions/exported";
 import type { Fields } from "@drover/lib/definitions/problem";
 import { jobDefaults } from "@drover/lib/definitions/read";
 import { describeDetails, type Workload } from "@drover/lib/definitions/workloads";
+import type { Confinement } from "@drover/lib/framework/confinement";
 import { HttpError } from "@drover/lib/http/reply";
 import { ApiError } from "@drover/lib/marathon/model/api-error";
 import { completeApp } from "@drover/lib/marathon/model/app-definition";
@@ -15,12 +18,14 @@ import { migrateNetworking } from "@drover/lib/marathon/model/app-networking";
 import { readApp } from "@drover/lib/marathon/model/app-request";
 import { appSchema } from "@drover/lib/marathon/model/app-schema";
 import { appProblems } from "@drover/lib/marathon/model/app-validation";
+import { confinementProblems } from "@drover/lib/marathon/model/confinement";
 import { absoluteId, groupIdProblems, parentOf } from "@drover/lib/marathon/model/path-id";
 import { readPod } from "@drover/lib/marathon/model/pod-request";
 import { podProblems } from "@drover/lib/marathon/model/pod-validation";
 import { appPorts, withServicePorts } from "@drover/lib/marathon/model/ports";
 import { rolesFor } from "@drover/lib/marathon/model/roles";
 import type { Root } from "@drover/lib/marathon/model/root";
+import type { Unversioned } from "@drover/lib/marathon/model/run-spec";
 import { strictValidationProblems } from "@drover/lib/marathon/model/strict-validation";
 import type { ErrorDetail } from "@drover/lib/marathon/types";
 
@@ -30,6 +35,9 @@ export interface MarathonRules {
   defaultNetworkName?: string;
   features: ReadonlySet<string>;
   groups: Root["groups"];
+  confinement?: Confinement;
+  /** The same for Chronos. */
+  jobConfinement?: Confinement;
 }
 
 /** What deploying a workload would store, in a form that can be compared. */
@@ -49,7 +57,7 @@ export function predict(workload: Workload, current: Fields | undefined, rules: 
   } catch (error) {
     if (!(error instanceof HttpError)) throw error;
     const details = error instanceof ApiError ? error.body.details : undefined;
-    const message = error.message.replace(/^.*requirement failed: /, "");
+    const message = plainMessage(error.message);
     return { errors: Array.isArray(details) ? describeDetails(workload, details) : [workload.describe([], message)] };
   }
 }
@@ -71,6 +79,10 @@ function unlessInvalid<T>(read: () => T): T | undefined {
 
 const versioned = <T>(spec: T): T & { version: string } => ({ ...spec, version: "" });
 
+/** Marathon validates only what changes. */
+const confinementOf = (before: Unversioned | undefined, after: Unversioned, rules: MarathonRules): ErrorDetail[] =>
+  isDeepStrictEqual(before, after) ? [] : confinementProblems(versioned(after), rules.confinement);
+
 const predictors: Record<Workload["kind"], Predictor> = {
   app({ id, value }, current, rules) {
     const { initial: role, allowed } = rolesFor(id, rules.groups, rules.role);
@@ -85,6 +97,7 @@ const predictors: Record<Workload["kind"], Predictor> = {
     const details = [
       ...appProblems(after, allowed.concat(before?.role ?? []), stored),
       ...strictValidationProblems(versioned(after), stored),
+      ...confinementOf(before, after, rules),
     ];
     return { before, after, details };
   },
@@ -96,6 +109,7 @@ const predictors: Record<Workload["kind"], Predictor> = {
     const details = [
       ...podProblems(after, allowed),
       ...strictValidationProblems(versioned(after), before && versioned(before)),
+      ...confinementOf(before, after, rules),
     ];
     const flat = ({ pod, healthChecks: _, ...rest }: typeof after): object => ({ ...rest, ...pod });
     return { before: before && flat(before), after: flat(after), details };
@@ -113,9 +127,9 @@ const predictors: Record<Workload["kind"], Predictor> = {
     return { before, after, details };
   },
 
-  job({ value }, current) {
+  job({ value }, current, { jobConfinement: confinement }) {
     const read = hasParents(value) ? readDependentJob : readScheduledJob;
-    const posted = read(Buffer.from(JSON.stringify(value)), jobDefaults);
+    const posted = read(Buffer.from(JSON.stringify(value)), { ...jobDefaults, confinement });
     const view = (job: Job): object => withoutState("job", listedJobView(job));
     const parsed = jobSchema(jobDefaults).safeParse(current).data;
     if (!current || !parsed) return { after: view(posted), details: [] };

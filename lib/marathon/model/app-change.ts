@@ -31,5 +31,6 @@ export function isConfigChange(spec: Unversioned, previous: RunSpec): boolean {
 
 function configOf(spec: Unversioned): unknown {
   const { version: _version, versionInfo: _info, instances: _instances, ...config } = spec as RunSpec;
-  return config;
+  // Earlier releases stored COMMAND checks without this default. Gaining it must not restart their tasks.
+  return { ...config, healthChecks: config.healthChecks.map((check) => ({ ipProtocol: "IPv4", ...check })) };
 }

@@ -156,7 +156,7 @@ function completeHealthCheck(check: HealthCheck): HealthCheck {
     ...(byHttp && !byMesos ? { ignoreHttp1xx: check.ignoreHttp1xx ?? false } : {}),
     ...(byCommand || check.port !== undefined ? {} : { portIndex: check.portIndex ?? 0 }),
     delaySeconds: check.delaySeconds ?? 15,
-    ...(byCommand ? {} : { ipProtocol: check.ipProtocol ?? "IPv4" }),
+    ipProtocol: check.ipProtocol ?? "IPv4",
   };
 }
 
@@ -175,8 +175,9 @@ export function completeUnreachable(
 ): UnreachableStrategy {
   if (given === undefined && isResident) return "disabled";
   if (given === "disabled") return given;
-  const inactiveAfterSeconds = given?.inactiveAfterSeconds ?? 0;
-  return { inactiveAfterSeconds, expungeAfterSeconds: given?.expungeAfterSeconds ?? inactiveAfterSeconds };
+  const { inactiveAfterSeconds = 0, expungeAfterSeconds = inactiveAfterSeconds } =
+    typeof given === "object" ? given : {};
+  return { inactiveAfterSeconds, expungeAfterSeconds };
 }
 
 /** Copies the listed fields that are defined. */

@@ -150,7 +150,7 @@ const resourceLimit = z.union([z.literal("unlimited"), z.number().min(0)]);
 export const resourceLimits = z.object({ cpus: resourceLimit.optional(), mem: resourceLimit.optional() });
 
 export const unreachableStrategy = z.union([
-  caseInsensitiveEnum(["disabled"]),
+  caseInsensitiveEnum(["disabled", "enabled"]),
   z.object({ inactiveAfterSeconds: seconds.optional(), expungeAfterSeconds: seconds.optional() }),
 ]);
 

@@ -2,6 +2,9 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { appOf } from "../test/sample-app";
 import { withVersion } from "./app-change";
+import { completeApp } from "./app-definition";
+import { migrateNetworking } from "./app-networking";
+import { appSchema } from "./app-schema";
 import { dependenciesOf, dependencyLevels } from "./dependencies";
 import { parseLabelSelector } from "./label-selector";
 import {
@@ -145,4 +148,11 @@ describe("groups", () => {
     expect([...rest.groups.keys()]).toEqual(["/"]);
     expect([...withoutGroup(root, "/").groups.keys()]).toEqual(["/"]);
   });
+});
+
+test("does not restart an app whose COMMAND check was stored without ipProtocol", () => {
+  const healthChecks = [{ protocol: "COMMAND", command: { value: "true" } }];
+  const app = completeApp("/a", migrateNetworking(appSchema.parse({ cmd: "a", healthChecks })), { role: "*" });
+  const stored = { ...app, version: "1", healthChecks: app.healthChecks.map(({ ipProtocol: _, ...check }) => check) };
+  expect(withVersion(app, stored, "2")).toBe(stored);
 });

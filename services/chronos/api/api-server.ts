@@ -87,6 +87,7 @@ function leaderRouter({ settings, address, leadership, log }: ApiOptions): Route
     secretsKey: settings.secrets_key,
     historyLimit: settings.job_history_limit,
   };
+  const { confine_tasks, unconfined, volume_users } = settings;
   router
     .on("GET", "/ping", () => text("pong\n"))
     .on("GET", "/metrics", () => json(metrics(leadership.leader)))
@@ -96,6 +97,7 @@ function leaderRouter({ settings, address, leadership, log }: ApiOptions): Route
       metricsHandler(() => prometheusMetrics(leadership.leader)),
     )
     .on("GET", "/", () => ({ status: 200, headers: { "Content-Type": "text/html; charset=utf-8" }, body: uiPage }))
+    .on("GET", "/config", () => json({ confine_tasks, unconfined, volume_users }))
     .on("GET", "/leader", () => json({ leader: address }));
   for (const base of ["/v1/scheduler", "/scheduler"]) {
     const isLegacy = base === "/scheduler";

@@ -1,5 +1,7 @@
-import { DefinitionError, type Path } from "@drover/lib/definitions/problem";
+import { linterFor } from "@drover/lib/definitions/lint/lint";
+import { DefinitionError, type Note, type Problem } from "@drover/lib/definitions/problem";
 import { readDefinitions } from "@drover/lib/definitions/read";
+import { notesOfDetails, workloadsIn } from "@drover/lib/definitions/workloads";
 import type { EditorKind, ReadResult } from "../definition";
 import { checkApp } from "./app-check";
 
@@ -11,14 +13,6 @@ const isTooLarge = (text: string) => text.length > maxLength || text.split(/[\n,
 
 const rejected = (message: string): ReadResult => ({ errors: [{ message }], warnings: [] });
 
-/** Parses a path in Marathon's errors, such as `/container/portMappings(0)/name`. */
-function parsePath(path: string): Path {
-  return path
-    .split(/[/()]/)
-    .filter(Boolean)
-    .map((part) => (/^\d+$/.test(part) ? Number(part) : part));
-}
-
 /** Reads one app or job from the editor's text, as `drover deploy` reads a file. */
 export function readDefinition(kind: EditorKind, text: string): ReadResult {
   if (isTooLarge(text)) {
@@ -26,14 +20,17 @@ export function readDefinition(kind: EditorKind, text: string): ReadResult {
     return rejected(`the editor is limited to ${limits}. Use drover deploy for larger definitions`);
   }
   try {
-    const { definitions, warnings } = readDefinitions("definition", text);
+    const file = readDefinitions("definition", text);
+    const { definitions } = file;
     const [first] = definitions;
     if (definitions.length > 1 || first?.kind !== kind) {
       const found = definitions.length > 1 ? `${definitions.length} definitions` : `one ${first?.kind}`;
       return rejected(`expected one ${kind}, but found ${found}. Use drover deploy instead`);
     }
-    const details = kind === "app" ? checkApp(first.value) : [];
-    const errors = details.map(({ path, errors }) => first.problemAt(parsePath(path), errors.join(", ")));
+    const located = ({ path, message }: Note): Problem => first.problemAt(path, message);
+    const errors = notesOfDetails(kind === "app" ? checkApp(first.value) : []).map(located);
+    const workloads = workloadsIn(file);
+    const warnings = [...file.warnings, ...workloads.flatMap(linterFor(workloads)).map(located)];
     return { ...(errors.length === 0 && { definition: first.value }), errors, warnings };
   } catch (error) {
     if (error instanceof DefinitionError) return { errors: error.problems, warnings: [] };

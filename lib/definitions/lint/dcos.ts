@@ -1,11 +1,6 @@
-import { mesosName } from "../marathon/model/path-id";
-import { type Fields, isFields, type Path } from "./problem";
-import type { Workload } from "./workloads";
-
-export interface Note {
-  path: Path;
-  message: string;
-}
+import { mesosName } from "../../marathon/model/path-id";
+import { type Fields, isFields, type Note, type Path } from "../problem";
+import type { Workload } from "../workloads";
 
 interface Text {
   path: Path;
