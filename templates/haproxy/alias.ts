@@ -1,11 +1,6 @@
 import { basicHeader, type Credentials } from "@drover/lib/credentials";
-import { host, name, port, urlPath } from "./syntax";
-
-export interface Server {
-  name: string;
-  address: string;
-  port: number;
-}
+import { type Server, serversWithFallback } from "./servers";
+import { host, name, urlPath } from "./syntax";
 
 /** A health check path that returns 200 while the server is usable. */
 export type CheckPath = `/${string}`;
@@ -61,15 +56,12 @@ export function aliasBackend(alias: Alias, domain: string): string {
     `backend ${aliasBackendName(alias)}`,
     ...(login ? [`http-request set-header ${login}`] : []),
     ...(alias.check === ELECTED_MASTER ? FORMER_MASTER_PATHS : []),
-    ...(alias.prefersFirst ? ["balance first"] : []),
+    ...(alias.prefersFirst ? ["balance first"] : ["option allbackups"]),
     "option httpchk",
     `http-check send meth GET uri ${urlPath(alias.check, "check path")} ver HTTP/1.1 hdr Host ${aliasHosts(alias, domain)[0]}${login ? ` hdr ${login}` : ""}`,
     "http-check expect status 200",
     `default-server check inter ${alias.check === ELECTED_MASTER ? "800ms" : "2s"} downinter 800ms fall 1 rise 1 observe layer4 error-limit 1 on-error mark-down`,
-    ...alias.servers.map(
-      (server) =>
-        `server ${name(server.name, "server name")} ${host(server.address, "server address")}:${port(server.port, "server port")}`,
-    ),
+    ...serversWithFallback(alias.servers),
   ];
   return `\n${lines.join("\n  ")}\n`;
 }

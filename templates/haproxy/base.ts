@@ -84,7 +84,10 @@ export const ROUTE_VARIABLES = `  http-request set-var(txn.host) req.hdr(host),f
   http-request deny deny_status 400 if { var(txn.host) -m sub / }
 `;
 
+/** The body of the proxy's own 404. */
+export const NO_SUCH_HOST = "No service has this host name.";
+
 export const UNKNOWN_HOST = `
 backend unknown_host
-  http-request return status 404 content-type text/plain string "No service has this host name.\\n"
+  http-request return status 404 content-type text/plain string "${NO_SUCH_HOST}\\n"
 `;

@@ -34,13 +34,18 @@ const fetched = { "sec-fetch-mode": "cors", "sec-fetch-dest": "empty", "sec-fetc
 
 /** The index of the elected mock master. */
 let elected = 1;
+/** While it is pending, no mock responds. */
+let stall: Promise<unknown> | undefined;
+let pings = 0;
 let proxy: string;
 let ports: { http: number; https: number };
 let dir: string;
 const servers: Server[] = [];
 
 async function serve(host: string, result: (path: string, headers: IncomingHttpHeaders) => [number, string]) {
-  const server = createServer((request, response) => {
+  const server = createServer(async (request, response) => {
+    if (request.url === PING) pings++;
+    await stall;
     const [status, body] = result(request.url ?? "", request.headers);
     response.writeHead(status).end(body);
   });
@@ -336,6 +341,27 @@ it("requires the password for a protected app, however its host is spelled", asy
 
 it("returns 404 for an unknown host", async () => {
   expect((await get("nothing", "/")).status).toBe(404);
+});
+
+it("holds requests instead of returning 503 while all of a service's servers stall", async () => {
+  const timeouts = async () => (await docker("logs", proxy)).match(/alias_(marathon\/a|mesos\/m1) is DOWN.*timeout/g);
+  // A fallback is lenient only after its first check, which has run once Marathon has had three rounds.
+  await waitFor("a check of every server", async () => pings >= 6);
+  let resume = () => {};
+  stall = new Promise<void>((resolve) => {
+    resume = resolve;
+  });
+  try {
+    await waitFor("both servers to fail a check", async () => new Set(await timeouts()).size >= 2);
+    const responses = ["marathon", "mesos"].map((name) => get(name, "/", { headers: { authorization: PASSWORD } }));
+    // A 503 would have been sent by the time that the proxy has responded to a later request.
+    await get("shop", "/", { tls: false });
+    await get("any", "/_drover/health");
+    resume();
+    expect((await Promise.all(responses)).map(({ body }) => body)).toEqual(["marathon", "master 1 / no password"]);
+  } finally {
+    resume();
+  }
 });
 
 it("reports unhealthy but keeps serving while no master is elected, then finds the new leader", async () => {

@@ -1,7 +1,7 @@
-import type { Server } from "./alias";
 import { timeoutLines } from "./base";
+import { type Server, serversWithFallback } from "./servers";
 import { loadBalancerPolicy, loadBalancerTimeouts, maxConnections } from "./settings";
-import { host, name, port } from "./syntax";
+import { port } from "./syntax";
 
 export interface LoadBalancerOptions {
   /** The load balancer's own ports. */
@@ -29,14 +29,11 @@ export function renderLoadBalancer(options: LoadBalancerOptions): string {
   const pass = (section: string, listenPort: number, serverPort: number) => `
 listen ${section}
   bind :${port(listenPort, `${section} port`)}
+  option allbackups
   option httpchk GET ${probePath}
   default-server check port ${checkPort} inter ${probeSeconds.local}s fastinter 500ms fall ${failures} rise ${rise} observe layer4 error-limit 1 on-error mark-down tcp-ut 30s
-${options.servers
-  .map(
-    (server) =>
-      `  server ${name(server.name, "server name")} ${host(server.address, "server address")}:${port(serverPort, `server ${section} port`)}\n`,
-  )
-  .join("")}`;
+  ${serversWithFallback(options.servers.map((server) => ({ ...server, port: port(serverPort, `server ${section} port`) }))).join("\n  ")}
+`;
 
   return `global
   user haproxy
