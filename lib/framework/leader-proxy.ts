@@ -87,6 +87,8 @@ export class LeaderProxy {
     });
     upstream.on("response", (reply) => {
       response.writeHead(reply.statusCode ?? 502, endToEnd(reply.headers));
+      // The first event may be a long time coming.
+      if (reply.headers["content-type"] === "text/event-stream") response.flushHeaders();
       reply.on("error", () => response.destroy());
       reply.pipe(response);
     });
