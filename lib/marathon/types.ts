@@ -38,6 +38,8 @@ export interface Task {
   ipAddresses: IpAddress[];
   /** Empty before the first result. Marathon before 1.11 omits it then. */
   healthCheckResults?: HealthCheckResult[];
+  /** Whether it has passed its readiness check; absent without one. Drover only. */
+  ready?: boolean;
   localVolumes: LocalVolume[];
   region?: string;
   zone?: string;

@@ -2,7 +2,7 @@ import type { App, AppDefinition, PortDefinition } from "@drover/lib/marathon/ty
 import type { Leader } from "../leader/leader";
 import { taskCounts } from "./task-counts";
 import { taskStats } from "./task-stats";
-import { taskViews } from "./task-view";
+import { readinessResults, taskViews } from "./task-view";
 
 export interface AppEmbeds {
   counts: boolean;
@@ -49,7 +49,7 @@ export function appView(leader: Leader, app: AppDefinition, embeds: AppEmbeds): 
     ...(embeds.tasks ? { tasks: taskViews(leader, app.id) } : {}),
     ...(embeds.lastTaskFailure && failure ? { lastTaskFailure: failure } : {}),
     ...(embeds.failureHistory && failureHistory ? { failureHistory } : {}),
-    ...(embeds.readiness ? { readinessCheckResults: leader.readiness.resultsOf(app.id) } : {}),
+    ...(embeds.readiness ? { readinessCheckResults: readinessResults(leader, app.id) } : {}),
     ...(embeds.taskStats ? { taskStats: taskStats(leader, app) } : {}),
   };
 }

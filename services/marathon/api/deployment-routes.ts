@@ -2,14 +2,15 @@ import { empty, json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
 import type { Leader } from "../leader/leader";
 import { deploymentReply, queryFlag } from "./replies";
+import { readinessResults } from "./task-view";
 
 /** `/v2/deployments`. */
 export function addDeploymentRoutes(router: Router, leaderOf: () => Leader): void {
   router
     .on("GET", "/v2/deployments", () => {
-      const { state, readiness } = leaderOf();
-      const readinessOf = (appId: string) => readiness.resultsOf(appId);
-      return json([...state.deployments.values()].map((deployment) => deployment.describe(readinessOf)));
+      const leader = leaderOf();
+      const readinessOf = (appId: string) => readinessResults(leader, appId);
+      return json([...leader.state.deployments.values()].map((deployment) => deployment.describe(readinessOf)));
     })
     .on("DELETE", "/v2/deployments/:id", async ({ params, query }) => {
       const { deployments } = leaderOf();

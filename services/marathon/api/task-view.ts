@@ -1,7 +1,7 @@
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { appPorts } from "@drover/lib/marathon/model/ports";
 import { isPod } from "@drover/lib/marathon/model/run-spec";
-import type { HealthCheckResult, Task } from "@drover/lib/marathon/types";
+import type { HealthCheckResult, ReadinessCheckResult, Task } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
 
 export function taskView(leader: Leader, instance: Instance): Task {
@@ -9,6 +9,7 @@ export function taskView(leader: Leader, instance: Instance): Task {
   const results = leader.health
     .results(instance.id)
     .map((health): HealthCheckResult => ({ ...health, instanceId: instance.id, taskId: instance.taskId }));
+  const ready = leader.readiness.isReady(instance, leader.definitions.of(instance));
   return {
     id: instance.taskId,
     appId: instance.appId,
@@ -22,11 +23,16 @@ export function taskView(leader: Leader, instance: Instance): Task {
     version: instance.version,
     ipAddresses: instance.ipAddresses,
     healthCheckResults: results,
+    ...(ready === undefined ? {} : { ready }),
     localVolumes: (instance.volumes ?? []).map((volume) => ({ runSpecId: instance.appId, ...volume })),
     ...(instance.region ? { region: instance.region } : {}),
     ...(instance.zone ? { zone: instance.zone } : {}),
     role: instance.role,
   };
+}
+
+export function readinessResults({ readiness, instances, state }: Leader, appId: string): ReadinessCheckResult[] {
+  return readiness.resultsOf(instances.ofApp(appId), state.deploymentsOf(appId)[0]?.version);
 }
 
 /** The tasks of an app, oldest first. */

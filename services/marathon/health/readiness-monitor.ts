@@ -14,41 +14,50 @@ interface Watched {
   timer?: NodeJS.Timeout;
 }
 
-/** Runs the readiness checks of new tasks while a deployment waits for them. */
+/**
+ * Runs each task's readiness check until it passes once. Upstream does that only during deployments, but the proxies
+ * also need it for a task that replaces a failed or drained one. A new leader checks all tasks again.
+ */
 export class ReadinessMonitor {
   private readonly watched = new Map<string, Watched>();
 
-  constructor(private readonly onReady: () => void) {}
+  constructor(private readonly onReady: (instance: Instance) => void) {}
 
-  /** Whether the task is ready or has no check. The first call for a running task starts its check. */
-  isReady(instance: Instance, app: RunSpec): boolean {
+  /** Starts the check of a task once it is running. */
+  update(instance: Instance, app: RunSpec): void {
     const check = app.readinessChecks[0];
-    if (check === undefined || isPod(app)) return true;
+    if (check === undefined || isPod(app)) return;
     const known = this.watched.get(instance.id);
-    if (known === undefined && instance.state === "TASK_RUNNING") {
+    if (known) known.instance = instance;
+    else if (instance.state === "TASK_RUNNING") {
       const result = { name: check.name, taskId: instance.taskId, ready: false };
       const watched = { instance, app, check, result };
       this.watched.set(instance.id, watched);
       this.schedule(watched, 0);
     }
-    if (known) known.instance = instance;
-    return known?.result.ready ?? false;
   }
 
-  resultsOf(appId: string): ReadinessCheckResult[] {
-    return [...this.watched.values()].filter(({ app }) => app.id === appId).map(({ result }) => result);
+  /** Whether the task has passed its check. Undefined if its definition has none. */
+  isReady(instance: Instance, app: RunSpec | undefined): boolean | undefined {
+    if (app === undefined || app.readinessChecks.length === 0) return undefined;
+    return this.watched.get(instance.id)?.result.ready ?? false;
+  }
+
+  /**
+   * The results of the tasks that are not ready, and of those that a running deployment has started.
+   * @param deployingSince the version of that deployment
+   */
+  resultsOf(instances: readonly Instance[], deployingSince: string | undefined): ReadinessCheckResult[] {
+    return instances.flatMap(({ id, stagedAt }) => {
+      const result = this.watched.get(id)?.result;
+      const isNew = deployingSince !== undefined && stagedAt >= deployingSince;
+      return result && (isNew || !result.ready) ? [result] : [];
+    });
   }
 
   forget(instanceId: string): void {
     clearTimeout(this.watched.get(instanceId)?.timer);
     this.watched.delete(instanceId);
-  }
-
-  /** Stops the app's checks once its deployment has finished. */
-  forgetApp(appId: string): void {
-    for (const { instance } of [...this.watched.values()]) {
-      if (instance.appId === appId) this.forget(instance.id);
-    }
   }
 
   close(): void {
@@ -60,7 +69,7 @@ export class ReadinessMonitor {
       const result = await runCheck(watched);
       if (this.watched.get(watched.instance.id) !== watched) return;
       watched.result = result;
-      if (result.ready) this.onReady();
+      if (result.ready) this.onReady(watched.instance);
       else this.schedule(watched, timerMs(watched.check.intervalSeconds));
     }, delayMs);
   }

@@ -102,9 +102,9 @@ export class AppController {
   private runAction(deployment: RunningDeployment, { kind, id }: Action): boolean {
     const app = this.context.state.root.specs.get(id);
     if (kind === "Start") return true;
-    if (kind === "Stop" || app === undefined) return this.apply(id, planStop(this.views(id, beginningOfTime)));
+    if (kind === "Stop" || app === undefined) return this.apply(id, planStop(this.views(id)));
     const { version } = deployment;
-    const tasks = this.views(id, version);
+    const tasks = this.views(id);
     const serving = new Set(tasks.filter(({ isServing }) => isServing).map(({ instance }) => instance.id));
     const ran = deployment.countFailed(id, serving);
     const target = deployable(app);
@@ -115,7 +115,7 @@ export class AppController {
   /** Outside deployments, keeps an app at its instance count and stops the tasks of a removed app. */
   private maintain(id: string): void {
     const app = this.context.state.root.specs.get(id);
-    const tasks = this.views(id, beginningOfTime);
+    const tasks = this.views(id);
     this.apply(id, app ? this.steadyStateChanges(app, tasks) : planStop(tasks));
   }
 
@@ -148,32 +148,29 @@ export class AppController {
       this.context.watch(this.context.tracker.removeReserved(instance));
   }
 
-  /** @param readySince only tasks staged since this time must pass the readiness check */
-  private views(id: string, readySince: string): TaskView[] {
+  private views(id: string): TaskView[] {
     const app = this.context.state.root.specs.get(id);
     const instances = this.context.instances.ofApp(id).filter(({ state }) => state !== "RESERVED");
     return instances.map((instance) => ({
       instance,
       isUpToDate: app !== undefined && instance.configVersion === configVersion(app),
-      isServing: this.isServing(instance, readySince),
+      isServing: this.isServing(instance),
       isCounted: instance.goal === "run" && !isInactive(instance, app?.unreachableStrategy, Date.now()),
     }));
   }
 
-  private isServing(instance: Instance, readySince: string): boolean {
+  private isServing(instance: Instance): boolean {
     const { definitions, health, readiness } = this.context;
     const app = definitions.of(instance);
     if (app === undefined || instance.goal !== "run") return false;
-    const mustBeReady = readySince !== beginningOfTime && instance.stagedAt >= readySince;
-    const isReady = !mustBeReady || readiness.isReady(instance, app);
+    const isReady = readiness.isReady(instance, app) !== false;
     const isHealthy = app.healthChecks.length === 0 || health.isHealthy(instance.id) === true;
     return instance.state === "TASK_RUNNING" && isHealthy && isReady;
   }
 
   private finish(deployment: RunningDeployment): void {
-    const { state, events, readiness, deployments, watch } = this.context;
+    const { state, events, deployments, watch } = this.context;
     state.deployments.delete(deployment.id);
-    for (const { id } of deployment.changes) readiness.forgetApp(id);
     const removed = deployment.changes.filter(({ id }) => !state.root.specs.has(id)).map(({ id }) => id);
     for (const id of removed) this.forget(id);
     for (const { id } of deployment.changes) this.prune(id);

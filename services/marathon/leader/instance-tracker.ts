@@ -294,7 +294,9 @@ export class InstanceTracker {
 
   private watchHealth(instance: Instance): void {
     const app = this.context.definitions.of(instance);
-    if (app) this.context.health.update(instance, app);
+    if (app === undefined) return;
+    this.context.health.update(instance, app);
+    this.context.readiness.update(instance, app);
   }
 
   private publishStatus(instance: Instance, status: TaskStatus): void {

@@ -54,7 +54,10 @@ export class Leader implements LeaderContext {
   readonly volumeLocks: VolumeLocks = new VolumeLocks(this);
   readonly moves: VolumeMoves = new VolumeMoves(this);
   readonly health: HealthMonitor = new HealthMonitor(new HealthReactions(this));
-  readonly readiness = new ReadinessMonitor(() => this.controller.advanceSoon());
+  readonly readiness = new ReadinessMonitor(({ appId, taskId, id }) => {
+    this.events.publish("readiness_changed_event", { appId, taskId, instanceId: id, ready: true });
+    this.controller.advanceSoon();
+  });
   readonly killer: KillService;
   readonly tracker: InstanceTracker = new InstanceTracker(this);
   readonly controller: AppController = new AppController(this);
