@@ -1,4 +1,4 @@
-import { marathonPort } from "@drover/lib/ports";
+import { edgePort, marathonPort } from "@drover/lib/ports";
 import type { PlannedCore } from "../../stacks/environment";
 import { volumeUsersFlag } from "../confinement";
 import type { CoreContext, ServiceSpec } from "./core-service";
@@ -28,6 +28,10 @@ export function marathon(
       MARATHON_HTTP_ADDRESS: machine.address,
       MARATHON_HTTP_PORT: String(marathonPort),
       MARATHON_WEBUI_URL: publicUrl(environment, "marathon"),
+      // Its own machine's first: another one may be down.
+      MARATHON_EDGE_URLS: [machine, ...core.filter(({ id }) => id !== machine.id)]
+        .map(({ address }) => `http://${address}:${edgePort}`)
+        .join(","),
       MARATHON_MESOS_USER: "root",
       MARATHON_ENABLE_FEATURES: `task_killing,external_volumes${key ? ",secrets" : ""}`,
       ...(key && { MARATHON_SECRETS_KEY: secretsKeySetting }),

@@ -1,9 +1,11 @@
 import { edgePort, marathonPort } from "@drover/lib/ports";
 import type { Environment, PlannedCore } from "../../stacks/environment";
+import { aliasHosts } from "../../templates/haproxy/alias";
 import { auditScript } from "../../templates/haproxy/audit";
 import type { CoreContext, ServiceFile, ServiceSpec } from "../core/core-service";
 import { httpHealth } from "../core/health";
 import { dataFolder } from "../core/ports";
+import { aliases } from "./aliases";
 
 /** The paths that HAProxy and the route controller share, the same in both containers. */
 export const proxyPaths = { socketDir: "/run/haproxy", routesDir: "/var/lib/drover/routes" };
@@ -68,6 +70,9 @@ export function edge(
     cpus: 0.5,
     env: {
       ...edgeEnv(machine.address, "front", environment),
+      EDGE_CLUSTER_HOSTS: aliases(environment)
+        .flatMap((alias) => aliasHosts(alias, environment.domain))
+        .join(","),
       EDGE_CERTIFICATES: `file://${certificates.path}`,
       ...env,
     },

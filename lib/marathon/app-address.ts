@@ -22,13 +22,19 @@ function isPublic({ labels }: App): boolean {
   return groups.includes("*") || groups.includes("external");
 }
 
-/** An app's public URL, or its service port if it is internal or not HTTP. Undefined if it has no port. */
+/** How a service port is printed. */
+export const portAddress = (port: number): string => `port ${port} of every slave`;
+
+/**
+ * The address that an app's definition asks for; undefined if it has no port. It may not be served: use `readRoutes`,
+ * which falls back to this only for a cluster that does not report its routes.
+ */
 export function appAddress(app: App, publicUrl: string): string | undefined {
   const ports = servicePorts(app);
   const index = ports.findIndex(({ protocol }) => protocol !== "udp");
   const port = ports[index];
   if (!port) return undefined;
-  if (!isPublic(app) || isPlainTcp(app, index)) return `port ${port.servicePort} of every slave`;
+  if (!isPublic(app) || isPlainTcp(app, index)) return portAddress(port.servicePort);
   const url = new URL(publicUrl);
   url.hostname = appHostName(app.id, url.hostname);
   return url.origin;

@@ -1,4 +1,4 @@
-import { appAddress, furtherAddresses, servicePorts } from "./app-address";
+import { appAddress, furtherAddresses, portAddress, servicePorts } from "./app-address";
 import type { MarathonClient } from "./client";
 import type { RouteProblem } from "./route-problem";
 import type { App } from "./types";
@@ -11,8 +11,10 @@ export interface ServedRoutes {
   hosts: string[];
   /** Service ports. */
   ports: number[];
-  /** The ids of the tasks that may receive requests. */
-  tasks: string[];
+  /** The service port at which clients connect, if the workload is internal or does not speak HTTP. */
+  mainPort?: number;
+  /** How many tasks may receive requests. */
+  tasks: number;
   problems: RouteProblem[];
 }
 
@@ -24,7 +26,7 @@ export interface RouteReport {
 
 /** Where an app or a pod is served, and what is wrong with its routes. */
 export interface WorkloadRoutes {
-  /** The address to print: the first URL, or else `port <n> of every slave`. */
+  /** The address to print: a URL, or `port <n> of every slave`. */
   address?: string;
   urls: string[];
   ports: number[];
@@ -33,8 +35,8 @@ export interface WorkloadRoutes {
   warnings: string[];
   /** Why the routes are not known yet. The other fields may then describe an earlier version. */
   pending?: string;
-  /** The ids of the tasks that may receive requests. Undefined if the route controller did not report them. */
-  tasks?: string[];
+  /** How many tasks may receive requests. Undefined if the route controller did not report it. */
+  tasks?: number;
 }
 
 /** An app, or a pod's definition. */
@@ -59,24 +61,29 @@ export async function readRoutes(marathon: Pick<MarathonClient, "tryGet">, publi
 
 /** @param report undefined for a cluster that is too old to report its routes */
 export function routesOf(report: RouteReport | undefined, publicUrl?: string): Routes {
-  if (!report) return (workload) => ("instances" in workload && publicUrl ? expectedRoutes(workload, publicUrl) : none);
+  if (!report) return (workload) => (isApp(workload) && publicUrl ? expectedRoutes(workload, publicUrl) : none);
   const port = publicUrl && new URL(publicUrl).port;
   const urlOf = (host: string) => `https://${host.replace(/\/|$/, `${port ? `:${port}` : ""}$&`)}`;
   return ({ id, version = "" }) => {
     const served = report.workloads[id];
     const pending = "the route controller has not read this version yet";
     if (!served) return { ...none, pending };
-    const { hosts, ports, tasks, problems } = served;
+    const { hosts, ports, mainPort, tasks, problems } = served;
     const urls = publicUrl ? hosts.map(urlOf) : [];
     const messages = (isServed: boolean) => [
       ...new Set(problems.filter((problem) => problem.isServed === isServed).map(({ message }) => message)),
     ];
     return {
-      address: hosts.length === 0 && ports.length > 0 ? `port ${ports[0]} of every slave` : urls[0],
+      address: mainPort === undefined ? urls[0] : portAddress(mainPort),
       ...{ urls, ports, tasks, errors: messages(false), warnings: messages(true) },
       ...(served.version < version && { pending }),
     };
   };
+}
+
+/** A pod may come in the shape of an app. */
+function isApp(workload: Routable): workload is App {
+  return "instances" in workload && !("pod" in workload && workload.pod);
 }
 
 /** The routes that an app's definition asks for. */

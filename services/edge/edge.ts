@@ -5,7 +5,10 @@ import type { Haproxy } from "./haproxy/haproxy";
 import type { OldWorkers } from "./haproxy/old-workers";
 import type { RouteCache } from "./haproxy/route-cache";
 import { appsOf, MarathonApps } from "./marathon-apps";
-import { routeTable } from "./routes/route-table";
+import { isPublic } from "./routes/app-routes";
+import type { ReadApp } from "./routes/read-app";
+import { insideTable, routeReport } from "./routes/report";
+import { type RouteTable, routeTable } from "./routes/route-table";
 import type { Problem } from "./routes/types";
 import type { Settings } from "./settings";
 import type { Status } from "./status";
@@ -13,7 +16,8 @@ import type { Status } from "./status";
 /** Events that can change an app's routes. */
 const EVENT_TYPES = [
   ...["status_update_event", "health_status_changed_event", "api_post_event", "app_terminated_event"],
-  ...["deployment_success", "deployment_failed", "group_change_success"],
+  ...["deployment_success", "deployment_failed", "group_change_success", "readiness_changed_event"],
+  ...["pod_created_event", "pod_updated_event", "pod_deleted_event"],
 ];
 /** Marathon sends a blank line every 10 s. */
 const IDLE_TIMEOUT_MS = 25_000;
@@ -49,8 +53,7 @@ export class Edge {
       new MarathonClient({ urls: settings.marathonUrls, credentials: settings.marathonCredentials }),
       {
         domain,
-        serves: (groups) =>
-          role === "slave" || groups.length === 0 || groups.includes("external") || groups.includes("*"),
+        serves: (groups) => role === "slave" || isPublic(groups),
       },
       servedAtStart,
     );
@@ -121,19 +124,30 @@ export class Edge {
   }
 
   private async synchronise(changed?: ReadonlySet<string>): Promise<void> {
-    const read = async () => routeTable(await this.apps.read(changed), this.settings.servicePorts);
-    await this.cache.requireRunningProxy(() => this.proxy.saveForStart(async () => (await read()).apps));
-    const table = await read();
+    const { role, servicePorts, clusterHosts } = this.settings;
+    const tableOf = (read: readonly ReadApp[]) =>
+      routeTable(read, servicePorts, role === "front" ? clusterHosts : undefined);
+    await this.cache.requireRunningProxy(() =>
+      this.proxy.saveForStart(async () => tableOf(await this.apps.read(changed)).apps),
+    );
+    const read = await this.apps.read(changed);
+    const table = tableOf(read);
     this.hosts = table.apps.flatMap((app) => app.hosts.map(({ host }) => host));
-    const { by, problems } = await this.proxy.apply(table.apps);
+    const { by, apps, problems } = await this.proxy.apply(table.apps);
     // Only a reload adds an old worker. Full reads keep the metrics and the workers' activity current.
     if (by === "reload" || changed === undefined) await this.oldWorkers.check();
     const all = [...table.problems, ...problems];
     this.report(all);
+    if (role === "front") await this.publishRoutes(read, { apps, problems: all });
     const backends = table.apps.flatMap((app) => app.backends);
     const servers = backends.reduce((sum, backend) => sum + backend.servers.length, 0);
     this.status.synced(by, table.apps.length, servers, all);
     if (by !== "nothing") this.log.info({ by, apps: table.apps.length, servers }, "proxy synced");
+  }
+
+  private async publishRoutes(read: readonly ReadApp[], applied: RouteTable): Promise<void> {
+    const inside = await insideTable(read, this.settings.servicePorts, (apps) => this.proxy.screen(apps));
+    this.status.serves(() => routeReport(read, applied, inside));
   }
 
   /** Logs each problem once, until it is resolved. */

@@ -1,8 +1,11 @@
-import type { MarathonClient } from "@drover/lib/marathon/client";
+import { type MarathonClient, resourcePath } from "@drover/lib/marathon/client";
+import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { App, MarathonEvent } from "@drover/lib/marathon/types";
 import { HostAddresses } from "./host-addresses";
 import type { AppRoutesOptions } from "./routes/app-routes";
+import { podWorkload } from "./routes/pod-workload";
 import { type ReadApp, readApp } from "./routes/read-app";
+import type { Workload } from "./routes/types";
 
 /** Above this many changed apps, one request for all apps is cheaper. */
 const maxSingleReads = 20;
@@ -19,34 +22,41 @@ export class MarathonApps {
     private readonly servedAtStart: ReadonlySet<string>,
   ) {}
 
-  /** Rereads apps. @param changed the ids that may have changed; undefined means all */
-  async read(changed?: ReadonlySet<string>): Promise<Iterable<ReadApp>> {
+  /** Rereads apps and pods. @param changed the ids that may have changed; undefined means all */
+  async read(changed?: ReadonlySet<string>): Promise<ReadApp[]> {
     if (changed === undefined || changed.size > maxSingleReads) {
-      const apps = await this.marathon.apps(["apps.tasks"]);
-      await this.findHosts(apps);
-      this.apps = new Map(apps.map((app) => [app.id, this.readOne(app)]));
-      return this.apps.values();
+      const [apps, pods = []] = await Promise.all([
+        this.marathon.apps(["apps.tasks"]),
+        this.marathon.tryGet<PodStatus[]>("/v2/pods/::status"),
+      ]);
+      const all = [...apps, ...pods.map(podWorkload)];
+      await this.findHosts(all);
+      this.apps = new Map(all.map((app) => [app.id, this.readOne(app)]));
+      return [...this.apps.values()];
     }
     for (const id of changed) {
-      const app = await this.marathon.tryFindApp(id, ["apps.tasks"]);
+      const app = (await this.marathon.tryFindApp(id, ["apps.tasks"])) ?? (await this.findPod(id));
       if (app === undefined) this.apps.delete(id);
       else {
         await this.findHosts([app]);
         this.apps.set(id, this.readOne(app));
       }
     }
-    return this.apps.values();
+    return [...this.apps.values()];
   }
 
-  private findHosts(apps: readonly App[]): Promise<void> {
+  private async findPod(id: string): Promise<Workload | undefined> {
+    const status = await this.marathon.tryGet<PodStatus>(`${resourcePath("pods", id)}::status`);
+    return status && podWorkload(status);
+  }
+
+  private findHosts(apps: readonly Workload[]): Promise<void> {
     return this.hosts.refresh(apps.flatMap((app) => (app.tasks ?? []).map((task) => task.host)));
   }
 
-  private readOne(app: App): ReadApp {
-    const backends = this.apps.get(app.id)?.routes?.backends;
-    const usable = backends
-      ? new Set(backends.flatMap(({ servers }) => servers.map(({ name }) => name)))
-      : this.servedAtStart;
+  private readOne(app: Workload): ReadApp {
+    const known = this.apps.get(app.id);
+    const usable = known ? new Set(known.tasks) : this.servedAtStart;
     return readApp(app, {
       ...this.options,
       addressOf: (host) => this.hosts.addressOf(host),
@@ -55,12 +65,12 @@ export class MarathonApps {
   }
 }
 
-/** The ids of the apps that an event affects; undefined if it could affect any. */
+/** The ids of the apps and pods that an event affects; undefined if it could affect any. */
 export function appsOf(event: MarathonEvent): string[] | undefined {
   const { appId, appDefinition, plan } = event;
   if (typeof appId === "string") return [appId];
   const posted = (appDefinition as Partial<App> | undefined)?.id;
   if (posted !== undefined) return [posted];
-  const steps = (plan as { steps?: { actions?: { app?: string }[] }[] } | undefined)?.steps;
-  return steps?.flatMap(({ actions = [] }) => actions.flatMap(({ app }) => app ?? []));
+  const steps = (plan as { steps?: { actions?: { app?: string; pod?: string }[] }[] } | undefined)?.steps;
+  return steps?.flatMap(({ actions = [] }) => actions.flatMap(({ app, pod }) => app ?? pod ?? []));
 }

@@ -27,6 +27,8 @@ export interface Settings {
   /** The credentials that the status endpoints accept. Default: no authentication. */
   httpCredentials?: Credentials[];
   domain: string;
+  /** The host names of the cluster's own services, which no app can take. Ingress proxies only. */
+  clusterHosts: string[];
   routesDir: string;
   haproxyConfig: string;
   masterSocket: string;
@@ -47,6 +49,7 @@ const FLAGS = {
   marathon_credentials: optionalFlag(parseCredentials),
   http_credentials: optionalFlag(parseCredentials),
   domain: requiredFlag(parseHostName),
+  cluster_hosts: optionalFlag((text) => text.split(",").map(parseHostName)),
   routes_dir: textFlag("/var/lib/drover/routes"),
   haproxy_config: textFlag("/usr/local/etc/haproxy/haproxy.cfg"),
   master_socket: textFlag("/run/haproxy/master.sock"),
@@ -66,6 +69,7 @@ export function readSettings(environment: Record<string, string | undefined>): S
     marathonCredentials: values.marathon_credentials?.[0],
     httpCredentials: values.http_credentials,
     domain: values.domain,
+    clusterHosts: values.cluster_hosts ?? [],
     routesDir: values.routes_dir,
     haproxyConfig: values.haproxy_config,
     masterSocket: values.master_socket,

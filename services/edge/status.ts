@@ -1,11 +1,12 @@
 import { counter, gauge, type Metric, metricsHandler, type Sample } from "@drover/lib/http/metrics";
 import { json, type Reply, text } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
+import type { RouteReport } from "@drover/lib/marathon/routes";
 import type { Certificates } from "./certificates/certificates";
 import type { OldWorkers } from "./haproxy/old-workers";
 import type { Problem } from "./routes/types";
 
-/** The edge's state, for /health and /metrics. */
+/** The edge's state, for /health, /routes and /metrics. */
 export class Status {
   private lastSyncMs: number | undefined;
   private lastError: string | undefined;
@@ -13,6 +14,7 @@ export class Status {
   private apps = 0;
   private servers = 0;
   private problems: Problem[] = [];
+  private report: (() => RouteReport) | undefined;
   private readonly counts = { syncs: 0, failures: 0, reloads: 0, runtimeChanges: 0, streamLosses: 0 };
 
   constructor(
@@ -32,6 +34,11 @@ export class Status {
     if (by === "runtime") this.counts.runtimeChanges++;
   }
 
+  /** @param report called on demand, because routes change more often than they are read */
+  serves(report: () => RouteReport): void {
+    this.report = report;
+  }
+
   failed(error: Error): void {
     this.lastError = error.message;
     this.counts.failures++;
@@ -47,6 +54,7 @@ export class Status {
     return new Router()
       .on("GET", "/ping", () => text("", this.health().status))
       .on("GET", "/health", () => this.health())
+      .on("GET", "/routes", () => this.routes())
       .on(
         "GET",
         "/metrics",
@@ -65,6 +73,12 @@ export class Status {
     const problems = this.problems;
     const certificates = this.certificates?.state() ?? [];
     return json({ stalenessSeconds: staleness, error: this.lastError, problems, certificates }, isHealthy ? 200 : 503);
+  }
+
+  /** Fails while the proxy is out of sync, so that the caller asks another route controller. */
+  private routes(): Reply {
+    if (this.report && this.lastError === undefined) return json(this.report());
+    return json({ message: this.lastError ?? "the routes have not been read yet" }, 503);
   }
 
   private metrics(): Metric[] {

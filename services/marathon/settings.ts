@@ -9,6 +9,7 @@ import {
   integerFlag,
   optionalFlag,
   parseFlags,
+  parseUrls,
   pathFlag,
   requiredFlag,
   textFlag,
@@ -36,7 +37,7 @@ const unsupported = [
 
 /**
  * The supported upstream flags with upstream's defaults, each read from `MARATHON_<NAME>`. Drover adds `secrets_key` and
- * `http_slave_credentials`; upstream uses plugins for secrets and authorization.
+ * `http_slave_credentials`, for which upstream uses plugins, and `edge_*` for the route controllers.
  */
 const table = {
   master: requiredFlag((text) => text),
@@ -46,6 +47,8 @@ const table = {
   http_port: integerFlag(8080, 0, 65535),
   http_credentials: optionalFlag(parseCredentials),
   http_slave_credentials: optionalFlag(parseCredentials),
+  edge_urls: optionalFlag(parseUrls),
+  edge_credentials: optionalFlag(parseCredentials),
   http_realm: textFlag("Mesosphere"),
   framework_name: textFlag("marathon"),
   mesos_role: textFlag("*"),

@@ -17,6 +17,7 @@ export type CheckApps = (apps: readonly AppRoutes[]) => Promise<string | undefin
 export class AppFilter {
   /** Errors by {@link keyOf}, so that an invalid app is not rechecked on every change. */
   private rejected = new Map<string, string>();
+  private screenedKeys = new Set<string>();
 
   constructor(private readonly check: CheckApps) {}
 
@@ -33,6 +34,13 @@ export class AppFilter {
     const error = await this.check(rest.apps);
     if (error !== undefined) throw new Error(`HAProxy rejects the configuration as a whole: ${error}`);
     return rest;
+  }
+
+  /** Like {@link accepted}, but runs a check only if an app has changed since the last call. */
+  async screened(apps: readonly AppRoutes[]): Promise<Acceptable> {
+    const previous = this.screenedKeys;
+    this.screenedKeys = new Set(apps.map(keyOf));
+    return apps.every((app) => previous.has(keyOf(app))) ? this.known(apps) : this.accepted(apps);
   }
 
   /** Removes the apps that HAProxy has already rejected, without running a check. */

@@ -1,7 +1,7 @@
 import { frontendName } from "../routes/render";
 import type { AppRoutes, PortRoute, Problem } from "../routes/types";
 import { problemsOf } from "../routes/types";
-import { AppFilter } from "./app-filter";
+import { type Acceptable, AppFilter, type CheckApps } from "./app-filter";
 import type { ConfigCheck } from "./config-check";
 import { isPortFree } from "./free-ports";
 import type { MasterSocket } from "./master-socket";
@@ -11,6 +11,8 @@ import { addCommands, type RuntimeChanges, runtimeChanges } from "./runtime-chan
 export interface Applied {
   /** How the change was applied. */
   by: "nothing" | "runtime" | "reload";
+  /** What is served now. */
+  apps: AppRoutes[];
   problems: Problem[];
 }
 
@@ -20,6 +22,8 @@ export class Haproxy {
   /** The HAProxy that has {@link applied}. */
   private instance: string | undefined;
   private readonly filter: AppFilter;
+  /** For {@link screen}. A filter forgets the apps that it was not given last. */
+  private readonly screenFilter: AppFilter;
   /** Disabled servers that cannot be deleted yet because they still have connections. */
   private draining = new Set<string>();
 
@@ -28,7 +32,14 @@ export class Haproxy {
     private readonly master: MasterSocket,
     check: ConfigCheck,
   ) {
-    this.filter = new AppFilter(async (apps) => check(this.files.configPath(await this.files.write(apps))));
+    const checkApps: CheckApps = async (apps) => check(this.files.configPath(await this.files.write(apps)));
+    this.filter = new AppFilter(checkApps);
+    this.screenFilter = new AppFilter(checkApps);
+  }
+
+  /** Which of these routes HAProxy would accept. It applies none, so a check that fails as a whole is ignored. */
+  screen(apps: readonly AppRoutes[]): Promise<Acceptable> {
+    return this.screenFilter.screened(apps).catch(() => ({ apps: [...apps], problems: [] }));
   }
 
   /** @throws Error if the routes cannot be applied; the files then still match the running configuration */
@@ -40,10 +51,10 @@ export class Haproxy {
     const known = this.filter.known(free.apps);
     const changes = this.applied && runtimeChanges(this.applied, known.apps);
     const by = changes && (await this.applyAtRunTime(changes, known.apps));
-    if (by) return { by, problems: [...free.problems, ...known.problems] };
+    if (by) return { by, apps: known.apps, problems: [...free.problems, ...known.problems] };
     const { apps, problems } = await this.filter.accepted(free.apps);
     await this.reload(apps);
-    return { by: "reload", problems: [...free.problems, ...problems] };
+    return { by: "reload", apps, problems: [...free.problems, ...problems] };
   }
 
   /** Whether another HAProxy has taken over since the last {@link apply}. It may have read the files before a change. */

@@ -212,7 +212,7 @@ it("turns any app into a valid HAProxy configuration, or an error that names the
   const byId = new Map(apps.map((app) => [app.id, readApp(app, options)]));
   const table = routeTable(byId.values(), { first: 10_000, last: 20_000 });
   for (const { message } of table.problems.filter(({ isServed }) => !isServed)) {
-    expect(message, `seed ${seed}`).toMatch(/^not served: (labels? HAPROXY_|the app's id: )/);
+    expect(message, `seed ${seed}`).toMatch(/^(not served: )?(labels? HAPROXY_|the app's id: )|^service port \d+ /);
   }
   let served = table.apps.map((app) => render(app).sections);
   const own =

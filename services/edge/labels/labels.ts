@@ -1,5 +1,6 @@
-import type { App, HealthCheck } from "@drover/lib/marathon/types";
+import type { HealthCheck } from "@drover/lib/marathon/types";
 import { checkOf } from "../routes/app-ports";
+import type { Workload } from "../routes/types";
 import { deploymentLabels, unsupportedLabels } from "./other-labels";
 import { noPortLabels, type PortLabels, portLabels } from "./port-labels";
 
@@ -28,7 +29,7 @@ const portLabel = /^HAPROXY_(\d{1,3})_([A-Z0-9_]+)$/;
  * Reads an app's labels as marathon-lb does.
  * @throws Error that names an invalid or unsupported label
  */
-export function readLabels({ labels, healthChecks, version }: App): AppLabels {
+export function readLabels({ labels, healthChecks, version }: Workload): AppLabels {
   const found: AppLabels = { groups: [], ports: new Map(), unknown: [] };
   const given = new Map<number, Map<string, string>>();
   for (const [label, value] of Object.entries(labels)) {

@@ -1,5 +1,6 @@
 import { isIPv4 } from "node:net";
-import type { App, HealthCheck, Task } from "@drover/lib/marathon/types";
+import type { HealthCheck } from "@drover/lib/marathon/types";
+import type { Workload, WorkloadTask } from "./types";
 
 /** An app port that can be proxied. */
 export interface AppPort {
@@ -11,7 +12,7 @@ export interface AppPort {
 }
 
 /** The app's TCP ports. Those for UDP are not proxied. */
-export function tcpPorts(app: App): AppPort[] {
+export function tcpPorts(app: Workload): AppPort[] {
   const modes = new Set(app.networks.map((network) => network.mode));
   const isHost = modes.size === 0 || modes.has("host");
   const all = isHost
@@ -24,15 +25,19 @@ export function tcpPorts(app: App): AppPort[] {
 }
 
 /** The fixed host ports that this app uses on any host. No proxy may listen on them. */
-export function fixedHostPorts(app: App): number[] {
+export function fixedHostPorts(app: Workload): number[] {
   const mapped = (app.container?.portMappings ?? []).map((mapping) => mapping.hostPort ?? 0);
   const defined = app.requirePorts ? (app.portDefinitions ?? []).map((definition) => definition.port) : [];
   return [...mapped, ...defined].filter((port) => port > 0);
 }
 
-/** Marathon's health check of a port. */
+/** Marathon's first health check of a port. */
 export function checkOf(checks: readonly HealthCheck[], index: number): HealthCheck | undefined {
-  return checks.find(({ port, portIndex = 0 }) => port === undefined && portIndex === index);
+  return checksOf(checks, index)[0];
+}
+
+export function checksOf(checks: readonly HealthCheck[], index: number): HealthCheck[] {
+  return checks.filter(({ port, portIndex = 0 }) => port === undefined && portIndex === index);
 }
 
 /**
@@ -40,7 +45,7 @@ export function checkOf(checks: readonly HealthCheck[], index: number): HealthCh
  * @param addressOf resolves a host name, because HAProxy is given only IP addresses
  */
 export function endpoint(
-  task: Task,
+  task: WorkloadTask,
   port: AppPort,
   addressOf: (host: string) => string | undefined,
 ): { address: string; port: number } | undefined {

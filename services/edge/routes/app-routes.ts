@@ -1,10 +1,10 @@
 import { appHostName } from "@drover/lib/marathon/app-host-name";
-import type { App, HealthCheck, Task } from "@drover/lib/marathon/types";
+import type { HealthCheck } from "@drover/lib/marathon/types";
 import type { AppLabels } from "../labels/labels";
 import { noPortLabels, type PortLabels, usersOf } from "../labels/port-labels";
-import { type AppPort, checkOf, endpoint, tcpPorts } from "./app-ports";
+import { type AppPort, checkOf, checksOf, endpoint, tcpPorts } from "./app-ports";
 import { parseHostName } from "./host-name";
-import type { AppRoutes, Backend, HostRoute, Mode, PortRoute, Server } from "./types";
+import type { AppRoutes, Backend, HostRoute, Mode, PortRoute, Server, Workload, WorkloadTask } from "./types";
 
 export interface AppRoutesOptions {
   /** The parent domain of the apps' host names. */
@@ -17,6 +17,11 @@ export interface AppRoutesOptions {
   wasUsable: (taskId: string) => boolean;
 }
 
+/** Whether the ingress proxies serve these HAPROXY_GROUP groups. */
+export function isPublic(groups: readonly string[]): boolean {
+  return groups.length === 0 || groups.includes("external") || groups.includes("*");
+}
+
 const serverName = /^[A-Za-z0-9_.:-]+$/;
 
 /** Hash-based algorithms. HAProxy can add their servers at run time only with consistent hashing. */
@@ -25,13 +30,16 @@ const hashes = /^(source|uri|url_param|hdr|rdp-cookie)\b/;
 /** Higher than any BACKEND_WEIGHT. An app id outranks a deployment group's name, which is only a label. */
 const ownNamePriority = { app: Number.POSITIVE_INFINITY, group: Number.MAX_SAFE_INTEGER };
 
+export const isOwnName = (priority: number): boolean => priority >= ownNamePriority.group;
+
 /**
  * Computes one app's routes. Its first port is served at `<app>.<domain>` unless its mode is tcp, and any port at the
  * names in HAPROXY_n_VHOST. A service port uses HTTP mode if HAPROXY_n_MODE, an HTTP-only label or an HTTP health check
- * calls for it, and TCP mode otherwise. Apps in a deployment group use the group's name.
+ * calls for it, and TCP mode otherwise. HTTP requests reach a task over TLS if its port has an HTTPS health check.
+ * Apps in a deployment group use the group's name.
  * @throws Error for an invalid label or name
  */
-export function appRoutes(app: App, labels: AppLabels, options: AppRoutesOptions): AppRoutes {
+export function appRoutes(app: Workload, labels: AppLabels, options: AppRoutesOptions): AppRoutes {
   const ports = tcpPorts(app);
   for (const index of labels.ports.keys()) {
     if (!ports.some((port) => port.index === index)) {
@@ -41,8 +49,9 @@ export function appRoutes(app: App, labels: AppLabels, options: AppRoutesOptions
   const name = labels.deployment?.name ?? app.id;
   const tasks = usableTasks(app, options.wasUsable);
   const routes = { backends: [] as Backend[], hosts: [] as HostRoute[], ports: [] as PortRoute[] };
+  const labelsOf = ({ index }: AppPort) => labels.ports.get(index) ?? noPortLabels();
   ports.forEach((port, position) => {
-    const given = labels.ports.get(port.index) ?? noPortLabels();
+    const given = labelsOf(port);
     if (!given.isEnabled || !options.serves(given.groups ?? labels.groups)) return;
     const { index } = port;
     // Do not ignore an HTTP-only label: it might be an access restriction.
@@ -50,22 +59,28 @@ export function appRoutes(app: App, labels: AppLabels, options: AppRoutesOptions
       throw new Error(`label ${given.httpLabel}: it needs HTTP, but HAPROXY_${index}_MODE is tcp`);
     }
     const hosts = given.hosts.flatMap((host) =>
-      (given.paths.length > 0 ? given.paths : ["/"]).map((path) => ({ host, path })),
+      (given.paths.length > 0 ? given.paths : ["/"]).map((path) => ({ host, path, isImplicit: false })),
     );
-    const mode = given.mode ?? (given.httpLabel || hasHttpCheck(checkOf(app.healthChecks, index)) ? "http" : "tcp");
-    const own = { host: ownName(name, labels, options.domain), path: "/" };
+    const number = given.servicePort ?? port.servicePort;
+    if (given.mode === "tcp" && number === 0) {
+      throw new Error(`label HAPROXY_${index}_MODE: tcp needs a service port; add the label HAPROXY_${index}_PORT`);
+    }
+    const mode = modeOf(app, index, given);
+    const own = { host: ownName(name, labels, options.domain), path: "/", isImplicit: true };
     if (position === 0 && given.mode !== "tcp" && !hosts.some(({ host }) => host === own.host)) hosts.unshift(own);
 
     const servers = tasks.flatMap((task) => serverOf(task, port, ports[given.checkPortIndex ?? -1], given, options));
     const backendName = (of: Mode) =>
       `${of}_${labels.deployment ? "_" : ""}${name.slice(1).replaceAll("/", "_")}_${index}`;
     const modes = new Set([...(hosts.length > 0 ? ["http" as const] : []), mode]);
-    for (const one of modes) routes.backends.push(backendOf(backendName(one), one, given, servers));
-    for (const { host, path } of hosts) {
-      const priority = host === own.host ? ownNamePriority[labels.deployment ? "group" : "app"] : given.priority;
-      routes.hosts.push({ host, path, priority, backend: backendName("http") });
+    for (const one of modes) {
+      const needsTls = one === "http" && hasCheck(checksOf(app.healthChecks, index), "HTTPS");
+      routes.backends.push(backendOf(backendName(one), one, given, needsTls ? servers.map(withTls) : servers));
     }
-    const number = given.servicePort ?? port.servicePort;
+    for (const { host, path, isImplicit } of hosts) {
+      const priority = host === own.host ? ownNamePriority[labels.deployment ? "group" : "app"] : given.priority;
+      routes.hosts.push({ host, path, priority, isImplicit, backend: backendName("http") });
+    }
     if (number > 0 && !given.wantsTls) {
       const timeout = given.clientTimeout ? { clientTimeout: given.clientTimeout } : {};
       routes.ports.push({
@@ -77,7 +92,24 @@ export function appRoutes(app: App, labels: AppLabels, options: AppRoutesOptions
       });
     }
   });
-  return { appId: name, ...routes };
+  const first = ports.find((port) => labelsOf(port).isEnabled);
+  const main = first && mainPortOf(app, first, labelsOf(first), labels, first === ports[0]);
+  return { appId: name, ...routes, ...(main && { main }) };
+}
+
+/** An app's first served port, unless clients reach that port by a public host name. */
+function mainPortOf(
+  app: Workload,
+  { index, servicePort }: AppPort,
+  given: PortLabels,
+  { groups }: AppLabels,
+  hasOwnName: boolean,
+): AppRoutes["main"] {
+  const port = given.servicePort ?? servicePort;
+  const isCheckedByTcp = hasCheck(app.healthChecks, "TCP") && !hasCheck(checksOf(app.healthChecks, index), "HTTPS");
+  const isPlainTcp = modeOf(app, index, given) === "tcp" && (given.mode === "tcp" || isCheckedByTcp);
+  const hasUrl = isPublic(given.groups ?? groups) && !isPlainTcp && (hasOwnName || given.hosts.length > 0);
+  return hasUrl || port === 0 ? undefined : { index, port };
 }
 
 function ownName(name: string, { deployment }: AppLabels, domain: string): string {
@@ -88,9 +120,19 @@ function ownName(name: string, { deployment }: AppLabels, domain: string): strin
   }
 }
 
-/** An HTTPS check implies TCP mode, because the task terminates TLS. */
-function hasHttpCheck(check: HealthCheck | undefined): boolean {
-  return check?.protocol === "HTTP" || check?.protocol === "MESOS_HTTP";
+/** The mode of a service port. An HTTPS check leaves it in TCP mode, because the task terminates TLS. */
+function modeOf({ healthChecks }: Workload, index: number, given: PortLabels): Mode {
+  return given.mode ?? (given.httpLabel || hasCheck([checkOf(healthChecks, index)], "HTTP") ? "http" : "tcp");
+}
+
+function hasCheck(checks: readonly (HealthCheck | undefined)[], protocol: "HTTP" | "HTTPS" | "TCP"): boolean {
+  return checks.some((check) => check?.protocol === protocol || check?.protocol === `MESOS_${protocol}`);
+}
+
+/** The proxies have no CA for a task's certificate. Marathon's health check does not verify it either. */
+function withTls(server: Server): Server {
+  const words = server.options.split(" ");
+  return words.includes("ssl") ? server : { ...server, options: `ssl verify none ${server.options}`.trim() };
 }
 
 function backendOf(name: string, mode: Mode, given: PortLabels, servers: Server[]): Backend {
@@ -107,7 +149,7 @@ function backendOf(name: string, mode: Mode, given: PortLabels, servers: Server[
 }
 
 function serverOf(
-  task: Task,
+  task: WorkloadTask,
   port: AppPort,
   checked: AppPort | undefined,
   given: PortLabels,
@@ -121,13 +163,14 @@ function serverOf(
 }
 
 /**
- * The tasks that may receive requests: running, and passing all health checks. A new Marathon leader briefly has no
- * results, and until then a task keeps its previous status.
+ * The tasks that may receive requests: running, ready, and passing all health checks. A new Marathon leader briefly has
+ * no results, and until then a task keeps its previous status.
  * @param wasUsable whether a task was usable at the previous read
  */
-function usableTasks(app: App, wasUsable: (taskId: string) => boolean): Task[] {
+export function usableTasks(app: Workload, wasUsable: (taskId: string) => boolean): WorkloadTask[] {
   return (app.tasks ?? []).filter((task) => {
     if (task.state !== "TASK_RUNNING") return false;
+    if (task.ready === false && !wasUsable(task.id)) return false;
     if (app.healthChecks.length === 0) return true;
     const results = task.healthCheckResults ?? [];
     return results.length === 0 ? wasUsable(task.id) : results.every((result) => result.alive);

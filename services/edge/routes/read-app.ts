@@ -1,41 +1,54 @@
-import type { App } from "@drover/lib/marathon/types";
 import { type AppLabels, type DeploymentGroup, readLabels } from "../labels/labels";
 import { fixedHostPorts } from "./app-ports";
-import { type AppRoutesOptions, appRoutes } from "./app-routes";
-import type { AppRoutes, Problem } from "./types";
+import { type AppRoutesOptions, appRoutes, usableTasks } from "./app-routes";
+import type { AppRoutes, Problem, Workload } from "./types";
 
 /** One app's routes and problems, before conflicts with other apps are resolved. */
 export interface ReadApp {
   id: string;
+  version: string;
+  /** The ids of the tasks that may receive requests. */
+  tasks: readonly string[];
   /** Undefined if the app is not served at all. */
   routes?: AppRoutes;
   deployment?: DeploymentGroup;
   /** The fixed host ports of its tasks. */
   hostPorts: readonly number[];
   problems: readonly Problem[];
+  /** The app as the slaves' proxies serve it, if that is more than this proxy serves. */
+  inside?: ReadApp;
 }
 
 /** Reads one app. Errors are returned as problems, not thrown. */
-export function readApp(app: App, options: AppRoutesOptions): ReadApp {
-  const { id } = app;
-  const hostPorts = fixedHostPorts(app);
+export function readApp(app: Workload, options: AppRoutesOptions): ReadApp {
+  const { id, version } = app;
+  const tasks = usableTasks(app, options.wasUsable).map((task) => task.id);
+  const facts = { id, version, tasks, hostPorts: fixedHostPorts(app) };
   try {
     const labels = readLabels(app);
     const routes = appRoutes(app, labels, options);
-    const problems = warnings(labels).map((message) => ({ appId: id, message, isServed: true }));
-    return { id, routes, hostPorts, problems, ...(labels.deployment ? { deployment: labels.deployment } : {}) };
+    const groups = [labels.groups, ...[...labels.ports.values()].map((port) => port.groups ?? [])];
+    return {
+      ...{ ...facts, routes, problems: labelProblems(id, labels, routes) },
+      ...(labels.deployment && { deployment: labels.deployment }),
+      ...(!groups.every(options.serves) && { inside: readApp(app, { ...options, serves: () => true }) }),
+    };
   } catch (error) {
     const message = `not served: ${(error as Error).message}`;
-    return { id, hostPorts, problems: [{ appId: id, message, isServed: false }] };
+    return { ...facts, problems: [{ appId: id, message, isServed: false }] };
   }
 }
 
-/** Warnings for an app that is served. */
-function warnings({ unknown, ports }: AppLabels): string[] {
+/** The problems of an app whose labels are valid. */
+function labelProblems(appId: string, { unknown, ports }: AppLabels, { main }: AppRoutes): Problem[] {
   const closed =
     "the service port stays closed because it cannot use TLS; host names use the ingress proxy's certificates";
   return [
-    ...(unknown.length > 0 ? [`unknown labels: ${unknown.join(", ")}`] : []),
-    ...[...ports].flatMap(([index, { wantsTls }]) => (wantsTls ? [`label HAPROXY_${index}_SSL_CERT: ${closed}`] : [])),
+    ...(unknown.length > 0 ? [{ appId, message: `unknown labels: ${unknown.join(", ")}`, isServed: true }] : []),
+    ...[...ports].flatMap(([index, { wantsTls }]) =>
+      wantsTls
+        ? [{ appId, message: `label HAPROXY_${index}_SSL_CERT: ${closed}`, isServed: index !== main?.index }]
+        : [],
+    ),
   ];
 }

@@ -64,6 +64,26 @@ it("routes only to running tasks that pass their health checks", () => {
   expect(names([])).toEqual(["alive", "unhealthy", "half", "fresh", "known"]);
 });
 
+it("routes to a task only once it is ready, and keeps it while a new leader checks it again", () => {
+  const tasks = [
+    testTask("/a", "10.0.0.1:31001", { id: "ready", ready: true }),
+    testTask("/a", "10.0.0.1:31002", { id: "warming", ready: false }),
+    testTask("/a", "10.0.0.1:31003", { id: "known", ready: false }),
+  ];
+  const routes = only(testApp("/a", 10_001, [], { tasks }), { wasUsable: (id) => id === "known" });
+  expect(routes?.backends[0]?.servers.map(({ name }) => name)).toEqual(["ready", "known"]);
+});
+
+it("sends HTTP requests over TLS to a port with an HTTPS health check, and leaves its service port alone", () => {
+  const options = (labels = {}) =>
+    only(
+      testApp("/a", 10_001, ["10.0.0.1:31001"], { labels, healthChecks: [{ protocol: "MESOS_HTTPS" } as HealthCheck] }),
+      { wasUsable: () => true },
+    )?.backends.map(({ mode, servers }) => `${mode} ${servers[0]?.options}`);
+  expect(options()).toEqual(["http ssl verify none", "tcp "]);
+  expect(options({ HAPROXY_0_BACKEND_SERVER_OPTIONS: "ssl verify none" })?.[0]).toBe("http ssl verify none");
+});
+
 it("addresses tasks by host port or container IP, and skips unresolvable hosts", () => {
   const server = (changes: Partial<App>, host: string) =>
     only(testApp("/a", 10_001, [`${host}:31001`], changes))?.backends[0]?.servers.map((s) => `${s.address}:${s.port}`);

@@ -1,7 +1,8 @@
+import { isOwnName } from "./app-routes";
 import { type Member, mergeGroup } from "./deployment-group";
 import type { ReadApp } from "./read-app";
 import type { AppRoutes, HostRoute, PortRoute, Problem } from "./types";
-import { problemsOf } from "./types";
+import { membersOf, problemsOf } from "./types";
 
 /** The allowed service ports, inclusive. The range keeps apps from taking another service's port. */
 export interface PortRange {
@@ -15,11 +16,20 @@ export interface RouteTable {
   problems: Problem[];
 }
 
+/** Why an app does not get a route. */
+type Loss = Omit<Problem, "appId">;
+
 /**
- * Combines all apps' routes. An app loses only the host names and service ports that belong to another app or to a
- * machine. Unaffected routes are returned as the same objects, which keeps the render cache valid.
+ * Combines all apps' routes. An app loses only the host names and service ports that belong to another app, to the
+ * cluster or to a machine. Unaffected routes are returned as the same objects, which keeps the render cache valid.
+ * @param clusterHosts the host names of the cluster's own services. Only an ingress proxy has them, and only there is a
+ * lost host name an error: on slaves, a public and an internal app may well claim the same one.
  */
-export function routeTable(read: Iterable<ReadApp>, { first, last }: PortRange): RouteTable {
+export function routeTable(
+  read: Iterable<ReadApp>,
+  { first, last }: PortRange,
+  clusterHosts?: readonly string[],
+): RouteTable {
   const all = [...read];
   const apps = served(all).sort((a, b) => (a.appId < b.appId ? -1 : 1));
   const hosts = hostOwners(apps);
@@ -27,33 +37,42 @@ export function routeTable(read: Iterable<ReadApp>, { first, last }: PortRange):
   const hostPorts = new Map(all.flatMap(({ id, hostPorts }) => hostPorts.map((port) => [port, id] as const)));
   const problems = all.flatMap((app) => app.problems);
 
-  const hostProblem = (app: AppRoutes, { host, path }: HostRoute) => {
-    const owner = hosts.get(host + path)?.app;
-    if (owner === app) return undefined;
-    return `host name ${host}${path === "/" ? "" : path} already belongs to ${owner?.appId}`;
+  const hostLoss = (app: AppRoutes, route: HostRoute): Loss | undefined => {
+    const { host, path } = route;
+    const owner = hosts.get(host + path);
+    const isReserved = clusterHosts?.includes(host);
+    if (!isReserved && owner?.app === app) return undefined;
+    const isOutweighed = !isReserved && owner && owner.priority > route.priority && !isOwnName(owner.priority);
+    const isSpare = route.isImplicit && (app.main !== undefined || app.hosts.length > 1);
+    return {
+      message: `host name ${host}${path === "/" ? "" : path} already belongs to ${isReserved ? "the cluster" : owner?.app.appId}`,
+      isServed: clusterHosts === undefined || isOutweighed || isSpare,
+    };
   };
-  const portProblem = (_: AppRoutes, route: PortRoute) => {
+  const portLoss = (app: AppRoutes, route: PortRoute): Loss | undefined => {
     const { port } = route;
-    const owner = ports.get(port);
-    if (owner?.route !== route) return `service port ${port} already belongs to ${owner?.appId}`;
-    const taker = hostPorts.get(port);
-    if (taker !== undefined) return `service port ${port} is not proxied: ${taker} takes it as a host port`;
-    if (port < first || port > last) return `service port ${port} is not within ${first} to ${last}`;
+    const [owner, taker] = [ports.get(port), hostPorts.get(port)];
+    // An app that binds the port itself is reached there, on its own slaves.
+    const isServed = port !== app.main?.port || (taker !== undefined && membersOf(app).includes(taker));
+    const loss = (reason: string) => ({ message: `service port ${port} ${reason}`, isServed });
+    if (owner?.route !== route) return loss(`already belongs to ${owner?.appId}`);
+    if (taker !== undefined) return loss(`is not proxied: ${taker} takes it as a host port`);
+    if (port < first || port > last) return loss(`is not within ${first} to ${last}`);
     return undefined;
   };
   const kept = <Route>(
     app: AppRoutes,
     routes: readonly Route[],
-    problemOf: (app: AppRoutes, route: Route) => string | undefined,
+    lossOf: (app: AppRoutes, route: Route) => Loss | undefined,
   ) =>
     routes.filter((route) => {
-      const message = problemOf(app, route);
-      if (message !== undefined) problems.push(...problemsOf(app, message, true));
-      return message === undefined;
+      const loss = lossOf(app, route);
+      if (loss) problems.push(...problemsOf(app, loss.message, loss.isServed));
+      return loss === undefined;
     });
   return {
     apps: apps.map((app) => {
-      const own = { hosts: kept(app, app.hosts, hostProblem), ports: kept(app, app.ports, portProblem) };
+      const own = { hosts: kept(app, app.hosts, hostLoss), ports: kept(app, app.ports, portLoss) };
       const isWhole = own.hosts.length === app.hosts.length && own.ports.length === app.ports.length;
       return isWhole ? app : { ...app, ...own };
     }),

@@ -1,6 +1,24 @@
 import type { RouteProblem as Problem } from "@drover/lib/marathon/route-problem";
+import type { App, HealthCheck, Network, Task } from "@drover/lib/marathon/types";
 
 export type { Problem };
+
+/** What routing needs to know about a task, or about a pod's instance. */
+export interface WorkloadTask extends Pick<Task, "id" | "host" | "state" | "ipAddresses" | "ready"> {
+  /** Host ports, by port index. */
+  ports: readonly (number | undefined)[];
+  healthCheckResults?: readonly { alive: boolean }[];
+}
+
+/** What routing needs to know about an app, or about a pod in the same shape. */
+export interface Workload extends Pick<App, "id" | "version" | "labels" | "portDefinitions" | "requirePorts"> {
+  networks: readonly Pick<Network, "mode">[];
+  container?: {
+    portMappings?: readonly { servicePort: number; protocol: string; containerPort?: number; hostPort?: number }[];
+  };
+  healthChecks: readonly HealthCheck[];
+  tasks?: readonly WorkloadTask[];
+}
 
 export type Mode = "http" | "tcp";
 
@@ -33,6 +51,8 @@ export interface HostRoute {
   path: string;
   /** If two apps claim the same host and path, the higher priority wins. */
   priority: number;
+  /** The app's own name, which no label asked for. */
+  isImplicit: boolean;
   backend: string;
 }
 
@@ -53,13 +73,20 @@ export interface AppRoutes {
   hosts: readonly HostRoute[];
   /** Service ports. */
   ports: readonly PortRoute[];
+  /** The service port at which clients connect, if the app's first port is internal or does not speak HTTP. */
+  main?: { index: number; port: number };
   /** For a deployment group: the ids of its apps, oldest first. */
   members?: readonly string[];
   /** For a deployment group of several apps: its routes without the newest app. */
   withoutNewest?: AppRoutes;
 }
 
+/** The ids of the apps that these routes serve. */
+export function membersOf({ appId, members = [appId] }: AppRoutes): readonly string[] {
+  return members;
+}
+
 /** Reports a problem under each member app's id, because users do not search by deployment group name. */
-export function problemsOf({ appId, members = [appId] }: AppRoutes, message: string, isServed: boolean): Problem[] {
-  return members.map((member) => ({ appId: member, message, isServed }));
+export function problemsOf(app: AppRoutes, message: string, isServed: boolean): Problem[] {
+  return membersOf(app).map((member) => ({ appId: member, message, isServed }));
 }

@@ -20,6 +20,7 @@ import { addPersistentVolumeRoutes } from "./persistent-volume-routes";
 import { addPodRoutes } from "./pod-routes";
 import { prometheusMetrics } from "./prometheus";
 import { addQueueRoutes } from "./queue-routes";
+import { addRoutesReport } from "./routes-report";
 import { addSecretRoutes } from "./secret-routes";
 import { Standby } from "./standby";
 import { addSystemRoutes } from "./system-routes";
@@ -109,6 +110,7 @@ function leaderRouter({ settings, address, leadership, log, abdicate }: ApiOptio
   addPersistentVolumeRoutes(router, leaderOf);
   addVolumeMoveRoutes(router, leaderOf);
   addSecretRoutes(router, rules);
+  addRoutesReport(router, settings);
   addSystemRoutes(router, { leaderOf, settings, address, abdicate });
   return router;
 }

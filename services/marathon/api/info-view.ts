@@ -72,6 +72,7 @@ export function configView(settings: Settings): Record<string, unknown> {
   const {
     http_credentials: _password,
     http_slave_credentials: _slavePassword,
+    edge_credentials: _edgePassword,
     mesos_authentication_secret: _secret,
     secrets_key: _key,
     zk: { servers, path },
