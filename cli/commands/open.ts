@@ -1,7 +1,10 @@
 import { loginTicket } from "@drover/lib/access";
-import { appAddress } from "@drover/lib/marathon/app-address";
+import { resourcePath } from "@drover/lib/marathon/client";
+import type { Pod } from "@drover/lib/marathon/pod-types";
+import { readRoutes } from "@drover/lib/marathon/routes";
 import type { Command } from "commander";
 import { LOGIN_PATH } from "../../templates/haproxy/access";
+import { assertServed } from "../apps/await-address";
 import { findApp } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
 import { Cluster, withClusterApi } from "../cluster/cluster";
@@ -14,8 +17,8 @@ const ticketSeconds = 60;
 export function addOpen(drover: Command): void {
   drover
     .command("open")
-    .description("Print the URL of a service or an app. In a terminal, also open it in the browser, logged in.")
-    .argument("[name]", "console, mesos, marathon, chronos, or an app", "console")
+    .description("Print the URL of a service, an app or a pod. In a terminal, also open it in the browser, logged in.")
+    .argument("[name]", "console, mesos, marathon, chronos, an app or a pod", "console")
     .addOption(environmentOption())
     .addHelpText("after", examples("open", "open mesos -e ci", "open demo-nginx"))
     .action(exitsWith(open));
@@ -35,9 +38,20 @@ async function find(api: ClusterApi, name: string): Promise<{ address: string; l
       loginUrl: new URL(`${LOGIN_PATH}#${loginTicket(api.outputs.credentials, ticketSeconds)}`, service),
     };
   }
-  const address = appAddress(await findApp(api.marathon, name), frontDoor);
-  if (!address) throw new Error(`${name} has no port, so it has no URL`);
-  return { address };
+  const pod = await api.marathon.tryGet<Pod>(resourcePath("pods", name));
+  const workload = pod?.id === undefined ? await findApp(api.marathon, name) : pod;
+  // The routes of the previous version are still the ones that are served.
+  const routes = (await readRoutes(api.marathon, frontDoor))(workload);
+  const { address, errors, warnings } = routes;
+  if (address) {
+    for (const error of errors) process.stderr.write(`warning: ${name}: ${error}\n`);
+    return { address };
+  }
+  assertServed(name, routes);
+  const cause = pod ? "is not public: a pod needs a TCP endpoint and the label HAPROXY_GROUP=external" : "has no port";
+  throw new Error(
+    warnings.length > 0 ? `${name} has no URL: ${warnings.join("; ")}` : `${name} ${cause}, so it has no URL`,
+  );
 }
 
 async function open(name: string, { environment }: { environment: string }): Promise<number> {
