@@ -91,3 +91,19 @@ it.concurrent.each([
     ]);
   },
 );
+
+it.concurrent("loads, reloads and unloads with iptables-legacy, whose programs share one lock", async () => {
+  const { files = [] } = hostFirewall({ role: "core", ...network, cloud });
+  // The delay lets a restore that runs at the same time take the lock first.
+  const script = `${placeFiles(files)}set -e
+for name in iptables ip6tables; do
+  printf '#!/bin/sh\\nsleep 0.2; exec %s "$@"\\n' $name-legacy >/usr/local/sbin/$name; chmod +x /usr/local/sbin/$name
+  ln -s /usr/sbin/xtables-legacy-multi /usr/local/sbin/$name-restore
+done
+for action in up up down; do
+  timeout 15 drover-host-firewall $action
+  iptables-legacy -t mangle -S INPUT | grep -c DROVER || true
+done`;
+  const options = ["--network=none", "--cap-add=NET_ADMIN"];
+  expect(await inMachine(script, "", options)).toEqual({ status: 0, output: "2\n2\n0\n" });
+});

@@ -128,10 +128,12 @@ action=$1
 group() { systemctl show --property=ControlGroup --value "$1"; }
 # Atomically deletes the existing rules and, for "up", loads those on standard input.
 load() {
+  # Not in the pipeline: with iptables-legacy, the listing would wait for the lock that the restore holds.
+  existing=$($1 -w -t mangle -S)
   {
     echo '*mangle'
-    $1 -w -t mangle -S | sed -n '/DROVER-/s/^-A/-D/p'
-    $1 -w -t mangle -S | sed -n '/DROVER-/s/^-N/-X/p'
+    printf '%s\\n' "$existing" | sed -n '/DROVER-/s/^-A/-D/p'
+    printf '%s\\n' "$existing" | sed -n '/DROVER-/s/^-N/-X/p'
     [ "$action" != up ] || cat
     echo COMMIT
   } | $1-restore -w --noflush
