@@ -21,12 +21,12 @@ export interface LoadBalancerState {
 
 /** Checks that the load balancer responds and has healthy backends. */
 export async function checkLoadBalancer(
-  { endpoints, caCertificate }: Outputs,
+  { endpoints, caCertificate, frontDoorAddress }: Outputs,
   timeoutMs: number,
 ): Promise<LoadBalancerState> {
   const url = new URL(HEALTH_PATH, endpoints.frontDoor);
-  // Not every resolver knows that .localhost is the loopback address.
-  const lookup = url.hostname.endsWith(".localhost") ? fixedLookup("127.0.0.1") : undefined;
+  // No DNS record can point a .localhost name at the cluster, which need not be on this host.
+  const lookup = url.hostname.endsWith(".localhost") ? fixedLookup(frontDoorAddress) : undefined;
   try {
     // A resumed TLS session has no certificate.
     const request = { method: "GET", timeoutMs, agent: false } as const;
