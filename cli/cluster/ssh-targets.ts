@@ -1,8 +1,10 @@
 import { join } from "node:path";
+import { readyTimeout } from "@drover/lib/ready-timeout";
 import { hostKeyAlias, knownHosts } from "../../components/machines/ssh-options";
 import type { SshTarget } from "../../operations/ssh/connection";
+import { useReadyTimeout } from "../../operations/ssh/timeouts";
 import { root } from "../host/paths";
-import type { Outputs } from "../pulumi/stack";
+import { type Outputs, stackEnvironment } from "../pulumi/stack";
 
 /** What SSH needs to identify a machine. */
 export interface Login {
@@ -14,6 +16,7 @@ export interface Login {
 
 /** A machine as a target for Drover's SSH client. */
 export function sshTarget(stack: string, { ssh, bastion }: Outputs, machine: Login): SshTarget {
+  useTimeoutOf(stack);
   const target = ({ hostname, address, instance }: Login) => ({
     hostname,
     address,
@@ -28,4 +31,17 @@ export function sshTarget(stack: string, { ssh, bastion }: Outputs, machine: Log
 
 export function coreTargets(stack: string, outputs: Outputs): SshTarget[] {
   return outputs.machines.filter(({ role }) => role === "core").map((machine) => sshTarget(stack, outputs, machine));
+}
+
+let timedStack: string | undefined;
+
+/** A missing or invalid environment file must not stop a command that needs only the state, so it keeps the default. */
+function useTimeoutOf(stack: string): void {
+  if (timedStack === stack) return;
+  timedStack = stack;
+  try {
+    useReadyTimeout(stackEnvironment(stack).readyTimeoutSeconds);
+  } catch {
+    useReadyTimeout(readyTimeout.defaultSeconds);
+  }
 }

@@ -5,6 +5,7 @@ import { type Quorum, quorumProblems } from "../../operations/quorum/health";
 import { waitUntilStable } from "../../operations/quorum/stability";
 import { eraseMarkerFile } from "../../operations/quorum/stores";
 import { execOn, type SshTarget } from "../../operations/ssh/connection";
+import { machineTimeout } from "../../operations/ssh/timeouts";
 import { allowsDeleting, type DataName } from "../../stacks/delete-data";
 import { runningOutputs } from "../cluster/outputs";
 import { findMachine } from "../cluster/slave";
@@ -140,7 +141,7 @@ const markerTimeoutMs = 10_000;
 
 /** The data disk outlives its machine, so the request to erase it is stored on the disk itself. */
 async function markForErase(machine: SshTarget): Promise<void> {
-  await execOn(machine, `sudo touch ${eraseMarkerFile}`, markerTimeoutMs).catch((error: Error) =>
+  await execOn(machine, `sudo touch ${eraseMarkerFile}`, machineTimeout(markerTimeoutMs)).catch((error: Error) =>
     say(`${machine.hostname} is unreachable, so its data disk will not be erased: ${error.message}`),
   );
 }
@@ -148,7 +149,7 @@ async function markForErase(machine: SshTarget): Promise<void> {
 /** Removes the marker, so that no later replacement erases the disk. @returns whether it existed */
 async function clearEraseMarker(machine: SshTarget): Promise<boolean> {
   try {
-    return (await execOn(machine, `sudo rm -fv ${eraseMarkerFile}`, markerTimeoutMs)) !== "";
+    return (await execOn(machine, `sudo rm -fv ${eraseMarkerFile}`, machineTimeout(markerTimeoutMs))) !== "";
   } catch (error) {
     say(
       `${machine.hostname} is unreachable (${(error as Error).message}). If it has the file ${eraseMarkerFile}, remove that file, or its next replacement erases its data disk`,

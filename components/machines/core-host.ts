@@ -29,7 +29,7 @@ export function connectToCoreMachine(
     childName(opts, machine.hostname),
     {
       host: `ssh://${adminUser}@${machine.address}:22`,
-      sshOpts: sshOptions(environment.name, machine, identity, bastion),
+      sshOpts: sshOptions(environment, machine, identity, bastion),
       disableDockerDaemonCheck: true,
     },
     { ...opts, dependsOn: config },

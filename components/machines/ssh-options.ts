@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { scaledTimeout } from "@drover/lib/ready-timeout";
 import { hostKeyAlias } from "../../operations/ssh/known-hosts";
 import { adminUser } from "../../templates/machine/ssh";
 import { stateFolder } from "../local-setup";
@@ -29,17 +30,20 @@ export interface SshLogin {
   jump?: { hostname: string; address: string; instance: string };
   /** The base of relative paths. Default: the working directory. */
   root?: string;
+  /** `drover:readyTimeoutSeconds`. */
+  readyTimeoutSeconds?: number;
 }
 
 /** The `ssh` options for a machine. A jump uses ProxyCommand, because ProxyJump does not pass options on. */
 export function sshArgs(login: SshLogin): string[] {
-  const { key, stack, root = "", jump } = login;
+  const { key, stack, root = "", jump, readyTimeoutSeconds = 0 } = login;
+  const loginSeconds = Math.max(30, scaledTimeout(10, readyTimeoutSeconds));
   const options = {
     BatchMode: "yes",
     IdentitiesOnly: "yes",
     // Covers the key exchange too, which takes many seconds on a busy host.
-    ConnectTimeout: jump ? "60" : "30",
-    ServerAliveInterval: "5",
+    ConnectTimeout: String(jump ? 2 * loginSeconds : loginSeconds),
+    ServerAliveInterval: String(Math.ceil(loginSeconds / 6)),
     StrictHostKeyChecking: "accept-new",
     HashKnownHosts: "no",
     UserKnownHostsFile: join(root, knownHosts(stack)),
@@ -54,7 +58,7 @@ export function sshArgs(login: SshLogin): string[] {
   };
   const args = ["-i", key, ...Object.entries(options).flatMap(([name, value]) => ["-o", `${name}=${value}`])];
   if (!jump) return args;
-  const through = sshArgs({ key, stack, root, hostname: jump.hostname, instance: jump.instance });
+  const through = sshArgs({ key, stack, root, readyTimeoutSeconds, hostname: jump.hostname, instance: jump.instance });
   const command = ["ssh", "-F", "none", ...through, "-W", "%h:%p", `${adminUser}@${jump.address}`];
   return [...args, "-o", `ProxyCommand=${command.map(quoted).join(" ")}`];
 }

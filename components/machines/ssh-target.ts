@@ -2,6 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import * as pulumi from "@pulumi/pulumi";
 import type { SshTarget } from "../../operations/ssh/connection";
 import type { Identity } from "../../plugins/drover/sdk/resources";
+import type { Environment } from "../../stacks/environment";
 import { adminUser } from "../../templates/machine/ssh";
 import type { Bastion, Machine } from "./machine";
 import { hostKeyAlias, keyFile, knownHosts, sshArgs, sshFolder } from "./ssh-options";
@@ -44,7 +45,7 @@ export function sshTarget(
 
 /** The `ssh` options for a machine's Docker provider. */
 export function sshOptions(
-  stack: string,
+  { name: stack, readyTimeoutSeconds }: Environment,
   machine: Machine,
   identity: Identity,
   bastion: Bastion | undefined,
@@ -58,6 +59,6 @@ export function sshOptions(
         bastion && jumpAddress && jumpInstance
           ? { hostname: bastion.hostname, address: jumpAddress, instance: jumpInstance }
           : undefined;
-      return sshArgs({ key, stack, hostname: machine.hostname, instance, jump });
+      return sshArgs({ key, stack, hostname: machine.hostname, instance, jump, readyTimeoutSeconds });
     });
 }

@@ -1,6 +1,7 @@
 import { releaseVolumesCommand } from "../../templates/storage/release-volumes";
 import type { Progress } from "../progress";
 import { execOn, SshConnection, type SshTarget } from "../ssh/connection";
+import { machineTimeout } from "../ssh/timeouts";
 import { agentFolder } from "../volumes/copy";
 
 const releaseTimeoutSeconds = 90;
@@ -30,7 +31,7 @@ export async function shutDownAgent(
     progress(`${slave.hostname}: cannot release block volumes: ${(error as Error).message}`);
   }
   try {
-    await connection?.exec("sudo systemctl stop mesos-agent", commandTimeoutMs);
+    await connection?.exec("sudo systemctl stop mesos-agent", machineTimeout(commandTimeoutMs));
     if (erasesVolumes) await connection?.exec(eraseCommand, eraseTimeoutMs);
   } catch (error) {
     progress(
@@ -43,5 +44,5 @@ export async function shutDownAgent(
 
 /** Starts a slave's agent, unless it is already running. */
 export async function startAgent(slave: SshTarget): Promise<void> {
-  await execOn(slave, "sudo systemctl start mesos-agent", commandTimeoutMs);
+  await execOn(slave, "sudo systemctl start mesos-agent", machineTimeout(commandTimeoutMs));
 }

@@ -6,6 +6,7 @@ import type { Progress } from "../progress";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { copyImages } from "../ssh/copy-images";
 import { shellCommand } from "../ssh/shell";
+import { machineTimeout } from "../ssh/timeouts";
 import { archiveOf, type Configuration } from "./archive";
 
 /** What a machine would do to apply a configuration. */
@@ -104,7 +105,7 @@ if [ -e /etc/drover/resolv.conf ] && systemctl is-active --quiet docker; then ec
   async root(script: string, input?: Readable, output?: PassThrough): Promise<string> {
     const connection = await this.connect();
     return connection
-      .exec(shellCommand(["sudo", "sh", "-ec", script]), commandTimeoutMs, input, output)
+      .exec(shellCommand(["sudo", "sh", "-ec", script]), machineTimeout(commandTimeoutMs), input, output)
       .catch((error: Error) => {
         // Omit the command, which would bury the cause.
         const [, code, cause] = /exited with code (\d+): (.+)$/s.exec(error.message) ?? [];

@@ -1,6 +1,7 @@
 import { Readable } from "node:stream";
 import { publishedFolder } from "../../templates/machine/catch-up";
 import { execOn, type SshTarget } from "../ssh/connection";
+import { machineTimeout } from "../ssh/timeouts";
 import { archiveOf, type Configuration } from "./archive";
 
 const timeoutMs = 60_000;
@@ -17,7 +18,7 @@ export async function publish(core: readonly SshTarget[], name: string, configur
   const file = `${name}.${configuration.serial}.tar`;
   const script = `set -e; umask 077; cd ${publishedFolder}; cat >${name}.new; sync ${name}.new; mv ${name}.new ${file}; ${removeOthers(name, file)}`;
   const results = await Promise.allSettled(
-    core.map((machine) => execOn(machine, script, timeoutMs, Readable.from([archive]))),
+    core.map((machine) => execOn(machine, script, machineTimeout(timeoutMs), Readable.from([archive]))),
   );
   const failures = results.flatMap((result) => (result.status === "rejected" ? (result.reason as Error).message : []));
   if (failures.length === core.length) {
@@ -27,5 +28,5 @@ export async function publish(core: readonly SshTarget[], name: string, configur
 
 /** Deletes a published configuration where it can. A copy that stays is older than the slave's own, and is not fetched. */
 export async function withdraw(core: readonly SshTarget[], name: string): Promise<void> {
-  await Promise.allSettled(core.map((machine) => execOn(machine, removeOthers(name), timeoutMs)));
+  await Promise.allSettled(core.map((machine) => execOn(machine, removeOthers(name), machineTimeout(timeoutMs))));
 }

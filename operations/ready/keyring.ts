@@ -1,6 +1,7 @@
 import type { Credentials } from "@drover/lib/credentials";
 import { chronosPort, edgePort, marathonPort, mesosAgentPort, mesosMasterPort } from "@drover/lib/ports";
 import type { SshConnection } from "../ssh/connection";
+import { machineTimeout } from "../ssh/timeouts";
 
 /**
  * The operator credentials of a cluster with `drover:internalAuth`. They are stored on the core machines, so anyone with SSH
@@ -19,7 +20,7 @@ const readTimeoutMs = 30_000;
 
 /** Undefined without internal authentication. */
 export async function readKeyring(core: SshConnection): Promise<Keyring | undefined> {
-  const text = await core.exec(`[ ! -e ${keyringFile} ] || sudo cat ${keyringFile}`, readTimeoutMs);
+  const text = await core.exec(`[ ! -e ${keyringFile} ] || sudo cat ${keyringFile}`, machineTimeout(readTimeoutMs));
   return text === "" ? undefined : (JSON.parse(text) as Keyring);
 }
 

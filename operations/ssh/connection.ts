@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream";
-import { Client, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
+import { Client, type ClientChannel, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
 import { acceptHostKey, pinnedKeys } from "./known-hosts";
+import { machineTimeout } from "./timeouts";
 
 /** How to reach a machine. */
 export interface SshTarget {
@@ -22,7 +23,14 @@ export interface SshTarget {
   bastion?: SshTarget;
 }
 
-const connectTimeoutMs = 10_000;
+/** Even a very busy machine's kernel accepts a connection at once, so a machine that is down fails as fast with any setting. */
+const tcpTimeoutMs = 10_000;
+
+const loginTimeoutMs = 10_000;
+const keepaliveIntervalMs = 5_000;
+const missedKeepalives = 3;
+
+const slowMachineAdvice = "If the machine is only slow, raise drover:readyTimeoutSeconds";
 
 /** ssh2's defaults, in its order. */
 const hostKeyAlgorithms: readonly ServerHostKeyAlgorithm[] = [
@@ -47,27 +55,42 @@ function pinnedFirst({ knownHostsFile, hostKeyAlias }: SshTarget): ServerHostKey
 
 /** An SSH connection for commands and tunnels. Close it when done. */
 export class SshConnection {
-  private hasClosed = false;
+  /** Set once the connection has closed. ssh2's own errors name neither the machine nor the cause. */
+  private lost: Error | undefined;
+  /** The open tunnels, unless the connection is being closed on purpose. */
+  private readonly tunnels = new Set<Duplex>();
 
   private constructor(
     private readonly client: Client,
     readonly target: SshTarget,
   ) {
-    client.once("close", () => {
-      this.hasClosed = true;
+    let cause = "the server closed the connection";
+    client.on("error", ({ level, message }) => {
+      cause = level === "client-timeout" ? `it timed out. ${slowMachineAdvice}` : message;
     });
+    const onLoss = () => {
+      if (this.lost) return;
+      this.lost = Object.assign(new Error(`SSH to ${target.hostname} was lost: ${cause}`), { code: "ECONNRESET" });
+      for (const tunnel of this.tunnels) tunnel.emit("error", this.lost);
+    };
+    // ssh2 fails its pending requests after these events.
+    client.once("end", onLoss).once("close", onLoss);
   }
 
   get isClosed(): boolean {
-    return this.hasClosed;
+    return this.lost !== undefined;
   }
 
-  /** Connects, through the bastion if there is one. @throws Error that names the machine and the cause */
-  static async connect(target: SshTarget, timeoutMs = connectTimeoutMs): Promise<SshConnection> {
+  /**
+   * Connects, through the bastion if there is one.
+   * @param timeoutMs for the login. The default follows `drover:readyTimeoutSeconds`.
+   * @throws Error that names the machine and the cause
+   */
+  static async connect(target: SshTarget, timeoutMs = machineTimeout(loginTimeoutMs)): Promise<SshConnection> {
     if (!target.bastion) return SshConnection.over(target, timeoutMs);
     const jump = await SshConnection.connect(target.bastion, timeoutMs);
     try {
-      const stream = await jump.dial(target.address, target.port ?? 22, timeoutMs);
+      const stream = await jump.dial(target.address, target.port ?? 22, Math.min(timeoutMs, tcpTimeoutMs));
       const connection = await SshConnection.over(target, timeoutMs, stream);
       connection.onClose(() => jump.close());
       return connection;
@@ -89,7 +112,8 @@ export class SshConnection {
       username: target.user,
       privateKey: target.privateKey,
       readyTimeout: timeoutMs,
-      keepaliveInterval: 5_000,
+      keepaliveInterval: keepaliveIntervalMs,
+      keepaliveCountMax: machineTimeout(missedKeepalives),
       algorithms: { serverHostKey: pinnedFirst(target) },
       hostVerifier: (key: Buffer) => {
         const accepted = acceptHostKey(target.knownHostsFile, target.hostKeyAlias, key);
@@ -98,6 +122,11 @@ export class SshConnection {
       },
     };
     return new Promise((resolve, reject) => {
+      const unreachable = setTimeout(() => {
+        reject(new Error(`SSH to ${where} failed: the connection timed out after ${tcpTimeoutMs / 1000} s`));
+        client.destroy();
+      }, tcpTimeoutMs);
+      for (const event of ["connect", "close"]) client.once(event as "close", () => clearTimeout(unreachable));
       client.on("ready", () => resolve(new SshConnection(client, target)));
       client.on("error", (error) => {
         const reason = isKeyRejected
@@ -121,18 +150,21 @@ export class SshConnection {
    * Opens a TCP connection from the machine to an address that it can reach.
    * @param timeoutMs without it, the machine would try for minutes to reach a dead address
    */
-  dial(address: string, port: number, timeoutMs = connectTimeoutMs): Promise<Duplex> {
-    const { hostname } = this.target;
+  dial(address: string, port: number, timeoutMs = tcpTimeoutMs): Promise<Duplex> {
+    const what = `connection from ${this.target.hostname} to ${address}:${port}`;
     return new Promise((resolve, reject) => {
+      if (this.lost) return reject(this.lost);
       let hasTimedOut = false;
       this.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
-        if (error) reject(new Error(`connection from ${hostname} to ${address}:${port} was refused`));
-        else if (hasTimedOut) stream.destroy();
-        else resolve(stream);
+        if (error) return reject(this.lost ?? new Error(`${what} was refused`));
+        if (hasTimedOut) return void stream.destroy();
+        this.tunnels.add(stream);
+        // A caller that does not listen for errors still sees the tunnel end.
+        resolve(stream.on("error", () => {}).once("close", () => this.tunnels.delete(stream)));
       });
       setTimeout(() => {
         hasTimedOut = true;
-        reject(new Error(`connection from ${hostname} to ${address}:${port} timed out after ${timeoutMs / 1000} s`));
+        reject(new Error(`${what} timed out after ${timeoutMs / 1000} s`));
       }, timeoutMs).unref();
     });
   }
@@ -148,13 +180,23 @@ export class SshConnection {
     output?: NodeJS.WritableStream,
   ): Promise<string> {
     return new Promise((resolve, reject) => {
+      if (this.lost) return reject(this.lost);
+      const failed = (reason: string) => reject(new Error(`\`${command}\` on ${this.target.hostname} ${reason}`));
+      let channel: ClientChannel | undefined;
+      let hasTimedOut = false;
+      // It includes the wait for the session, which an overloaded machine may never open.
+      const timer = setTimeout(() => {
+        hasTimedOut = true;
+        channel?.close();
+        failed(`timed out after ${timeoutMs / 1000} s`);
+      }, timeoutMs).unref();
       this.client.exec(command, (error, stream) => {
-        if (error) return reject(error);
-        const failed = (reason: string) => reject(new Error(`\`${command}\` on ${this.target.hostname} ${reason}`));
-        const timer = setTimeout(() => {
-          stream.close();
-          failed(`timed out after ${timeoutMs / 1000} s`);
-        }, timeoutMs);
+        if (error) {
+          clearTimeout(timer);
+          return this.lost ? reject(this.lost) : failed(`cannot start: ${error.message}`);
+        }
+        if (hasTimedOut) return stream.close();
+        channel = stream;
         let out = "";
         let err = "";
         if (output) stream.pipe(output);
@@ -169,6 +211,7 @@ export class SshConnection {
         stream.on("close", (code: number | null) => {
           clearTimeout(timer);
           if (code === 0) resolve(out);
+          else if (this.lost && typeof code !== "number") reject(this.lost);
           else failed(`exited with code ${code}: ${err.trim()}`);
         });
         if (input) input.pipe(stream);
@@ -177,6 +220,7 @@ export class SshConnection {
   }
 
   close(): void {
+    this.tunnels.clear();
     this.client.end();
   }
 }

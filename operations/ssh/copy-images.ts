@@ -4,6 +4,7 @@ import { promisify } from "node:util";
 import type { Progress } from "../progress";
 import type { SshConnection } from "./connection";
 import { loadableArchive, missingLayers, readSavedImages, type SavedImage } from "./saved-images";
+import { machineTimeout } from "./timeouts";
 
 const copyTimeoutMs = 10 * 60_000;
 const queryTimeoutMs = 30_000;
@@ -19,7 +20,9 @@ export async function copyImages(
   docker = "docker",
 ): Promise<void> {
   const format = "{{.Repository}}:{{.Tag}}";
-  const present = new Set((await connection.exec(`${docker} images --format '${format}'`, queryTimeoutMs)).split("\n"));
+  const present = new Set(
+    (await connection.exec(`${docker} images --format '${format}'`, machineTimeout(queryTimeoutMs))).split("\n"),
+  );
   const missing = [...new Set(images)].filter((image) => !present.has(image));
   if (missing.length === 0) return;
   const [saved, onMachine] = await Promise.all([savedOnce(missing), layersOn(connection, docker)]);
@@ -29,7 +32,7 @@ export async function copyImages(
     progress(`copying ${missing.join(", ")} (${Math.ceil(bytes / 1e6)} MB)`);
     const archive = loadableArchive(saved, layers);
     const unreadable = new Promise<never>((_, reject) => archive.on("error", reject));
-    const loaded = connection.exec(`${docker} load -q`, copyTimeoutMs, archive);
+    const loaded = connection.exec(`${docker} load -q`, machineTimeout(copyTimeoutMs), archive);
     await Promise.race([loaded, unreadable]).finally(() => archive.destroy());
   };
   const [needed, all] = [missingLayers(saved, onMachine), missingLayers(saved, [])];
@@ -43,7 +46,10 @@ export async function copyImages(
 /** The layer ids of each image on the machine. An image that is deleted meanwhile is left out. */
 async function layersOn(connection: SshConnection, docker: string): Promise<string[][]> {
   const inspect = `${docker} image inspect --format '{{range .RootFS.Layers}}{{.}} {{end}}'`;
-  const printed = await connection.exec(`${docker} images -q | sort -u | xargs -r ${inspect} || true`, queryTimeoutMs);
+  const printed = await connection.exec(
+    `${docker} images -q | sort -u | xargs -r ${inspect} || true`,
+    machineTimeout(queryTimeoutMs),
+  );
   return printed.split("\n").map((line) => line.trim().split(" "));
 }
 
@@ -72,7 +78,7 @@ async function savedOnce(names: readonly string[]): Promise<SavedImage[]> {
 
 async function idsOnHost(names: readonly string[]): Promise<string[]> {
   const args = ["image", "inspect", "--format", "{{.Id}}", ...names];
-  const { stdout } = await promisify(execFile)("docker", args, { timeout: queryTimeoutMs }).catch(
+  const { stdout } = await promisify(execFile)("docker", args, { timeout: machineTimeout(queryTimeoutMs) }).catch(
     ({ stderr, message }: Error & { stderr?: string }) => {
       throw new Error(
         `cannot copy images from this host: ${stderr?.trim() || message}\nTo build them, run: drover setup`,

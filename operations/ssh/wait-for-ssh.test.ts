@@ -32,3 +32,25 @@ it("retries a rejected login only after OpenSSH's penalty of 5 s has expired", a
   expect(loginTimes).toHaveLength(2);
   expect(loginTimes[1] - loginTimes[0]).toBeGreaterThan(5_000);
 });
+
+it("probes a slow boot over one connection and ever more rarely, and logs in again after a reboot", async () => {
+  const started = Date.now();
+  let [logins, probes] = [0, 0];
+  const server = new Server({ hostKeys: [generateKeyPair().private] }, (client) => {
+    logins++;
+    client.setNoDelay(true);
+    client.on("error", () => {}).on("authentication", (login) => login.accept());
+    client.on("session", (accept) =>
+      accept().on("exec", (start) => {
+        if (++probes === 5) return client.end();
+        const command = start();
+        command.exit(Date.now() - started < 60_000 ? 1 : 0);
+        command.end();
+      }),
+    );
+  });
+  const connection = await waitForSsh(await targetAt(server), { command: "booted", label: "it" }, "log", 900, () => {});
+  connection.close();
+  expect(logins).toBe(2);
+  expect(probes).toBeLessThan(100);
+});

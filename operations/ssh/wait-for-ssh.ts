@@ -1,10 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { retry } from "@drover/lib/poll";
 import type { Progress } from "../progress";
 import { SshConnection, type SshTarget } from "./connection";
 import { pauseAfterRejectionMs } from "./penalties";
+import { machineTimeout } from "./timeouts";
 
-const pollMs = 200;
+const probeTimeoutMs = 10_000;
 
 /** After this long, progress messages also say which log to read. */
 export const logHintAfterMs = 60_000;
@@ -23,26 +23,40 @@ export async function waitForSsh(
   progress: Progress,
 ): Promise<SshConnection> {
   const started = Date.now();
-  const connect = async () => {
-    let connection: SshConnection | undefined;
+  const deadline = started + timeoutSeconds * 1000;
+  // A login starts a PAM session, which costs a machine that is installing packages as much as the installation.
+  let connection: SshConnection | undefined;
+  for (;;) {
     try {
-      connection = await SshConnection.connect(machine);
-      await connection.exec(probe.command, 10_000);
+      if (!connection || connection.isClosed) connection = await SshConnection.connect(machine);
+      await connection.exec(probe.command, machineTimeout(probeTimeoutMs));
       return connection;
     } catch (error) {
-      connection?.close();
       const { message } = error as Error;
+      const [exited, stderr] = /exited with code \d+: (.*)$/s.exec(message) ?? [];
       // Report the probe's stderr without the command.
-      const reason = /exited with code \d+: (.+)$/s.exec(message)?.[1] ?? message;
-      const hint = Date.now() - started > logHintAfterMs ? `. Its boot log: ${bootLog}` : "";
+      const reason = stderr || (exited ? "not finished" : message);
+      const waitedMs = Date.now() - started;
+      const hint = waitedMs > logHintAfterMs ? `. Its boot log: ${bootLog}` : "";
       progress(`waiting for SSH and ${probe.label}: ${reason}${hint}`);
       if (message.includes("authentication methods failed")) await delay(pauseAfterRejectionMs);
-      throw new Error(reason);
+      const remainingMs = deadline - Date.now();
+      // After a reboot, the old connection may only time out.
+      if (!exited || remainingMs <= 0) {
+        connection?.close();
+        connection = undefined;
+      }
+      if (remainingMs <= 0) {
+        throw new Error(
+          `${machine.hostname} is not ready after ${timeoutSeconds} s: ${reason}. Is it running? Its boot log: ${bootLog}`,
+        );
+      }
+      await delay(Math.min(remainingMs, pauseMs(waitedMs)));
     }
-  };
-  return retry(connect, { timeoutMs: timeoutSeconds * 1000, intervalMs: pollMs }).catch(({ message }: Error) => {
-    throw new Error(
-      `${machine.hostname} is not ready after ${timeoutSeconds} s: ${message}. Is it running? Its boot log: ${bootLog}`,
-    );
-  });
+  }
+}
+
+/** Probes become rarer as the wait gets longer, which adds at most 5% to it. */
+function pauseMs(waitedMs: number): number {
+  return Math.min(Math.max(waitedMs / 20, 200), 10_000);
 }

@@ -1,3 +1,4 @@
+import { readyTimeout } from "@drover/lib/ready-timeout";
 import * as z from "zod";
 import { label } from "../patterns";
 import { wholeSeconds } from "./values";
@@ -105,6 +106,9 @@ export const serviceSettings = {
     })
     .optional(),
 
-  /** Time that `up` waits for the cluster to become ready. */
-  readyTimeoutSeconds: wholeSeconds.min(10, "at least 10").max(3600, "at most 3600").default(300),
+  /** Time that `up` waits for a machine or the cluster to become ready. Above 300, the timeouts of single steps on a machine grow in proportion. */
+  readyTimeoutSeconds: wholeSeconds
+    .min(10, "at least 10")
+    .max(readyTimeout.maxSeconds, `at most ${readyTimeout.maxSeconds}`)
+    .default(readyTimeout.defaultSeconds),
 };

@@ -1,5 +1,6 @@
 import { ownLogin } from "../../../components/clouds/machines/login";
 import { SshConnection } from "../../../operations/ssh/connection";
+import { machineTimeout, useReadyTimeout } from "../../../operations/ssh/timeouts";
 import type { Environment, PlannedMachine } from "../../../stacks/environment";
 import type { Finding } from "../../terminal/format";
 
@@ -39,7 +40,7 @@ async function checkMachine(environment: Environment, machine: PlannedMachine): 
   try {
     const connection = await SshConnection.connect(login);
     try {
-      const answers = (await connection.exec(factCommands.join("\n"), timeoutMs)).trim().split("\n");
+      const answers = (await connection.exec(factCommands.join("\n"), machineTimeout(timeoutMs))).trim().split("\n");
       const problems = problemsOf(answers, machine, environment.sharedVolume.enabled);
       if (problems.length > 0) return { what, ok: false, text: problems.join("; ") };
       return { what, ok: true, text: `${answers[0]}, ${answers[1]} MB of memory` };
@@ -53,5 +54,6 @@ async function checkMachine(environment: Environment, machine: PlannedMachine): 
 
 /** Logs in to all of an environment's machines in parallel and reports their problems. It changes nothing. */
 export function checkExistingServers(environment: Environment): Promise<Finding[]> {
+  useReadyTimeout(environment.readyTimeoutSeconds);
   return Promise.all([...environment.core, ...environment.slaves].map((machine) => checkMachine(environment, machine)));
 }

@@ -11,6 +11,7 @@ import { ClusterLink } from "../../../operations/ready/link";
 import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
 import { coreLogCommand } from "../../../operations/ssh/log-command";
 import { shellCommand } from "../../../operations/ssh/shell";
+import { machineTimeout } from "../../../operations/ssh/timeouts";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 
@@ -45,7 +46,7 @@ async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void
     // The request comes first, because it costs the machine much less than a `docker exec`.
     await inSync[container]?.(link.dial, machine);
     if (connection === undefined || connection.isClosed) connection = await SshConnection.connect(machine);
-    await connection.exec(check, checkTimeoutMs);
+    await connection.exec(check, machineTimeout(checkTimeoutMs));
   };
   const retryIf = ({ message }: Error) => {
     progress(`waiting for ${container} on ${machine.hostname}: not healthy (${message})`);

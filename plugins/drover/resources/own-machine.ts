@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Progress } from "../../../operations/progress";
 import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
 import { copyPins, hostKeyAlias } from "../../../operations/ssh/known-hosts";
+import { machineTimeout } from "../../../operations/ssh/timeouts";
 import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import { instanceFile, leaveScript, setUpScript } from "../own-machine/scripts";
 import type { ResourceHandler } from "../server/resource";
@@ -35,7 +36,7 @@ const asRoot = ({ user }: SshTarget) => (user === "root" ? "" : "sudo -n ");
 async function runScript(connection: SshConnection, script: string): Promise<string> {
   const command = `f=$(mktemp) && trap 'rm -f $f' EXIT && cat >$f && ${asRoot(connection.target)}sh $f </dev/null`;
   try {
-    return await connection.exec(command, scriptTimeoutMs, Readable.from([script]));
+    return await connection.exec(command, machineTimeout(scriptTimeoutMs), Readable.from([script]));
   } catch (error) {
     const reason = /exited with code \d+: (.+)$/s.exec((error as Error).message)?.[1];
     throw reason ? new Error(`${connection.target.hostname} cannot be set up: ${reason}`) : error;
@@ -44,7 +45,13 @@ async function runScript(connection: SshConnection, script: string): Promise<str
 
 async function setUp(inputs: OwnMachineInputs, progress: Progress): Promise<OwnMachineOutputs> {
   const { login, userData, bootLog } = inputs;
-  const first = await waitForSsh(login, { command: "true", label: "a shell" }, bootLog, answerLimitSeconds, progress);
+  const first = await waitForSsh(
+    login,
+    { command: "true", label: "a shell" },
+    bootLog,
+    machineTimeout(answerLimitSeconds),
+    progress,
+  );
   let instance: string;
   try {
     progress("setting it up");
@@ -71,7 +78,7 @@ export const ownMachine: ResourceHandler<OwnMachineInputs, OwnMachineOutputs> = 
     const connection = await SshConnection.connect(olds.login).catch(() => undefined);
     if (!connection) return olds;
     try {
-      const found = await connection.exec(`cat ${instanceFile} || true`, 10_000);
+      const found = await connection.exec(`cat ${instanceFile} || true`, machineTimeout(10_000));
       return found.trim() === olds.instance ? olds : undefined;
     } finally {
       connection.close();

@@ -1,9 +1,11 @@
+import { readyTimeout } from "@drover/lib/ready-timeout";
 import * as rpc from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/struct_pb";
 import type { Operation } from "../../../operations/operation";
 import { EngineLog, servePlugin, unary, withPartialState } from "../../../operations/plugin-server";
 import { type Progress, progressTo } from "../../../operations/progress";
+import { useReadyTimeout } from "../../../operations/ssh/timeouts";
 import { Declared } from "../../../operations/workloads/declared";
 import { environmentOfSettings, parseUrn } from "../../../stacks/cluster-resources";
 import type { CheckedCluster } from "./check-data";
@@ -60,7 +62,10 @@ class Provider {
     return new rpc.DiffResponse().setChanges(DIFF_SOME);
   }
 
-  async configure(): Promise<rpc.ConfigureResponse> {
+  /** A destroy or refresh runs no program, so the timeout comes from the configuration that the last update recorded. */
+  async configure(request: rpc.ConfigureRequest): Promise<rpc.ConfigureResponse> {
+    const seconds = Number(request.getVariablesMap().get("drover:config:readyTimeoutSeconds"));
+    if (seconds > 0) useReadyTimeout(Math.min(seconds, readyTimeout.maxSeconds));
     return new rpc.ConfigureResponse().setAcceptsecrets(true).setAcceptresources(true).setAcceptoutputs(true);
   }
 
@@ -143,12 +148,15 @@ class Provider {
       throw new Error("all clusters must be created together, with no await between them and outside apply()");
     }
     this.declared = declared;
+    let slowest = 0;
     for (const { settings, deleteData, plan } of clusters) {
       const environment = environmentOfSettings(settings, deleteData);
+      slowest = Math.max(slowest, environment.readyTimeoutSeconds);
       const operation: Operation = { kind: "update", environment, declared: new Declared().addPlan(plan) };
       const cluster = { implementation: this.implement(), operation };
       for (const prefix of settings.prefixes) this.clusters.set(prefix, cluster);
     }
+    useReadyTimeout(slowest);
   }
 
   /** A cluster that no program has declared is being destroyed or refreshed, and nothing permits deleting its data. */
