@@ -5,6 +5,7 @@ import { packageRoot } from "@drover/lib/roots";
 import { pack } from "tar-stream";
 import { zoneCommand } from "../../templates/cloud-init/placeholders";
 import { type ConfigPart, filesOf, type MachineFile, unitsOf } from "../../templates/machine/config";
+import { installPackages } from "../../templates/machine/packages";
 
 /** A configuration as it is sent to a machine. */
 export interface Configuration {
@@ -24,7 +25,7 @@ function line(...words: (string | undefined)[]): string {
 }
 
 function manifestLines(part: ConfigPart): string[] {
-  const { name, images = [], tags, packages = [], folders = {}, creates = [], drain } = part;
+  const { name, images = [], tags, folders = {}, creates = [], drain } = part;
   return [
     line("part", name),
     ...filesOf(part).map(({ path, onChange }) =>
@@ -32,7 +33,6 @@ function manifestLines(part: ConfigPart): string[] {
     ),
     ...unitsOf(part).map((unit) => line("unit", unit)),
     ...images.map((image) => line("image", image, tags?.[image])),
-    ...packages.map((each) => line("package", each)),
     ...Object.entries(folders).map(([path, owner]) => line("folder", path, owner)),
     ...creates.map((path) => line("creates", path)),
     ...(drain ? [line("drain", drain.unit)] : []),
@@ -51,6 +51,7 @@ export function archiveOf({ parts, serial, neighbour }: Configuration): Promise<
     archive.entry({ name, mode, ...ownership(owner) }, Buffer.from(content));
   add("configure", readFileSync(join(packageRoot, "templates", "machine", "configure.sh")), 0o700);
   add("hooks/zone", zoneCommand);
+  add("hooks/packages", installPackages(...new Set(parts.flatMap(({ packages = [] }) => packages))));
   const manifest = [line("serial", String(serial)), line("neighbour", neighbour)];
   for (const part of parts) {
     const hooks = Object.entries({ prepare: part.prepare, check: part.check, drain: part.drain?.test });

@@ -86,3 +86,10 @@ it("reboots for a GlusterFS library that someone else upgraded, also after dpkg'
   expect(await patch()).toEqual(["take out", "health gate after a reboot"]);
   expect(await isRebootPending()).toBe(false);
 });
+
+it("finishes an upgrade that was interrupted inside dpkg", async () => {
+  await offer("interrupted", "[ -e /run/killed ] || { touch /run/killed; kill -KILL $PPID; }");
+  await run("! dpkg --install /srv/archive/2.deb");
+  await patch();
+  expect(await run("dpkg --status interrupted")).toContain("Status: install ok installed");
+});

@@ -1,8 +1,10 @@
 import { poll } from "@drover/lib/poll";
+import { packageFunctions } from "../../templates/machine/packages";
 import type { Progress } from "../progress";
 import { waitUntilStable } from "../quorum/stability";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { shellCommand } from "../ssh/shell";
+import { machineTimeout } from "../ssh/timeouts";
 import { rebootCheck, rebootFlag, rebootPackages, rebootPending } from "./reboot-check";
 
 /** How a machine of one role leaves and rejoins the cluster. */
@@ -53,7 +55,7 @@ export async function unfinishedFirst<T>(machines: readonly T[], shellOf: (machi
   for (const machine of machines) {
     // An unreachable machine is reported when its turn comes.
     const script = `ls ${unfinished} ${unchecked} 2>/dev/null || true`;
-    const found = await shellOf(machine)(script, shortTimeoutMs).catch(() => "");
+    const found = await shellOf(machine)(script, machineTimeout(shortTimeoutMs)).catch(() => "");
     if (found) first.push(machine);
   }
   return [...first, ...machines.filter((machine) => !first.includes(machine))];
@@ -63,8 +65,9 @@ export async function unfinishedFirst<T>(machines: readonly T[], shellOf: (machi
 const upgrade =
   "apt-get upgrade -qy --with-new-pkgs -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold";
 
-/** Downloads the upgrades while the machine is still in service. */
-const inspectScript = `apt-get update -qq --error-on=any >/dev/null
+/** Downloads the upgrades while the machine is still in service. apt refuses that after an interrupted installation. */
+const inspectScript = `${packageFunctions}finish_packages
+apt-get update -qq --error-on=any >/dev/null
 ${upgrade} --download-only >/dev/null
 ${upgrade} --simulate | grep '^Inst ' || true
 ${rebootCheck}
@@ -95,10 +98,13 @@ async function reboot(run: RootShell, before: string, timeoutSeconds: number): P
   // The delay lets this connection close first.
   await run(
     `touch ${rebootMarker}; systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms ${command}`,
-    shortTimeoutMs,
+    machineTimeout(shortTimeoutMs),
   );
   const isBack = () =>
-    run(`[ ! -e ${rebootMarker} ]; systemctl is-active --quiet drover-boot.service`, shortTimeoutMs).then(
+    run(
+      `[ ! -e ${rebootMarker} ]; systemctl is-active --quiet drover-boot.service`,
+      machineTimeout(shortTimeoutMs),
+    ).then(
       () => true,
       () => false,
     );
@@ -110,7 +116,8 @@ async function reboot(run: RootShell, before: string, timeoutSeconds: number): P
 /** Packages such as keepalived and openssh-server restart their daemons, so SSH itself may fail for a moment. */
 async function waitForServices(run: RootShell, timeoutSeconds: number): Promise<void> {
   const problems = async () => {
-    const stopped = (await run(stoppedServicesScript, shortTimeoutMs)).match(/(?<=^stopped ).+/gm) ?? [];
+    const stopped =
+      (await run(stoppedServicesScript, machineTimeout(shortTimeoutMs))).match(/(?<=^stopped ).+/gm) ?? [];
     return stopped.map((unit) => `${unit} has not been running since the upgrade; see \`journalctl -u ${unit}\``);
   };
   await waitUntilStable(() => problems().catch(({ message }: Error) => [message]), timeoutSeconds * 1000);
@@ -128,7 +135,7 @@ export async function patchMachine(
   progress: Progress,
 ): Promise<void> {
   progress("checking for package upgrades");
-  const lines = (await run(inspectScript, aptTimeoutMs)).split("\n");
+  const lines = (await run(inspectScript, machineTimeout(aptTimeoutMs))).split("\n");
   const packages = lines.flatMap((line) => /^Inst (\S+)/.exec(line)?.[1] ?? []);
   const upgrading = `upgrading ${packages.length} ${packages.length === 1 ? "package" : "packages"}`;
   const disruptive = packages.filter((name) => rebootPackages.test(name));
@@ -138,18 +145,19 @@ export async function patchMachine(
   if (upgradesInService && packages.length > 0) {
     await maintenance.beforeUpgrade?.();
     progress(`${upgrading} while it stays in service`);
-    const printed = await run(`${recordServices}\n${upgradeScript}\n${rebootCheck}`, aptTimeoutMs);
+    const printed = await run(`${recordServices}\n${upgradeScript}\n${rebootCheck}`, machineTimeout(aptTimeoutMs));
     needsReboot = printed.split("\n").includes(rebootPending);
   }
 
   const returnsToService = lines.includes("unfinished") || (needsReboot && (await maintenance.isInService()));
   if (needsReboot) {
     progress(disruptive.length > 0 ? `needs a reboot for ${disruptive.join(", ")}` : "has a pending reboot");
-    if (returnsToService) await run(`install -D /dev/null ${unfinished}; sync ${unfinished}`, shortTimeoutMs);
+    if (returnsToService)
+      await run(`install -D /dev/null ${unfinished}; sync ${unfinished}`, machineTimeout(shortTimeoutMs));
     await maintenance.takeOut();
     if (!upgradesInService && packages.length > 0) {
       progress(upgrading);
-      await run(`touch ${rebootFlag}\n${upgradeScript}`, aptTimeoutMs);
+      await run(`touch ${rebootFlag}\n${upgradeScript}`, machineTimeout(aptTimeoutMs));
     }
     progress("rebooting");
     await reboot(run, maintenance.beforeReboot ?? "", timeoutSeconds);
@@ -162,6 +170,6 @@ export async function patchMachine(
   }
   // For a machine that stayed in service, this is only its role's health gate.
   if (returnsToService || (isUnchecked && (await maintenance.isInService()))) await maintenance.putBack();
-  if (returnsToService || isUnchecked) await run(`rm -f ${unfinished} ${unchecked}`, shortTimeoutMs);
+  if (returnsToService || isUnchecked) await run(`rm -f ${unfinished} ${unchecked}`, machineTimeout(shortTimeoutMs));
   progress("up to date");
 }

@@ -1,10 +1,15 @@
+import { readyTimeout } from "@drover/lib/ready-timeout";
 import type { ConfigPart } from "../machine/config";
+import { packageFunctions } from "../machine/packages";
 
 const bootScriptPath = "/usr/local/sbin/drover-boot";
 
 export const bootUnitName = "drover-boot.service";
 
-/** Runs the boot script at every boot, so that an interrupted first boot resumes. */
+/**
+ * Runs the boot script at every boot, so that an interrupted first boot resumes. User data cannot follow
+ * `drover:readyTimeoutSeconds`, so the unit allows the largest value, and the setting alone limits the wait.
+ */
 const bootUnit = `[Unit]
 Description=Finish setting up this machine
 After=network-online.target
@@ -14,7 +19,7 @@ Wants=network-online.target
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=${bootScriptPath}
-TimeoutStartSec=1200
+TimeoutStartSec=${readyTimeout.maxSeconds}
 Restart=on-failure
 RestartSec=10
 
@@ -83,12 +88,9 @@ ${engine ? engineLines : ""}`;
   };
 }
 
-/** Waits for the lock, which unattended upgrades may hold after a first boot. */
-const aptInstall = "DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=300";
-
-const engineLines = `# Install Docker if the image lacks it. From Debian 13 on, the client is a separate package.
-command -v dockerd >/dev/null && command -v docker >/dev/null || {
-  apt-get update -q
-  ${aptInstall} docker.io $(grep -qs '^12' /etc/debian_version || echo docker-cli)
-}
+const engineLines = `${packageFunctions}finish_packages || true
+# Install Docker if the image lacks it. From Debian 13 on, the client is a separate package.
+if ! command -v dockerd >/dev/null || ! command -v docker >/dev/null || is_unfinished docker.io docker-cli; then
+  install_packages docker.io $(grep -qs '^12' /etc/debian_version || echo docker-cli)
+fi
 `;

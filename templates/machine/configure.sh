@@ -59,17 +59,6 @@ fill_placeholders() {
   sed -i "s/@HOSTNAME@/$(hostname)/g; s/@ADDRESS@/$address/g; s/@ZONE@/$zone/g; s/@INTERFACE@/$interface/g" "${files[@]}"
 }
 
-install_packages() {
-  local packages
-  mapfile -t packages < <(listed package)
-  [ ${#packages[@]} -gt 0 ] || return 0
-  # A removed package whose configuration files remain is still known to dpkg.
-  [ "$(dpkg -s "${packages[@]}" 2>/dev/null | grep -c '^Status: .* ok installed$')" != ${#packages[@]} ] || return 0
-  say "installing ${packages[*]}"
-  apt-get update -q >/dev/null
-  DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=300 "${packages[@]}" >/dev/null
-}
-
 # A new machine may not have logged in to its registry yet, so failures are retried.
 pull() {
   local deadline=$((SECONDS + timeout)) error
@@ -160,7 +149,7 @@ prepare() {
     return
   fi
   fetch_images
-  install_packages
+  hook packages
   for part in $(listed part); do
     hook "$part.prepare" >&2 || { complain "$part cannot be prepared"; return 1; }
   done
@@ -294,7 +283,7 @@ only_in() { listed "$1" <(echo "$2") | grep -vxFf <(listed "$1" <(echo "$3")) | 
 start_new_machine() {
   local units action
   mapfile -t units < <(listed unit)
-  install_packages
+  hook packages
   systemctl daemon-reload
   [ ${#units[@]} -gt 0 ] || return 0
   systemctl enable --quiet --no-reload "${units[@]}"

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { earlierModel } from "./earlier-model";
+import { renderUserData } from "../../../templates/cloud-init/user-data";
+import { earlierModel, modelUserData } from "./earlier-model";
 
 const wanted = (name = "D4", version = "1") => ({
   sku: { name, capacity: 2 },
@@ -41,3 +42,15 @@ it.each([undefined, "new\nold", "new"])(
     expect(earlierModel(earlier, wanted(), keys)).toBeUndefined();
   },
 );
+
+const today = renderUserData({ hostname: "a", sshPublicKey: "old" });
+const withOtherBoot = today.replace("set -eu", "set -e").replace(/TimeoutStartSec=\d+/, "TimeoutStartSec=1");
+
+it.each([
+  ["stays when a release changes only the boot script", recorded(withOtherBoot), wanted(), withOtherBoot],
+  ["is today's when the members are replaced anyway", recorded(withOtherBoot), wanted("D8"), today],
+  ["is today's when a key changes", recorded(withOtherBoot.replace("- old", "- older")), wanted(), today],
+  ["is today's in a new pool", undefined, wanted(), today],
+])("a model's user data %s", (_case, before, after, expected) => {
+  expect(atob(modelUserData(before, after, today))).toBe(expected);
+});

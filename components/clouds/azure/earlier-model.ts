@@ -1,4 +1,8 @@
+import { isDeepStrictEqual } from "node:util";
+import { parse } from "yaml";
 import { deletesMembers, type ScaleSetInputs } from "../../../operations/drain/scale-set-change";
+import { bootPart } from "../../../templates/cloud-init/boot";
+import { filesOf } from "../../../templates/machine/config";
 
 /** What a scale set of release 0.2.0 has in its model instead of a bootstrap. */
 export interface EarlierModel {
@@ -30,10 +34,34 @@ export function earlierModel(
   const revision = /drover_revision:(r[0-9a-f]+)/.exec(Buffer.from(customData, "base64").toString())?.[1];
   const hasKeys = authorizedKeys !== undefined && linuxConfiguration?.ssh.publicKeys[0]?.keyData === authorizedKeys;
   if (!recorded || !revision || !hasKeys) return undefined;
+  return hasSameHardware(recorded, wanted) ? { customData, extensionProfile, revision } : undefined;
+}
+
+/**
+ * The user data for a scale set's model, in base64. A release that changes only the boot script must not replace the
+ * members, which get that script with their configuration. The recorded one therefore stays until the model changes.
+ */
+export function modelUserData(recorded: ScaleSetInputs | undefined, wanted: ScaleSetInputs, userData: string): string {
+  const { customData } = ((recorded?.virtualMachineProfile ?? {}) as Profile).osProfile ?? {};
+  const isKept =
+    recorded &&
+    customData &&
+    hasSameHardware(recorded, wanted) &&
+    isDeepStrictEqual(withoutBootScript(Buffer.from(customData, "base64").toString()), withoutBootScript(userData));
+  return isKept ? customData : Buffer.from(userData).toString("base64");
+}
+
+function withoutBootScript(userData: string): object {
+  const config: { write_files?: { path: string }[] } | null = parse(userData);
+  const bootFiles = filesOf(bootPart({})).map(({ path }) => path);
+  return { ...config, write_files: config?.write_files?.filter(({ path }) => !bootFiles.includes(path)) };
+}
+
+function hasSameHardware(recorded: ScaleSetInputs, wanted: ScaleSetInputs): boolean {
   const sameCapacity = {
     ...wanted,
     identity: recorded.identity,
     sku: { ...wanted.sku, capacity: recorded.sku?.capacity },
   };
-  return deletesMembers(recorded, sameCapacity) ? undefined : { customData, extensionProfile, revision };
+  return !deletesMembers(recorded, sameCapacity);
 }

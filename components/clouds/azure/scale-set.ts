@@ -1,5 +1,6 @@
 import * as compute from "@pulumi/azure-native/compute";
 import * as pulumi from "@pulumi/pulumi";
+import type { ScaleSetInputs } from "../../../operations/drain/scale-set-change";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { defaultSizes, ephemeralPlacement, upgradeBatchPercent } from "../../../stacks/clouds/azure";
 import type { PlannedPool } from "../../../stacks/environment";
@@ -12,7 +13,7 @@ import type { CloudParts } from "../../machines/machine";
 import { base64, type UserData } from "../../machines/user-data";
 import { resourceName } from "../settings";
 import type { SlaveBalancer } from "./balancers";
-import { type EarlierModel, earlierModel } from "./earlier-model";
+import { type EarlierModel, earlierModel, modelUserData } from "./earlier-model";
 import { diagnosticsProfile, guestAgent, linuxProfile, securityProfile } from "./machines";
 import { placed, type Scope } from "./scope";
 
@@ -104,10 +105,12 @@ function scaleSetArgs(
   base: PoolBase,
   userData: UserData,
   earlier: pulumi.Output<EarlierModel | undefined>,
+  recorded: Promise<ScaleSetInputs | undefined>,
 ): compute.VirtualMachineScaleSetArgs {
   const { environment } = scope;
   const part = partOf(pool);
-  const { sku, zones, virtualMachineProfile } = hardwareOf(scope, pool);
+  const hardware = hardwareOf(scope, pool);
+  const { sku, zones, virtualMachineProfile } = hardware;
   // The first machines are the last to be removed, so most resizes of the core leave the model as it is.
   const core = environment.core.slice(0, 3).map(({ address }) => address);
   const parts = [awaitFetchKeys, configFetcher(poolConfigName(pool.name), core)];
@@ -133,7 +136,9 @@ function scaleSetArgs(
       osProfile: {
         computerNamePrefix: `${pool.name}-`,
         adminUsername: adminUser,
-        customData: pulumi.all([earlier, bootstrap]).apply(([model, text]) => model?.customData ?? base64(text)),
+        customData: pulumi
+          .all([earlier, bootstrap])
+          .apply(async ([model, text]) => model?.customData ?? modelUserData(await recorded, hardware, text)),
         linuxConfiguration: linuxProfile(userData.sshPublicKey),
       },
       ...virtualMachineProfile,
@@ -182,7 +187,12 @@ export function slavePools(
         earlierModel(inputs, hardwareOf(scope, pool), keys),
       ),
     );
-    return { pool, earlier, exists: recorded.then(Boolean), args: scaleSetArgs(scope, pool, base, userData, earlier) };
+    return {
+      pool,
+      earlier,
+      exists: recorded.then(Boolean),
+      args: scaleSetArgs(scope, pool, base, userData, earlier, recorded),
+    };
   });
   const checked = guards.checkChanges(Object.fromEntries(planned.map(({ pool, args }) => [pool.name, args])));
   return planned.map(({ pool, earlier, exists, args }) => {

@@ -59,7 +59,7 @@ write_files:
       Type=oneshot
       RemainAfterExit=yes
       ExecStart=/usr/local/sbin/drover-boot
-      TimeoutStartSec=1200
+      TimeoutStartSec=3600
       Restart=on-failure
       RestartSec=10
 

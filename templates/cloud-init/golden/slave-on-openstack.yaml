@@ -55,11 +55,44 @@ write_files:
         exit 0
       fi
       mkdir -p /disk/ssd/data /disk/ssd/log
-      # Install Docker if the image lacks it. From Debian 13 on, the client is a separate package.
-      command -v dockerd >/dev/null && command -v docker >/dev/null || {
-        apt-get update -q
-        DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=300 docker.io $(grep -qs '^12' /etc/debian_version || echo docker-cli)
+      export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+      is_unfinished() { dpkg-query --show --showformat '${db:Status-Abbrev}\n' "$@" 2>/dev/null | grep -qE '^.([HUFWt]|.R)'; }
+      half_unpacked() { dpkg-query --show --showformat '${db:Status-Abbrev} ${binary:Package}\n' | awk '/^i(H|.R)/ { print $NF }'; }
+      is_interrupted() { [ -n "$(ls /var/lib/dpkg/updates)" ] || is_unfinished; }
+      # The output is captured, so that a lost connection cannot interrupt dpkg again.
+      quietly() { output=$("$@" 2>&1 </dev/null) || { printf '%s\n' "$output" | tail -n 20 >&2; return 1; }; }
+      finish_packages() {
+        is_interrupted || return 0
+        # Another installation may still be running, and only apt can wait for it.
+        apt-get -qy -o DPkg::Lock::Timeout=300 check >/dev/null 2>&1 || true
+        is_interrupted || return 0
+        echo "finishing an interrupted package installation" || true
+        # This fails for packages whose dependencies are not unpacked yet. apt completes those.
+        dpkg --force-confdef --force-confold --configure --pending >/dev/null 2>&1 </dev/null || true
+        is_interrupted || return 0
+        quietly apt-get -qy -o DPkg::Lock::Timeout=300 update || true
+        fix="apt-get -qy -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold install --fix-broken --no-remove"
+        # By itself, apt leaves a half-unpacked package as it is. Naming it fails while dependencies are missing.
+        [ -z "$(half_unpacked)" ] || quietly $fix --reinstall $(half_unpacked) 2>/dev/null || true
+        quietly $fix && { [ -z "$(half_unpacked)" ] || quietly $fix --reinstall $(half_unpacked); }
       }
+      install_packages() {
+        # A broken package of the machine's owner matters only if something must be installed.
+        finish_packages || true
+        missing=
+        for name; do
+          case $name in -*) continue ;; esac
+          [ "$(dpkg-query --show --showformat '${db:Status-Status}' "$name" 2>/dev/null)" = installed ] || missing="$missing $name"
+        done
+        [ -n "$missing" ] || return 0
+        echo "installing$missing" || true
+        quietly apt-get -qy -o DPkg::Lock::Timeout=300 update && quietly apt-get -qy -o DPkg::Lock::Timeout=300 install "$@"
+      }
+      finish_packages || true
+      # Install Docker if the image lacks it. From Debian 13 on, the client is a separate package.
+      if ! command -v dockerd >/dev/null || ! command -v docker >/dev/null || is_unfinished docker.io docker-cli; then
+        install_packages docker.io $(grep -qs '^12' /etc/debian_version || echo docker-cli)
+      fi
     permissions: "0755"
   - path: /etc/systemd/system/drover-boot.service
     content: |
@@ -72,7 +105,7 @@ write_files:
       Type=oneshot
       RemainAfterExit=yes
       ExecStart=/usr/local/sbin/drover-boot
-      TimeoutStartSec=1200
+      TimeoutStartSec=3600
       Restart=on-failure
       RestartSec=10
 
