@@ -6,6 +6,7 @@ import { renderFindings } from "../terminal/format";
 import { say } from "../terminal/progress";
 import { cleanUp } from "../verify/clean-up";
 import { SmokeTest } from "../verify/smoke-test";
+import { volumeKinds } from "../verify/test-app";
 
 export function addVerify(drover: Command): void {
   drover
@@ -44,7 +45,7 @@ async function verify(environment: string, { json = false }: { json?: boolean })
   await withCluster(environment, async (cluster) => {
     say(`${environment}: removing leftovers of an earlier run`);
     await cleanUp(cluster);
-    const test = new SmokeTest(cluster, stackEnvironment(environment).sharedVolume.enabled);
+    const test = new SmokeTest(cluster, volumeKinds(stackEnvironment(environment)), say);
     if (await step("app", () => test.deploy())) {
       await step("by name", () => test.byName());
       await step("by port", () => test.byPort());

@@ -1,6 +1,7 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
 import { execOn } from "../../operations/ssh/connection";
 import { shellCommand } from "../../operations/ssh/shell";
+import { machineTimeout } from "../../operations/ssh/timeouts";
 import { removeAndWait } from "../../operations/workloads/deployer";
 import type { Cluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
@@ -28,5 +29,5 @@ export async function cleanUp(cluster: Cluster): Promise<void> {
   const [slave] = await slaveLogins(cluster);
   if (!slave) return;
   const target = sshTarget(cluster.name, cluster.outputs, slave);
-  await execOn(target, shellCommand(["sudo", "sh", "-c", removeVolumes]), volumesTimeoutMs);
+  await execOn(target, shellCommand(["sudo", "sh", "-c", removeVolumes]), machineTimeout(volumesTimeoutMs));
 }

@@ -2,20 +2,24 @@ import { get } from "@drover/lib/http/tunnel";
 import { appAddress } from "@drover/lib/marathon/app-address";
 import type { App } from "@drover/lib/marathon/types";
 import { retry } from "@drover/lib/poll";
+import { execOn } from "../../operations/ssh/connection";
+import { machineTimeout } from "../../operations/ssh/timeouts";
 import { awaitApp } from "../../operations/workloads/await-app";
 import type { Cluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
+import { sshTarget } from "../cluster/ssh-targets";
 import { allJobs, runJob } from "../jobs/jobs";
-import { firstTaskPath, testApp, testName } from "./test-app";
+import { firstTaskPath, testApp, testName, type VolumeKind } from "./test-app";
 
-/** A cloud may have to create a disk, and a slave may have to pull the image. */
+/** A cloud may have to create a disk. */
 const appTimeoutSeconds = 300;
 
+const inspectTimeoutMs = 30_000;
 const routeTimeoutMs = 15_000;
 const jobTimeoutMs = 60_000;
 
 const retryFor = <T>(timeoutMs: number, work: () => Promise<T>): Promise<T> =>
-  retry(work, { timeoutMs, intervalMs: 500 });
+  retry(work, { timeoutMs: machineTimeout(timeoutMs), intervalMs: 500 });
 
 /** The steps of `drover verify`, in order. Each returns what it observed. */
 export class SmokeTest {
@@ -23,7 +27,8 @@ export class SmokeTest {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly hasSharedVolume: boolean,
+    private readonly volumes: readonly VolumeKind[],
+    private readonly progress: (line: string) => void,
   ) {}
 
   /** The id of the app's only task. */
@@ -32,8 +37,8 @@ export class SmokeTest {
   }
 
   private async awaitApp(): Promise<string> {
-    const wait = { timeoutSeconds: appTimeoutSeconds };
-    this.app = await awaitApp(this.cluster, `/${testName}`, wait, () => {});
+    const wait = { timeoutSeconds: machineTimeout(appTimeoutSeconds) };
+    this.app = await awaitApp(this.cluster, `/${testName}`, wait, this.progress);
     return this.cluster.machineName(this.app.tasks?.[0]?.host ?? "");
   }
 
@@ -45,9 +50,24 @@ export class SmokeTest {
     return body.trim();
   }
 
+  /** Only the slaves know the image: the cluster may run another release than this command. */
+  private async proxyImage(): Promise<string> {
+    const { name, outputs } = this.cluster;
+    const inspect = "docker container inspect --format '{{.Config.Image}}' haproxy";
+    let failure = new Error(`no slave is registered. To see why, run: drover status ${name}`);
+    for (const slave of await slaveLogins(this.cluster)) {
+      try {
+        return (await execOn(sshTarget(name, outputs, slave), inspect, machineTimeout(inspectTimeoutMs))).trim();
+      } catch (error) {
+        failure = error as Error;
+      }
+    }
+    throw failure;
+  }
+
   async deploy(): Promise<string> {
     const run = Date.now().toString(36);
-    await this.cluster.marathon.putApp(`/${testName}`, testApp(run, this.hasSharedVolume));
+    await this.cluster.marathon.putApp(`/${testName}`, testApp(run, await this.proxyImage(), this.volumes));
     return `healthy on ${await this.awaitApp()}`;
   }
 
@@ -68,7 +88,7 @@ export class SmokeTest {
   }
 
   async keepData(): Promise<string> {
-    const volumes = ["block", ...(this.hasSharedVolume ? ["shared"] : [])];
+    const { volumes } = this;
     const first = this.task;
     await this.cluster.marathon.restartApp(`/${testName}`);
     const host = await this.awaitApp();
@@ -86,7 +106,7 @@ export class SmokeTest {
     return retryFor(jobTimeoutMs, async () => {
       const found = (await allJobs(this.cluster)).find(({ name }) => name === testName);
       if (!found?.lastSuccess)
-        throw new Error(`the job did not succeed within ${jobTimeoutMs / 1000} s: ${found?.state}`);
+        throw new Error(`the job did not succeed within ${machineTimeout(jobTimeoutMs) / 1000} s: ${found?.state}`);
       return "succeeded";
     });
   }

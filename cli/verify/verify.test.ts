@@ -13,7 +13,6 @@ afterEach(() => {
 it("`drover verify --json` reports each step that ran, and why one failed", async () => {
   const job = { name: testName, state: "idle", schedule: "", lastSuccess: "2026-01-01T00:00:00Z", disabled: false };
   const { cluster } = await mockCluster({
-    [`PUT /v2/apps/${testName}`]: [{ status: 422, body: { message: "no such volume driver" } }],
     "GET /v1/scheduler/jobs/summary": [{ body: { jobs: [job] } }],
     "GET /v1/scheduler/jobs": [{ body: [job] }],
     "POST /v1/scheduler/iso8601": [{ status: 204, body: undefined }],
@@ -27,7 +26,7 @@ it("`drover verify --json` reports each step that ran, and why one failed", asyn
   await main(["verify", "ci", "--json"]);
   const seconds = expect.any(Number);
   expect(JSON.parse(printed.mock.calls.join(""))).toEqual([
-    { name: "app", ok: false, seconds, error: expect.stringContaining("no such volume driver") },
+    { name: "app", ok: false, seconds, error: expect.stringContaining("no slave is registered") },
     { name: "job", ok: true, seconds, error: null },
     { name: "end", ok: true, seconds, error: null },
   ]);
