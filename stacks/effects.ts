@@ -275,7 +275,11 @@ export const effects: Readonly<Record<string, Effect>> = {
   },
   "registry.server": newRegistry,
   ...all("registry", ["username", "password"], cloud),
-  readyTimeoutSeconds: none,
+  readyTimeoutSeconds: {
+    core: [files],
+    slave: [...restart("volumes"), files],
+    note: "Values up to 300 change no machine.",
+  },
   internalAuth: fixed,
   oidc: onCore("edge"),
   ...all("oidc", ["issuer", "clientId", "clientSecret", "caFile", "scopes"], onCore("edge")),

@@ -17,9 +17,10 @@ import { isolatingDaemon, taskIsolation } from "../../templates/firewall/task-is
 import { diskCleanUp, journalLimit, logShipper, registryCleanUp } from "../../templates/housekeeping/housekeeping";
 import { configFetcher, configServer, fetchKeys } from "../../templates/machine/catch-up";
 import type { ConfigPart } from "../../templates/machine/config";
-import { dockerPart } from "../../templates/machine/docker";
+import { dockerPart, openFilesLimit } from "../../templates/machine/docker";
 import { resolverPart } from "../../templates/machine/resolver";
 import { authorizedKeys, sshServer } from "../../templates/machine/ssh";
+import { startTimeouts } from "../../templates/machine/start-timeouts";
 import { noUnattendedUpgrades } from "../../templates/machine/unattended-upgrades";
 import { nodeExporter } from "../../templates/monitoring/node-exporter";
 import { expectedSlaves, healMetrics, zooKeeperMetrics } from "../../templates/monitoring/textfiles";
@@ -162,6 +163,8 @@ export class MachineParts {
       resolverPart({ domain, resolvers, fallbackResolver: added.fallbackResolver }),
       this.firewall(role),
       dockerPart({ resolvers, mirrors: mirrorsOf(environment), hasDataDisk: added.dataDisk !== undefined, daemon }),
+      openFilesLimit(),
+      ...startTimeouts(role, environment.readyTimeoutSeconds),
       ...(added.parts ?? []),
       ...this.secrets[role],
       journalLimit(retention.journalMb),

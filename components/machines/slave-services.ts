@@ -59,6 +59,7 @@ export function volumeDriverPart(slave: PlannedSlave, args: SlaveServiceArgs): C
         options: [...volumesOptions(environment), ...(auth?.options ?? [])],
         prepare: [prepareMountFolder],
         ready: driverListens,
+        readyTimeoutSeconds: environment.readyTimeoutSeconds,
         ...limitsOf(environment, "volumes", 256, 0.5),
         after: ["drover-resolver.service"],
       }),

@@ -1,3 +1,5 @@
+import { scaledTimeout } from "@drover/lib/ready-timeout";
+
 /** A container that systemd keeps running. Slaves run their services this way, without SSH. */
 export interface ContainerUnitArgs {
   /** Name of the unit and of the container. */
@@ -16,6 +18,8 @@ export interface ContainerUnitArgs {
   prepare?: readonly string[];
   /** A shell command that succeeds once the service is ready. It is repeated, and dependent units wait for it. */
   ready?: string;
+  /** `drover:readyTimeoutSeconds`, which scales the wait for {@link ready}. */
+  readyTimeoutSeconds?: number;
 }
 
 /** Escapes one word for ExecStart, where quotes, backslashes, percent and dollar signs are special. */
@@ -39,11 +43,14 @@ export function dockerRun(args: ContainerUnitArgs): string {
 
 /** A container's systemd unit. It always restarts, and pulls the image if it is missing. */
 export function renderContainerUnit(args: ContainerUnitArgs): string {
+  const readySeconds = scaledTimeout(120, args.readyTimeoutSeconds ?? 0);
   return renderUnit(args, [
     `ExecStartPre=-/usr/bin/docker rm -f ${args.name}`,
     ...(args.prepare ?? []).map((line) => `ExecStartPre=/bin/sh -c ${unitWord(line)}`),
     `ExecStart=${dockerRun(args)}`,
-    ...(args.ready ? [`ExecStartPost=/usr/bin/timeout 120 /bin/sh -c ${unitWord(waitUntil(args.ready))}`] : []),
+    ...(args.ready
+      ? [`ExecStartPost=/usr/bin/timeout ${readySeconds} /bin/sh -c ${unitWord(waitUntil(args.ready))}`]
+      : []),
     `ExecStop=-/usr/bin/docker stop -t 10 ${args.name}`,
   ]);
 }

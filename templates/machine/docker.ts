@@ -48,3 +48,40 @@ export function dockerPart({ resolvers, mirrors = {}, hasDataDisk, daemon }: Doc
     drain: { unit, test: needsRestart, facts: { startOptions: JSON.stringify([fixed, proxy]) } },
   };
 }
+
+/**
+ * Limits the files that a container may open. Containers inherit containerd's limit, which is 1,073,741,816 on Debian 13,
+ * and some programs allocate memory for, or close, every possible descriptor. `default-ulimits` in daemon.json would need a
+ * drain, so a drop-in sets the limit and a unit lowers it for a containerd that is already running.
+ * @param limit by default Debian 12's
+ */
+export function openFilesLimit(limit = 1_048_576): ConfigPart {
+  const script = "/usr/local/sbin/drover-open-files";
+  const lower = `#!/bin/sh
+set -eu
+pid=$(systemctl show --property=MainPID --value containerd.service)
+[ "$pid" = 0 ] || [ "$(prlimit --pid "$pid" --nofile --output=HARD --noheadings)" -le ${limit} ] ||
+  prlimit --pid "$pid" --nofile=${limit}:${limit}
+`;
+  const lowering = `[Unit]
+Description=Limit the open files of new containers
+After=containerd.service
+Before=${unit}
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=${script}
+
+[Install]
+WantedBy=multi-user.target
+`;
+  return {
+    name: "open-files",
+    files: [
+      { path: script, content: lower, permissions: "0755" },
+      { path: `${unitPath("containerd.service")}.d/50-drover.conf`, content: `[Service]\nLimitNOFILE=${limit}\n` },
+    ],
+    units: { "drover-open-files.service": lowering },
+  };
+}

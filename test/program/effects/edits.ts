@@ -236,7 +236,7 @@ const drafts: Record<string, Draft[]> = {
   "registry.server": openstack("registry.example/b"),
   "registry.username": openstack("b"),
   "registry.password": openstack("b"),
-  readyTimeoutSeconds: docker(50),
+  readyTimeoutSeconds: docker(1500),
   internalAuth: docker(false),
   oidc: docker(undefined),
   "oidc.issuer": docker("https://other.example"),
