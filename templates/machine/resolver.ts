@@ -37,16 +37,42 @@ export function resolverPart({ resolvers, fallbackResolver, domain }: ResolverAr
   return { name: "resolver", files: [{ path: resolverFile, content }], units: { [resolverUnit]: unit } };
 }
 
+/** Takes `bypass` or `restore`. */
+export const nsswitchScript = "/usr/local/sbin/drover-nsswitch";
+
+/** Only the line for hosts is saved, because the owner of an existing server may change the others meanwhile. */
+const nsswitchProgram = String.raw`#!/bin/sh
+set -eu
+file=/etc/nsswitch.conf
+saved=/var/lib/drover/nsswitch-hosts
+hosts='^[[:space:]]*hosts:'
+replace() { sed -i --follow-symlinks -e "/$hosts/{r /dev/stdin" -e 'd}' $file; }
+case $1 in
+bypass)
+  before=$(grep -s "$hosts" $file) || exit 0
+  # Removes the source with its action, or replaces it if DNS is no source yet.
+  after=$(printf '%s\n' "$before" | sed -E 's/[[:space:]]*#.*//; s/\<resolve\>([[:space:]]*\[[^]]*\])?/@/; /@/!d
+    /\<dns\>/s/[[:space:]]*@//; s/@/dns/')
+  [ -n "$after" ] || exit 0
+  mkdir -p /var/lib/drover
+  printf '%s\n' "$before" >$saved
+  printf '%s\n' "$after" | replace
+  ;;
+restore) [ ! -s $saved ] || replace <$saved ;;
+esac
+`;
+
 /**
  * Makes a machine's own programs read resolv.conf, as on Debian 12. Debian 13's cloud images send their queries to
- * systemd-resolved, which also asks the cloud's resolver, and stays with the fallback resolver once it has used it.
+ * systemd-resolved, which also asks the network's resolver, and stays with the fallback resolver once it has used it.
  */
 export const bypassResolved: ConfigPart = {
   name: "nsswitch",
   files: [
+    { path: nsswitchScript, content: nsswitchProgram, permissions: "0755" },
     {
       path: `/etc/systemd/system/${resolverUnit}.d/30-nsswitch.conf`,
-      content: `[Service]\nExecStartPost=/bin/sed -i '/^hosts:/s/ resolve .!UNAVAIL=return.//' /etc/nsswitch.conf\n`,
+      content: `[Service]\nExecStartPost=${nsswitchScript} bypass\n`,
     },
   ],
   onChange: restart(resolverUnit),

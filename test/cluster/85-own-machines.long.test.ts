@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { readLocalSetUp } from "../../components/local-setup";
+import { agentFolder } from "../../operations/volumes/copy";
 import { npm, pulumi, run, succeeded } from "./support/cli";
 import { demoNginxFile, type Task } from "./support/local";
 import { ExistingServersCluster } from "./support/own-cluster";
@@ -13,10 +14,13 @@ const slaves = [3, 4];
 const smallMtu = `ip link set eth0 mtu 1450
 for chain in PREROUTING POSTROUTING; do iptables -w -t mangle -A $chain -p icmp -j DROP; done`;
 
+const useLegacyIptables =
+  "for name in iptables ip6tables; do update-alternatives --set $name /usr/sbin/$name-legacy; done";
+
 let cluster: ExistingServersCluster;
 
 beforeAll(async () => {
-  cluster = await ExistingServersCluster.boot(3, 2);
+  cluster = await ExistingServersCluster.boot(3, 2, { 4: useLegacyIptables });
   await Promise.all(cluster.hostnames.map((_, number) => cluster.machines.run(number, smallMtu)));
   await Promise.all(cluster.hostnames.map((_, number) => cluster.seedImages(number)));
   // One machine lacks an image, as a real server would.
@@ -33,6 +37,20 @@ it("`drover up` creates a cluster on five existing servers, and an app responds"
   expect(output).toContain("✅ drover@v");
   await succeeded(run("./drover", ["deploy", demoNginxFile, "-e", cluster.stack]));
   expect((await (await cluster.frontDoor()).request("demo-nginx", "/")).status).toBe(200);
+});
+
+it("`drover status` finds the cluster healthy at its own address", async () => {
+  const { stdout } = await until("a healthy cluster", 120, () => succeeded(run("./drover", ["status", cluster.stack])));
+  expect(stdout).toMatch(/ok +load balancer +answers/);
+});
+
+it("`drover verify` passes without block storage and without a registry", { timeout: 600_000 }, async () => {
+  const { stdout } = await succeeded(run("./drover", ["verify", cluster.stack], { timeoutSeconds: 550 }));
+  expect(stdout).toContain("reads what the first one wrote: persistent and shared volume");
+});
+
+it("the slave with iptables-legacy has its firewall", async () => {
+  expect(await cluster.machines.run(4, "iptables-legacy -w -t mangle -S")).toContain("-j DROVER-TASKS");
 });
 
 it("the slaves share a volume", async () => {
@@ -83,8 +101,33 @@ it("a second update with a refresh changes nothing", async () => {
   expect(output).toMatch(/Resources:\s+\d+ unchanged\s/);
 });
 
-it("`drover down` leaves the machines as they were", async () => {
-  await succeeded(npm("down", [cluster.stack, "--yes"], { timeoutSeconds: 550 }));
+it("`drover down` leaves the machines as they were, also with a mounted persistent volume", async () => {
   const { machines, before } = cluster;
+  const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 1 } }];
+  const app = {
+    cmd: "exec sleep 86399",
+    cpus: 0.1,
+    mem: 32,
+    upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
+  };
+  const endpoint = await cluster.frontDoor();
+  const docker = { image: readLocalSetUp().images.haproxy };
+  await endpoint.marathon("/v2/apps/in-docker", {
+    method: "PUT",
+    body: { ...app, container: { type: "DOCKER", docker, volumes } },
+  });
+  await endpoint.marathon("/v2/apps/command", {
+    method: "PUT",
+    body: { ...app, container: { type: "MESOS", volumes } },
+  });
+  const onSlaves = async (script: string) =>
+    (await Promise.all(slaves.map((number) => machines.run(number, script)))).join("");
+  const tasks = () => onSlaves("pgrep -fx 'sleep 86399' | sed 's/.*/x/' | tr -d '\\n'");
+  await until("both tasks", 180, async () => (await tasks()) === "xx" || undefined);
+  expect(await onSlaves(`grep ${agentFolder} /proc/mounts || true`)).not.toBe("");
+
+  await succeeded(npm("down", [cluster.stack, "--yes"], { timeoutSeconds: 550 }));
+
+  expect(await tasks()).toBe("");
   for (const [number, state] of before.entries()) expect(await machines.everythingOn(number)).toBe(state);
 });

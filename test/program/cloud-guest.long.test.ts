@@ -8,6 +8,7 @@ import { placeholders } from "../../templates/cloud-init/placeholders";
 import { filesOf } from "../../templates/cloud-init/test/in-machine";
 import { poolConfigName, reportsFolder } from "../../templates/machine/catch-up";
 import { type ConfigPart, secretFiles } from "../../templates/machine/config";
+import { nsswitchScript } from "../../templates/machine/resolver";
 import { until } from "../cluster/support/until";
 import { type Built, build, machineFiles, machineParts, shipped } from "./program";
 
@@ -66,17 +67,16 @@ describe.each(["bookworm", "trixie"])("the cloud-init and Azure guest agent of D
   });
 
   it("leave host names to resolv.conf once the resolver unit has run", () => {
-    const dropIn = "/etc/systemd/system/drover-resolver.service.d/30-nsswitch.conf";
     const hosts = "grep ^hosts: /etc/nsswitch.conf";
-    const content = machineFiles(builds.azure, "pool-slave").get(dropIn);
+    const content = machineFiles(builds.azure, "pool-slave").get(nsswitchScript);
     for (const [cloud, machine] of [
       ["azure", "ops100"],
       ["openstack", "ops100"],
       ["openstack", "slave-000"],
     ] as const) {
-      expect(machineFiles(builds[cloud], machine).get(dropIn)).toBe(content);
+      expect(machineFiles(builds[cloud], machine).get(nsswitchScript)).toBe(content);
     }
-    const [before, after] = run(`${hosts}; sed -n 's/^ExecStartPost=//p' | sh; ${hosts}`, content).stdout.split("\n");
+    const [before, after] = run(`${hosts}; sh -c "$(cat)" sh bypass; ${hosts}`, content).stdout.split("\n");
     expect(before?.includes(" resolve ")).toBe(release === "trixie");
     expect(after).toMatch(/^hosts: +files dns$/);
   });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { build, configText, machineImages, machineUnits, ofType, shipped } from "./program";
+import { build, configText, machineFiles, machineImages, machineUnits, ofType, shipped } from "./program";
 
 const folder = mkdtempSync(join(tmpdir(), "drover-own-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -27,6 +27,8 @@ it("existing servers are set up through the owner's login, and then get their co
   for (const hostname of machines.keys()) {
     expect(machineUnits(built, hostname)).toContain("drover-firewall.service");
     expect(configText(built, hostname)).toContain("ExecStartPre=-/usr/local/sbin/drover-docker-mtu");
+    expect(configText(built, hostname)).toContain("ExecStartPost=/usr/local/sbin/drover-nsswitch bypass");
+    expect(machineUnits(built, hostname)).toContain("drover-open-files.service");
   }
   expect(built.outputs.frontDoorAddress).toBe("192.0.2.10");
 });
@@ -40,4 +42,20 @@ it("a missing, out-of-subnet or duplicate address is rejected by name", async ()
   - drover:ownMachines.addresses.ops120: "192.0.2.10" is invalid; it must be unique, but ops100 has it too
   - drover:ownMachines.addresses.slave-001 is required; it must be the address at which the other machines reach it`,
   );
+});
+
+it("readyTimeoutSeconds above its default extends the units' timeouts in proportion", async () => {
+  const timeoutsWith = async (seconds: string) => {
+    const files = machineFiles(
+      await build("machines", { ...withKey, "drover:readyTimeoutSeconds": seconds }),
+      "slave-000",
+    );
+    const units = "/etc/systemd/system";
+    return [
+      /timeout (\d+) /.exec(files.get(`${units}/volumes.service`) ?? "")?.[1],
+      files.get(`${units}/drover-shared-volume.service.d/50-drover-timeout.conf`),
+    ];
+  };
+  expect(await timeoutsWith("20")).toEqual(["120", undefined]);
+  expect(await timeoutsWith("3000")).toEqual(["1200", "[Service]\nTimeoutStartSec=900\n"]);
 });

@@ -7,6 +7,7 @@ import { invalidSetting } from "../../../stacks/invalid-setting";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { firewall } from "../../../templates/firewall/firewall";
 import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
+import { bypassResolved } from "../../../templates/machine/resolver";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import type { LocalSetUp } from "../../local-setup";
 import type { CloudParts, CoreMachine } from "../../machines/machine";
@@ -92,12 +93,12 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
     );
   }
 
-  /** Docker's MTU, and a host firewall instead of security groups. `open` lists the ports for the users' networks. */
+  /** Docker's MTU, the resolver, and a host firewall instead of security groups. `open` lists the ports for the users' networks. */
   private parts(open: readonly number[]): CloudParts {
     const { subnet, access } = this.environment;
     return {
       isExisting: true,
-      parts: [dockerMtu, firewall({ inside: subnet.cidr, open, from: access.webFrom }), leavePart()],
+      parts: [dockerMtu, bypassResolved, firewall({ inside: subnet.cidr, open, from: access.webFrom }), leavePart()],
     };
   }
 }

@@ -1,9 +1,13 @@
 import { dirname } from "node:path";
+import { sharedVolume } from "@drover/lib/shared-volume";
 import { parse } from "yaml";
 import * as z from "zod";
 import { shellCommand, shellWord } from "../../../operations/ssh/shell";
+import { agentFolder } from "../../../operations/volumes/copy";
 import { bootPart, bootUnitName } from "../../../templates/cloud-init/boot";
 import { type ConfigPart, configFolder, filesOf } from "../../../templates/machine/config";
+import { packageFunctions } from "../../../templates/machine/packages";
+import { nsswitchScript } from "../../../templates/machine/resolver";
 import { adminHome, adminUser, sshdConfigFile, sshdLimits } from "../../../templates/machine/ssh";
 
 /** The parts of user data that are applied to an existing server. Its host name and package sources stay unchanged. */
@@ -32,6 +36,13 @@ export const instanceFile = `${stateFolder}/instance`;
 export const leaveScript = "/usr/local/sbin/drover-leave";
 
 const sudoersFile = `/etc/sudoers.d/${adminUser}`;
+
+/** Folders that the cluster creates if they are missing, the innermost first. They may hold the owner's data. */
+const mountPoints = [sharedVolume.mountPoint, "/disk/ssd", "/disk"];
+
+/** Matches the chains and rules that Docker creates. DOCKER-USER is the owner's chain. */
+const dockerRules =
+  " DOCKER(-(ISOLATION-STAGE-.|BRIDGE|CT|FORWARD|INTERNAL))?( |$)|^-A (FORWARD|POSTROUTING) .* docker0 ";
 
 const words = (list: readonly string[]) => [...new Set(list)].map(shellWord).join(" ");
 
@@ -62,7 +73,7 @@ export function setUpScript(userData: string): string {
 cd /
 at=${stateFolder}
 owner=${shellWord(key)}
-command -v sudo >/dev/null || { apt-get update -q; DEBIAN_FRONTEND=noninteractive apt-get install -qy sudo; } >&2
+${packageFunctions}if ! command -v sudo >/dev/null || is_unfinished sudo; then install_packages sudo >&2; fi
 if [ ! -e ${instanceFile} ]; then
   if [ -n "$(docker ps -aq 2>/dev/null; docker volume ls -q 2>/dev/null; docker image ls -q 2>/dev/null)" ]; then
     echo "its Docker has containers, volumes or images that are not Drover's: give the cluster a machine of its own" >&2
@@ -76,6 +87,7 @@ if [ ! -e ${instanceFile} ]; then
   for folder in ${words(paths.flatMap(foldersOf))}; do
     [ -d "$folder" ] || echo "$folder" >>$at/folders
   done
+  ls -d ${words(mountPoints)} >$at/mount-points 2>/dev/null || true
   if systemctl is-enabled --quiet docker 2>/dev/null; then touch $at/ran-docker; fi
   echo "$owner" >$at/owner
   cat /proc/sys/kernel/random/uuid >${instanceFile}
@@ -118,10 +130,17 @@ systemctl stop $units 2>/dev/null
 # systemd may have restarted one meanwhile.
 systemctl kill --signal=KILL $units 2>/dev/null
 systemctl disable $units 2>/dev/null
+# Tasks with limits have cgroups outside the agent's unit.
+grep -lsE ':(/.*)?/mesos/' /proc/[0-9]*/cgroup | cut -d / -f 3 | xargs -r kill -KILL 2>/dev/null
 systemctl start docker
 docker ps -aq | xargs -r docker rm --force --volumes >/dev/null
 docker system prune --all --force --volumes >/dev/null
-awk '$2 ~ "^(/mnt/gv0|/var/lib/drover)(/|$)" { print $2 }' /proc/mounts | sort -r | xargs -r -n 1 umount -l
+# Mesos mounts persistent volumes into sandboxes. /proc/mounts has real paths, with octal escapes.
+agent=$(readlink -m ${agentFolder})
+while read -r _ target _; do
+  case $target/ in ${sharedVolume.mountPoint}/* | $at/?* | "$agent"/?* | /run/drover-*) printf '%s\\n' "$target" ;; esac
+done </proc/mounts | sort -r | sed 's/\\\\/&0/g' | while read -r target; do umount -l "$(printf %b "$target")"; done
+[ ! -x ${nsswitchScript} ] || ${nsswitchScript} restore
 pkill -KILL -u ${adminUser}
 userdel --remove --force ${adminUser} 2>/dev/null
 { listed file; listed creates; } | xargs rm -rf ${words(bootstrap)}
@@ -148,7 +167,16 @@ if [ -e $at/ran-docker ]; then
 else
   systemctl disable --now docker.socket docker containerd
   rm -f /etc/docker/key.json
+  # Docker leaves its bridge and its rules behind.
+  ip link delete docker0 2>/dev/null
+  for table in filter nat; do
+    rules=$(iptables -w -t $table -S | grep -E '${dockerRules}')
+    printf '%s\\n' "$rules" | sed -n 's/^-A/-D/p' | xargs -r -L 1 iptables -w -t $table
+    printf '%s\\n' "$rules" | sed -n 's/^-N/-X/p' | xargs -r -L 1 iptables -w -t $table
+  done
 fi
+systemctl reset-failed $units 2>/dev/null
+for folder in ${words(mountPoints)}; do grep -qsxF $folder $at/mount-points || rmdir $folder 2>/dev/null; done
 systemctl try-reload-or-restart ssh
 rm -rf $at
 `;

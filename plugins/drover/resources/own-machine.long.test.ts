@@ -2,16 +2,23 @@ import { connect } from "node:net";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { catchUpKeys } from "../../../components/auth/catch-up-keys";
 import { hostKeyAlias, pinnedKeys } from "../../../operations/ssh/known-hosts";
+import { agentFolder } from "../../../operations/volumes/copy";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { firewall } from "../../../templates/firewall/firewall";
 import { diskCleanUp, journalLimit } from "../../../templates/housekeeping/housekeeping";
 import { configServer } from "../../../templates/machine/catch-up";
+import { openFilesLimit } from "../../../templates/machine/docker";
+import { bypassResolved } from "../../../templates/machine/resolver";
 import { authorizedKeys, sshServer } from "../../../templates/machine/ssh";
 import { noUnattendedUpgrades } from "../../../templates/machine/unattended-upgrades";
 import { glusterServer } from "../../../templates/storage/glusterd";
+import { sharedVolumeClient } from "../../../templates/storage/shared-volume";
 import { leavePart } from "../own-machine/scripts";
 import { baseParts, Machines } from "../test/machines";
 import { type OwnMachineInputs, ownMachine } from "./own-machine";
+
+/** Creates an image from the machine's own shell. */
+const importShell = "tar -ch /bin/sh $(ldd /bin/sh | grep -o '/[^ ]*') | docker import - shell";
 
 const number = 0;
 let machines: Machines;
@@ -39,6 +46,7 @@ it("sets a server up idempotently, configures and firewalls it, and restores it"
   const inputs: OwnMachineInputs = { login, userData: machines.userData(number), keepsData: false, bootLog: "" };
   // A file of the owner that the configuration replaces.
   await machines.run(number, `mkdir -p /etc/docker; echo '{ "debug": false }' >/etc/docker/daemon.json`);
+  await machines.run(number, "sed -i '/^hosts:/s/ dns/ resolve [!UNAVAIL=return] dns/' /etc/nsswitch.conf");
   const before = await machines.everythingOn(number);
   expect(await knock(5050)).toBe("refused");
 
@@ -49,18 +57,35 @@ it("sets a server up idempotently, configures and firewalls it, and restores it"
     authorizedKeys(await machines.run(number, "cat ~drover/.ssh/authorized_keys")),
     noUnattendedUpgrades,
     dockerMtu,
+    bypassResolved,
     firewall({ inside: "10.79.11.128/25", open: [443], from: ["0.0.0.0/0"] }),
     leavePart(),
     configServer(catchUpKeys([{ generation: 0, secret: "seed" }], "core")),
     glusterServer(false),
+    sharedVolumeClient([machines.address(number)], false),
     { name: "waits", units: { "waits.service": waits } },
   ];
   await machines.setUp(number, [...baseParts, ...parts]);
   // What an update adds must be removed too.
-  await machines.reconfigure(number, [...parts, journalLimit(16), diskCleanUp({ imageDays: 7, glusterLogMb: 1 })]);
+  await machines.reconfigure(number, [
+    ...parts,
+    openFilesLimit(4096),
+    journalLimit(16),
+    diskCleanUp({ imageDays: 7, glusterLogMb: 1 }),
+  ]);
   await machines.run(number, "systemctl start drover-firewall drover-slave-config glusterd waits");
   expect(await machines.run(number, "systemctl is-active waits docker; id -nG drover")).toMatch(
     /^active\nactive\n.*docker/,
+  );
+  expect(await machines.run(number, "grep ^hosts: /etc/nsswitch.conf")).toMatch(/files dns$/);
+  // The limit reaches new containers although neither Docker nor containerd has restarted.
+  await machines.run(number, `systemctl start drover-open-files; ${importShell}`);
+  expect(await machines.run(number, "docker run --rm --network=none shell sh -c 'ulimit -Hn'")).toBe("4096");
+  // Mesos mounts a persistent volume like this.
+  const sandbox = `"${agentFolder}/slaves/run/my data"`;
+  await machines.run(
+    number,
+    `mkdir -p ${sandbox} ${agentFolder}/volume; mount --bind ${agentFolder}/volume ${sandbox}`,
   );
   const pinned = (alias: string) => pinnedKeys(login.knownHostsFile, alias);
   expect(pinned(hostKeyAlias(login.hostname, made.instance))).toEqual(pinned(login.hostKeyAlias));

@@ -139,8 +139,8 @@ export class Machines {
   }
 
   /**
-   * Everything that a set-up could leave on a machine except images: files with mode, size and link target, and
-   * accounts.
+   * Everything that a set-up could leave on a machine except images: files with mode, size and link target,
+   * accounts, data folders, mounts, network links, firewall rules and failed units.
    */
   everythingOn(number: number): Promise<string> {
     return this.run(
@@ -148,7 +148,12 @@ export class Machines {
       `until systemctl is-active --quiet ssh && systemctl is-active --quiet cloud-init; do sleep 0.2; done
 find /etc /opt /usr /home /disk/ssd /var/lib -xdev -not -type d -printf '%p %m %s %l\n' \
   | grep -vE '^/(etc/[a-z]+- |var/lib/(docker|containerd|systemd|private|cloud|dbus)/)|/.sudo_as_admin|/__pycache__/' | sort
-cat /etc/passwd /etc/group /etc/resolv.conf`,
+cat /etc/passwd /etc/group /etc/resolv.conf /etc/nsswitch.conf
+find /mnt /disk -type d | sort
+cut -d ' ' -f 2 /proc/mounts | grep -E '^/(mnt|disk|var/lib/drover)'
+ls /sys/class/net
+iptables-save 2>/dev/null | grep -E 'DROVER|DOCKER' | grep -v DOCKER-USER || true
+systemctl list-units --failed --plain --no-legend`,
     );
   }
 

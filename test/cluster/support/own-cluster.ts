@@ -23,14 +23,22 @@ export class ExistingServersCluster {
     readonly before: readonly string[],
   ) {}
 
-  /** Boots the machines and writes their environment. The first slave runs Debian 12. */
-  static async boot(core: number, slaves: number): Promise<ExistingServersCluster> {
+  /**
+   * Boots the machines and writes their environment. The first slave runs Debian 12.
+   * @param ownersScripts what the owner has done to some machines, by their number
+   */
+  static async boot(
+    core: number,
+    slaves: number,
+    ownersScripts: Record<number, string> = {},
+  ): Promise<ExistingServersCluster> {
     const machines = await Machines.make("cluster");
     const coreNames = Array.from({ length: core }, (_, i) => `ops1${i}0`);
     const hostnames = [...coreNames, ...Array.from({ length: slaves }, (_, i) => slaveName(i))];
     const login = await Promise.all(hostnames.flatMap((_, n) => (n === core ? [] : machines.bootOwned(n))));
     machines.image = await buildDebian12Machine();
     await machines.bootOwned(core);
+    for (const [number, script] of Object.entries(ownersScripts)) await machines.run(Number(number), script);
     const before = await Promise.all(hostnames.map((_, number) => machines.everythingOn(number)));
     const cluster = new ExistingServersCluster(machines, hostnames, before);
     const settings = {
