@@ -262,6 +262,8 @@ export const effects: Readonly<Record<string, Effect>> = {
   ...all("apps.<name>", ["definition", "variables", "settings", "secrets"], deploys),
   ...all("apps.<name>", ["timeoutSeconds", "rollBack"], none),
   appRegistry: { core: startOrStop("drover-clean-registry.timer"), slave: [...withLogins, files] },
+  registryLogins: { slave: [files] },
+  ...all("registryLogins.<name>", ["server", "username", "password"], { slave: [files] }),
   "chronos.placement": {
     core: [...startOrStop("chronos"), ...routing, ...restart("backup", "prometheus"), files],
     slave: [files],

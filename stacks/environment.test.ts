@@ -161,3 +161,18 @@ describe("names and addresses", () => {
     );
   });
 });
+
+describe("a registry login", () => {
+  const login = { server: "images.example", username: "ada", password: "hunter2" };
+  it.each<[unknown, string]>([
+    [{ a: "ada:hunter2" }, "drover:registryLogins.a is invalid; it must be a map"],
+    [{ a: { ...login, username: "ada:hunter2" } }, "username is invalid; it must be a user's name, without a colon"],
+    [{ a: { ...login, server: "https://ada:hunter2@images.example" } }, "without a scheme or a path"],
+    [{ a: { ...login, password: undefined } }, "drover:registryLogins.a.password is required"],
+    [{ a: login, b: login }, "drover:registryLogins.a is for the same registry"],
+  ])("%j is rejected without showing the password", (logins, message) => {
+    const text = problem({ "drover:registryLogins": JSON.stringify(logins) });
+    expect(text).toContain(message);
+    expect(text).not.toContain("hunter2");
+  });
+});

@@ -18,6 +18,7 @@ import {
 import { type Configuration, configuration } from "./schema";
 import { backupProblems } from "./settings/backup";
 import { alertProblems, alertWarnings } from "./settings/monitoring";
+import { registryLoginProblems } from "./settings/services";
 import { convertSpellings, valueAt } from "./spellings";
 import { roundRobinZone, unknownZones, zoneImbalanceProblems } from "./zones";
 
@@ -118,7 +119,10 @@ function explain(issue: z.core.$ZodIssue, raw: unknown): string[] {
       : issue.code === "invalid_type"
         ? `a ${typeNames[issue.expected] ?? issue.expected}`
         : issue.message;
-  return [invalidSetting(issue.path.join("."), valueAt(raw, issue.path), `it must be ${allowed}`)];
+  const value = valueAt(raw, issue.path);
+  // A misplaced password can be at any of these keys, as in "user:password".
+  if (issue.path[0] === "registryLogins" && value !== undefined) return [`${key} is invalid; it must be ${allowed}`];
+  return [invalidSetting(issue.path.join("."), value, `it must be ${allowed}`)];
 }
 
 /** Decodes the `drover:*` keys, and rewrites deprecated settings and alternative spellings. */
@@ -181,6 +185,7 @@ export function environmentOf(
     ...(cloud.addresses ? [] : capacityProblems(slaves, configured, subnet)),
     ...purposeProblems(stack, rest.purpose),
     ...appRegistryProblems(rest),
+    ...registryLoginProblems(rest.registryLogins),
     ...dhcpProblems(rest),
     ...backupProblems(rest.backup, cloud),
     ...alertProblems(rest.alerts),

@@ -38,6 +38,7 @@ import { storageCertificate } from "../storage/shared-volume";
 import { mountFolder } from "../storage/volume-driver";
 import { agentPart } from "./agent";
 import type { CloudParts, CoreMachine } from "./machine";
+import { registryLoginsPart } from "./registry-logins";
 import { edgePart, proxyPart, volumeDriverPart } from "./slave-services";
 
 /** A machine's configuration. Units are restarted in its order. */
@@ -75,6 +76,7 @@ export class MachineParts {
         this.fetchKeys,
         ...storageCertificate("client", environment, identity, opts),
         ...(logins ? [logins.apply((known) => slaveLogins(environment, known))] : []),
+        ...when(Object.keys(environment.registryLogins).length > 0, () => [registryLoginsPart(environment, identity)]),
       ],
     };
   }

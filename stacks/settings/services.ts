@@ -1,5 +1,6 @@
 import { readyTimeout } from "@drover/lib/ready-timeout";
 import * as z from "zod";
+import { invalidSetting } from "../invalid-setting";
 import { label } from "../patterns";
 import { wholeSeconds } from "./values";
 
@@ -67,6 +68,27 @@ const app = z.strictObject({
   rollBack: z.boolean("true or false").default(false),
 });
 
+const registryLogin = z.strictObject({
+  /** Host, with an optional port, as the images' names start with it. Docker Hub is `docker.io`. */
+  server: z
+    .string()
+    .regex(/^[a-z0-9.-]+(:\d{1,5})?$/, "a registry's host and optional port, without a scheme or a path"),
+  /** User for pulling. */
+  username: z.string().regex(/^[^:]+$/, "a user's name, without a colon"),
+  /** Its password or token. Set it with `pulumi config set --secret --path`. */
+  password: z.string().min(1, "a password or a token"),
+});
+
+/** Docker keeps one login for each registry. */
+export function registryLoginProblems(logins: Readonly<Record<string, { server: string }>>): string[] {
+  const entries = Object.entries(logins);
+  return entries.flatMap(([name, { server }]) => {
+    const [first] = entries.find(([, other]) => other.server === server) ?? [];
+    const advice = `drover:registryLogins.${first} is for the same registry, and Docker uses only one login for each`;
+    return first === name ? [] : invalidSetting(`registryLogins.${name}.server`, server, advice);
+  });
+}
+
 /** Settings for what the cluster runs. */
 export const serviceSettings = {
   /** Apps, groups and jobs that Pulumi manages. */
@@ -74,6 +96,9 @@ export const serviceSettings = {
 
   /** Run the registry for `drover push`. Default: true if there is a shared volume. */
   appRegistry: z.boolean("true or false").optional(),
+
+  /** Logins to private registries, with which every slave pulls the images of apps, pods and jobs. */
+  registryLogins: z.record(label, registryLogin).default({}),
 
   /** Chronos. */
   chronos: z

@@ -87,6 +87,12 @@ std::unique_ptr<Runnable> PodTask::container() {
   };
   if (!image.cached()) addParameter("pull", "always");
   if (task.command().has_user()) addParameter("user", task.command().user());
+  // Here the value is the program and the arguments start with its name. Docker would pass both to the entrypoint.
+  if (auto& command = *dockerTask.mutable_command(); !command.shell() && command.has_value()) {
+    addParameter("entrypoint", command.value());
+    command.clear_value();
+    if (command.arguments_size() > 0) command.mutable_arguments()->DeleteSubrange(0, 1);
+  }
   for (auto& volume : *info.mutable_volumes()) {
     if (isDockerVolume(volume)) continue;
     std::string source = sourceOf(volume);
@@ -97,8 +103,10 @@ std::unique_ptr<Runnable> PodTask::container() {
   settings.name = context.containerName;
   settings.pod = context.pod;
   settings.sandbox = context.folder;
-  // As in upstream, registry credentials may be fetched with the task's URIs.
-  if (files::exists(context.folder + "/.docker/config.json")) settings.config = context.folder + "/.docker";
+  // As in upstream, registry credentials may be fetched with the task's URIs. They replace the cluster's.
+  std::error_code unreadable;
+  for (const std::string& folder : {std::string("/etc/drover/registry-logins"), context.folder + "/.docker"})
+    if (files::exists(folder + "/config.json", unreadable)) settings.config = folder;
   settings.network = context.network ? context.network->name() : "host";
   settings.subject = "Command";
   return std::make_unique<DockerContainer>(dockerTask, settings, output, errors);

@@ -56,6 +56,7 @@ const common = {
   configRepository: { url: "https://git.example/a" },
   dhcp: true,
   frameworks: { spark: {} },
+  registryLogins: { team: { server: "images.example", username: "a", password: "a" } },
   slave: { cpus: 2, memoryMb: 1024, diskMb: 1024 },
   dns: { forwarders: ["203.0.113.53"] },
 };
@@ -86,7 +87,14 @@ export const bases: Record<Cloud, Values> = {
 };
 
 /** The entry of each map that the base environments have. */
-const entries = { pools: "big", core: "ops100", blockVolumes: "data", apps: "web", frameworks: "spark" };
+const entries = {
+  pools: "big",
+  core: "ops100",
+  blockVolumes: "data",
+  apps: "web",
+  frameworks: "spark",
+  registryLogins: "team",
+};
 
 type Draft = Omit<Edit, "to"> & { value: unknown; also?: Values };
 
@@ -218,6 +226,10 @@ const drafts: Record<string, Draft[]> = {
   "apps.<name>.timeoutSeconds": docker(50),
   "apps.<name>.rollBack": docker(true),
   appRegistry: docker(false),
+  registryLogins: everywhere({}),
+  "registryLogins.<name>.server": docker("docker.io"),
+  "registryLogins.<name>.username": docker("b"),
+  "registryLogins.<name>.password": everywhere("b"),
   "chronos.placement": docker("marathon", withoutAuth),
   restart: docker("unless-stopped"),
   ...Object.fromEntries(
