@@ -192,11 +192,19 @@ function commandInfo(
     ...(destPath === undefined ? {} : { output_file: destPath }),
   }));
   return {
-    ...command(container.exec?.command),
+    ...containerCommand(container),
     ...(user === undefined ? {} : { user }),
     environment: { variables: taskVariables(environment, secretsKey) },
     ...(uris.length > 0 ? { uris } : {}),
   };
+}
+
+/** An image's entrypoint gets `argv` as its arguments, unless it is overridden. */
+function containerCommand({ exec, image }: PodContainer): Pick<CommandInfo, "shell" | "value" | "arguments"> {
+  const isForEntrypoint = image && !exec?.overrideEntrypoint;
+  return isForEntrypoint && exec && "argv" in exec.command
+    ? { shell: false, arguments: exec.command.argv }
+    : command(exec?.command);
 }
 
 function command(given: PodCommand | undefined): Pick<CommandInfo, "shell" | "value" | "arguments"> {

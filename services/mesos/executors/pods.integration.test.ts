@@ -49,6 +49,19 @@ test("a container and a command share a volume and finish independently", async 
   await waitFor("the pod's containers to be removed", async () => (await containersOf("sharing")) === "");
 });
 
+test("a container's program gets each argument once", async () => {
+  const commands = { named: { value: "echo", arguments: ["echo", "a b"] }, appended: { arguments: ["echo", "a b"] } };
+  const tasks = Object.entries(commands).map(([id, command]) => [
+    id,
+    { command: { shell: false, ...command }, container: withImage() },
+  ]);
+  await executors.launchPod("arguments", Object.fromEntries(tasks));
+  for (const id of Object.keys(commands)) {
+    await executors.reached(id, "TASK_FINISHED");
+    expect(executors.read("arguments", `tasks/${id}/stdout`)).toBe("a b\n");
+  }
+});
+
 test("tasks on a Docker network share an address and ports, and one failure kills the others", async () => {
   const port = executors.agent.taskPort;
   const network_infos = [{ name: NETWORK, port_mappings: [{ host_port: port, container_port: 80 }] }];
