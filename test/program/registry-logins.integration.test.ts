@@ -25,7 +25,7 @@ describe.each(["local", "azure-test"])("the registry logins of %s", async (stack
     );
     expect(holders).not.toEqual([]);
     for (const holder of holders) {
-      const [type, name] = [expect.stringMatching(/:(Machine|Pool)Config$/), expect.stringMatching(/^slave/)];
+      const [type, name] = [expect.stringMatching(/:(Machine|Pool)Config$/), expect.stringMatching(/^(pool-)?slave/)];
       expect(holder).toEqual({ type, name, key: "parts", isSecret: true });
     }
     expect(hasLogin(built.outputs)).toBe(false);
