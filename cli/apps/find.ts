@@ -46,13 +46,18 @@ export async function readServices(
   return { services, context: { ...context, machineName: (address) => cluster.machineName(address) } };
 }
 
+/** An instance as `drover logs` names it: `slave-000/3fa1`. */
+export function instanceName(cluster: Pick<ClusterApi, "machineName">, { id, host }: Task): string {
+  return taskName(id, cluster.machineName(host));
+}
+
 /**
  * The instance that a user means: by its id, or by the short id that `drover logs` prints, with or without the slave.
  * @throws Error that lists the instances, unless exactly one matches
  */
 export function findInstance(cluster: Pick<ClusterApi, "machineName">, service: Service, wanted: string): Task {
   const { id, tasks = [] } = service;
-  const nameOf = (task: Task): string => taskName(task.id, cluster.machineName(task.host));
+  const nameOf = (task: Task): string => instanceName(cluster, task);
   const namesOf = (task: Task): string[] => {
     const containers = containersOf(service).filter(({ instanceId }) => instanceId === task.id);
     const prefixes = containers.flatMap(({ name }) => (name ? `${nameOf(task)}/${name}` : []));

@@ -1,8 +1,10 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
+import type { SimulatedTask } from "../../services/marathon/test/simulated-mesos";
 import { addDeploy } from "../commands/deploy";
 import { addRestart } from "../commands/restart";
 import { addRollback } from "../commands/rollback";
 import { addScale } from "../commands/scale";
+import { addShow } from "../commands/show";
 import { SimulatedCluster } from "../test/simulated-cluster";
 
 let cluster: SimulatedCluster;
@@ -126,4 +128,55 @@ it("prints addresses in the order of the file, not of completion", async () => {
   Object.assign(cluster.api, { getPublic, endpoints: { ...cluster.api.endpoints, frontDoor: "https://cluster.test" } });
   const { stdout } = await deploy(["first", "second"].map((id) => app(id, { portDefinitions: [{ port: 0 }] })));
   expect(stdout).toBe("https://first.cluster.test\nhttps://second.cluster.test\n");
+});
+
+describe("a pod", () => {
+  const pod = (shell: string, cpus = 0.1) => ({
+    id: "pair",
+    containers: ["main", "side"].map((name) => ({ name, resources: { cpus }, exec: { command: { shell } } })),
+  });
+  const taskIds = (): string[] => cluster.marathon.mesos.live.map(({ id }) => id);
+
+  it("is scaled, restarted and rolled back like an app", async () => {
+    await deploy(pod("one"));
+    await deploy(pod("two"));
+    const first = taskIds();
+    expect((await cluster.run(addScale, "pair", "2")).stderr).toContain("pair is up, 2 of 2 running");
+    expect(taskIds()).toEqual(expect.arrayContaining(first));
+    const scaled = taskIds();
+    expect(await cluster.run(addRestart, "pair")).toMatchObject({ code: 0 });
+    expect(taskIds().filter((id) => !scaled.includes(id))).toHaveLength(4);
+    expect(await cluster.run(addRollback, "pair")).toMatchObject({ code: 0 });
+    expect(commands()).toEqual(["one", "one", "one", "one"]);
+    const { stdout } = await cluster.run(addShow, "pair", "--versions");
+    expect(stdout).toMatch(/shell\n.*\(restarted\)\n.*scaling.instances\n.*shell\n.*oldest/);
+  });
+
+  it("continues its rollout when a change of another pod cancels their deployment", async () => {
+    const group = (shell: string, cpus?: number) => ({
+      id: "/shop",
+      pods: ["a", "b"].map((id) => ({ ...pod(shell, cpus), id })),
+    });
+    await deploy(group("one"));
+    await cluster.marathon.ok("PUT", "/v2/groups/shop", group("two", 1e6));
+    expect(await cluster.run(addRollback, "shop/a")).toMatchObject({ code: 0 });
+    expect(await cluster.api.marathon.deployments()).toMatchObject([{ affectedPods: ["/shop/b"] }]);
+  });
+
+  it("records the container that failed, although the other one ends last", async () => {
+    await deploy(pod("one"));
+    const { mesos } = cluster.marathon;
+    const [main, side] = mesos.live as [SimulatedTask, SimulatedTask];
+    mesos.update(main, "TASK_FAILED", { message: "Command exited with status 3" });
+    await cluster.marathon.advance(1);
+    await cluster.marathon.failOver();
+    mesos.update(side, "TASK_KILLED");
+    await cluster.marathon.advance(1);
+    expect((await cluster.marathon.ok("GET", "/v2/pods/pair::status")).terminationHistory).toMatchObject([
+      {
+        message: "container main: Command exited with status 3",
+        containers: [{ containerId: main.id, lastKnownState: "TASK_FAILED" }],
+      },
+    ]);
+  });
 });

@@ -8,9 +8,10 @@ export const healthEmbeds: readonly AppEmbed[] = [
   "apps.deployments",
   "apps.lastTaskFailure",
   "apps.failureHistory",
+  "apps.readiness",
 ];
 
-const taskEmbeds: readonly AppEmbed[] = [...healthEmbeds, "apps.tasks", "apps.readiness"];
+const taskEmbeds: readonly AppEmbed[] = [...healthEmbeds, "apps.tasks"];
 
 /** The number of apps that are read at once. */
 const batchSize = 10;
@@ -19,7 +20,9 @@ const batchSize = 10;
 export async function listServices(marathon: MarathonClient): Promise<Service[]> {
   const [apps, pods] = await Promise.all([marathon.apps(healthEmbeds), listPods(marathon)]);
   const services = new Map<string, Service>([...apps, ...pods].map((service) => [service.id, service]));
-  const unsettled = apps.filter((app) => app.deployments.length > 0 || !isUp(app));
+  const unsettled = apps.filter(
+    (app) => app.deployments.length > 0 || !isUp(app) || app.readinessCheckResults?.some(({ ready }) => !ready),
+  );
   for (let start = 0; start < unsettled.length; start += batchSize) {
     const batch = unsettled.slice(start, start + batchSize);
     for (const app of await Promise.all(batch.map(({ id }) => marathon.tryFindApp(id, taskEmbeds))))

@@ -34,10 +34,11 @@ export const runbook = {
   },
   DeploymentStuck: {
     meaning: "A deployment does not finish.",
-    steps: [
-      "`drover show <app>` says whether it waits for resources or for health checks.",
-      "Add slaves, fix the app, or run `drover rollback <app>`.",
-    ],
+    steps: ["`drover apps` says what it is waiting for.", "Add slaves, fix the app, or run `drover rollback <app>`."],
+  },
+  AppNotWorking: {
+    meaning: "An app or a pod lacks instances, fails its health check or has a rejected route.",
+    steps: ["`drover apps` gives the reason."],
   },
   JobFailed: {
     meaning: "A job's last run failed, including its retries.",

@@ -33,7 +33,8 @@ export function serviceVerdict(service: Service, context: VerdictContext, nowMs:
   );
   const history = currentHistory(service, nowMs);
   const isLooping = instances > 0 && isCrashLooping(service, history, nowMs);
-  if (isUp(service) && !isDeploying && !isLooping) return verdictFrom(counts, rejected, "healthy");
+  const isServing = isUp(service) && unreadyTasks(service).length === 0;
+  if (isServing && !isDeploying && !isLooping) return verdictFrom(counts, rejected, "healthy");
 
   const entry = context.queue?.find(({ app, pod }) => (app ?? pod)?.id === service.id);
   const deployment = context.deployments?.find(({ id }) => id === service.deployments[0]?.id);
@@ -45,18 +46,20 @@ export function serviceVerdict(service: Service, context: VerdictContext, nowMs:
   ];
   const reasons = [...waits, ...failures];
   if (isDeploying && !reasons.some(Boolean)) reasons.push(stopWait(service, nowMs));
-  const isScalingDown = service.tasks?.every((task) => !isOutdated(service, task)) && !reasons.some(isOfNewTask);
-  const whileUp = !isDeploying ? "crash loop" : isScalingDown ? counts : "the new version waits";
+  const summary = isUp(service) ? summaryWhileUp(service, counts, isLooping && !isDeploying) : counts;
   // Outside a deployment, a missing instance was lost.
-  const verdict = verdictFrom(
-    isUp(service) ? whileUp : counts,
-    [...reasons, ...rejected],
-    isDeploying ? "starting" : "waiting",
-  );
+  const least = isDeploying || isUp(service) ? "starting" : "waiting";
+  const verdict = verdictFrom(summary, [...reasons, ...rejected], least);
   return history && failures.length > 0 ? { ...verdict, restarts: history.count } : verdict;
 }
 
-const isOfNewTask = (reason: Found): boolean => typeof reason === "object" && reason.cause !== "rollout";
+/** Enough instances run, and yet the service does not work as defined. */
+function summaryWhileUp(service: Service, counts: string, isLooping: boolean): string {
+  if (isLooping) return "crash loop";
+  if (service.tasks?.some((task) => isOutdated(service, task)) ?? true) return "the new version waits";
+  const unready = unreadyTasks(service).length;
+  return unready > 0 ? `${service.tasksRunning - unready} of ${service.instances} ready` : counts;
+}
 
 /** Whether a deployment has work left on this service. It may go on with other services afterwards. */
 function isRollingOut(service: Service): boolean {
@@ -66,17 +69,14 @@ function isRollingOut(service: Service): boolean {
   return tasks.some((task) => isOutdated(service, task)) || unreadyTasks(service).length > 0;
 }
 
-/** Readiness is checked only for the tasks that a running deployment has started. */
-function unreadyTasks({
-  readinessChecks,
-  readinessCheckResults = [],
-  deployments,
-  tasks = [],
-  version,
-}: Service): Task[] {
-  if (readinessChecks.length === 0 || deployments.length === 0) return [];
-  const ready = new Set(readinessCheckResults.filter((result) => result.ready).map(({ taskId }) => taskId));
-  return tasks.filter(({ id, state, stagedAt }) => state === "TASK_RUNNING" && stagedAt >= version && !ready.has(id));
+/** A task that a running deployment has started is not ready before its first result. */
+function unreadyTasks(service: Service): Task[] {
+  const { readinessChecks, readinessCheckResults = [], deployments, tasks = [], version } = service;
+  if (readinessChecks.length === 0) return [];
+  const results = new Map(readinessCheckResults.map(({ taskId, ready }) => [taskId, ready]));
+  const isReady = ({ id, stagedAt, ready }: Task & { ready?: boolean }): boolean =>
+    ready ?? results.get(id) ?? (deployments.length === 0 || stagedAt < version);
+  return tasks.filter((task) => task.state === "TASK_RUNNING" && !isReady(task));
 }
 
 /** A crashing service seems healthy between two crashes. It counts as looping until a crash is overdue. */

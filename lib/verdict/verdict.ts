@@ -2,7 +2,7 @@ import type { JobStatus, RunStatus } from "../chronos/job-status";
 import { formatDuration } from "../duration";
 import type { Service } from "../marathon/services";
 import { jobVerdict, runVerdict } from "./job-verdict";
-import type { Verdict } from "./reasons";
+import type { Cause, Verdict } from "./reasons";
 import { serviceVerdict, type VerdictContext } from "./service-verdict";
 
 export type { Cause, Reason, Verdict, VerdictState } from "./reasons";
@@ -27,6 +27,11 @@ export function isProblem({ state }: Verdict): boolean {
 /** Whether the workload is in the state that its definition requests. */
 export function isSettled({ state }: Verdict): boolean {
   return state === "healthy" || state === "stopped";
+}
+
+/** The cause of the reason that decided the state. A lost instance that is being replaced may have none. */
+export function mainCause({ state, reasons }: Verdict): Cause | "unknown" {
+  return (reasons.find((reason) => reason.state === state) ?? reasons[0])?.cause ?? "unknown";
 }
 
 /** One line. @param nowMs adds the duration of each reason */

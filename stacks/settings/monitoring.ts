@@ -35,7 +35,7 @@ const alerts = z.strictObject({
   diskPercent: z.int("a whole number").min(1, "1 to 99").max(99, "1 to 99").default(85),
   /** `SlaveMissing` fires after this time. It should exceed the time that replacing a slave takes. */
   slaveMinutes: minutes.default(10),
-  /** `DeploymentStuck` fires after this time. */
+  /** `DeploymentStuck` and `AppNotWorking` fire after this time. */
   deploymentMinutes: minutes.default(15),
   /** `JobMissed` fires when a run is this late. */
   jobMinutes: minutes.default(10),

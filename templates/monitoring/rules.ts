@@ -94,6 +94,12 @@ function slaveRules({ slaveMinutes }: RuleOptions): Rule[] {
   ];
 }
 
+/** A sentence with the cause that the verdict gives for the alert's app or job, if it gives one. */
+function causeOf(metric: string, job: string, name: string): string {
+  const selector = `${metric}{job='${job}', ${name}=%q}`;
+  return `{{ with printf "${selector}" $labels.${name} | query }} Cause: {{ . | first | label "cause" }}.{{ end }}`;
+}
+
 function workloadRules({ deploymentMinutes, jobMinutes }: RuleOptions): Rule[] {
   const failures = ofApps("task_failures_total");
   const failedIn = (window: string) => `sum by (app) (increase(${failures}[${window}]))`;
@@ -102,36 +108,48 @@ function workloadRules({ deploymentMinutes, jobMinutes }: RuleOptions): Rule[] {
   // With a backoff of up to an hour, the app is down between its rare failures.
   const launched = `sum by (app) (${ofApps("instances", 'state=~"staged|running"')})`;
   const isBackingOff = `${failedIn("4h")} >= 3 and ${failedIn("70m")} > 0 and ${launched} < sum by (app) (${ofApps("desired_instances")})`;
+  const isCrashLooping = `(${keepsFailing}) or (${isBackingOff})`;
+  const appCause = causeOf("drover_marathon_problem", "marathon", "app");
+  const jobCause = causeOf("drover_chronos_job_problem", "chronos", "job_name");
   const common = { severity: "warning", fromLeader: true } as const;
   return [
     {
       ...common,
       alert: "AppCrashLooping",
-      expr: `(${keepsFailing}) or (${isBackingOff})`,
+      expr: isCrashLooping,
       for: "1m",
       summary: `${label("app")} is crash looping`,
-      description: `Tasks of ${label("app")} keep failing.`,
+      description: `Tasks of ${label("app")} keep failing.${appCause}`,
     },
     {
       ...common,
       alert: "DeploymentStuck",
       expr: `max by (app) (${ofApps("deployment_age_seconds")}) > ${deploymentMinutes * 60}`,
       summary: `The deployment of ${label("app")} is stuck`,
-      description: "It has been running for {{ $value | humanizeDuration }}.",
+      description: `It has been running for {{ $value | humanizeDuration }}.${appCause}`,
+    },
+    {
+      ...common,
+      alert: "AppNotWorking",
+      // Every other problem that `drover status` reports.
+      expr: `max by (app) (${ofApps("problem")}) unless on (app) (${isCrashLooping}) unless on (app) ${ofApps("deployment_age_seconds")}`,
+      for: `${deploymentMinutes}m`,
+      summary: `${label("app")} does not work`,
+      description: `It has been failing or stuck for ${deploymentMinutes} minutes.${appCause}`,
     },
     {
       ...common,
       alert: "JobFailed",
       expr: 'max by (job_name) (drover_chronos_job_failed{job="chronos"}) == 1',
       summary: `The job ${label("job_name")} failed`,
-      description: `The last run of ${label("job_name")} failed, and has no retries left.`,
+      description: `The last run of ${label("job_name")} failed, and has no retries left.${jobCause}`,
     },
     {
       ...common,
       alert: "JobMissed",
       expr: `max by (job_name) (drover_chronos_job_overdue_seconds{job="chronos"}) > ${jobMinutes * 60}`,
       summary: `The job ${label("job_name")} has not started`,
-      description: "Its run is {{ $value | humanizeDuration }} late.",
+      description: `Its run is {{ $value | humanizeDuration }} late.${jobCause}`,
     },
   ];
 }

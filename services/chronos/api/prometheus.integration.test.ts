@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 afterEach(() => vi.useRealTimers());
 
-const metrics = () => scrapeCollector(() => prometheusMetrics(chronos));
+const metrics = () => scrapeCollector(() => prometheusMetrics(chronos.leader));
 const wait = (seconds: number) => vi.setSystemTime(Date.now() + seconds * 1000);
 
 test("a job counts as failed across a failover, until it succeeds or is deleted", async () => {

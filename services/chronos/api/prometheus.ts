@@ -1,22 +1,30 @@
-import { isScheduled, lastState } from "@drover/lib/chronos/model/job";
+import { isScheduled } from "@drover/lib/chronos/model/job";
 import type { JobRecord } from "@drover/lib/chronos/model/run";
 import { nextRunMs } from "@drover/lib/chronos/model/timetable";
 import { counter, gauge, type Metric, type Sample } from "@drover/lib/http/metrics";
+import { isProblem, mainCause, verdictOf } from "@drover/lib/verdict/verdict";
 import type { Leader } from "../leader/leader";
+import { jobStatus } from "./status-view";
+
+type JobSource = Pick<Leader, "registry" | "launcher">;
 
 /** `GET /metrics/prometheus`. Only the leader reports jobs. The label is `job_name`, because Prometheus reserves `job`. */
-export function prometheusMetrics(
-  leader: (Pick<Leader, "registry"> & Partial<Pick<Leader, "notifier">>) | undefined,
-): Metric[] {
+export function prometheusMetrics(leader: (JobSource & Partial<Pick<Leader, "notifier">>) | undefined): Metric[] {
   const dropped = leader?.notifier?.dropped().map(({ channel, count }): Sample => [{ channel }, count]);
   return [
     gauge("drover_chronos_leader", "Whether this instance is the leader.", leader !== undefined),
     counter("drover_chronos_dropped_notifications_total", "Failure notifications that were not delivered.", dropped),
-    ...(leader ? jobMetrics(leader.registry.all(), Date.now()) : []),
+    ...(leader ? jobMetrics(leader, Date.now()) : []),
   ];
 }
 
-function jobMetrics(all: readonly JobRecord[], nowMs: number): Metric[] {
+function jobMetrics({ registry, launcher }: JobSource, nowMs: number): Metric[] {
+  const [all, inUse] = [registry.all(), registry.volumesInUse()];
+  const verdict = (record: JobRecord) => verdictOf(jobStatus(record, inUse, launcher, nowMs), {}, nowMs);
+  const problems = all.flatMap((record): Sample[] => {
+    const found = verdict(record);
+    return isProblem(found) ? [[{ job_name: record.job.name, cause: mainCause(found) }, 1]] : [];
+  });
   const enabled = all.filter(({ job }) => !job.disabled);
   const byJob = (records: readonly JobRecord[], of: (record: JobRecord) => Sample[1]) =>
     records.map((record): Sample => [{ job_name: record.job.name }, of(record)]);
@@ -24,8 +32,9 @@ function jobMetrics(all: readonly JobRecord[], nowMs: number): Metric[] {
     gauge(
       "drover_chronos_job_failed",
       "Whether an enabled job's last run failed, after its retries.",
-      byJob(enabled, ({ job }) => lastState(job) === "failure"),
+      byJob(enabled, (record) => verdict(record).state === "failing"),
     ),
+    gauge("drover_chronos_job_problem", "Present while a job is failing or stuck.", problems),
     gauge(
       "drover_chronos_job_overdue_seconds",
       "How long an enabled job's due run has waited to start.",

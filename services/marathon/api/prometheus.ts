@@ -1,6 +1,12 @@
 import { counter, gauge, type Metric, type Sample } from "@drover/lib/http/metrics";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
+import { podAsService, type Service } from "@drover/lib/marathon/services";
+import type { App, QueueEntry } from "@drover/lib/marathon/types";
+import { isProblem, isSettled, mainCause, type Verdict, verdictOf } from "@drover/lib/verdict/verdict";
 import type { Leader } from "../leader/leader";
+import { type AppEmbeds, appView } from "./app-view";
+import { podStatus } from "./pod-view";
+import { queueView } from "./queue-routes";
 import { taskCounts } from "./task-counts";
 
 /** `GET /metrics/prometheus`. Only the leader reports apps; pods count as apps. */
@@ -15,6 +21,8 @@ function appMetrics(leader: Leader): Metric[] {
   const { state, instances, tracker } = leader;
   const specs = [...state.root.specs.values()];
   const byApp = (of: (spec: RunSpec) => number) => specs.map((spec): Sample => [{ app: spec.id }, of(spec)]);
+  const verdicts = verdictsOf(leader);
+  const problems = [...verdicts].filter(([, verdict]) => isProblem(verdict));
   const byState = specs.flatMap(({ id: app }): Sample[] => {
     const counts = taskCounts(leader, instances.ofApp(app));
     return [
@@ -46,9 +54,35 @@ function appMetrics(leader: Leader): Metric[] {
       "Tasks that exited unrequested or were killed as unhealthy.",
       byApp(({ id }) => tracker.restarts.get(id) ?? 0),
     ),
+    gauge(
+      "drover_marathon_problem",
+      "Present while an app or a pod is failing or stuck.",
+      problems.map(([app, verdict]): Sample => [{ app, cause: mainCause(verdict) }, 1]),
+    ),
     gauge("drover_marathon_deployments", "Running deployments.", state.deployments.size),
-    gauge("drover_marathon_deployment_age_seconds", "Age of the app's oldest deployment.", deploymentAges(leader)),
+    gauge(
+      "drover_marathon_deployment_age_seconds",
+      "Age of the app's oldest deployment.",
+      deploymentAges(leader, verdicts),
+    ),
   ];
+}
+
+const embeds: AppEmbeds = {
+  ...{ counts: true, deployments: true, tasks: true, readiness: true },
+  ...{ lastTaskFailure: true, failureHistory: true, taskStats: false },
+};
+
+/** The verdicts that a client would reach from the API's responses, by id. */
+function verdictsOf(leader: Leader): Map<string, Verdict> {
+  const { root, deployments: running } = leader.state;
+  const deployments = [...running.values()].map((deployment) => deployment.describe(() => []));
+  const context = { deployments, queue: queueView(leader) as QueueEntry[] };
+  const serviceOf = (spec: RunSpec): Service =>
+    isPod(spec)
+      ? podAsService(podStatus(leader, spec), deployments)
+      : ({ ...spec, ...appView(leader, spec, embeds) } as App);
+  return new Map([...root.specs].map(([id, spec]) => [id, verdictOf(serviceOf(spec), context)]));
 }
 
 function requested(spec: RunSpec, name: "cpus" | "mem"): number {
@@ -57,11 +91,15 @@ function requested(spec: RunSpec, name: "cpus" | "mem"): number {
 }
 
 /** A deployment's version is its start time, so the age survives a failover. */
-function deploymentAges({ state }: Leader): Sample[] {
+function deploymentAges({ state }: Leader, verdicts: ReadonlyMap<string, Verdict>): Sample[] {
   const ages = new Map<string, number>();
   for (const { version, changes } of state.deployments.values()) {
     const seconds = (Date.now() - Date.parse(version)) / 1000;
-    for (const { id } of changes) ages.set(id, Math.max(ages.get(id) ?? 0, seconds));
+    for (const { id } of changes) {
+      const verdict = verdicts.get(id);
+      // An app that works is not held up by the others in its deployment.
+      if (!verdict || !isSettled(verdict)) ages.set(id, Math.max(ages.get(id) ?? 0, seconds));
+    }
   }
   return [...ages].map(([app, seconds]) => [{ app }, seconds]);
 }

@@ -13,12 +13,9 @@ import { unusedOfferView } from "./unused-offer-view";
 /** `/v2/queue`: the pending launches, and why they are waiting. */
 export function addQueueRoutes(router: Router, leaderOf: () => Leader): void {
   router
-    .on("GET", "/v2/queue", ({ query }) => {
-      const withOffers = query.getAll("embed").includes("lastUnusedOffers");
-      const { queue, volumeLocks } = leaderOf();
-      const items = queue.describe(Date.now());
-      return json({ queue: items.map((item) => itemView(item, volumeLocks.holderFor(item.app), withOffers)) });
-    })
+    .on("GET", "/v2/queue", ({ query }) =>
+      json({ queue: queueView(leaderOf(), query.getAll("embed").includes("lastUnusedOffers")) }),
+    )
     .on("DELETE", "/v2/queue/*id/delay", (context) => {
       const { queue, controller } = leaderOf();
       const id = pathAppId(context);
@@ -27,6 +24,10 @@ export function addQueueRoutes(router: Router, leaderOf: () => Leader): void {
       controller.advanceSoon();
       return empty(204);
     });
+}
+
+export function queueView({ queue, volumeLocks }: Leader, withOffers = false): object[] {
+  return queue.describe(Date.now()).map((item) => itemView(item, volumeLocks.holderFor(item.app), withOffers));
 }
 
 /** The Python client fails on unknown top-level fields, so the role is left out and the volume is part of the summary. */

@@ -1,6 +1,7 @@
-import { healthEmbeds, whyUnhealthy } from "@drover/lib/marathon/app-health";
+import { healthEmbeds } from "@drover/lib/marathon/read-services";
 import type { App } from "@drover/lib/marathon/types";
 import type { TaskState, TaskStatus } from "@drover/lib/mesos/types";
+import { describeVerdict, verdictOf } from "@drover/lib/verdict/verdict";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 
@@ -35,15 +36,15 @@ test("a crash loop keeps its start and count across a failover, and shows while 
   const since = (await app()).lastTaskFailure?.timestamp;
   for (let crash = 0; crash < 6; crash++) await exit("TASK_FAILED", outOfMemory);
   await marathon.failOver();
-  expect(whyUnhealthy(await app(), [], () => "slave-001")).toEqual({
-    text: "crash loop: 7 restarts, a task failed on slave-001: Killed: out of memory (memory limit: 32 MB)",
-    since,
-    restarts: 7,
-  });
+  const verdict = verdictOf(await app(), { machineName: () => "slave-001" });
+  expect(verdict).toMatchObject({ state: "failing", since, restarts: 7 });
+  expect(describeVerdict(verdict)).toBe(
+    "crash loop: 7 restarts, a task failed on slave-001: Killed: out of memory (memory limit: 32 MB)",
+  );
   expect((await app()).failureHistory?.recent).toHaveLength(5);
   expect(JSON.stringify(await marathon.ok("GET", "/v2/apps/web"))).not.toMatch(/history/i);
   await marathon.advance(15);
-  expect(whyUnhealthy(await app(), [])).toBeUndefined();
+  expect(verdictOf(await app()).state).toBe("healthy");
 });
 
 test("the count starts again after a quiet period, and with a new configuration", async () => {

@@ -1,4 +1,4 @@
-import { whyWaiting } from "@drover/lib/marathon/why-waiting";
+import { verdictOf } from "@drover/lib/verdict/verdict";
 import fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { probeTcp } from "../health/probe";
@@ -147,8 +147,8 @@ test("a second app with the same volume waits, and the queue names the volume an
   await marathon.ok("POST", "/v2/apps", { id: "/repair", container: byDriver("vol-a") });
   await marathon.advance(5);
   const [{ app }, { queue }] = [await marathon.ok("GET", "/v2/apps/repair"), await marathon.ok("GET", "/v2/queue")];
-  expect(whyWaiting({ ...app, healthChecks: [], readinessChecks: [] }, queue[0])).toEqual([
-    `waiting for task ${holder.id} of /db to release the block volume vol-a`,
+  expect(verdictOf({ ...app, healthChecks: [], readinessChecks: [] }, { queue }).reasons).toMatchObject([
+    { text: `waiting for task ${holder.id} of /db to release the block volume vol-a` },
   ]);
   await marathon.ok("PUT", "/v2/apps/db", { instances: 0 });
   await expectHandover(holder);

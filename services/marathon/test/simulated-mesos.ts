@@ -109,7 +109,7 @@ export class SchedulerDriver {
     for (const each of operations)
       if (each.type === "CREATE")
         mesos.reservations.push({ agentId: offer?.value ?? "", resources: each.create.volumes });
-    for (const info of operations.flatMap((each) => (each.type === "LAUNCH" ? each.launch.task_infos : []))) {
+    for (const info of operations.flatMap(launchedBy)) {
       const task: SimulatedTask = { id: info.task_id.value, agentId: info.agent_id.value, info, state: "TASK_STAGING" };
       mesos.onLaunch(task);
       mesos.tasks.push(task);
@@ -148,6 +148,11 @@ export class SchedulerDriver {
 /** What the operator API would list. */
 export function agentsOf({ reservations }: SimulatedMesos): AgentResources[] {
   return reservations.map(({ agentId, resources }) => ({ agentId, host: agentId, attributes: [], resources }));
+}
+
+function launchedBy(operation: Operation): TaskInfo[] {
+  if (operation.type === "LAUNCH_GROUP") return operation.launch_group.task_group.tasks;
+  return operation.type === "LAUNCH" ? operation.launch.task_infos : [];
 }
 
 function volumeIdsIn(resources: readonly Resource[] = []): string[] {

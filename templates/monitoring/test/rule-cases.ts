@@ -51,6 +51,8 @@ export const healthy: Record<string, string> = Object.fromEntries(
   }).map(([name, value]) => [name, `${value}x89`]),
 );
 
+const problem = (cause: string) => `drover_marathon_problem{job="marathon", app="/web", cause="${cause}"}`;
+
 export interface Fault {
   what: string;
   /** Overrides of {@link healthy}. */
@@ -150,11 +152,23 @@ export const faults: Fault[] = [
   crashLoop("an app stays down during a backoff of an hour", "0x9 3x79", phases(2, 0)),
   {
     what: "a deployment runs for 40 minutes",
-    series: { [series.deployment]: "_x10 0+60x39 stale" },
+    series: { [series.deployment]: "_x10 0+60x39 stale", [problem("readiness")]: "_x10 1x39 stale" },
     alert: "DeploymentStuck",
     labels: { app: "/web" },
     summary: "The deployment of /web is stuck",
-    description: "It has been running for 35m 0s.",
+    description: "It has been running for 35m 0s. Cause: readiness.",
+  },
+  {
+    what: "a lost instance finds no slave, and its successor then fails its health check",
+    series: {
+      [series.deployment]: "_x89",
+      [problem("resources")]: "_x10 1x29 stale",
+      [problem("health-check")]: "_x40 1x9 stale",
+    },
+    alert: "AppNotWorking",
+    labels: { app: "/web" },
+    summary: "/web does not work",
+    description: "It has been failing or stuck for 15 minutes. Cause: health-check.",
   },
   {
     what: "a job fails",
@@ -166,11 +180,14 @@ export const faults: Fault[] = [
   },
   {
     what: "a job does not start",
-    series: { [series.overdue]: "0x9 0+60x39 0x39" },
+    series: {
+      [series.overdue]: "0x9 0+60x39 0x39",
+      'drover_chronos_job_problem{job="chronos", job_name="report", cause="blocking-run"}': "_x10 1x39 stale",
+    },
     alert: "JobMissed",
     labels: { job_name: "report" },
     summary: "The job report has not started",
-    description: "Its run is 35m 0s late.",
+    description: "Its run is 35m 0s late. Cause: blocking-run.",
   },
   filling("space", { [disk("free_bytes")]: phases(550, 150), [disk("avail_bytes")]: phases(500, 100) }),
   filling("inodes", { [disk("files_free")]: phases(50, 10) }),

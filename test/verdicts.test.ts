@@ -1,0 +1,322 @@
+import type { TaskStatus } from "@drover/lib/mesos/types";
+import type { Cause } from "@drover/lib/verdict/verdict";
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import type { Cluster } from "../cli/cluster/cluster";
+import { addApps } from "../cli/commands/apps";
+import { addDeploy } from "../cli/commands/deploy";
+import { overallState } from "../cli/status/report";
+import { serviceFindings } from "../cli/status/services";
+import { SimulatedCluster } from "../cli/test/simulated-cluster";
+import { prometheusMetrics } from "../services/marathon/api/prometheus";
+import type { SimulatedTask } from "../services/marathon/test/simulated-mesos";
+
+/** Crosses each kind of workload with each way of failing or waiting. Only Mesos and the route controller are mocks. */
+
+let cluster: SimulatedCluster;
+
+vi.mock("@drover/lib/mesos/scheduler", () => import("../services/marathon/test/simulated-mesos"));
+vi.mock("../services/marathon/health/probe", () => ({ probeHttp: async () => ({ status: 503 }) }));
+vi.mock("../cli/cluster/cluster", () => {
+  const open = (_: string, work: (api: unknown) => unknown) => work(cluster.api);
+  return { withCluster: open, withClusterApi: open };
+});
+// Each poll advances the simulation instead of waiting.
+vi.mock("node:timers/promises", () => ({ setTimeout: () => tick().then(tick).then(tick) }));
+
+/** What the slave does with a task each second. */
+type Behaviour = (task: SimulatedTask, ageSeconds: number) => Partial<TaskStatus> | undefined;
+
+const works: Behaviour = (_, age) => (age < 2 ? { state: "TASK_RUNNING", healthy: age === 1 || undefined } : undefined);
+const neverStarts: Behaviour = () => undefined;
+const endsWith =
+  (status: Partial<TaskStatus>, seconds = 1): Behaviour =>
+  (task, age) =>
+    age < seconds ? works(task, age) : { state: "TASK_FAILED", ...status };
+
+let behaviour: Behaviour;
+let ages: Map<SimulatedTask, number>;
+
+beforeEach(async () => {
+  cluster = await SimulatedCluster.start();
+  [behaviour, ages] = [works, new Map()];
+});
+
+/** A second passes. The behaviour applies to the subject's main task; its sidecar and other workloads work. */
+async function tick(): Promise<void> {
+  const { mesos } = cluster.marathon;
+  for (const task of mesos.live) {
+    if (!mesos.live.includes(task)) continue;
+    const age = ages.get(task) ?? 0;
+    ages.set(task, age + 1);
+    const own = task.id.startsWith("subject") && !task.id.includes(".side.") ? behaviour : works;
+    const { state, ...more } =
+      task.state === "TASK_KILLING" ? { state: "TASK_KILLED" as const } : (own(task, age) ?? {});
+    if (state) mesos.update(task, state, more);
+    // As the default executor does, and its status arrives last.
+    const side = mesos.live.find(({ id }) => id === task.id.replace(".main.", ".side.") && id !== task.id);
+    if (side && state && state !== "TASK_RUNNING") mesos.update(side, state === "TASK_FAILED" ? "TASK_KILLED" : state);
+  }
+  await vi.advanceTimersByTimeAsync(500);
+  mesos.offer();
+  await vi.advanceTimersByTimeAsync(500);
+}
+
+interface Wish {
+  cpus?: number;
+  constraint?: [string, "LIKE", string];
+  isChecked?: boolean;
+  role?: string;
+  app?: object;
+}
+
+const image = "shop/web:1";
+const appOf = ({ cpus = 0.1, constraint, isChecked, app }: Wish) => ({
+  ...{ cmd: "serve", cpus, mem: 32, disk: 10, constraints: constraint ? [constraint] : [], backoffFactor: 1 },
+  portDefinitions: [{ port: 0, name: "http" }],
+  ...(isChecked && { healthChecks: [{ protocol: "MESOS_HTTP" }] }),
+  ...app,
+});
+
+const kinds = {
+  "Docker app": (wish: Wish) => ({ container: { docker: { image } }, ...appOf(wish) }),
+  "command app": appOf,
+  pod: ({ cpus = 0.1, constraint, isChecked }: Wish) => ({
+    containers: ["side", "main"].map((name) => ({
+      ...{ name, image: { kind: "DOCKER", id: image }, resources: { cpus, mem: 32, disk: 10 } },
+      ...(isChecked && name === "main" && { healthCheck: { exec: { command: { shell: "check" } } } }),
+    })),
+    scheduling: {
+      backoff: { backoffFactor: 1 },
+      placement: {
+        constraints: constraint ? [{ fieldName: constraint[0], operator: "LIKE", value: constraint[2] }] : [],
+      },
+    },
+  }),
+};
+type Kind = keyof typeof kinds;
+
+interface Way {
+  way: string;
+  cause: Cause;
+  says: RegExp;
+  wish?: Wish;
+  slave?: Behaviour;
+  /** Prepares the cluster. @returns the definitions to deploy together with the subject */
+  given?(): Promise<object[]> | object[];
+  only?: Kind[];
+}
+
+const outOfMemory = { message: "Killed", reason: "REASON_CONTAINER_LIMITATION_MEMORY" } as const;
+const outOfDisk = {
+  message: "Disk usage (21 MB) exceeds quota (10 MB)",
+  reason: "REASON_CONTAINER_LIMITATION_DISK",
+} as const;
+const discarded = {
+  message: "discarded; Abnormal executor termination: unknown container",
+  reason: "REASON_EXECUTOR_REGISTRATION_TIMEOUT",
+} as const;
+const exit3 = { message: "exited with status 3" };
+const apps: Kind[] = ["Docker app", "command app"];
+const withImage: Kind[] = ["Docker app", "pod"];
+const parameters = Object.entries({ "volume-driver": "drover", volume: "db:/data" }).map(([key, value]) => ({
+  key,
+  value,
+}));
+const withVolume = { container: { docker: { image, parameters } } };
+
+const ways: Way[] = [
+  { way: "crashes at once", slave: endsWith(exit3), cause: "crash", says: /exited with status 3/ },
+  { way: "exits with 0", slave: endsWith({ state: "TASK_FINISHED" }), cause: "crash", says: /restarts.*TASK_FINISHED/ },
+  { way: "runs out of memory", slave: endsWith(outOfMemory), cause: "out-of-memory", says: /memory limit: 32 MB/ },
+  { way: "exceeds its disk limit", slave: endsWith(outOfDisk), cause: "disk-limit", says: /exceeds quota \(10 MB\)/ },
+  {
+    way: "has no such image",
+    slave: () => ({ state: "TASK_FAILED", message: "Failed to run 'docker pull': manifest unknown" }),
+    ...{ cause: "image-pull", says: /manifest unknown/, only: withImage },
+  },
+  {
+    way: "pulls its image forever",
+    slave: neverStarts,
+    cause: "image-pull",
+    says: /pull the image shop\/web:1, for \d+ s/,
+    only: withImage,
+  },
+  {
+    way: "is given up during its pull",
+    slave: (_, age) => (age === 10 ? { state: "TASK_FAILED", ...discarded } : undefined),
+    ...{ cause: "image-pull", says: /did not start in time, because pulling its image/, only: withImage },
+  },
+  {
+    way: "never gets a health check's result",
+    slave: (_, age) => (age === 0 ? { state: "TASK_RUNNING" } : undefined),
+    ...{ wish: { isChecked: true }, cause: "health-check", says: /first successful health check, for \d+ s/ },
+  },
+  {
+    way: "fails its health check",
+    slave: () => ({ state: "TASK_RUNNING", healthy: false }),
+    ...{ wish: { isChecked: true }, cause: "health-check", says: /fail their health check/ },
+  },
+  {
+    way: "is killed for its health",
+    slave: (_, age) => ({ state: age < 2 ? "TASK_RUNNING" : "TASK_KILLED", healthy: false }),
+    ...{ wish: { isChecked: true }, cause: "health-check", says: /health check.* failed/ },
+  },
+  {
+    way: "never becomes ready",
+    wish: { isChecked: true, app: { readinessChecks: [{ path: "/ready", portName: "http" }] } },
+    ...{
+      cause: "readiness",
+      says: /0 of 1 ready: .*readiness check of \/ready \(HTTP status 503\), for \d+ s/,
+      only: apps,
+    },
+  },
+  {
+    way: "needs too many CPUs",
+    wish: { cpus: 1e6 },
+    cause: "resources",
+    says: /no slave has [\d.]+ cpus free, for \d+ s/,
+  },
+  {
+    way: "has an unmet constraint",
+    wish: { constraint: ["rack", "LIKE", "z"] },
+    cause: "resources",
+    says: /\(rack LIKE z\), for/,
+  },
+  {
+    way: "gets no offers",
+    given() {
+      cluster.marathon.mesos.agents.clear();
+      return [];
+    },
+    ...{ cause: "resources", says: /no slave has offered anything yet, for/ },
+  },
+  {
+    way: "exceeds its role's quota",
+    wish: { role: "subject" },
+    given() {
+      cluster.marathon.mesos.agents.clear();
+      const roles = [{ name: "subject", quota: { limit: { cpus: 2 }, consumed: { cpus: 1.95 } } }];
+      vi.spyOn(cluster.api, "readRoles").mockResolvedValue({ roles });
+      return [];
+    },
+    ...{ cause: "quota", says: /uses 1.95 of its quota of 2 cpus, and an instance needs 0.\d, for/ },
+  },
+  {
+    way: "depends on a stuck app",
+    wish: { app: { dependencies: ["/z-db"] } },
+    given: () => [{ id: "z-db", ...appOf({ cpus: 1e6 }) }],
+    ...{ cause: "dependency", says: /waiting for z-db to be up, for \d+ s/, only: apps },
+  },
+  {
+    way: "needs another app's volume",
+    wish: { app: withVolume },
+    async given() {
+      expect((await deploy({ id: "z-db", ...appOf({ app: withVolume }) })).stderr).toContain("z-db is up");
+      return [];
+    },
+    ...{ cause: "volume", says: /of \/z-db to release the block volume db, for/, only: ["Docker app"] },
+  },
+  {
+    way: "has a rejected route",
+    given() {
+      const { marathon } = cluster.api;
+      const problems = [{ appId: subjectId, message: "HAPROXY_0_VHOST belongs to /shop", isServed: false }];
+      const report = { workloads: { [subjectId]: { version: "9", hosts: [], ports: [], problems } } };
+      const tryGet = marathon.tryGet.bind(marathon);
+      vi.spyOn(marathon, "tryGet").mockImplementation(async (path) => (path === "/v2/routes" ? report : tryGet(path)));
+      return [];
+    },
+    ...{ cause: "route", says: /HAPROXY_0_VHOST belongs to \/shop/ },
+  },
+];
+
+const subjectId = "/subject/web";
+const name = subjectId.slice(1);
+const deploy = (definitions: unknown, seconds = 35) =>
+  cluster.run(addDeploy, cluster.file(definitions), "--timeout", String(seconds));
+const subject = (kind: Kind, wish: Wish = {}) => ({ id: subjectId, role: wish.role, ...kinds[kind](wish) });
+
+/** The findings of `drover status` about workloads, and its last word. */
+async function status(what: "apps" | "jobs") {
+  const findings = (await serviceFindings(cluster.api as Cluster)).filter((finding) => finding.what === what);
+  return { ...findings[0], overall: overallState(findings) };
+}
+
+async function listed(): Promise<{ state: string; reasons: { cause: string }[] }> {
+  const rows = JSON.parse((await cluster.run(addApps, "--json")).stdout);
+  return rows.find(({ id }: { id: string }) => id === subjectId);
+}
+
+async function expectProblem({ cause, says }: Pick<Way, "cause" | "says">): Promise<void> {
+  expect(await status("apps")).toMatchObject({
+    ok: false,
+    text: expect.stringMatching(says),
+    overall: expect.stringMatching(/^unhealthy/),
+  });
+  const { state, reasons } = await listed();
+  expect(state).toMatch(/waiting|failing/);
+  expect(reasons.map((reason) => reason.cause)).toContain(cause);
+  // CONSOLE
+  const metric = prometheusMetrics(cluster.marathon.leader).find((each) => each.name === "drover_marathon_problem");
+  if (cause !== "route") expect(metric?.value).toContainEqual([expect.objectContaining({ app: subjectId }), 1]);
+}
+
+describe.each(Object.keys(kinds) as Kind[])("a %s", (kind) => {
+  const cases = ways.filter(({ only }) => only?.includes(kind) ?? true);
+
+  it.each(cases)("that $way fails its deployment, and is a problem everywhere", async (way) => {
+    const others = (await way.given?.()) ?? [];
+    behaviour = way.slave ?? works;
+    const { code, stdout, stderr } = await deploy([subject(kind, way.wish), ...others]);
+    expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
+    expect(stderr).not.toContain(`${name} is up`);
+    expect(stderr.slice(stderr.indexOf(`${name} is not`))).toMatch(way.says);
+    await expectProblem(way);
+  });
+
+  it("that works is healthy everywhere", async () => {
+    expect(await deploy(subject(kind, { isChecked: true }))).toMatchObject({ code: 0 });
+    expect(await status("apps")).toMatchObject({ ok: true, text: "1 healthy", overall: "healthy" });
+    expect(await listed()).toMatchObject({ state: "healthy", reasons: [] });
+  });
+
+  it("that has just been launched is starting: neither healthy nor a problem", async () => {
+    behaviour = neverStarts;
+    expect(await deploy(subject(kind), 3)).toMatchObject({ code: 1 });
+    expect(await status("apps")).toMatchObject({ ok: true, isWarning: true, overall: "up, with warnings about apps" });
+    expect(await listed()).toMatchObject({ state: "starting" });
+  });
+
+  it("whose new version crashes is a problem although the old one still runs", async () => {
+    await deploy(subject(kind, { isChecked: true }));
+    const old = [...cluster.marathon.mesos.live];
+    behaviour = (task) => (old.includes(task) ? undefined : { state: "TASK_FAILED", ...exit3 });
+    expect(await deploy(subject(kind, { isChecked: true, cpus: 0.2 }), 10)).toMatchObject({ code: 1 });
+    await expectProblem({ cause: "crash", says: /the new version waits: .*exited with status 3/ });
+  });
+
+  it("that keeps crashing after it has passed its health check is a problem between the crashes too", async () => {
+    behaviour = endsWith(outOfMemory, 8);
+    await deploy(subject(kind, { isChecked: true }));
+    for (let second = 0; second < 35; second++) await tick();
+    for (let second = 0; second < 12; second++) {
+      await tick();
+      await expectProblem({ cause: "out-of-memory", says: /\d restarts/ });
+    }
+  });
+
+  it("whose slave is unreachable is a problem", async () => {
+    const strategy = { unreachableStrategy: "disabled" };
+    await deploy({ ...subject(kind), ...(kind === "pod" ? { scheduling: strategy } : strategy) });
+    behaviour = () => ({ state: "TASK_UNREACHABLE" });
+    await tick();
+    await expectProblem({ cause: "unreachable", says: /slave-000 cannot be reached/ });
+  });
+
+  it("that works is up, although another app of its deployment is stuck", async () => {
+    const { code, stderr } = await deploy([subject(kind), { id: "other", ...appOf({ cpus: 1e6 }) }], 10);
+    expect(stderr).toContain(`${name} is up, 1 of 1 running`);
+    expect(stderr).not.toContain(`drover remove ${name}`);
+    expect([code, (await listed()).state]).toEqual([1, "healthy"]);
+  });
+});
