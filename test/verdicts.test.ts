@@ -1,3 +1,4 @@
+import type { RouteReport } from "@drover/lib/marathon/routes";
 import type { TaskStatus } from "@drover/lib/mesos/types";
 import type { Cause } from "@drover/lib/verdict/verdict";
 import { beforeEach, describe, expect, it, vi } from "vitest";
@@ -34,11 +35,15 @@ const endsWith =
     age < seconds ? works(task, age) : { state: "TASK_FAILED", ...status };
 
 let behaviour: Behaviour;
+let routeReport: RouteReport | undefined;
 let ages: Map<SimulatedTask, number>;
 
 beforeEach(async () => {
   cluster = await SimulatedCluster.start();
-  [behaviour, ages] = [works, new Map()];
+  [behaviour, ages, routeReport] = [works, new Map(), undefined];
+  const { marathon } = cluster.api;
+  const tryGet = marathon.tryGet.bind(marathon);
+  vi.spyOn(marathon, "tryGet").mockImplementation(async (path) => (path === "/v2/routes" ? routeReport : tryGet(path)));
 });
 
 /** A second passes. The behaviour applies to the subject's main task; its sidecar and other workloads work. */
@@ -219,11 +224,8 @@ const ways: Way[] = [
   {
     way: "has a rejected route",
     given() {
-      const { marathon } = cluster.api;
       const problems = [{ appId: subjectId, message: "HAPROXY_0_VHOST belongs to /shop", isServed: false }];
-      const report = { workloads: { [subjectId]: { version: "9", hosts: [], ports: [], problems } } };
-      const tryGet = marathon.tryGet.bind(marathon);
-      vi.spyOn(marathon, "tryGet").mockImplementation(async (path) => (path === "/v2/routes" ? report : tryGet(path)));
+      routeReport = { workloads: { [subjectId]: { version: "9", hosts: [], ports: [], tasks: 0, problems } } };
       return [];
     },
     ...{ cause: "route", says: /HAPROXY_0_VHOST belongs to \/shop/ },
@@ -257,8 +259,9 @@ async function expectProblem({ cause, says }: Pick<Way, "cause" | "says">): Prom
   expect(state).toMatch(/waiting|failing/);
   expect(reasons.map((reason) => reason.cause)).toContain(cause);
   // CONSOLE
-  const metric = prometheusMetrics(cluster.marathon.leader).find((each) => each.name === "drover_marathon_problem");
-  if (cause !== "route") expect(metric?.value).toContainEqual([expect.objectContaining({ app: subjectId }), 1]);
+  const metrics = await prometheusMetrics(cluster.marathon.leader, async () => routeReport);
+  const alerting = metrics.find((metric) => metric.name === "drover_marathon_problem")?.value;
+  expect(alerting).toContainEqual([expect.objectContaining({ app: subjectId }), 1]);
 }
 
 describe.each(Object.keys(kinds) as Kind[])("a %s", (kind) => {

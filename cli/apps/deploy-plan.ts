@@ -1,3 +1,4 @@
+import { plainMessage } from "@drover/lib/definitions/explain";
 import { describeDetails, nameOf, type Workload } from "@drover/lib/definitions/workloads";
 import { MarathonError } from "@drover/lib/marathon/error";
 import { hasParents } from "../../operations/workloads/complete";
@@ -47,7 +48,7 @@ function explained(error: Error & { status?: number }, sent: Workload[], deploye
           const workload = sent.length === 1 ? first : named;
           return workload ? describeDetails(workload, [detail]) : detail.errors;
         })
-      : [first.describe([], error.message)];
+      : [first.describe([], plainMessage(error.message))];
     error.message = lines.join("\n");
   }
   if (deployed.length > 0) error.message += `\nAlready deployed: ${deployed.map(nameOf).join(", ")}.`;

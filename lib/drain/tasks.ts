@@ -1,10 +1,11 @@
 import { type Dial, type Member, tunnelRequest } from "../http/tunnel";
 import type { MarathonClient } from "../marathon/client";
 import { isTransient, MarathonError } from "../marathon/error";
+import { findService } from "../marathon/read-services";
 import type { Task } from "../marathon/types";
-import { whyWaiting } from "../marathon/why-waiting";
 import { withDeadline } from "../poll";
 import { mesosAgentPort } from "../ports";
+import { verdictOf } from "../verdict/verdict";
 
 /** A task as its agent reports it. */
 export interface AgentTask {
@@ -55,9 +56,9 @@ export async function withReasons(marathon: MarathonClient, ids: readonly string
   const queue = await marathon.queue().catch(() => []);
   return Promise.all(
     ids.map(async (id) => {
-      const entry = queue.find(({ app }) => app?.id === id);
-      const app = entry && (await marathon.tryFindApp(id, ["apps.counts"]).catch(() => undefined));
-      const reasons = app ? whyWaiting(app, entry) : [];
+      const isQueued = queue.some(({ app, pod }) => (app ?? pod)?.id === id);
+      const service = isQueued ? await findService(marathon, id).catch(() => undefined) : undefined;
+      const reasons = service ? verdictOf(service, { queue }).reasons.map(({ text }) => text) : [];
       return reasons.length > 0 ? `${id.slice(1)} (${reasons.join(", ")})` : id.slice(1);
     }),
   );

@@ -29,7 +29,11 @@ export function serviceVerdict(service: Service, context: VerdictContext, nowMs:
   if (instances === 0 && !isDeploying) return verdictFrom(counts, [], "stopped");
   const routes = context.routes?.(service);
   const rejected = (routes && !routes.pending && instances > 0 ? routes.errors : []).map(
-    (error): Reason => ({ cause: "route", state: "failing", text: `its route is rejected: ${error}` }),
+    (error): Reason => ({
+      cause: "route",
+      state: "failing",
+      text: `its route is rejected: ${error.replace(/^not served: /, "")}`,
+    }),
   );
   const history = currentHistory(service, nowMs);
   const isLooping = instances > 0 && isCrashLooping(service, history, nowMs);
@@ -74,7 +78,7 @@ function unreadyTasks(service: Service): Task[] {
   const { readinessChecks, readinessCheckResults = [], deployments, tasks = [], version } = service;
   if (readinessChecks.length === 0) return [];
   const results = new Map(readinessCheckResults.map(({ taskId, ready }) => [taskId, ready]));
-  const isReady = ({ id, stagedAt, ready }: Task & { ready?: boolean }): boolean =>
+  const isReady = ({ id, stagedAt, ready }: Task): boolean =>
     ready ?? results.get(id) ?? (deployments.length === 0 || stagedAt < version);
   return tasks.filter((task) => task.state === "TASK_RUNNING" && !isReady(task));
 }

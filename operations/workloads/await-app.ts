@@ -97,7 +97,11 @@ class Watch {
     const found = { id, service, verdict };
     const isRejected = verdict.reasons.length > 0 && verdict.reasons.every(({ cause }) => cause === "route");
     if (isRejected && isUp(service)) {
-      this.outcome = { ...found, problem: `${name} is not served: ${routes.errors.join("; ")}`, isFinal: true };
+      this.outcome = {
+        ...found,
+        problem: `${name} is not served: ${verdict.reasons.map(({ text }) => text).join("; ")}`,
+        isFinal: true,
+      };
     } else if (isSettled(verdict)) {
       const tasks = String(service.tasks?.map((task) => task.id).sort());
       const isReplaced = this.up?.tasks !== tasks;

@@ -68,6 +68,9 @@ it("`scale`, `apps`, `logs`, `exec` and `status` work on the app", async () => {
     wanted: 2,
     address: cluster.outputs.endpoints.frontDoor?.replace("//", `//${name}.`),
     trouble: null,
+    kind: "app",
+    state: "healthy",
+    reasons: [],
   });
   expect(logs?.stdout).toMatch(/^slave-\d+\/[0-9a-f]{4} \| .*GET \/\?from=a-test /m);
   expect(inTask?.stdout).toBe("two  words|it's $HOME|");

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { plainMessage } from "@drover/lib/definitions/explain";
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import { MarathonError } from "@drover/lib/marathon/error";
 import { ApiError } from "@drover/lib/marathon/model/api-error";
@@ -75,8 +76,11 @@ function failures({ put }: Kind, news: MarathonWorkloadInputs): Failure[] {
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     const { details, message } = error.body;
-    if (!Array.isArray(details)) return [{ property: "definition", reason: message }];
-    return details.map(({ path, errors }) => ({ property: "definition", reason: `${path}: ${errors.join(", ")}` }));
+    if (!Array.isArray(details)) return [{ property: "definition", reason: plainMessage(message) }];
+    return details.map(({ path, errors }) => ({
+      property: "definition",
+      reason: `${path}: ${errors.map((each) => plainMessage(each)).join(", ")}`,
+    }));
   }
 }
 

@@ -20,7 +20,7 @@ import { addPersistentVolumeRoutes } from "./persistent-volume-routes";
 import { addPodRoutes } from "./pod-routes";
 import { prometheusMetrics } from "./prometheus";
 import { addQueueRoutes } from "./queue-routes";
-import { addRoutesReport } from "./routes-report";
+import { addRoutesReport, routeReportReader } from "./routes-report";
 import { addSecretRoutes } from "./secret-routes";
 import { Standby } from "./standby";
 import { addSystemRoutes } from "./system-routes";
@@ -81,7 +81,7 @@ function localRouter({ leadership, log, settings }: ApiOptions, api: Router): Ro
     .on(
       "GET",
       "/metrics/prometheus",
-      metricsHandler(() => prometheusMetrics(leadership.leader)),
+      metricsHandler(() => prometheusMetrics(leadership.leader, routeReportReader(settings))),
     )
     .on("GET", "/help", () => text(`${[...local.list(), ...api.list()].join("\n")}\n`))
     .on("GET", "/logging", () => json({ level: log.level }))

@@ -1,27 +1,34 @@
 import { counter, gauge, type Metric, type Sample } from "@drover/lib/http/metrics";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
+import { type Routes, routesOf } from "@drover/lib/marathon/routes";
 import { podAsService, type Service } from "@drover/lib/marathon/services";
 import type { App, QueueEntry } from "@drover/lib/marathon/types";
+import { withDeadline } from "@drover/lib/poll";
 import { isProblem, isSettled, mainCause, type Verdict, verdictOf } from "@drover/lib/verdict/verdict";
 import type { Leader } from "../leader/leader";
 import { type AppEmbeds, appView } from "./app-view";
 import { podStatus } from "./pod-view";
 import { queueView } from "./queue-routes";
+import type { ReadRouteReport } from "./routes-report";
 import { taskCounts } from "./task-counts";
 
+const routesTimeoutMs = 4_000;
+
 /** `GET /metrics/prometheus`. Only the leader reports apps; pods count as apps. */
-export function prometheusMetrics(leader: Leader | undefined): Metric[] {
+export async function prometheusMetrics(leader: Leader | undefined, readRoutes: ReadRouteReport): Promise<Metric[]> {
+  // Unresponsive route controllers must not fail the scrape. They have an alert of their own.
+  const report = leader && (await withDeadline(readRoutes(), routesTimeoutMs, new Error()).catch(() => undefined));
   return [
     gauge("drover_marathon_leader", "Whether this instance is the leader.", leader !== undefined),
-    ...(leader ? appMetrics(leader) : []),
+    ...(leader ? appMetrics(leader, routesOf(report)) : []),
   ];
 }
 
-function appMetrics(leader: Leader): Metric[] {
+function appMetrics(leader: Leader, routes: Routes): Metric[] {
   const { state, instances, tracker } = leader;
   const specs = [...state.root.specs.values()];
   const byApp = (of: (spec: RunSpec) => number) => specs.map((spec): Sample => [{ app: spec.id }, of(spec)]);
-  const verdicts = verdictsOf(leader);
+  const verdicts = verdictsOf(leader, routes);
   const problems = [...verdicts].filter(([, verdict]) => isProblem(verdict));
   const byState = specs.flatMap(({ id: app }): Sample[] => {
     const counts = taskCounts(leader, instances.ofApp(app));
@@ -74,10 +81,10 @@ const embeds: AppEmbeds = {
 };
 
 /** The verdicts that a client would reach from the API's responses, by id. */
-function verdictsOf(leader: Leader): Map<string, Verdict> {
+function verdictsOf(leader: Leader, routes: Routes): Map<string, Verdict> {
   const { root, deployments: running } = leader.state;
   const deployments = [...running.values()].map((deployment) => deployment.describe(() => []));
-  const context = { deployments, queue: queueView(leader) as QueueEntry[] };
+  const context = { deployments, routes, queue: queueView(leader) as QueueEntry[] };
   const serviceOf = (spec: RunSpec): Service =>
     isPod(spec)
       ? podAsService(podStatus(leader, spec), deployments)
