@@ -66,6 +66,7 @@ class Drain {
       async () => {
         if (await this.agent.isDead()) return "dead";
         remaining = await this.remainingTasks(agentId);
+        if (remaining?.length) await this.assertStillDeactivated(agentId);
         if (remaining?.length) this.report(`waiting for ${remaining.join(", ")}`);
         return remaining?.length === 0 && "moved";
       },
@@ -75,6 +76,16 @@ class Drain {
     if (isUpgrade) await this.abortIfAppsFail(agentId, startedMs);
     this.report(`killing the remaining tasks after ${timeoutSeconds} s${remaining ? `: ${remaining.join(", ")}` : ""}`);
     return true;
+  }
+
+  /** An undrain from another terminal or from the console cancels the drain, which would otherwise kill the tasks. */
+  private async assertStillDeactivated(agentId: string): Promise<void> {
+    const { slave } = this.args;
+    const agent = await this.mesos.agentOf(slave);
+    if (agent?.id === agentId && !agent.isDeactivated)
+      throw new Error(
+        `cannot drain ${slave.hostname}: it was undrained in the meantime. Its remaining tasks keep running`,
+      );
   }
 
   /** @throws Error, after reactivating the agent, when its apps fail on the other slaves */
@@ -110,6 +121,7 @@ class Drain {
 
   /** Has Mesos kill the remaining tasks. @returns false when the agent is dead */
   private async waitUntilDrained(agentId: string): Promise<boolean> {
+    await this.assertStillDeactivated(agentId);
     await this.mesos.drain(agentId, graceSeconds);
     const result = await poll(
       async () => {
@@ -139,7 +151,7 @@ class Drain {
  * tasks may finish. After the timeout, DRAIN_AGENT kills the rest. The agent stays deactivated until it is reactivated or
  * marked gone. An interrupted drain can be repeated.
  * @returns undefined when the slave has no registered agent
- * @throws Error during an upgrade, when the slave's apps fail elsewhere
+ * @throws Error when the slave is undrained meanwhile, or during an upgrade, when the slave's apps fail elsewhere
  */
 export function drain(args: DrainArgs, report: Progress): Promise<Drained | undefined> {
   return new Drain(args, report).run();

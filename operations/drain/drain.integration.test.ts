@@ -94,7 +94,7 @@ async function hostsOf(app: string, count: number): Promise<string[]> {
   return tasks.map(({ host }) => host).sort();
 }
 
-test("an upgrade keeps and reactivates a slave whose app fails on the other slave", async () => {
+test("an upgrade keeps and reactivates a slave whose app fails on the other slave, and so does an undrain", async () => {
   const idOf = async (slave: typeof one) => (await mesos.agentOf(slave))?.id ?? "";
   await mesos.deactivate(await idOf(two));
   const cmd = `[ "$HOST" = ${one.address} ] && sleep 1000`;
@@ -110,6 +110,13 @@ test("an upgrade keeps and reactivates a slave whose app fails on the other slav
   await expect(upgrade).rejects.toThrow(/cannot replace slave-001.*: picky has failed on 127.0.0.2/);
   expect((await marathon.running("/picky")).map(({ id }) => id)).toContain(before[0]?.id);
   expect((await mesos.activeAgents()).size).toBe(2);
+
+  // An undrain cancels a drain that is waiting, and kills nothing.
+  const id = await idOf(one);
+  const cancelled = drainSlave(one, 600, (line) => void (line.includes("waiting for picky") && mesos.reactivate(id)));
+  await expect(cancelled).rejects.toThrow("cannot drain slave-001: it was undrained in the meantime");
+  expect((await mesos.activeAgents()).size).toBe(2);
+  expect(await marathon.running("/picky")).toContainEqual(expect.objectContaining({ host: one.address }));
   await marathon.call("DELETE", "/v2/apps/picky?force=true");
   await marathon.waitForDeployments();
 }, 60_000);

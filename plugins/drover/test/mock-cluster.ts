@@ -15,6 +15,7 @@ export interface MockSlave {
   status?: InstanceVolumes["status"];
   /** False once Mesos has marked the agent unreachable. No agent ever answers itself. */
   isRegistered: boolean;
+  isDeactivated?: boolean;
 }
 
 /** What the mock cluster answers. */
@@ -36,6 +37,7 @@ function agentOf(slave: MockSlave): object {
   return {
     agent_info: { id: { value: `${slave.hostname}-agent` }, hostname: slave.address, attributes: attributesOf(slave) },
     active: true,
+    deactivated: slave.isDeactivated,
     total_resources: slave.volumes.map((id) => ({ name: "disk", disk: { persistence: { id } } })),
   };
 }
@@ -43,6 +45,8 @@ function agentOf(slave: MockSlave): object {
 function masterReply({ slaves }: MockState, path: string, body: string): Reply {
   if (path === "/metrics/snapshot") return [200, { "master/elected": 1, "registrar/log/recovered": 1 }];
   if (path === "/master/redirect") return [307];
+  const named = slaves.find(({ hostname }) => body.includes(`"${hostname}-agent"`));
+  if (named && body.includes("ACTIVATE_AGENT")) named.isDeactivated = body.includes("DEACTIVATE_AGENT");
   if (!body.includes("GET_AGENTS")) return [200];
   return [200, { get_agents: { agents: slaves.filter(({ isRegistered }) => isRegistered).map(agentOf) } }];
 }
