@@ -175,7 +175,7 @@ export const effects: Readonly<Record<string, Effect>> = {
   "machines.bastion.size": { ...cloud, note: "The cloud restarts the bastion." },
   tags: cloud,
   slaveTimeoutSeconds: onCore("mesos-master"),
-  drainTimeoutSeconds: none,
+  drainTimeoutSeconds: onCore("console"),
   maxUnavailable: none,
   purpose: cloud,
   domain: {

@@ -14,3 +14,10 @@ export function taskOwner(id: string): TaskOwner {
   const app = (/^(.+)\.instance-[^.]+\.[^.]+\.\d+$/.exec(id) ?? /^instance-(.+)\.[\da-f-]{36}$/.exec(id))?.[1];
   return app ? { app: `/${app.replaceAll("_", "/")}` } : {};
 }
+
+/** Tells the tasks of one owner apart: the start of a task's UUID, or a job's due time and attempt. */
+export function shortTaskId(id: string): string {
+  const run = /^ct:\d*?(\d{1,4}:\d+):/.exec(id)?.[1];
+  const unique = /[0-9a-f]{8}(?=-[0-9a-f]{4})/.exec(id)?.[0] ?? id.slice(-8);
+  return run ?? unique.slice(0, 4);
+}

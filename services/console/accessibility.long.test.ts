@@ -30,9 +30,17 @@ interface View {
 
 const click = (name: string) => (page: Page) => page.getByRole("button", { name, exact: true }).first().click();
 
+const openEndedTask = (page: Page) => page.getByRole("table", { name: "ended tasks" }).getByRole("link").nth(1).click();
+
 const emitEvents = async () => {
   fixture.cluster.emit("/shop/web", { taskStatus: "TASK_RUNNING", host: "10.0.0.20" });
-  fixture.cluster.emit("/shop/api", { taskStatus: "TASK_FAILED", message: "Exit status 137", host: "10.0.0.21" });
+  fixture.cluster.emit("/shop/api", {
+    taskStatus: "TASK_FAILED",
+    message: "Exit status 137",
+    host: "10.0.0.21",
+    slaveId: "S1",
+    taskId: fixture.cluster.tasks[0]?.id,
+  });
 };
 
 const views: View[] = [
@@ -46,6 +54,9 @@ const views: View[] = [
     picture: "console.png",
   },
   { name: "app", path: "#/apps/shop/web", text: "- mem: 128", prepare: click("Changes") },
+  { name: "pod", path: "#/apps/shop/search", text: "Shell in proxy" },
+  { name: "task", path: "#/apps/shop/api", text: "conf/", prepare: openEndedTask },
+  { name: "running-job", path: "#/jobs/reindex", text: "No runs yet" },
   { name: "new-app", path: "#/new-app", text: "Create app" },
   { name: "jobs", path: "#/jobs", text: "send-newsletter" },
   { name: "job", path: "#/jobs/export-orders", text: "disk is full" },
@@ -66,7 +77,10 @@ const views: View[] = [
 
 /** SCREENSHOTS=1 retakes the pictures in docs/, and saves every page to the temporary directory for review. */
 async function saveScreenshots(page: Page, { name, picture }: View, colorScheme: string): Promise<void> {
-  await page.screenshot({ path: join(tmpdir(), "drover-console", `${name}-${colorScheme}.png`), fullPage: true });
+  await page.screenshot({
+    path: join(tmpdir(), "drover-console", `${name}-${page.viewportSize()?.width}.png`),
+    fullPage: true,
+  });
   if (!picture || colorScheme !== "light") return;
   const { y = 0, height = 0 } = (await page.getByRole("main").boundingBox()) ?? {};
   const clip = { x: 0, y: 0, width: 1200, height: name === "failing-app" ? 785 : y + height };
@@ -75,6 +89,7 @@ async function saveScreenshots(page: Page, { name, picture }: View, colorScheme:
 
 it.each([
   ["light", 1200],
+  ["dark", 1366],
   ["dark", 390],
 ] as const)("every page passes axe and fits the screen in the %s theme at %i pixels", async (colorScheme, width) => {
   const page = await newVisitor(fixture.browser, fixture.console.url);

@@ -30,7 +30,7 @@ it("lists the apps with less than 30 KB of script", async () => {
 
 it("updates live, and shows only the start of a long list", async () => {
   cluster.change(appOf(0, { instances: 20 }));
-  await page.getByText("of 20 running").waitFor();
+  await page.getByText("10 of 20 up").waitFor();
   cluster.change(appOf(0));
   expect(await page.getByRole("row").count()).toBeLessThan(110);
   await page.getByRole("searchbox").fill("app-499");

@@ -1,4 +1,7 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { loginTicket, viewerLogin } from "@drover/lib/access";
+import { shortTaskId } from "@drover/lib/mesos/task-owner";
 import { docker } from "@drover/lib/test/image";
 import { serviceProgram } from "@drover/lib/test/service-program";
 import { waitFor } from "@drover/lib/test/wait";
@@ -7,12 +10,23 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { baseImage } from "../../cli/steps/base-image";
 import { writePageTo } from "../../cli/terminal/browser";
 import { ChronosProcess } from "../chronos/test/chronos-process";
+import type { MarathonProcess } from "../marathon/test/marathon-process";
 import { TestCluster } from "../marathon/test/test-cluster";
 import { Commands } from "../mesos/test/commands";
 import { accessibilityViolations, startBrowser, visit } from "./test/browser";
 import { startConsole } from "./test/console-process";
 import { owner, startIngressProxy } from "./test/ingress-proxy";
-import { breakApp, createApp, logIn, newVisitor, openSection, removeApp, rollBack, scaleApp } from "./test/steps";
+import {
+  breakApp,
+  createApp,
+  logIn,
+  newVisitor,
+  openSection,
+  removeApp,
+  rollBack,
+  scaleApp,
+  settled,
+} from "./test/steps";
 
 /** Each test waits for several screens. */
 const timeoutMs = 300_000;
@@ -21,11 +35,18 @@ let cluster: TestCluster;
 let browser: Browser;
 let proxy: Awaited<ReturnType<typeof startIngressProxy>>;
 let page: Page;
+let marathon: MarathonProcess;
+
+/** Clicks a button, and then one in its dialog. */
+async function confirm(name: string | RegExp, choice: string): Promise<void> {
+  await page.getByRole("button", { name, exact: true }).first().click();
+  await page.getByRole("dialog").getByRole("button", { name: choice }).click();
+}
 
 beforeAll(async () => {
   [cluster, browser] = await Promise.all([TestCluster.start("console"), startBrowser()]);
   const { mesos } = cluster;
-  const marathon = await cluster.marathon("/console");
+  marathon = await cluster.marathon("/console");
   const chronos = await ChronosProcess.start(await serviceProgram("chronos"), {
     ...{ master: mesos.zk, zk_hosts: mesos.zookeeper.server, zk_path: "/console-jobs" },
     ...{ min_revive_offers_interval: "200", decline_offer_duration: "500" },
@@ -108,9 +129,9 @@ it(
 );
 
 /** Opens a shell, types a line and waits for its output. It reopens the shell after a network change: see {@link visit}. */
-async function typeInShell(host: string, line: string, printed: string): Promise<void> {
+async function typeInShell(place: string, line: string, printed: string): Promise<void> {
   const shell = page.getByRole("region", { name: "Shell" });
-  const open = page.getByRole("button", { name: `Open a shell on ${host}` });
+  const open = page.getByRole("button", { name: `Shell ${place}` });
   const ready = shell.getByText("to leave the terminal");
   await open.click();
   await ready
@@ -146,7 +167,7 @@ it(
     page.on("console", (message) => {
       if (message.text().includes("Content Security Policy")) violations.push(message.text());
     });
-    await typeInShell("127.0.0.2", "echo $((40 + 2)) in $(tail -n 1 stdout)", "42 in hello from 127.0.0.2");
+    await typeInShell("on 127.0.0.2", "echo $((40 + 2)) in $(tail -n 1 stdout)", "42 in hello from 127.0.0.2");
     expect(await accessibilityViolations(page)).toEqual([]);
     expect(violations).toEqual([]);
     await page.keyboard.press("Shift+Escape");
@@ -177,7 +198,7 @@ it(
     await createApp(page, { Definition: JSON.stringify(app) });
     await page.getByText("1 of 1 running").waitFor();
 
-    await typeInShell("127", "sleep 4711 & ls /.dockerenv && echo sum-$((40 + 2))", "sum-42");
+    await typeInShell("on 127", "sleep 4711 & ls /.dockerenv && echo sum-$((40 + 2))", "sum-42");
     const labels = ["drover.test=console", "MESOS_TASK_ID"].flatMap((label) => ["--filter", `label=${label}`]);
     const container = await docker("ps", "--quiet", ...labels);
     const processes = () => docker("top", container, "-o", "pid,args");
@@ -186,7 +207,7 @@ it(
     await waitFor("the shell's processes to exit", async () => !(await processes()).includes("sleep 4711"));
     expect(await processes()).toContain("sleep 600");
 
-    await typeInShell("127", "echo sum-$((40 + 3))", "sum-43");
+    await typeInShell("on 127", "echo sum-$((40 + 3))", "sum-43");
     await page.getByRole("button", { name: "Suspend" }).click();
     await page.getByText("The shell has exited.").waitFor();
     await openSection(page, "Apps");
@@ -254,8 +275,14 @@ it(
       .waitFor();
     const buttons = await visitor.getByRole("button").allTextContents();
     expect(buttons.filter((label) => !/^(Show|Changes|Preview)/.test(label))).toEqual(["Skip to content", "Log out"]);
-    const status = await visitor.evaluate(async () => (await fetch("/api/apps/greeter", { method: "DELETE" })).status);
-    expect(status).toBe(403);
+    const status = (method: string, path: string) =>
+      visitor.evaluate(async ([method, path]) => (await fetch(`/api/${path}`, { method })).status, [method, path]);
+    expect(await status("DELETE", "apps/greeter")).toBe(403);
+    for (const path of ["stop-instance/greeter", "jobs/a/stop", "jobs/a/disable", "slaves/a/drain", "slaves/a/undrain"])
+      expect(await status("POST", path), path).toBe(403);
+    await visitor.getByRole("table", { name: "instances" }).getByRole("link").first().click();
+    await visitor.getByRole("table", { name: "running tasks" }).waitFor();
+    expect(await visitor.getByRole("button", { name: /drain/i }).count()).toBe(0);
     expect(await opensShells(visitor)).toBe(false);
 
     // Simulates an expired session.
@@ -304,9 +331,9 @@ it(
     const run = page.getByRole("table", { name: "runs" }).getByRole("row", { name: "exited with status 3" });
     await page.getByRole("figure", { name: "stderr" }).getByText("disk is 100% full").waitFor();
     // The slave's page lists the same task.
-    await run.getByRole("link").click();
+    await run.getByRole("link").first().click();
     await page
-      .getByRole("row", { name: /^check failed .*exited with status 3/ })
+      .getByRole("row", { name: /^check .* failed .*exited with status 3/ })
       .getByRole("link", { name: "check" })
       .click();
     await page.getByRole("button", { name: "Remove", exact: true }).click();
@@ -320,6 +347,116 @@ it(
     await editor.fill((await editor.inputValue()).replace("P1D", "PT2H"));
     await page.getByRole("button", { name: "Save" }).click();
     await page.getByText("every 2 hours").waitFor();
+  },
+  timeoutMs,
+);
+
+it(
+  "stops a run, and disables its job",
+  async () => {
+    await page
+      .getByRole("textbox", { name: "Definition" })
+      .fill("name: backup\ncommand: sleep 600\nmem: 32\nschedule: R/2030-01-01T00:00:00Z/P1D");
+    await page.getByRole("button", { name: "Save" }).click();
+    await page.getByRole("definition").getByText("sleep 600").waitFor();
+    await page.getByRole("button", { name: "Run now" }).click();
+    await page.getByText("A run is running").waitFor();
+    await confirm("Stop", "Stop run");
+    await page.getByRole("table", { name: "runs" }).getByRole("row", { name: "stopped" }).waitFor();
+    await page.getByRole("button", { name: "Disable" }).click();
+    await page.getByRole("button", { name: "Enable" }).waitFor();
+    await page.getByRole("button", { name: "Run now" }).click();
+    await page.getByRole("alert").getByText("the job is disabled").waitFor();
+  },
+  timeoutMs,
+);
+
+it(
+  "shows a pod with its log, shell and files, and rolls back a version that crashes",
+  async () => {
+    const outside = join(cluster.mesos.directory, "outside.txt");
+    writeFileSync(outside, "not the task's", { mode: 0o644 });
+    const container = (name: string, shell: string) => ({
+      name,
+      exec: { command: { shell } },
+      resources: { cpus: 0.1, mem: 32 },
+    });
+    const setUp = `echo '<b>'42 >notes.txt; ln -s ${outside} link; mkfifo pipe; echo ready-$((40 + 2)); sleep 600`;
+    await marathon.call("POST", "/v2/pods", {
+      id: "/duo",
+      containers: [container("web", setUp), container("side", "sleep 601")],
+    });
+    await openSection(page, "Apps");
+    await page.getByRole("table", { name: "apps" }).getByRole("link", { name: "duo" }).click();
+    await settled(page, "1 of 1 running");
+    await typeInShell("in web", "echo has-$(ls notes*)", "has-notes.txt");
+
+    await page.getByRole("table", { name: "instances" }).getByRole("link", { name: "web" }).click();
+    await page
+      .getByRole("region", { name: "Timeline" })
+      .getByText(/^Running .* so far/)
+      .waitFor();
+    await page.getByRole("row", { name: "pipe Not shown: it is not a regular file" }).waitFor();
+    expect(await accessibilityViolations(page)).toEqual([]);
+    await page.getByRole("button", { name: "link" }).click();
+    await page.getByText("link: it is outside the sandbox").waitFor();
+    await page.getByRole("button", { name: /^duo\.instance-/ }).click();
+    await page.getByRole("button", { name: "notes.txt" }).click();
+    await page.getByText("<b>42").waitFor();
+
+    await page.getByRole("link", { name: "duo (web)" }).click();
+    await page.getByRole("button", { name: "Edit" }).click();
+    const editor = page.getByRole("textbox", { name: "Definition" });
+    await editor.fill((await editor.inputValue()).replace("sleep 601", "exit 3"));
+    await page.getByRole("button", { name: "Deploy", exact: true }).click();
+    await page
+      .getByRole("table", { name: "ended tasks" })
+      .getByRole("row", { name: /side failed .*status 3/ })
+      .first()
+      .waitFor();
+    await openSection(page, "Home");
+    await page
+      .getByRole("list", { name: "Problems" })
+      .getByRole("listitem")
+      .filter({ hasText: "status 3" })
+      .getByRole("link", { name: "duo" })
+      .click();
+    await page.getByRole("table", { name: "versions" }).getByRole("button", { name: "Roll back" }).click();
+    await page.getByRole("button", { name: "Deploy this version" }).click();
+    await page.getByRole("region", { name: "Definition" }).getByText("sleep 601").waitFor();
+    await scaleApp(page, 2, "running");
+    await confirm(/^Stop 127/, "Stop and scale down");
+    await settled(page, "1 of 1 running");
+    await confirm("Remove", "Remove pod");
+    await page.getByText("does not exist").waitFor();
+  },
+  timeoutMs,
+);
+
+it(
+  "drains a slave after moving its tasks, undrains it, and replaces one instance",
+  async () => {
+    const tasks = async () => (await marathon.running("/greeter")).sort((a, b) => a.id.localeCompare(b.id));
+    await visit(page, `${proxy.url}/#/machines/127.0.0.2`);
+    await confirm("Drain", "Drain slave");
+    await page.getByRole("log", { name: "Drain" }).getByText("Drained 127.0.0.2.").waitFor();
+    const moved = await tasks();
+    expect(moved.map(({ host }) => host)).toEqual(["127.0.0.1", "127.0.0.1"]);
+    await page
+      .getByRole("row", { name: /^greeter .* killed/ })
+      .first()
+      .waitFor();
+    expect(await accessibilityViolations(page)).toEqual([]);
+    await page.getByRole("button", { name: "Undrain" }).click();
+    await page.getByText("The slave accepts tasks again.").waitFor();
+
+    await visit(page, `${proxy.url}/#/apps/greeter`);
+    await confirm(`Stop 127.0.0.1/${shortTaskId(moved[0]?.id ?? "")}`, "Stop and replace");
+    await page
+      .getByRole("table", { name: "instances" })
+      .getByRole("row", { name: /^127.0.0.2.* running/ })
+      .waitFor();
+    expect((await tasks()).filter(({ host }) => host === "127.0.0.1")).toMatchObject([{ id: moved[1]?.id }]);
   },
   timeoutMs,
 );

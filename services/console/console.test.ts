@@ -4,12 +4,16 @@ import { accessHeader } from "@drover/lib/access";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { ServerSentEventParser } from "@drover/lib/marathon/server-sent-events";
+import type { Deployment } from "@drover/lib/marathon/types";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { testApp } from "../edge/test/marathon";
 import { Console } from "./console";
-import type { Change } from "./live/rows";
+import type { Change, Tables } from "./live/rows";
+import { appStatus } from "./page/apps/app-status";
+import { type ClusterState, findProblems } from "./page/home/problems";
+import { jobStatus } from "./page/jobs/job-status";
 import { readSettings } from "./settings";
 import { MockCluster } from "./test/mock-cluster";
 
@@ -22,9 +26,8 @@ const zooKeeper = createServer((socket) => socket.once("data", () => socket.end(
 beforeAll(async () => {
   cluster = await MockCluster.start();
   cluster.agents = [{ ...cluster.agent(1), active: false }, cluster.agent(0)];
-  const labels = { HAPROXY_0_VHOST: "Mail.example, mail.cluster.example" };
-  for (const [name, changes] of [["/shop/web"], ["/mail", { labels }]] as const)
-    cluster.apps.set(name, testApp(name, 10_000, ["10.0.0.20:31000"], changes));
+  for (const name of ["/shop/web", "/mail"]) cluster.apps.set(name, testApp(name, 10_000, ["10.0.0.20:31000"]));
+  cluster.hosts["/mail"] = ["mail.cluster.example", "mail.example"];
   await once(zooKeeper.listen(0, "127.0.0.1"), "listening");
   const settings = readSettings({
     CONSOLE_LISTEN: "127.0.0.1:8092",
@@ -78,7 +81,7 @@ it("streams every table once, and then only the changed rows", async () => {
   const { changes, end } = await follow("/api/live");
   await waitFor("all tables", () => new Set(changes.map(({ table }) => table)).size === 8);
   const apps = changes.find(({ table }) => table === "apps");
-  expect(Object.keys(apps?.rows ?? {})).toEqual(["/shop/web", "/mail"]);
+  expect(Object.keys(apps?.rows ?? {})).toEqual(["/mail", "/shop/web"]);
   const addresses = { address: "https://mail.cluster.example", furtherAddresses: ["https://mail.example"] };
   expect(apps?.rows["/mail"]).toMatchObject({ up: 1, instances: 1, ...addresses });
   expect(changes.find(({ table }) => table === "services")?.rows.mesos).toEqual({
@@ -113,12 +116,75 @@ it("reports since when a proxy or ZooKeeper is down", async () => {
 
 it("reports why a new version does not start while the old one runs, by machine name", async () => {
   const { changes, end } = await follow("/api/live");
-  const { version } = testApp("/mail", 10_000, []);
+  const version = "2025-01-01T00:00:00.000Z";
   const lastTaskFailure = { appId: "/mail", host: "10.0.0.20", message: "no such image", state: "TASK_FAILED" };
-  const deploying = { deployments: [{ id: "1" }], lastTaskFailure: { ...lastTaskFailure, version } as never };
+  const deploying = { version, deployments: [{ id: "1" }], lastTaskFailure: { ...lastTaskFailure, version } as never };
   cluster.change(testApp("/mail", 10_000, ["10.0.0.20:31000"], deploying));
   await waitFor("the reason", () => changes.some(({ rows }) => /slave-000.*no such image/.test(JSON.stringify(rows))));
   end();
+});
+
+/** The first version of a row that matches. */
+async function rowThat<Name extends "apps" | "jobs" | "deployments">(
+  table: Name,
+  key: string,
+  matches: (row: Tables[Name]) => unknown,
+) {
+  const { changes, end } = await follow("/api/live");
+  onTestFinished(end);
+  const rows = () => changes.flatMap((change) => (change.table === table && (change.rows[key] as Tables[Name])) || []);
+  return waitFor(`the row of ${key}`, () => rows().find(matches));
+}
+
+const onHome = (state: Partial<ClusterState>) =>
+  findProblems({ services: [], slaves: undefined, lostSlaves: [], apps: [], jobs: [], ...state });
+
+it("fails a running app whose route is rejected, on Home too, and shows no address for it", async () => {
+  cluster.routeProblems = [{ appId: "/shop/web", message: "port 28080 is out of range", isServed: false }];
+  cluster.emit("/shop/web", { taskStatus: "TASK_RUNNING" });
+  const row = await rowThat("apps", "/shop/web", ({ address }) => !address);
+  cluster.routeProblems = [];
+  expect(appStatus(row)).toEqual({ label: "failing", tone: "bad" });
+  expect(onHome({ apps: [row] })).toMatchObject([{ subject: "shop/web", text: expect.stringContaining("port 28080") }]);
+});
+
+it("calls a first deployment a start, and names the pull that it is stuck on", async () => {
+  const app = testApp("/new", 10_001, ["10.0.0.20:31001"], {
+    deployments: [{ id: "1" }],
+    tasksRunning: 0,
+    tasksStaged: 1,
+  });
+  Object.assign(app.tasks?.[0] ?? {}, { state: "TASK_STAGING" });
+  Object.assign(app.container ?? {}, { docker: { image: "shop/new:1" } });
+  const [start, scale] = ["StartApplication", "ScaleApplication"].map((action) => ({
+    actions: [{ action, app: "/new" }],
+  }));
+  const common = {
+    id: "1",
+    version: app.version,
+    affectedApps: ["/new"],
+    affectedPods: [],
+    currentStep: 2,
+    totalSteps: 2,
+  };
+  cluster.deployments = [{ ...common, steps: [start, scale], currentActions: scale?.actions } as Deployment];
+  cluster.change(app);
+  expect((await rowThat("deployments", "1", Boolean)).actions).toEqual([{ verb: "Starting", app: "/new" }]);
+  const row = await rowThat("apps", "/new", Boolean);
+  expect(appStatus(row)).toEqual({ label: "waiting, 0 of 1 up", tone: "warn" });
+  expect(onHome({ apps: [row] })).toMatchObject([
+    { text: expect.stringContaining("pull the image shop/new:1"), since: app.version },
+  ]);
+});
+
+it("lists a job on Home while a hung run blocks its schedule", async () => {
+  const since = new Date(Date.now() - 35 * 60_000).toISOString();
+  const current = [{ id: "1", taskId: "ct:1:0:hung:", attempt: 0, state: "running", since } as const];
+  const definition = { name: "hung", command: "sleep 9999", cpus: 0.1, mem: 32, disabled: false };
+  cluster.jobs = [{ ...definition, successCount: 0, errorCount: 0, status: { current, blocked: { by: "1", since } } }];
+  const row = await rowThat("jobs", "hung", Boolean);
+  expect(jobStatus(row)).toEqual({ label: "waiting, 1 running", tone: "warn" });
+  expect(onHome({ jobs: [row] })).toMatchObject([{ subject: "hung", text: expect.stringContaining("blocks"), since }]);
 });
 
 it("forwards Marathon's validation errors with their paths", async () => {

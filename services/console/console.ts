@@ -10,6 +10,7 @@ import { isTransient, MarathonError } from "@drover/lib/marathon/error";
 import type { ErrorBody } from "@drover/lib/marathon/types";
 import { addAppRoutes } from "./api/app-routes";
 import { addDefinitionRoutes } from "./api/definition-routes";
+import { addDrainRoutes } from "./api/drain-routes";
 import { EventStream } from "./api/event-stream";
 import { addJobRoutes } from "./api/job-routes";
 import { addOutputRoutes } from "./api/output-routes";
@@ -27,7 +28,7 @@ import type { Change } from "./live/rows";
 import { watchedServices } from "./live/watched-services";
 import { addMonitoringRoutes } from "./monitoring/routes";
 import { addPrometheusRoutes } from "./prometheus/routes";
-import { ServiceClient } from "./service-client";
+import { jobClient, ServiceClient } from "./service-client";
 import type { Settings } from "./settings";
 import { TaskHistory } from "./tasks/task-history";
 
@@ -56,6 +57,7 @@ export class Console {
       mesos,
       chronos,
       publicUrl,
+      drainTimeoutSeconds: settings.drain_timeout_seconds,
       backupUrl: settings.backup_url,
       coreMachineName: (address) => machines.get(address) ?? address,
     });
@@ -79,7 +81,8 @@ export class Console {
     addOutputRoutes(this.router, mesos);
     addVolumeRoutes(this.router, marathon, mesos);
     const history = new TaskHistory(mesos);
-    addTaskRoutes(this.router, marathon, history);
+    addTaskRoutes(this.router, { marathon, chronos: chronos && jobClient(chronos), history, events: this.events });
+    addDrainRoutes(this.router, { marathon, mesos, timeoutSeconds: settings.drain_timeout_seconds, log });
     if (chronos) addJobRoutes(this.router, chronos, history);
     this.router
       .on("GET", "/health", () => text("ok\n"))

@@ -31,7 +31,7 @@ it("shows the version, and lists an overdue backup, a crashing app and a failed 
   const problems = page.getByRole("list", { name: "Problems" });
   await problems.getByText(/7 restarts.* on slave-001: out of memory.*512 MB.* for 2\d minutes/).waitFor();
   await problems.getByText(/^Backups .* is overdue/).waitFor();
-  await problems.getByText("export-orders The last run failed.").waitFor();
+  await problems.getByText(/^export-orders .*last run failed: Command exited with status 1 for 5 hours/).waitFor();
   await page.getByText("6 hours ago overdue").waitFor();
 });
 
@@ -39,9 +39,20 @@ it("shows an app's image, resources, failed health check and ended tasks", async
   await open("apps/shop/api");
   const facts = page.getByRole("definition");
   for (const fact of ["shop/api:5.0.0", "1 CPU, 512 MB", "7, the first"]) await facts.getByText(fact).waitFor();
-  await row("instances", "slave-002 unhealthy HTTP /health: HTTP status 503").waitFor();
-  await row("ended tasks", "slave-002 failed Out of memory (memory limit: 512 MB)").getByRole("button").click();
+  await row("instances", /^slave-002.\w{4} unhealthy HTTP .health: HTTP status 503/).waitFor();
+  await row("ended tasks", /^slave-002.\w{4} failed Out of memory .memory limit: 512 MB/)
+    .getByRole("button")
+    .click();
   await page.getByRole("figure", { name: "stderr" }).getByText("WARN heap is 97% full").waitFor();
+});
+
+it("shows an ended task's timeline and files", async () => {
+  await row("ended tasks", "slave-002").getByRole("link").last().click();
+  const timeline = page.getByRole("region", { name: "Timeline" });
+  for (const step of ["Pulling the image shop/api:5.0.0", "Starting 1.2 s", "Task failed: Out of memory"])
+    await timeline.getByText(step).waitFor();
+  await page.getByRole("button", { name: ".docker/" }).click();
+  await row("files", "config.json Not shown: it may hold a secret").waitFor();
 });
 
 it("colours and searches the log, and keeps markup as text", async () => {
@@ -62,10 +73,12 @@ it("shows what changed in a version", async () => {
 });
 
 it("links to a page for each slave", async () => {
-  await row("instances", "slave-001").getByRole("link").click();
+  await row("instances", "slave-001").getByRole("link", { name: "slave-001" }).click();
   await page.getByText("zone:zone-2").waitFor();
-  await row("running tasks", "shop/web running 0.5 CPUs, 256 MB").waitFor();
-  await row("ended tasks", "export-orders failed Command exited with status 1").waitFor();
+  await row("running tasks", /^shop.web \w{4} running/).waitFor();
+  await row("ended tasks", /^export-orders .* failed Command exited with status 1/).waitFor();
+  await row("running tasks", "shop/search (proxy)").getByRole("link").first().click();
+  await row("instances", "engine running proxy running").waitFor();
 });
 
 it("reports a run that Chronos would drop", async () => {

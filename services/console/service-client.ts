@@ -1,3 +1,4 @@
+import { ChronosClient } from "@drover/lib/chronos/client";
 import { HttpError } from "@drover/lib/http/reply";
 import { type Answer, exchange, type Request } from "@drover/lib/marathon/connection";
 import { credentialsFor } from "./credentials";
@@ -43,6 +44,11 @@ export class ServiceClient {
     }
     throw new HttpError(502, `${this.name} is unavailable (${reasons.join("; ")})`);
   }
+}
+
+/** The client for runs of jobs, on top of a Chronos service. */
+export function jobClient(chronos: ServiceClient): ChronosClient {
+  return new ChronosClient((path, method, body) => chronos.json(path, method, body));
 }
 
 /** Sends one request, with the credentials for that host. */

@@ -26,6 +26,8 @@ const table = {
   core_credentials: optionalFlag(parseCredentials),
   /** Sent to agents, route controllers and volume drivers. */
   visitor_credentials: optionalFlag(parseCredentials),
+  /** How long a drain waits before it kills tasks. */
+  drain_timeout_seconds: { parse: parseSeconds, initial: "120" },
   machines: { parse: parseMachines, initial: "" },
 };
 
@@ -39,6 +41,11 @@ export function readSettings(environment: Record<string, string | undefined>): S
 function parsePublicUrl(text: string): URL {
   if (!/^https:\/\//.test(text) || !URL.canParse(text)) throw new Error(`'${text}' is not an https:// URL`);
   return new URL(text);
+}
+
+function parseSeconds(text: string): number {
+  if (!/^\d+$/.test(text)) throw new Error(`'${text}' is not a number of seconds`);
+  return Number(text);
 }
 
 /** Parses `ops100=10.77.0.10,…` into a map from address to name. */

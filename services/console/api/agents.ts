@@ -16,6 +16,7 @@ export interface AgentLocation {
 
 /** The registered agents, and how to connect to them. */
 export interface Agents {
+  registered: readonly AgentLocation[];
   /** The agents that are connected to the master. */
   active: readonly AgentLocation[];
   dial: Dial;
@@ -36,7 +37,9 @@ export async function findAgents(mesos: ServiceClient): Promise<Agents> {
     connect({ host: byHostname.get(host)?.address ?? host, port: byHostname.get(host)?.port ?? port });
   dial.credentialsFor = async () => visitorCredentials();
   return {
-    active: slaves.filter(({ active }) => active).map(locate),
+    registered: slaves.map(locate),
+    // Mesos reports a deactivated agent as inactive, although it still runs tasks and serves their files.
+    active: slaves.filter(({ active, deactivated }) => active || deactivated).map(locate),
     dial,
     machineName: (host) => byHostname.get(host)?.name ?? host,
   };

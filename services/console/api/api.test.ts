@@ -1,10 +1,11 @@
+import { accessHeader } from "@drover/lib/access";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
-import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { Console } from "../console";
 import { readBackups } from "../live/backups-watch";
 import { readSettings } from "../settings";
-import type { JobRun, TaskRow } from "../tasks/task-row";
+import type { FilePart, JobRun, SandboxEntry, TaskRow } from "../tasks/task-row";
 import { startDemoCluster } from "../test/demo-cluster";
 import type { MockCluster } from "../test/mock-cluster";
 
@@ -25,7 +26,8 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-const request = (path: string, method = "GET") => fetch(`http://127.0.0.1:${server.port}/api/${path}`, { method });
+const request = (path: string, method = "GET", more: RequestInit = {}) =>
+  fetch(`http://127.0.0.1:${server.port}/api/${path}`, { method, ...more });
 const get = async <T>(path: string) => (await (await request(path)).json()) as T;
 
 it("lists an app's ended tasks without reasons while their slaves are unreachable", async () => {
@@ -52,7 +54,82 @@ it("names the memory limit of a killed task, and queries its agent only once", a
 
 it("lists a slave's tasks with their apps and jobs", async () => {
   const owners = (await get<TaskRow[]>("slaves/S1/tasks")).map(({ app, job }) => app ?? job);
-  expect(new Set(owners)).toEqual(new Set(["/shop/api", "/shop/web", "/blog", "export-orders"]));
+  expect(new Set(owners)).toEqual(new Set(["/shop/api", "/shop/web", "/blog", "/shop/search", "export-orders"]));
+});
+
+it("lists the tasks of a slave that is being drained, which Mesos reports as inactive", async () => {
+  const { agents } = cluster;
+  onTestFinished(() => {
+    cluster.agents = agents;
+  });
+  cluster.agents = agents.map((agent) => ({ ...agent, active: false, deactivated: true }));
+  expect(await get("slaves/S1/tasks")).toContainEqual(
+    expect.objectContaining({ app: "/shop/search", container: "proxy" }),
+  );
+});
+
+describe("a sandbox", () => {
+  const long = `${"a".repeat(64 * 1024 - 1)}€ and more`;
+  const files = {
+    ...{
+      "conf/app.yaml": "port: 80",
+      "long.txt": long,
+      ".docker/config.json": "{}",
+      "db.env": "A=1",
+      "tls/site.KEY": "x",
+    },
+    ...{ "login.tar": "config.json\0", "notes.txt": "-----BEGIN EC PRIVATE KEY-----", "copy.json": '{"auths": {}}' },
+    ...{ "secrets/a.txt": "x", "tasks/secret-shop.instance-1.web.1/app.log": "started" },
+  };
+  beforeAll(
+    () => void cluster.tasks.push({ id: "a:b#1", agentId: "S0", state: "TASK_RUNNING", at: 0, stdout: "out", files }),
+  );
+  const read = async (route: string, path: string, access = "write", offset = "0") => {
+    const url = `slaves/S0/tasks/a%3Ab%231/${route}?${new URLSearchParams({ path, offset })}`;
+    const response = await request(url, "GET", { headers: access ? { [accessHeader]: access } : {} });
+    return { status: response.status, body: await response.json() };
+  };
+
+  it("is listed with its directories first", async () => {
+    const names = ((await read("files", "")).body as SandboxEntry[]).map(({ name }) => name);
+    expect(names.slice(0, 6)).toEqual([".docker", "conf", "secrets", "tasks", "tls", "copy.json"]);
+  });
+
+  it("serves a text file in parts, without splitting a character", async () => {
+    const first = (await read("file", "long.txt")).body as FilePart;
+    const second = (await read("file", "long.txt", "write", String(first.nextOffset))).body as FilePart;
+    expect([first.text.length, second.text, second.nextOffset]).toEqual([64 * 1024 - 1, "€ and more", undefined]);
+    expect((await read("file", "tasks/secret-shop.instance-1.web.1/app.log")).body).toMatchObject({ text: "started" });
+  });
+
+  it.each([
+    [".docker/config.json", 403],
+    ["db.env", 403],
+    ["tls/site.KEY", 403],
+    ["secrets/a.txt", 403],
+    ["notes.txt", 403],
+    ["copy.json", 403],
+    ["login.tar", 415],
+    ["conf", 400],
+    ["missing", 404],
+    ["../other/stdout", 400],
+    ["conf/../db.env", 400],
+    ["/stdout", 400],
+  ])("does not serve %s", async (path, status) => {
+    expect(await read("file", path)).toEqual({ status, body: { message: expect.any(String) } });
+  });
+
+  it.each(["read", ""])("serves only the output to the access level '%s'", async (access) => {
+    expect((await read("file", "conf/app.yaml", access)).status).toBe(403);
+    expect((await read("file", "stdout", access)).body).toEqual({ text: "out", size: 3 });
+  });
+});
+
+it("stops only an instance that the named app has", async () => {
+  const body = JSON.stringify({ instance: cluster.apps.get("/blog")?.tasks?.[0]?.id, scale: true });
+  expect((await request("stop-instance/shop/web", "POST", { body })).status).toBe(404);
+  expect((await request("stop-instance/blog", "POST", { body: "{}" })).status).toBe(400);
+  expect(cluster.requests).not.toContain("POST /v2/tasks/delete");
 });
 
 it("adds the exit status, the output and an ISO 8601 time to a job's runs", async () => {

@@ -1,7 +1,7 @@
-import { type JobSummary, whyDropped } from "@drover/lib/chronos/summary";
+import { attemptsOf } from "@drover/lib/chronos/job-status";
 import { HttpError, json } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
-import type { ServiceClient } from "../service-client";
+import { jobClient, type ServiceClient } from "../service-client";
 import type { TaskHistory } from "../tasks/task-history";
 import type { JobRun } from "../tasks/task-row";
 
@@ -16,7 +16,16 @@ function toIso(time: string): string | undefined {
 /** Adds the routes that read and change jobs. */
 export function addJobRoutes(router: Router, chronos: ServiceClient, history: TaskHistory): void {
   const jobPath = ({ params: { name = "" } }: Context) => `${base}/job/${encodeURIComponent(name)}`;
+  const jobs = jobClient(chronos);
   const done = json({});
+  const apply = (change: Promise<unknown>) =>
+    change.then(
+      () => done,
+      (error: Error & { status?: number }) => {
+        const sentence = `${error.message.charAt(0).toUpperCase()}${error.message.slice(1)}.`;
+        throw error.status === 409 ? new HttpError(409, sentence) : error;
+      },
+    );
   router
     .on("GET", "/api/jobs/:name", async (context) => json(await chronos.json(jobPath(context))))
     .on("GET", "/api/jobs/:name/runs", async ({ params: { name = "" } }) => {
@@ -26,20 +35,21 @@ export function addJobRoutes(router: Router, chronos: ServiceClient, history: Ta
       const tasks = await history
         .find(runs.map(({ taskId, slaveId }) => ({ id: taskId, agentId: slaveId })))
         .catch(() => undefined);
+      const attempts = attemptsOf(await jobs.status(name));
       return json(
-        runs.map((run): JobRun => ({ ...run, startedAt: toIso(run.startTime), task: tasks?.get(run.taskId) })),
+        runs.map((run): JobRun => {
+          const { state } = attempts.find(({ taskId }) => taskId === run.taskId) ?? {};
+          return { ...run, state, startedAt: toIso(run.startTime), task: tasks?.get(run.taskId) };
+        }),
       );
     })
-    .on("POST", "/api/jobs/:name/run", async (context) => {
-      // Chronos responds with success even to a run that it drops.
-      const { name, concurrent = false } = await chronos.json<{ name: string; concurrent?: boolean }>(jobPath(context));
-      const { jobs } = await chronos.json<{ jobs: JobSummary[] }>(`${base}/jobs/summary`);
-      const summary = jobs.find((job) => job.name === name);
-      const reason = summary && whyDropped(summary, concurrent);
-      if (reason) throw new HttpError(409, `Cannot start ${name}: ${reason}.`);
-      await chronos.json(jobPath(context), "PUT");
-      return done;
-    })
+    .on("POST", "/api/jobs/:name/run", ({ params: { name = "" } }) => apply(jobs.start(name)))
+    // Stops all runs that have not ended, or the one in `?run=`.
+    .on("POST", "/api/jobs/:name/stop", ({ params: { name = "" }, query }) =>
+      apply(jobs.stop(name, query.get("run") ?? undefined)),
+    )
+    .on("POST", "/api/jobs/:name/disable", ({ params: { name = "" } }) => apply(jobs.setDisabled(name, true)))
+    .on("POST", "/api/jobs/:name/enable", ({ params: { name = "" } }) => apply(jobs.setDisabled(name, false)))
     .on("DELETE", "/api/jobs/:name", async (context) => {
       await chronos.json(jobPath(context), "DELETE");
       return done;

@@ -3,6 +3,8 @@ import type { Duplex } from "node:stream";
 import { accessHeader } from "@drover/lib/access";
 import type { Logger } from "@drover/lib/log";
 import type { MarathonClient } from "@drover/lib/marathon/client";
+import { findService } from "@drover/lib/marathon/read-services";
+import { containersOf } from "@drover/lib/marathon/services";
 import { type WebSocket, WebSocketServer } from "ws";
 import type { ServiceClient } from "../service-client";
 import { openShell } from "../shell/task-shell";
@@ -21,7 +23,7 @@ function rejection({ headers }: Pick<IncomingMessage, "headers">): string | unde
 }
 
 /**
- * Serves shells at `/api/shell/<app>?task=<id>`. The WebSocket opens once the shell has started. Binary messages carry
+ * Serves shells at `/api/shell/<app or pod>?task=<id>`. The WebSocket opens once the shell has started. Binary messages carry
  * input and output. A text message from the browser is the terminal size as JSON; one from the server is the close reason.
  */
 export class ShellSockets {
@@ -68,13 +70,13 @@ export class ShellSockets {
   }
 
   private async open({ app: appId, task: taskId }: { app: string; task: string }): Promise<Terminal> {
-    const app = await this.marathon.tryFindApp(appId, ["apps.tasks"]);
-    const task = app?.tasks?.find(({ id }) => id === taskId);
+    const app = await findService(this.marathon, appId);
+    const task = app && containersOf(app).find((each) => each.taskId === taskId);
     if (!task) throw new Error("the instance is no longer running");
     const agent = (await findAgents(this.mesos)).active.find(({ id }) => id === task.slaveId);
     if (!agent) throw new Error("the slave is unreachable");
     const url = `http://${agent.address}:${agent.port}`;
-    return openShell(this.mesos.preferredUrl, { id: agent.id, url }, task.id);
+    return openShell(this.mesos.preferredUrl, { id: agent.id, url }, taskId);
   }
 }
 

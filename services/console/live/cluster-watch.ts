@@ -1,4 +1,5 @@
 import type { MarathonClient } from "@drover/lib/marathon/client";
+import type { ContextSources } from "@drover/lib/verdict/context";
 import { version } from "../../../package.json";
 import type { ServiceClient } from "../service-client";
 import { watchBackups } from "./backups-watch";
@@ -26,6 +27,7 @@ export interface WatchedCluster {
   chronos?: ServiceClient;
   backupUrl?: URL;
   publicUrl: URL;
+  drainTimeoutSeconds: number;
   coreMachineName: (address: string) => string;
 }
 
@@ -73,14 +75,18 @@ export class ClusterWatch {
   }
 
   private startWatches(): { end(): void }[] {
-    const { name, marathon, chronos, publicUrl, backupUrl } = this.cluster;
+    const { name, marathon, mesos, chronos, publicUrl, backupUrl, drainTimeoutSeconds } = this.cluster;
     const { tables, services, slaves } = this;
+    const sources: ContextSources = { publicUrl: publicUrl.href, readRoles: () => mesos.json("/roles") };
     // Rows from idle polls are stale.
     tables.clear();
-    tables.replace("cluster", new Map([["", { name, version, hasBackups: backupUrl !== undefined }]]));
+    tables.replace(
+      "cluster",
+      new Map([["", { name, version, hasBackups: backupUrl !== undefined, drainTimeoutSeconds }]]),
+    );
     return [
       ...[services, slaves].map((watch) => new Poller(() => watch.read(), everyMs)),
-      new MarathonWatch(marathon, publicUrl, (host) => slaves.nameOf(host), tables),
+      new MarathonWatch(marathon, sources, (host) => slaves.nameOf(host), tables),
       ...(chronos ? [new JobsWatch(chronos, tables)] : []),
       ...(backupUrl ? [watchBackups(backupUrl, tables)] : []),
     ];

@@ -32,6 +32,11 @@ export class EventLog {
     return () => this.listeners.delete(listener);
   }
 
+  /** A task's stored events, oldest first. */
+  ofTask(id: string): EventRow[] {
+    return this.events.filter(({ task }) => task === id);
+  }
+
   end(): void {
     this.stream.close();
   }

@@ -25,7 +25,8 @@ export function eventRows(event: MarathonEvent): EventRow[] {
   const fields = event as unknown as Record<string, string>;
   const formatted = formats[event.eventType]?.(fields);
   if (!formatted) return [];
-  const row = { time: event.timestamp, host: fields.host, isBad: false, ...formatted };
+  const { host, taskId: task, slaveId: agentId, taskStatus: taskState, stagedAt } = fields;
+  const row = { time: event.timestamp, host, task, agentId, taskState, stagedAt, isBad: false, ...formatted };
   const apps = appsOf(event);
   return apps.length === 0 ? [row] : apps.map((app) => ({ ...row, app }));
 }

@@ -1,13 +1,13 @@
-import { appAddress, furtherAddresses, servicePorts } from "@drover/lib/marathon/app-address";
-import { healthEmbeds, whyUnhealthy } from "@drover/lib/marathon/app-health";
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import { EventStream } from "@drover/lib/marathon/event-stream";
-import type { App, Deployment, DeploymentAction, MarathonEvent, QueueEntry } from "@drover/lib/marathon/types";
-import { upOf } from "@drover/lib/marathon/why-waiting";
-import { appVolumes } from "./app-volumes";
+import { findService, healthEmbeds, listServices } from "@drover/lib/marathon/read-services";
+import { isUp, type Service } from "@drover/lib/marathon/services";
+import type { Deployment, MarathonEvent } from "@drover/lib/marathon/types";
+import { type ContextSources, readContext } from "@drover/lib/verdict/context";
 import type { LiveTables } from "./live-tables";
 import { Poller } from "./poller";
-import type { AppRow, DeploymentRow } from "./rows";
+import type { AppRow } from "./rows";
+import { appRow, deploymentRow } from "./workload-rows";
 
 /** The launch queue changes without events, so everything is also polled. */
 const fullReadEveryMs = 3_000;
@@ -15,7 +15,7 @@ const fullReadEveryMs = 3_000;
 /** When more apps than this have changed, one request reads all apps. */
 const maxSingleReads = 10;
 
-/** Keeps apps and deployments up to date. After an event, only the affected apps are read again. */
+/** Keeps apps, pods and deployments up to date. After an event, only the affected apps are read again. */
 export class MarathonWatch {
   private readonly touched = new Map<string, string>();
   private readonly lastEventAt = new Map<string, string>();
@@ -25,7 +25,7 @@ export class MarathonWatch {
 
   constructor(
     private readonly marathon: MarathonClient,
-    private readonly publicUrl: URL,
+    private readonly sources: ContextSources,
     private readonly machineName: (address: string) => string,
     private readonly tables: LiveTables,
   ) {
@@ -62,12 +62,16 @@ export class MarathonWatch {
     this.touched.clear();
     for (const [id, time] of touched) this.lastEventAt.set(id, time);
     const isWhole = touched.length > maxSingleReads || Date.now() - this.fullReadAt >= fullReadEveryMs;
-    const [queue, deployments, apps] = await Promise.all([
-      this.marathon.queue(),
-      this.marathon.deployments(),
-      isWhole ? this.marathon.apps(healthEmbeds) : this.readApps(touched.map(([id]) => id)),
+    const [shared, services] = await Promise.all([
+      readContext(this.marathon, this.sources),
+      isWhole ? listServices(this.marathon) : this.readServices(touched.map(([id]) => id)),
     ]);
-    const rows = new Map(apps.map((app) => [app.id, this.row(app, queue)]));
+    const context = { ...shared, machineName: this.machineName };
+    const rowOf = (service: Service): AppRow => ({
+      ...appRow(service, context),
+      lastEventAt: this.lastEventAt.get(service.id),
+    });
+    const rows = new Map(services.map((service) => [service.id, rowOf(service)]));
     if (isWhole) {
       this.fullReadAt = Date.now();
       for (const id of this.lastEventAt.keys()) if (!rows.has(id)) this.lastEventAt.delete(id);
@@ -75,65 +79,26 @@ export class MarathonWatch {
     } else {
       this.tables.update("apps", new Map(touched.map(([id]) => [id, rows.get(id)])));
     }
-    this.tables.replace("deployments", new Map(deployments.map((each) => [each.id, deploymentRow(each)])));
+    this.tables.replace("deployments", new Map(shared.deployments.map((each) => [each.id, deploymentRow(each)])));
   }
 
-  private async readApps(ids: readonly string[]): Promise<App[]> {
-    const apps = await Promise.all(ids.map((id) => this.marathon.tryFindApp(id, healthEmbeds)));
-    return apps.filter((app) => app !== undefined);
-  }
-
-  private row(app: App, queue: readonly QueueEntry[]): AppRow {
-    const problem = whyUnhealthy(app, queue, this.machineName);
-    const volumes = appVolumes(app);
-    return {
-      id: app.id,
-      instances: app.instances,
-      up: upOf(app),
-      isChecked: app.healthChecks.length > 0,
-      cpus: app.cpus,
-      memMb: app.mem,
-      image: app.container?.docker?.image,
-      address: appAddress(app, this.publicUrl.href),
-      furtherAddresses: furtherAddresses(app, this.publicUrl.href),
-      ports: servicePorts(app).flatMap(({ servicePort, protocol }) => (protocol === "udp" ? [] : [servicePort])),
-      ...(volumes.length > 0 && { volumes }),
-      trouble: problem?.text,
-      since: problem?.since,
-      isDeploying: app.deployments.length > 0,
-      lastEventAt: this.lastEventAt.get(app.id),
+  private async readServices(ids: readonly string[]): Promise<Service[]> {
+    const read = async (id: string) => {
+      const app = await this.marathon.tryFindApp(id, healthEmbeds);
+      // The verdict needs the tasks only of an app that is not settled.
+      return app && isUp(app) && app.deployments.length === 0 ? app : findService(this.marathon, id);
     };
+    return (await Promise.all(ids.map(read))).filter((service) => service !== undefined);
   }
 }
 
-/** The ids of the apps that an event affects. Each event type has them in a different field. */
+/** The ids of the apps and pods that an event affects. Each event type has them in a different field. */
 export function appsOf(event: MarathonEvent): string[] {
   const { appId, appDefinition, plan } = event as {
     appId?: string;
     appDefinition?: { id: string };
     plan?: Pick<Deployment, "steps">;
   };
-  const changed = (plan?.steps ?? []).flatMap(({ actions }) => actions.flatMap(({ app }) => app ?? []));
+  const changed = (plan?.steps ?? []).flatMap(({ actions }) => actions.flatMap(({ app, pod }) => app ?? pod ?? []));
   return [...new Set([...(appId ? [appId] : []), ...(appDefinition ? [appDefinition.id] : []), ...changed])];
-}
-
-const verbs: Record<string, string> = { Start: "Starting", Scale: "Scaling", Restart: "Restarting", Stop: "Stopping" };
-
-function deploymentRow({
-  id,
-  version,
-  affectedApps,
-  currentActions,
-  currentStep,
-  totalSteps,
-}: Deployment): DeploymentRow {
-  const verbOf = ({ action }: DeploymentAction) => verbs[action.replace(/Application$|Pod$/, "")] ?? "Updating";
-  return {
-    id,
-    startedAt: version,
-    apps: affectedApps,
-    actions: currentActions.map((action) => ({ verb: verbOf(action), app: action.app ?? action.pod ?? "" })),
-    step: currentStep,
-    steps: totalSteps,
-  };
 }

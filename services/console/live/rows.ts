@@ -1,4 +1,6 @@
 import type { BackupStatus } from "@drover/lib/backup/status";
+import type { RunStatus } from "@drover/lib/chronos/job-status";
+import type { VerdictState } from "@drover/lib/verdict/verdict";
 
 /** The tables that `/api/live` streams. Field names are public API. Times are in ISO 8601. */
 export interface Tables {
@@ -6,7 +8,7 @@ export interface Tables {
   cluster: ClusterRow;
   /** One row, with an empty key. */
   user: UserRow;
-  /** By id, such as `/shop/web`. */
+  /** Apps and pods, by id such as `/shop/web`. */
   apps: AppRow;
   /** By agent id. */
   slaves: SlaveRow;
@@ -30,6 +32,8 @@ export interface ClusterRow {
   version: string;
   /** Whether backups are scheduled. */
   hasBackups: boolean;
+  /** How long a drain waits before it kills tasks. */
+  drainTimeoutSeconds: number;
 }
 
 export interface UserRow {
@@ -37,8 +41,19 @@ export interface UserRow {
   mayChange: boolean;
 }
 
-export interface AppRow {
+/** Whether an app, a pod or a job works, and why not. */
+export interface VerdictFields {
+  verdict: VerdictState;
+  /** Also those of a normal start. Absent if there are none. */
+  reasons?: { text: string; since?: string }[];
+  /** Why the workload needs attention, in one line, and since when. */
+  trouble?: string;
+  since?: string;
+}
+
+export interface AppRow extends VerdictFields {
   id: string;
+  isPod?: true;
   /** The desired count. */
   instances: number;
   /** Healthy instances, or running ones if the app has no health check. */
@@ -49,17 +64,16 @@ export interface AppRow {
   cpus: number;
   memMb: number;
   image?: string;
-  /** A URL, or a description of how to connect. */
+  /** A URL, or a description of how to connect. Absent unless the route controller serves it. */
   address?: string;
-  /** URLs for the virtual hosts in the app's labels. */
+  /** The other URLs that are served. */
   furtherAddresses: string[];
   /** TCP service ports. */
   ports: number[];
+  /** The route controller's warnings, or why the routes are not known yet. Its errors are in `reasons`. */
+  routeNotes?: string[];
   /** Volume names; absent if there are none. */
   volumes?: string[];
-  /** Why the app is not in its desired state, and since when. */
-  trouble?: string;
-  since?: string;
   isDeploying: boolean;
   /** The page reloads the app's tasks when this changes. */
   lastEventAt?: string;
@@ -80,6 +94,8 @@ export interface SlaveRow {
   mesosVersion?: string;
   /** `silent`: disconnected from the master. */
   state: "active" | "silent" | "drained";
+  /** Set while a `drained` slave still has tasks. */
+  isDraining?: true;
   /** When the slave was first seen inactive. */
   since?: string;
   tasks: number;
@@ -111,6 +127,7 @@ export interface ServiceRow {
 export interface DeploymentRow {
   id: string;
   startedAt: string;
+  /** Apps and pods. */
   apps: string[];
   /** The current actions; `verb` is "Scaling", for example. */
   actions: { verb: string; app: string }[];
@@ -118,16 +135,19 @@ export interface DeploymentRow {
   steps: number;
 }
 
-export interface JobRow {
+export interface JobRow extends VerdictFields {
   name: string;
   /** An ISO 8601 repeating interval or a cron expression. Absent for a dependent job. */
   schedule?: string;
   timeZone?: string;
-  /** Only for a cron expression; an interval contains its next run. */
+  /** In the past while a run blocks it. */
   nextRun?: string;
   parents: string[];
   /** "idle", "queued" or "1 running". */
   state: string;
+  /** The runs that have not ended. */
+  runs: Pick<RunStatus, "id" | "state" | "since">[];
+  timeoutSeconds?: number;
   isDisabled: boolean;
   successes: number;
   failures: number;
@@ -150,6 +170,19 @@ export interface EventRow {
   host?: string;
   text: string;
   isBad: boolean;
+  /** The task that the event is about. */
+  task?: string;
+  agentId?: string;
+  /** For a status update: the task's new state, and when it was launched. */
+  taskState?: string;
+  stagedAt?: string;
+}
+
+/** One message of `POST /api/slaves/<agent id>/drain`. */
+export interface DrainProgress {
+  text: string;
+  /** Only in the last message. */
+  result?: "drained" | "failed";
 }
 
 /** One message of `/api/live`. */

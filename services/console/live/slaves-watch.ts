@@ -103,6 +103,7 @@ export class SlavesWatch {
 export function slaveRow(agent: Agent): SlaveRow {
   const { hostname, attributes, resources, used_resources: used } = agent;
   const zone = attributes.rack ?? attributes.zone;
+  const tasks = agent.TASK_STAGING + agent.TASK_STARTING + agent.TASK_RUNNING;
   return {
     name: String(attributes.drover_machine ?? attributes.machine ?? hostname),
     address: hostname,
@@ -110,7 +111,8 @@ export function slaveRow(agent: Agent): SlaveRow {
     attributes,
     mesosVersion: agent.version,
     state: agent.deactivated ? "drained" : agent.active ? "active" : "silent",
-    tasks: agent.TASK_STAGING + agent.TASK_STARTING + agent.TASK_RUNNING,
+    ...(agent.deactivated && tasks > 0 && { isDraining: true }),
+    tasks,
     cpus: { used: used.cpus, total: resources.cpus },
     memMb: { used: used.mem, total: resources.mem },
     diskMb: { used: used.disk, total: resources.disk },

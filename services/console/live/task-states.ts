@@ -1,3 +1,5 @@
+import type { VerdictState } from "@drover/lib/verdict/verdict";
+
 /** The colour of a status. */
 export type Tone = "good" | "warn" | "bad" | "neutral";
 
@@ -6,6 +8,14 @@ export interface Status {
   label: string;
   tone: Tone;
 }
+
+export const verdictTones: Record<VerdictState, Tone> = {
+  healthy: "good",
+  stopped: "neutral",
+  starting: "warn",
+  waiting: "warn",
+  failing: "bad",
+};
 
 const tones: Record<string, Tone> = {
   TASK_STAGING: "warn",

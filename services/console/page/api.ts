@@ -1,3 +1,4 @@
+import { ServerSentEventParser } from "@drover/lib/marathon/server-sent-events";
 import type { ErrorBody } from "@drover/lib/marathon/types";
 
 /** The server rejected a request, or did not respond. */
@@ -16,15 +17,29 @@ export function apiUrl(path: string): URL {
   return new URL(path, `${location.origin}/api/`);
 }
 
-/** Sends a request and returns the response body. @throws ApiError */
-export async function fetchText(method: string, path: string, body?: unknown): Promise<string> {
+async function send(method: string, path: string, body?: unknown, signal?: AbortSignal): Promise<Response> {
   const json = body !== undefined && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
-  const response = await fetch(apiUrl(path), { method, ...json }).catch(() => {
+  const response = await fetch(apiUrl(path), { method, signal, ...json }).catch(() => {
     throw new ApiError("The console is unreachable. Try again.");
   });
-  const text = await response.text();
-  if (!response.ok) throw errorOf(text, response.status);
-  return text;
+  if (!response.ok) throw errorOf(await response.text(), response.status);
+  return response;
+}
+
+/** Sends a request and returns the response body. @throws ApiError */
+export async function fetchText(method: string, path: string, body?: unknown): Promise<string> {
+  return (await send(method, path, body)).text();
+}
+
+/** Sends a POST, and yields the messages of its event stream until that ends or breaks. @throws ApiError */
+export async function* followPost<T>(path: string, signal: AbortSignal): AsyncGenerator<T> {
+  const reader = (await send("POST", path, undefined, signal)).body?.pipeThrough(new TextDecoderStream()).getReader();
+  const parser = new ServerSentEventParser();
+  for (;;) {
+    const text = (await reader?.read().catch(() => undefined))?.value;
+    if (text === undefined) return;
+    for (const { data } of parser.push(text)) yield JSON.parse(data) as T;
+  }
 }
 
 /** Sends a request and parses the JSON response. @throws ApiError */

@@ -16,6 +16,7 @@ import { MachinePage } from "./machines/machine-page";
 import { MachinesPage } from "./machines/machines-page";
 import { AlertsPage } from "./monitoring/alerts";
 import { type Route, useRoute } from "./route";
+import { TaskPage } from "./tasks/task-page";
 import { VolumesPage } from "./volumes/volumes-page";
 
 interface Page {
@@ -35,6 +36,7 @@ const pages = new Map<string, Page>([
   ["volumes", { label: "Volumes", Index: VolumesPage }],
   ["events", { label: "Events", Index: EventsPage }],
   ["machines", { label: "Machines", Index: MachinesPage, Detail: MachinePage }],
+  ["tasks", { label: "Task", Index: NotFound, Detail: TaskPage }],
   ["alerts", { label: "Alerts", Index: AlertsPage }],
 ]);
 
@@ -84,8 +86,8 @@ function Main({ route: { page, name }, environment }: { route: Route; environmen
   const { Index, Detail, label } = pages.get(page) ?? { Index: NotFound, label: "Page not found" };
   const isFirst = useRef(true);
   useEffect(() => {
-    document.title = [name || label, environment, "Drover"].filter(Boolean).join(" · ");
-  }, [label, name, environment]);
+    document.title = [name && page !== "tasks" ? name : label, environment, "Drover"].filter(Boolean).join(" · ");
+  }, [page, label, name, environment]);
   useEffect(() => {
     // Moving the focus makes screen readers announce the new page.
     if (!isFirst.current) main.current?.focus({ preventScroll: true });

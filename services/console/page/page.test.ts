@@ -43,16 +43,15 @@ it("decodes names in routes", () => {
   expect(parseRoute("")).toEqual({ page: "", name: "" });
 });
 
-const app = { id: "/web", instances: 2, up: 2, isChecked: true } as AppRow;
+const app = { id: "/web", instances: 2, up: 2, isChecked: true, verdict: "healthy" } as AppRow;
 
 it.each([
   [{}, "2 of 2 healthy", "good"],
-  [{ up: 0, isChecked: false }, "0 of 2 running", "warn"],
-  [{ up: 1, trouble: "crashes" }, "1 of 2 healthy", "warn"],
-  [{ trouble: "the new version waits" }, "2 of 2 healthy", "warn"],
-  [{ up: 0, trouble: "crashes" }, "0 of 2 healthy", "bad"],
-  [{ up: 0, instances: 0 }, "suspended", "neutral"],
-])("shows an app with %o as %s, %s", (changes, label, tone) => {
+  [{ up: 0, verdict: "starting" }, "starting, 0 of 2 up", "warn"],
+  [{ up: 1, verdict: "failing" }, "failing, 1 of 2 up", "bad"],
+  [{ verdict: "waiting" }, "waiting", "warn"],
+  [{ up: 0, instances: 0, verdict: "stopped" }, "suspended", "neutral"],
+] as const)("shows an app with %o as %s, %s", (changes, label, tone) => {
   expect(appStatus({ ...app, ...changes })).toEqual({ label, tone });
 });
 
@@ -63,11 +62,11 @@ it("lists the problems of services, slaves, backups, apps and jobs", () => {
   ];
   const slave = { name: "slave-000", state: "active" } as SlaveRow;
   const marathon = { name: "marathon", elects: true, members: members.slice(0, 1), leader: "ops100" };
-  const job = { name: "dump", lastSuccess: "2030-01-02", lastFailure: "2030-01-01" } as JobRow;
-  const failedJob = { ...job, lastFailure: "2030-01-03" };
+  const job = { name: "dump", verdict: "healthy" } as JobRow;
+  const failedJob = { ...job, trouble: "the last run failed: exit status 3" };
   const healthy: ClusterState = {
     ...{ services: [marathon], slaves: [slave], lostSlaves: [], apps: [app], backups: { warnings: [] } },
-    jobs: [job, { ...failedJob, isDisabled: true }],
+    jobs: [job],
   };
   expect(findProblems(healthy)).toEqual([]);
   const problems = findProblems({
@@ -87,9 +86,9 @@ it("lists the problems of services, slaves, backups, apps and jobs", () => {
     "Marathon: Down on ops110.",
     "slave-003: Unreachable. Run drover status to list the missing slaves.",
     "slave-001: Disconnected from Mesos. Its tasks will be rescheduled unless it returns.",
-    "slave-002: Drained. It receives no tasks until you run drover undrain.",
+    "slave-002: Drained. It receives no tasks until you undrain it.",
     "Backups: The backup is overdue.",
     "mail: 0 of 1 healthy: no slave has 64 cpus free",
-    "dump: The last run failed.",
+    "dump: The last run failed: exit status 3",
   ]);
 });

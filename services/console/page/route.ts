@@ -33,3 +33,5 @@ export function useRoute(): Route {
 export const linkToApp = (id: string): string => `#/apps/${idPath(id)}`;
 export const linkToJob = (name: string): string => `#/jobs/${encodeURIComponent(name)}`;
 export const linkToMachine = (name: string): string => `#/machines/${encodeURIComponent(name)}`;
+export const linkToTask = (agentId: string, id: string): string =>
+  `#/tasks/${[agentId, id].map(encodeURIComponent).join("/")}`;

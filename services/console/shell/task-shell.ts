@@ -14,7 +14,11 @@ export interface TaskAgent {
 /** Part of an agent's `/state`. */
 interface AgentState {
   frameworks: {
-    executors: { container: string; tasks: { id: string; container?: { type: string } }[] }[];
+    executors: {
+      container: string;
+      id: string;
+      tasks: { id: string; container?: { type: string; mesos?: { image?: object } } }[];
+    }[];
   }[];
 }
 
@@ -54,7 +58,13 @@ export async function openShell(master: string, { id, url }: TaskAgent, taskId: 
   if (!executor) throw new Error("the instance is no longer running on its slave");
   const open = (parent: string, command: CommandInfo) =>
     Terminal.open(`${url}/api/v1`, { value: randomUUID(), parent: { value: parent } }, command);
-  if (executor.tasks[0]?.container?.type !== "DOCKER") return open(executor.container, script(anyShell));
+  const { container } = executor.tasks.find((task) => task.id === taskId) ?? {};
+  // A pod's executor runs its containers with Docker if they have an image, and each in a directory of its own.
+  if (container?.type !== "DOCKER" && !container?.mesos?.image)
+    return open(
+      executor.container,
+      executor.id === taskId ? script(anyShell) : script(`cd "tasks/$1"; ${anyShell}`, taskId),
+    );
   const helper = await startHelper(master, id, hangUpOnExit);
   try {
     const terminal = await open(helper.containerId, script(inDocker, taskId, helper.id));

@@ -21,6 +21,7 @@ export interface AgentTask {
   state: string;
   resources?: { name: string; scalar?: { value: number } }[];
   statuses?: TaskStatus[];
+  container?: { docker?: { image?: string }; mesos?: { image?: { docker?: { name?: string } } } };
 }
 
 /** A task in the master's `/tasks`, which omits the messages of its statuses. */
@@ -55,12 +56,13 @@ export function fromAgent(task: AgentTask): TaskRow {
 export function fromMaster(task: MasterTask): TaskRow {
   const { id, name, framework_id, slave_id, executor_id, state, resources, statuses } = task;
   const { cpus = 0, mem: memMb = 0 } = resources;
+  const owner = taskOwner(id);
   const last = hasEnded(state) ? statuses.at(-1) : undefined;
   return {
     id,
     name,
-    // Pods have no page to link to.
-    ...(id.includes("._app.") ? taskOwner(id) : { job: taskOwner(id).job }),
+    ...owner,
+    ...(owner.app && !id.includes("._app.") && { container: name }),
     agentId: slave_id,
     state,
     reason: last && reasonOf(last, memMb),
@@ -72,7 +74,16 @@ export function fromMaster(task: MasterTask): TaskRow {
   };
 }
 
-function timeOf(status: TaskStatus | undefined): string | undefined {
+export function imageOf({ container }: AgentTask): string | undefined {
+  return container?.docker?.image ?? container?.mesos?.image?.docker?.name;
+}
+
+/** The virtual path of a task's sandbox on its agent. A pod's containers share their executor's. */
+export function sandboxOf({ framework_id, executor_id, task_id }: AgentTask): string {
+  return `/frameworks/${framework_id.value}/executors/${(executor_id ?? task_id).value}/runs/latest`;
+}
+
+export function timeOf(status: TaskStatus | undefined): string | undefined {
   return status?.timestamp ? new Date(status.timestamp * 1000).toISOString() : undefined;
 }
 

@@ -24,12 +24,15 @@ export class TaskHistory {
 
   /** All tasks that an agent remembers, newest first. */
   async ofAgent(agentId: string): Promise<TaskRow[]> {
-    const agent = (await findAgents(this.mesos)).active.find(({ id }) => id === agentId);
-    if (!agent) throw new HttpError(404, "Cannot list the tasks: the slave is unreachable.");
-    const tasks = await readTasks(agent).catch((error: Error) => {
-      throw new HttpError(502, `Cannot list the tasks of ${agent.name}: ${error.message}`);
-    });
-    return tasks.sort(newestFirst);
+    return (await this.onAgent(agentId)).tasks.map(fromAgent).sort(newestFirst);
+  }
+
+  /** One task as its agent reports it. */
+  async one(agentId: string, taskId: string): Promise<{ agent: AgentLocation; task: AgentTask }> {
+    const { agent, tasks } = await this.onAgent(agentId);
+    const task = tasks.find(({ task_id }) => task_id.value === taskId);
+    if (!task) throw new HttpError(404, `${agent.name} does not know this task. Slaves forget their oldest tasks.`);
+    return { agent, task };
   }
 
   /** An app's most recently ended tasks. */
@@ -54,13 +57,22 @@ export class TaskHistory {
     const { active } = await findAgents(this.mesos);
     // One agent at a time, to limit memory use.
     for (const agent of active.filter(({ id }) => missing.some(({ agentId }) => agentId === id))) {
-      for (const row of await readTasks(agent).catch(() => [])) {
+      for (const row of (await readTasks(agent).catch(() => [])).map(fromAgent)) {
         if (!missing.some(({ id }) => id === row.id)) continue;
         found.set(row.id, row);
         if (hasEnded(row.state)) this.remember(row);
       }
     }
     return found;
+  }
+
+  private async onAgent(agentId: string): Promise<{ agent: AgentLocation; tasks: AgentTask[] }> {
+    const agent = (await findAgents(this.mesos)).active.find(({ id }) => id === agentId);
+    if (!agent) throw new HttpError(404, "Cannot list the tasks: the slave is unreachable.");
+    const tasks = await readTasks(agent).catch((error: Error) => {
+      throw new HttpError(502, `Cannot list the tasks of ${agent.name}: ${error.message}`);
+    });
+    return { agent, tasks };
   }
 
   private remember(row: TaskRow): void {
@@ -70,11 +82,11 @@ export class TaskHistory {
   }
 }
 
-async function readTasks({ address, port }: AgentLocation): Promise<TaskRow[]> {
+async function readTasks({ address, port }: AgentLocation): Promise<AgentTask[]> {
   const url = new URL(`http://${address}:${port}/api/v1`);
   const { status, body } = await httpRequest(url, { method: "POST", body: { type: "GET_TASKS" } });
   if (status !== 200) throw new Error(`its agent returned ${status}`);
   // One list for each phase: pending, queued, launched, terminated and completed.
   const { get_tasks: lists = {} } = JSON.parse(body) as { get_tasks?: Record<string, AgentTask[]> };
-  return Object.values(lists).flat().map(fromAgent);
+  return Object.values(lists).flat();
 }

@@ -86,6 +86,9 @@ function addApi(cluster: MockCluster): void {
         mem: 512,
       },
       status: { message: "Container exited with status 137", reason: "REASON_CONTAINER_LIMITATION_MEMORY" },
+      image: "shop/api:5.0.0",
+      earlier: { TASK_STARTING: msAgo(4 + 5 * index), TASK_RUNNING: msAgo(3.98 + 5 * index) },
+      files: { "conf/app.yaml": "index: <b>products</b>\n", ".docker/config.json": '{"auths":{}}' },
       stdout: "loading the product index\n",
       stderr: "\x1b[33mWARN\x1b[0m heap is 97% full\n",
     }),
@@ -116,6 +119,33 @@ function addApi(cluster: MockCluster): void {
   cluster.tasks.push(...crashes);
 }
 
+function addPod(cluster: MockCluster): void {
+  const [id, version, instance] = ["/shop/search", ago(2 * hour), "shop_search.instance-5e0c77b1-0000"];
+  const resources = { cpus: 0.5, mem: 256, disk: 0, gpus: 0 };
+  const images = { engine: "shop/search:1.2", proxy: "nginx:1.27" };
+  const containers = Object.entries(images).map(([name, id]) => ({ name, resources, image: { kind: "DOCKER", id } }));
+  const spec = { id, containers, networks: [{ mode: "host" }] };
+  const scheduling = { backoff: {}, upgrade: {} };
+  const times = { statusSince: version, lastUpdated: version, lastChanged: version };
+  const running = Object.keys(images).map((name) => ({
+    ...{ name, status: "TASK_RUNNING", containerId: `${instance}.${name}.1`, resources, ...times },
+    ...{ endpoints: [], conditions: [] },
+  }));
+  cluster.pods.push({
+    ...{ id, status: "STABLE", terminationHistory: [], ...times },
+    spec: { ...spec, version, scheduling, scaling: { instances: 1 }, executorResources: { cpus: 0.1, mem: 32 } },
+    instances: [
+      {
+        ...{ id: instance, status: "STABLE", agentId: "S1", agentHostname: hostOf(1), role: "*", resources, ...times },
+        ...{ conditions: [], networks: [], localVolumes: [], specReference: `/v2/pods${id}::versions/${version}` },
+        containers: running,
+      },
+    ],
+  });
+  const common = { agentId: "S1", state: "TASK_RUNNING", at: msAgo(2 * hour), cpus: 0.5, mem: 256 };
+  cluster.tasks.push(...running.map(({ containerId }) => ({ ...common, id: containerId })));
+}
+
 function addJobs(cluster: MockCluster): void {
   const job = (name: string, command: string, changes: Partial<MockJob>): MockJob => ({
     ...{
@@ -143,7 +173,13 @@ function addJobs(cluster: MockCluster): void {
     };
     cluster.tasks.push(hasFailed ? { ...task, ...failure, state: "TASK_FAILED" } : { ...task, state: "TASK_FINISHED" });
     const startTime = DateTime.fromMillis(task.at, { zone: "utc" }).toFormat("MM/dd/yy HH:mm:ss");
-    return { taskId: task.id, slaveId: "S1", startTime, duration: "42s", status: hasFailed ? "Fail" : "Success" };
+    return {
+      taskId: task.id,
+      slaveId: "S1",
+      startTime,
+      duration: "42s",
+      ...(hasFailed ? { status: "Fail", ...failure.status } : { status: "Success" }),
+    };
   };
   cluster.jobs = [
     job("dump-database", "pg_dump shop", { schedule: `R/${ago(-18 * hour)}/P1D` }),
@@ -151,7 +187,12 @@ function addJobs(cluster: MockCluster): void {
       ...{ parents: ["dump-database"], errorCount: 1, lastError: ago(5 * hour), lastSuccess: ago(29 * hour) },
       runs: [run(5 * hour, true), run(29 * hour, false), run(53 * hour, false)],
     }),
-    job("reindex", "reindex", { schedule: "*/15 * * * *", state: "1 running", lastSuccess: ago(14) }),
+    job("reindex", "reindex", {
+      schedule: "*/15 * * * *",
+      state: "1 running",
+      lastSuccess: ago(14),
+      status: { current: [{ id: String(msAgo(1)), taskId: "", attempt: 0, state: "running", since: ago(1) }] },
+    }),
     job("send-newsletter", "send", { schedule: `R/${ago(-3 * day)}/P1W`, disabled: true, lastSuccess: undefined }),
   ];
 }
@@ -188,6 +229,7 @@ export async function startDemoCluster(): Promise<MockCluster> {
   addApp(cluster, "/shop/cache", { image: "redis:7", slaves: [2], mem: 4_096, healthChecks: [] });
   addApp(cluster, "/blog", { image: "nginx:1.27", slaves: [1, 2], volumes: [{ ...at, hostPath: "/mnt/gv0/blog" }] });
   addApp(cluster, "/load-test", { image: "grafana/k6:0.54", slaves: [] });
+  addPod(cluster);
   addJobs(cluster);
   addStorage(cluster);
   for (const number of [0, 1, 2]) {

@@ -15,6 +15,11 @@ export interface MockTask {
   status?: { message?: string; reason?: string; healthy?: boolean };
   stdout?: string;
   stderr?: string;
+  /** The other files of the sandbox, by path. */
+  files?: Record<string, string>;
+  image?: string;
+  /** The statuses before the last one, each with its time in epoch milliseconds. */
+  earlier?: Record<string, number>;
 }
 
 export const frameworkId = "F0";
@@ -24,7 +29,7 @@ export function masterView({ id, agentId, state, at, cpus = 0.1, mem = 32 }: Moc
   const statuses = [{ state, timestamp: at / 1000 }];
   return {
     id,
-    name: id,
+    name: id.split(".").at(-2) ?? id,
     framework_id: frameworkId,
     slave_id: agentId,
     executor_id: "",
@@ -35,21 +40,26 @@ export function masterView({ id, agentId, state, at, cpus = 0.1, mem = 32 }: Moc
 }
 
 function agentView(task: MockTask): AgentTask {
-  const { id, resources, statuses } = masterView(task);
+  const { id, name, resources, statuses } = masterView(task);
   return {
-    name: id,
+    name,
     task_id: { value: id },
     framework_id: { value: frameworkId },
     agent_id: { value: task.agentId },
     state: task.state,
     resources: Object.entries(resources).map(([name, value]) => ({ name, scalar: { value } })),
-    statuses: statuses.map((status) => ({ ...status, ...task.status })),
+    statuses: [
+      ...Object.entries(task.earlier ?? {}).map(([state, at]) => ({ state, timestamp: at / 1000 })),
+      ...statuses.map((status) => ({ ...status, ...task.status })),
+    ],
+    ...(task.image && { container: { docker: { image: task.image } } }),
   };
 }
 
 interface AgentCall {
   type: string;
   read_file: { path: string; offset: number; length: number };
+  list_files?: { path: string };
 }
 
 /** The parts of an agent's API that the console uses. */
@@ -57,13 +67,29 @@ export function agentApi(tasks: () => readonly MockTask[]): Router {
   return new Router()
     .on("GET", "/metrics/snapshot", () => json({ "slave/uptime_secs": 3_600 }))
     .on("POST", "/api/v1", async (context) => {
-      const { type, read_file } = (await context.json()) as AgentCall;
+      const { type, read_file, list_files } = (await context.json()) as AgentCall;
       if (type === "GET_TASKS") return json({ type, get_tasks: { launched_tasks: tasks().map(agentView) } });
-      const [, id, file] = /executors\/(.+)\/runs\/latest\/(stdout|stderr)$/.exec(read_file.path) ?? [];
+      const { path } = list_files ?? read_file;
+      const [, id, name = ""] = /executors\/(.+)\/runs\/latest\/?(.*)$/.exec(path) ?? [];
       const task = tasks().find((each) => each.id === id);
       if (!task) return json({}, 404);
-      const content = Buffer.from(task[file as "stdout" | "stderr"] ?? "");
+      const files: Record<string, string> = { stdout: task.stdout ?? "", stderr: task.stderr ?? "", ...task.files };
+      if (list_files) return json({ type, list_files: { file_infos: listing(files, path, name, task.at) } });
+      if (files[name] === undefined) return json({}, 404);
+      const content = Buffer.from(files[name]);
       const data = content.subarray(read_file.offset, read_file.offset + read_file.length).toString("base64");
       return json({ type, read_file: { size: content.length, data } });
     });
+}
+
+/** The entries of one directory. @param path its virtual path on the agent */
+function listing(files: Record<string, string>, path: string, directory: string, at: number): object[] {
+  const prefix = directory && `${directory}/`;
+  const below = Object.keys(files).flatMap((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : []));
+  return [...new Set(below.map((name) => name.split("/")[0]))].map((name) => {
+    const content = files[prefix + name];
+    const type =
+      content === undefined ? { mode: 0o40755, size: 4096 } : { mode: 0o100644, size: Buffer.byteLength(content) };
+    return { path: `${path}/${name}`, ...type, mtime: { nanoseconds: at * 1e6 } };
+  });
 }

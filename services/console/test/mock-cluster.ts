@@ -1,11 +1,16 @@
 import { randomInt } from "node:crypto";
 import type { ServerResponse } from "node:http";
 import type { BackupStatus } from "@drover/lib/backup/status";
+import type { JobStatus } from "@drover/lib/chronos/job-status";
+import { statusFromSummary } from "@drover/lib/chronos/summary";
 import { json, text } from "@drover/lib/http/reply";
 import { type Context, Router } from "@drover/lib/http/router";
 import { type HttpServer, listen } from "@drover/lib/http/server";
+import { appHostName } from "@drover/lib/marathon/app-host-name";
+import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { RouteProblem } from "@drover/lib/marathon/route-problem";
-import type { App, InstanceVolumes, QueueEntry } from "@drover/lib/marathon/types";
+import type { RouteReport } from "@drover/lib/marathon/routes";
+import type { App, Deployment, InstanceVolumes, QueueEntry } from "@drover/lib/marathon/types";
 import { volumesPort } from "@drover/lib/ports";
 import type { VolumeReport } from "@drover/lib/volume-report";
 import type { ChronosJob } from "../live/jobs-watch";
@@ -22,6 +27,8 @@ export interface MockJob extends ChronosJob {
   /** Default: idle. */
   state?: string;
   runs?: JobRun[];
+  /** Replaces parts of the status that follows from the other fields. */
+  status?: Partial<JobStatus>;
 }
 
 /** The APIs of Mesos, Marathon, Chronos and the backup service that the console uses. Tests change its fields. */
@@ -30,6 +37,10 @@ export class MockCluster {
   readonly traffic = { requests: 0, errors: 0, answerMs: 0 };
   routeProblems: RouteProblem[] = [];
   readonly apps = new Map<string, App>();
+  pods: PodStatus[] = [];
+  deployments: Deployment[] = [];
+  /** The host names that the route controller serves, by app. Default: the app's own name. */
+  hosts: Record<string, string[]> = {};
   /** Newest first. */
   oldVersions: App[] = [];
   queue: QueueEntry[] = [];
@@ -108,7 +119,17 @@ export class MockCluster {
   }
 
   /** Emits a task's status update on the event stream. */
-  emit(appId: string, status: { taskStatus: string; message?: string; host?: string }): void {
+  emit(
+    appId: string,
+    status: {
+      taskStatus: string;
+      message?: string;
+      host?: string;
+      taskId?: string;
+      slaveId?: string;
+      stagedAt?: string;
+    },
+  ): void {
     const event = { eventType: "status_update_event", timestamp: new Date().toISOString(), appId, ...status };
     for (const stream of this.streams) stream.write(`event: status_update_event\ndata: ${JSON.stringify(event)}\n\n`);
   }
@@ -134,7 +155,11 @@ export class MockCluster {
     const leader = () => json({ leader: new URL(this.url).host });
     const versionsOf = (id = "") => [...this.apps.values(), ...this.oldVersions].filter((app) => app.id === `/${id}`);
     const jobOf = ({ params }: Context) => this.jobs.find(({ name }) => name === params.name);
-    const definitionOf = ({ state: _, runs: __, ...definition }: MockJob) => definition;
+    const definitionOf = ({ state: _, runs: __, status: ___, ...definition }: MockJob) => definition;
+    const statusOf = (job: MockJob) => ({
+      ...statusFromSummary({ ...job, state: job.state ?? "idle" }, job, job.runs ?? []),
+      ...job.status,
+    });
     return addMonitoring(new Router(), () => this.monitoring)
       .on("GET", "/health", () => json({ problems: this.routeProblems }))
       .on("GET", "/traffic/*app", () => json(this.traffic))
@@ -150,7 +175,14 @@ export class MockCluster {
       .on("GET", "/v2/info", () => json({ frameworkId }))
       .on("GET", "/v2/leader", leader)
       .on("GET", "/v2/queue", () => json({ queue: this.queue }))
-      .on("GET", "/v2/deployments", () => json([]))
+      .on("GET", "/v2/deployments", () => json(this.deployments))
+      .on("GET", "/v2/routes", () => json(this.routes()))
+      .on("GET", "/v2/pods/::status", () => json(this.pods))
+      .on("GET", "/v2/pods/*id", ({ params: { id = "" } }) => {
+        const pod = this.pods.find((each) => each.id === `/${id.split("::")[0]}`);
+        if (!pod) return json({ message: "no such pod" }, 404);
+        return json(id.endsWith("::versions") ? [(pod.spec as App).version] : pod);
+      })
       .on("GET", "/v2/persistent-volumes", () => json({ volumes: this.persistentVolumes }))
       .on("GET", "/v2/apps", () => json({ apps: [...this.apps.values()].map(({ tasks: _, ...app }) => app) }))
       .on("GET", "/v2/apps/*id/versions", ({ params }) =>
@@ -174,12 +206,25 @@ export class MockCluster {
           jobs: this.jobs.map(({ name, state = "idle", schedule, disabled }) => ({ name, state, schedule, disabled })),
         }),
       )
+      .on("GET", "/v1/scheduler/jobs/status", () => json({ jobs: this.jobs.map(statusOf) }))
       .on("GET", "/v1/scheduler/job/stat/:name", (context) => json({ taskStatHistory: jobOf(context)?.runs ?? [] }))
       .on("GET", "/v1/scheduler/job/:name", (context) => {
         const job = jobOf(context);
         return job ? json(definitionOf(job)) : json({ message: "Job not found" }, 400);
       })
       .on("PUT", "/v1/scheduler/job/:name", () => json({}));
+  }
+
+  private routes(): RouteReport {
+    const served = ({ id, version, container }: App) => {
+      const problems = this.routeProblems.filter(({ appId }) => appId === id);
+      const isServed = container !== undefined && problems.every((problem) => problem.isServed);
+      const hosts = isServed ? (this.hosts[id] ?? [appHostName(id, "cluster.example")]) : [];
+      const ports = isServed ? (container.portMappings ?? []).map(({ servicePort }) => servicePort) : [];
+      return [id, { version, hosts, ports, problems }];
+    };
+    const workloads = [...this.apps.values(), ...this.pods.map(({ spec }) => spec as App)];
+    return { workloads: Object.fromEntries(workloads.map(served)) };
   }
 
   private events({ response }: Context): undefined {

@@ -310,6 +310,7 @@ export class InstanceTracker {
       ipAddresses: instance.ipAddresses,
       ports: instance.hostPorts.filter((port) => port !== null),
       version: instance.version,
+      stagedAt: instance.stagedAt,
     });
   }
 

@@ -6,7 +6,7 @@ import { ConfirmButton } from "../components/confirm-button";
 import { count } from "../components/format";
 
 /** Scale, restart, suspend and remove. */
-export function AppControls({ row: { id, instances }, action }: { row: AppRow; action: Action }) {
+export function AppControls({ row: { id, instances, isPod }, action }: { row: AppRow; action: Action }) {
   const [desired, setDesired] = useState(String(instances));
   useEffect(() => setDesired(String(instances)), [instances]);
   const path = idPath(id);
@@ -46,7 +46,7 @@ export function AppControls({ row: { id, instances }, action }: { row: AppRow; a
       <ConfirmButton
         label="Remove"
         question={`Remove ${id.slice(1)}?`}
-        confirmLabel="Remove app"
+        confirmLabel={isPod ? "Remove pod" : "Remove app"}
         onConfirm={() => action.run(() => call("DELETE", `apps/${path}`), "Removal started.")}
       >
         This stops all its instances and deletes its definition.

@@ -1,7 +1,8 @@
-import type { App, HealthCheck } from "@drover/lib/marathon/types";
-import { currentHistory } from "@drover/lib/marathon/why-waiting";
+import type { Pod } from "@drover/lib/marathon/pod-types";
+import { currentHistory, type Service } from "@drover/lib/marathon/services";
+import type { HealthCheck } from "@drover/lib/marathon/types";
 import type { AppRow } from "../../live/rows";
-import { Ago } from "../components/ago";
+import { Ago, When } from "../components/ago";
 import { formatMb, formatResources } from "../components/format";
 import { Facts } from "../components/page-parts";
 import { Addresses } from "./address";
@@ -13,18 +14,22 @@ export function describeCheck({ protocol, path, command }: HealthCheck): string 
 
 const list = (items: readonly string[]) => items.length > 0 && items.map((item) => <div key={item}>{item}</div>);
 
-/** The main settings of an app. */
-export function AppFacts({ app, row }: { app: App; row: AppRow }) {
+/** The main settings of an app or a pod. */
+export function AppFacts({ app, row }: { app: Service; row: AppRow }) {
   const { cpus, mem, disk, healthChecks, constraints, versionInfo, version } = app;
   const command = app.cmd ?? app.args?.join(" ");
+  const containers = (app.pod?.spec as Pod | undefined)?.containers ?? [];
   const failures = currentHistory(app);
   return (
     <Facts
       facts={{
         Image: row.image ? <code>{row.image}</code> : "None",
+        Containers: list(
+          containers.map(({ name, resources }) => `${name}: ${formatResources(resources.cpus, resources.mem)}`),
+        ),
         "Per instance": `${formatResources(cpus, mem)}${disk > 0 ? `, ${formatMb(disk)} disk` : ""}`,
         Address: row.address && <Addresses row={row} />,
-        "Last changed": <Ago time={versionInfo?.lastConfigChangeAt ?? version} />,
+        "Last changed": <When time={versionInfo?.lastConfigChangeAt ?? version} />,
         Restarts: failures && (
           <>
             {failures.count}, the first <Ago time={failures.since} />

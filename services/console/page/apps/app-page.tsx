@@ -1,33 +1,42 @@
-import type { App } from "@drover/lib/marathon/types";
+import type { Service } from "@drover/lib/marathon/services";
 import type { AppRow } from "../../live/rows";
 import { idPath } from "../api";
 import { Outcome, useAction } from "../components/action";
-import { Since } from "../components/ago";
 import { Badge } from "../components/badge";
 import { useFetch } from "../components/fetch";
-import { capitalize } from "../components/format";
 import { IfCanWrite } from "../components/if-can-write";
 import { Empty, PageHeader } from "../components/page-parts";
+import { ReasonNotices } from "../components/reasons";
 import { useTable } from "../live";
 import { AppLog } from "../logs/app-log";
 import { History } from "../monitoring/history";
 import { AppControls } from "./app-controls";
 import { AppDefinition } from "./app-definition";
 import { AppFacts } from "./app-facts";
-import { appStatus, reasonOf } from "./app-status";
+import { appStatus } from "./app-status";
 import { Deployments } from "./deployments";
 import { EndedTasks } from "./ended-tasks";
 import { Instances } from "./instances";
 import { Routes } from "./routes";
 import { Versions } from "./versions";
 
+/** An app or a pod. */
 export function AppPage({ name }: { name: string }) {
   const apps = useTable("apps");
   const row = apps?.get(`/${name}`);
   const action = useAction();
   return (
     <>
-      <PageHeader title={name} status={row && <Badge {...appStatus(row)} />}>
+      <PageHeader
+        title={name}
+        status={
+          row && (
+            <>
+              <Badge {...appStatus(row)} /> {row.isPod && <small>pod</small>}
+            </>
+          )
+        }
+      >
         <IfCanWrite>{row && <AppControls row={row} action={action} />}</IfCanWrite>
       </PageHeader>
       <Outcome action={action} />
@@ -41,15 +50,10 @@ export function AppPage({ name }: { name: string }) {
 }
 
 function AppDetails({ row }: { row: AppRow }) {
-  const { value: app } = useFetch<App>(`apps/${idPath(row.id)}`, row);
-  const reason = reasonOf(row);
+  const { value: app } = useFetch<Service>(`apps/${idPath(row.id)}`, row);
   return (
     <>
-      {reason && (
-        <p class={`notice tone-${appStatus(row).tone}`}>
-          {capitalize(reason)} {row.since && <Since time={row.since} />}
-        </p>
-      )}
+      <ReasonNotices row={row} />
       <Deployments app={row.id} />
       {app && (
         <>

@@ -1,21 +1,20 @@
 import { Since } from "../components/ago";
 import { Badge } from "../components/badge";
-import { capitalize, formatResources } from "../components/format";
+import { formatResources } from "../components/format";
 import { IfCanWrite } from "../components/if-can-write";
 import { Empty, PageHeader } from "../components/page-parts";
+import { problemsFirst, ReasonLine } from "../components/reasons";
 import { SearchableTable } from "../components/searchable-table";
 import { useTable } from "../live";
 import { linkToApp } from "../route";
 import { Address } from "./address";
-import { appStatus, reasonOf } from "./app-status";
+import { appStatus } from "./app-status";
 import { Deployments } from "./deployments";
 
-/** All apps, with the failing ones first. */
+/** All apps and pods, with the failing ones first. */
 export function AppsPage() {
   const apps = useTable("apps");
-  const rows = [...(apps?.values() ?? [])].sort(
-    (a, b) => Number(Boolean(b.trouble)) - Number(Boolean(a.trouble)) || a.id.localeCompare(b.id),
-  );
+  const rows = [...(apps?.values() ?? [])].sort((a, b) => problemsFirst(a, b) || a.id.localeCompare(b.id));
   return (
     <>
       <PageHeader title="Apps">
@@ -32,14 +31,14 @@ export function AppsPage() {
         <SearchableTable
           items="apps"
           rows={rows}
-          textOf={({ id, image = "", trouble = "" }) => `${id} ${image} ${trouble}`}
+          textOf={({ id, isPod, image = "", trouble = "" }) => `${id} ${isPod ? "pod" : ""} ${image} ${trouble}`}
           headings={["Name", "Status", "Image", "Per instance", "Address"]}
         >
           {(app) => (
             <tr key={app.id}>
               <th scope="row">
-                <a href={linkToApp(app.id)}>{app.id.slice(1)}</a>
-                {app.trouble && <small class="bad reason">{capitalize(reasonOf(app) ?? "")}</small>}
+                <a href={linkToApp(app.id)}>{app.id.slice(1)}</a> {app.isPod && <span class="hint kind">pod</span>}
+                <ReasonLine row={app} />
               </th>
               <td>
                 <Badge {...appStatus(app)} />
@@ -47,7 +46,7 @@ export function AppsPage() {
               </td>
               <td class="wrap">{app.image ? <code>{app.image}</code> : "–"}</td>
               <td class="nowrap">{formatResources(app.cpus, app.memMb)}</td>
-              <td class="wrap">
+              <td>
                 <Address address={app.address} />
               </td>
             </tr>

@@ -2,7 +2,7 @@ import type { AppRow } from "../../live/rows";
 import { describeState } from "../../live/task-states";
 import type { TaskRow } from "../../tasks/task-row";
 import { idPath } from "../api";
-import { Ago } from "../components/ago";
+import { When } from "../components/ago";
 import { Badge } from "../components/badge";
 import { useFetch, useTicks } from "../components/fetch";
 import { Section } from "../components/page-parts";
@@ -10,6 +10,7 @@ import { SlaveLink } from "../components/slave-link";
 import { Table } from "../components/table";
 import { useTable } from "../live";
 import { OutputRow } from "../logs/output-row";
+import { TaskLink } from "../tasks/task-parts";
 
 /** The lookup is expensive for Mesos, and a crashing app emits many events. */
 const minPauseMs = 2_000;
@@ -26,17 +27,18 @@ export function EndedTasks({ row }: { row: AppRow }) {
   return (
     <Section title="Ended tasks">
       {error && <p class="error">{error.message}</p>}
-      <Table label="ended tasks" headings={["Slave", "Status", "Reason", "Ended", "Output"]}>
+      <Table label="ended tasks" headings={["Task", "Status", "Reason", "Ended", "Output"]}>
         {tasks.map((task) => (
           <OutputRow key={task.id} task={task}>
-            <th scope="row" title={task.id}>
-              <SlaveLink slave={slaves?.get(task.agentId)} />
+            <th scope="row">
+              <SlaveLink slave={slaves?.get(task.agentId)} />/<TaskLink {...task} />{" "}
+              {task.container && <small>{task.container}</small>}
             </th>
             <td>
               <Badge {...describeState(task.state)} />
             </td>
             <td class="wrap">{task.reason ?? "–"}</td>
-            <td>{task.endedAt ? <Ago time={task.endedAt} /> : "–"}</td>
+            <td>{task.endedAt ? <When time={task.endedAt} /> : "–"}</td>
           </OutputRow>
         ))}
       </Table>

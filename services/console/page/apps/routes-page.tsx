@@ -1,21 +1,22 @@
 import { Empty, PageHeader } from "../components/page-parts";
+import { ReasonLine } from "../components/reasons";
 import { SearchableTable } from "../components/searchable-table";
 import { useTable } from "../live";
 import { linkToApp } from "../route";
 import { Addresses } from "./address";
 import { dnsName, InternalAddresses } from "./routes";
 
-/** The host names and ports of all apps. */
+/** The host names and ports that the route controller serves. */
 export function RoutesPage() {
   const apps = useTable("apps");
   const rows = [...(apps?.values() ?? [])]
-    .filter(({ ports }) => ports.length > 0)
+    .filter(({ ports, address }) => ports.length > 0 || address)
     .sort((a, b) => a.id.localeCompare(b.id));
   return (
     <>
       <PageHeader title="Routes" />
       {rows.length === 0 ? (
-        <Empty>{apps ? "No app has a port." : "Waiting for Marathon…"}</Empty>
+        <Empty>{apps ? "No app or pod is served." : "Waiting for Marathon…"}</Empty>
       ) : (
         <SearchableTable
           items="routes"
@@ -29,11 +30,12 @@ export function RoutesPage() {
             <tr key={row.id}>
               <th scope="row">
                 <a href={linkToApp(row.id)}>{row.id.slice(1)}</a>
+                <ReasonLine row={row} />
               </th>
-              <td class="wrap">
+              <td>
                 <Addresses row={row} />
               </td>
-              <td class="wrap">
+              <td>
                 <InternalAddresses row={row} />
               </td>
             </tr>

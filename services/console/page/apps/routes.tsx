@@ -7,6 +7,7 @@ import { capitalize } from "../components/format";
 import { Facts, Section } from "../components/page-parts";
 import { Plot, plottedValues } from "../components/plot";
 import { subscribe } from "../subscribe";
+import { HostName } from "./address";
 
 /** An app's name in mesos-dns. */
 export const dnsName = (id: string): string => appHostName(id, "marathon.mesos");
@@ -15,21 +16,28 @@ export const dnsName = (id: string): string => appHostName(id, "marathon.mesos")
 export function InternalAddresses({ row: { id, ports } }: { row: AppRow }) {
   return ports.map((port) => (
     <div key={port}>
-      <code>{`${dnsName(id)}:${port}`}</code>
+      <code>
+        <HostName name={`${dnsName(id)}:${port}`} />
+      </code>
     </div>
   ));
 }
 
-/** How to connect to an app, its routing errors, and its traffic. */
+/** How to connect to an app, its routing warnings, and its traffic. */
 export function Routes({ row }: { row: AppRow }) {
-  const { id, ports } = row;
-  if (ports.length === 0) return null;
+  const { id, ports, routeNotes = [] } = row;
+  const notes = routeNotes.map((note) => (
+    <p key={note} class="notice tone-warn">
+      {capitalize(note)}
+    </p>
+  ));
+  if (ports.length === 0) return notes.length > 0 ? <Section title="Networking">{notes}</Section> : null;
   const service = dnsName(id)
     .replace(/\.marathon\.mesos$/, "")
     .replaceAll(".", "-");
   return (
     <Section title="Networking">
-      <RouteProblems id={id} />
+      {notes}
       <Facts
         facts={{
           "From other apps": <InternalAddresses row={row} />,
@@ -41,20 +49,6 @@ export function Routes({ row }: { row: AppRow }) {
       <Traffic id={id} />
     </Section>
   );
-}
-
-/** Why the proxies do not serve the app as configured, usually an invalid label. */
-function RouteProblems({ id }: { id: string }) {
-  const [messages, setMessages] = useState<readonly string[]>([]);
-  useEffect(
-    () => subscribe(`route-problems/${idPath(id)}`, { onMessage: (all) => setMessages(all as string[]) }),
-    [id],
-  );
-  return messages.map((message) => (
-    <p key={message} class="notice tone-bad">
-      {capitalize(message)}
-    </p>
-  ));
 }
 
 /** The app's traffic through the ingress proxies since the page was opened. */

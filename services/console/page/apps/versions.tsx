@@ -3,7 +3,7 @@ import type { App } from "@drover/lib/marathon/types";
 import { useState } from "preact/hooks";
 import { call, idPath } from "../api";
 import { type Action, Outcome, useAction } from "../components/action";
-import { Ago } from "../components/ago";
+import { Ago, When } from "../components/ago";
 import { Badge } from "../components/badge";
 import { ConfirmButton } from "../components/confirm-button";
 import { useFetch } from "../components/fetch";
@@ -59,7 +59,7 @@ function Version({ app: { id, version: current }, version, previous, action }: V
           <code>{version}</code>
         </th>
         <td>
-          <Ago time={version} />
+          <When time={version} />
         </td>
         <td>
           <div class="actions">

@@ -8,15 +8,26 @@ interface ConfirmButtonProps {
   children: ComponentChildren;
   confirmLabel: string;
   onConfirm: () => void;
+  /** A second way to confirm. */
+  alternative?: { label: string; onConfirm: () => void };
+  /** For a button in a table: what its row is about. */
+  inRowOf?: string;
 }
 
 /** A button for a destructive action. It opens a confirmation dialog first. */
-export function ConfirmButton({ label, question, children, confirmLabel, onConfirm }: ConfirmButtonProps) {
+export function ConfirmButton(props: ConfirmButtonProps) {
+  const { label, question, children, confirmLabel, onConfirm, alternative, inRowOf } = props;
+  const choices = [...(alternative ? [alternative] : []), { label: confirmLabel, onConfirm }];
   const dialog = useRef<HTMLDialogElement>(null);
   const close = () => dialog.current?.close();
   return (
     <>
-      <button type="button" class="danger" onClick={() => dialog.current?.showModal()}>
+      <button
+        type="button"
+        class={inRowOf ? "link danger" : "danger"}
+        aria-label={inRowOf && `${label} ${inRowOf}`}
+        onClick={() => dialog.current?.showModal()}
+      >
         {label}
       </button>
       <dialog ref={dialog} aria-label={question}>
@@ -26,16 +37,19 @@ export function ConfirmButton({ label, question, children, confirmLabel, onConfi
           <button type="button" onClick={close}>
             Cancel
           </button>
-          <button
-            type="button"
-            class="danger"
-            onClick={() => {
-              close();
-              onConfirm();
-            }}
-          >
-            {confirmLabel}
-          </button>
+          {choices.map((choice) => (
+            <button
+              key={choice.label}
+              type="button"
+              class="danger"
+              onClick={() => {
+                close();
+                choice.onConfirm();
+              }}
+            >
+              {choice.label}
+            </button>
+          ))}
         </div>
       </dialog>
     </>

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { Table } from "./table";
 
 /** Thousands of rows would make the page slow, so they are shown in steps. */
-const step = 100;
+const defaultStep = 100;
 
 interface SearchableTableProps<Row> {
   /** The plural noun for the rows. */
@@ -12,11 +12,20 @@ interface SearchableTableProps<Row> {
   /** The text that the search matches. */
   textOf: (row: Row) => string;
   headings: readonly string[];
+  /** How many rows are shown at first, and added by each click. */
+  step?: number;
   children: (row: Row) => ComponentChildren;
 }
 
 /** A table with a search box and a "Show more" button. */
-export function SearchableTable<Row>({ items, rows, textOf, headings, children }: SearchableTableProps<Row>) {
+export function SearchableTable<Row>({
+  items,
+  rows,
+  textOf,
+  headings,
+  step = defaultStep,
+  children,
+}: SearchableTableProps<Row>) {
   const [query, setQuery] = useState("");
   const [shown, setShown] = useState(step);
   const found = query ? rows.filter((row) => textOf(row).toLowerCase().includes(query.toLowerCase())) : rows;

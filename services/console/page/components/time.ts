@@ -15,3 +15,9 @@ export function formatRelative(time: number, now: number, asDuration = false): s
   if (!asDuration) return relative.format(count, unit);
   return new Intl.NumberFormat("en", { style: "unit", unit, unitDisplay: "long" }).format(Math.abs(count));
 }
+
+/** "0.4 s", "42 s" or "5 minutes". Clocks of different machines may make a short phase negative. */
+export function formatElapsed(ms: number): string {
+  if (ms >= 120_000) return formatRelative(ms, 0, true);
+  return `${(Math.max(0, ms) / 1000).toFixed(ms < 10_000 ? 1 : 0)} s`;
+}

@@ -1,12 +1,13 @@
 import { useEffect, useState } from "preact/hooks";
 import type { EventRow } from "../../live/rows";
-import { Ago } from "../components/ago";
+import { Timestamp } from "../components/ago";
 import { capitalize } from "../components/format";
 import { Empty, PageHeader } from "../components/page-parts";
 import { SearchableTable } from "../components/searchable-table";
 import { useSlaveName } from "../live";
 import { linkToApp } from "../route";
 import { subscribe } from "../subscribe";
+import { TaskLink } from "../tasks/task-parts";
 
 const maxEvents = 1_000;
 
@@ -47,16 +48,23 @@ export function EventsPage() {
           items="events"
           rows={events}
           textOf={({ app = "", host = "", text }) => `${app} ${text} ${nameOf(host)}`}
-          headings={["Time", "App", "Event", "Slave"]}
+          headings={["Time", "App", "Event", "Task"]}
         >
-          {({ number, time, app, host = "", text, isBad }) => (
+          {({ number, time, app, host = "", text, isBad, task, agentId }) => (
             <tr key={number}>
               <td>
-                <Ago time={time} />
+                <Timestamp time={time} />
               </td>
               <th scope="row">{app ? <a href={linkToApp(app)}>{app.slice(1)}</a> : "–"}</th>
               <td class={isBad ? "wrap bad" : "wrap"}>{capitalize(text)}</td>
-              <td class="nowrap">{nameOf(host) || "–"}</td>
+              <td class="nowrap">
+                {nameOf(host) || "–"}
+                {task && agentId && (
+                  <>
+                    /<TaskLink agentId={agentId} id={task} />
+                  </>
+                )}
+              </td>
             </tr>
           )}
         </SearchableTable>

@@ -1,11 +1,11 @@
 import type { ComponentChildren } from "preact";
-import type { ServiceRow } from "../../live/rows";
+import type { ServiceRow, VerdictFields } from "../../live/rows";
+import { verdictTones } from "../../live/task-states";
 import { Ago, Since } from "../components/ago";
 import { Badge } from "../components/badge";
 import { count } from "../components/format";
 import { Empty, PageHeader, Section } from "../components/page-parts";
 import { Table } from "../components/table";
-import { lastRun } from "../jobs/job-status";
 import { useCluster, useRows, useTable } from "../live";
 import { serviceName, serviceStatus } from "../machines/status";
 import { Zones } from "../machines/zones";
@@ -28,12 +28,13 @@ export function HomePage() {
     jobs: useRows("jobs"),
     backups: useRows("backups")[0],
   };
-  const hasApps = useTable("apps") !== undefined;
+  const [hasApps, hasJobs] = [useTable("apps") !== undefined, useTable("jobs") !== undefined];
+  const hasWorkloads = hasApps && (hasJobs || !state.services.some(({ name }) => name === "chronos"));
   const problems = findProblems(state);
   const alerts = useAlerts();
   // Without problems, the cluster is called healthy only once its main services have responded.
   const isKnown =
-    state.services.length > 0 && (problems.length > 0 || (slaves && hasApps && (alerts.state || alerts.error)));
+    state.services.length > 0 && (problems.length > 0 || (slaves && hasWorkloads && (alerts.state || alerts.error)));
   if (!isKnown) return <Empty>Waiting for the cluster…</Empty>;
   return (
     <>
@@ -90,21 +91,28 @@ function Failures({ failed, label, otherwise }: { failed: number; label: string;
   return failed > 0 ? <Badge label={`${failed} ${label}`} tone="bad" /> : <Badge label={otherwise} tone="good" />;
 }
 
+/** How many workloads do not work, by verdict. */
+function Verdicts({ rows }: { rows: readonly VerdictFields[] }) {
+  const badges = (["failing", "waiting", "starting"] as const).flatMap((state) => {
+    const { length } = rows.filter(({ verdict }) => verdict === state);
+    return length > 0 ? <Badge key={state} label={`${length} ${state}`} tone={verdictTones[state]} /> : [];
+  });
+  if (badges.length > 0) return <span class="actions">{badges}</span>;
+  return rows.length > 0 ? <Badge label="none failing" tone="good" /> : null;
+}
+
 function Summary({ apps, jobs, slaves = [], lostSlaves, services, backups }: ClusterState) {
   const cluster = useCluster();
   const inactive = slaves.filter(({ state }) => state !== "active").length + lostSlaves.length;
-  const failedJobs = jobs.filter((job) => !job.isDisabled && lastRun(job)?.hasFailed).length;
   const last = backups?.status?.last;
   return (
     <dl class="tiles">
-      <Tile label="Apps" value={apps.length}>
-        {apps.length > 0 && (
-          <Failures failed={apps.filter(({ trouble }) => trouble).length} label="failing" otherwise="none failing" />
-        )}
+      <Tile label={apps.some(({ isPod }) => isPod) ? "Apps and pods" : "Apps"} value={apps.length}>
+        <Verdicts rows={apps} />
       </Tile>
       {services.some(({ name }) => name === "chronos") && (
         <Tile label="Jobs" value={jobs.length}>
-          {jobs.length > 0 && <Failures failed={failedJobs} label="failed" otherwise="none failed" />}
+          <Verdicts rows={jobs} />
         </Tile>
       )}
       <Tile label="Slaves" value={slaves.length + lostSlaves.length}>

@@ -1,9 +1,7 @@
-import type { AppRow, BackupRow, JobRow, LostSlaveRow, ServiceRow, SlaveRow } from "../../live/rows";
-import type { Tone } from "../../live/task-states";
-import { appStatus } from "../apps/app-status";
-import { capitalize } from "../components/format";
-import { lastRun } from "../jobs/job-status";
-import { serviceName, serviceStatus, slaveStatuses } from "../machines/status";
+import type { AppRow, BackupRow, JobRow, LostSlaveRow, ServiceRow, SlaveRow, VerdictFields } from "../../live/rows";
+import { type Tone, verdictTones } from "../../live/task-states";
+import { capitalize, count } from "../components/format";
+import { serviceName, serviceStatus, slaveStatus } from "../machines/status";
 import { linkToApp, linkToJob, linkToMachine } from "../route";
 
 /** Something that needs an operator's attention. */
@@ -35,11 +33,14 @@ const impacts: Record<string, string> = {
   chronos: "No job can start",
 };
 
-export const slaveProblems = {
-  silent: "Disconnected from Mesos. Its tasks will be rescheduled unless it returns.",
-  drained: "Drained. It receives no tasks until you run drover undrain.",
-  lost: "Unreachable. Run drover status to list the missing slaves.",
-};
+/** Why a slave gets no tasks; undefined for an active one. */
+export function slaveProblem({ state, isDraining, tasks }: SlaveRow): string | undefined {
+  if (state === "silent") return "Disconnected from Mesos. Its tasks will be rescheduled unless it returns.";
+  if (state === "active") return undefined;
+  return `${isDraining ? `Draining, with ${count(tasks, "task")} left` : "Drained"}. It receives no tasks until you undrain it.`;
+}
+
+const unreachable = "Unreachable. Run drover status to list the missing slaves.";
 
 const machines = "#/machines";
 
@@ -58,31 +59,17 @@ function ofSlaves(slaves: readonly SlaveRow[], lost: readonly LostSlaveRow[]): P
   const common = { link: machines, tone: "bad" } as const;
   return [
     ...(slaves.length === 0 ? [{ ...common, subject: "Slaves", text: "None is registered, so no task can run." }] : []),
-    ...lost.map(({ name = "A slave", since }) => ({ ...common, subject: name, since, text: slaveProblems.lost })),
-    ...slaves.flatMap(({ name, state, since }) =>
-      state === "active"
-        ? []
-        : {
-            subject: name,
-            link: linkToMachine(name),
-            since,
-            text: slaveProblems[state],
-            tone: slaveStatuses[state].tone,
-          },
-    ),
+    ...lost.map(({ name = "A slave", since }) => ({ ...common, subject: name, since, text: unreachable })),
+    ...slaves.flatMap((slave) => {
+      const { name, since } = slave;
+      const text = slaveProblem(slave);
+      return text ? { subject: name, link: linkToMachine(name), since, text, tone: slaveStatus(slave).tone } : [];
+    }),
   ];
 }
 
-function ofApp(app: AppRow): Problem[] {
-  const { id, trouble, since } = app;
-  if (!trouble) return [];
-  return [{ subject: id.slice(1), text: capitalize(trouble), since, link: linkToApp(id), tone: appStatus(app).tone }];
-}
-
-function ofJob(job: JobRow): Problem[] {
-  // Disabling a job is how an operator acknowledges its failure.
-  if (job.isDisabled || !lastRun(job)?.hasFailed) return [];
-  return [{ subject: job.name, text: "The last run failed.", link: linkToJob(job.name), tone: "bad" }];
+function ofWorkload(subject: string, link: string, { verdict, trouble, since }: VerdictFields): Problem[] {
+  return trouble ? [{ subject, link, since, text: capitalize(trouble), tone: verdictTones[verdict] }] : [];
 }
 
 /** All problems, with the widest impact first. */
@@ -93,7 +80,7 @@ export function findProblems({ services, slaves, lostSlaves, apps, jobs, backups
     ...(backups?.warnings ?? []).map(
       (text): Problem => ({ subject: "Backups", text, link: "#/volumes", tone: "warn" }),
     ),
-    ...apps.flatMap(ofApp),
-    ...jobs.flatMap(ofJob),
+    ...apps.flatMap((app) => ofWorkload(app.id.slice(1), linkToApp(app.id), app)),
+    ...jobs.flatMap((job) => ofWorkload(job.name, linkToJob(job.name), job)),
   ];
 }

@@ -11,9 +11,11 @@ import { useFetch } from "../components/fetch";
 import { count, formatResources } from "../components/format";
 import { IfCanWrite } from "../components/if-can-write";
 import { Empty, Facts, Links, PageHeader, Section } from "../components/page-parts";
+import { ReasonNotices } from "../components/reasons";
+import { formatElapsed } from "../components/time";
 import { useRows, useTable } from "../live";
 import { linkToJob } from "../route";
-import { LastRun, RunNow, Trigger } from "./job-parts";
+import { CurrentRuns, DisableSwitch, LastRun, RunNow, Trigger } from "./job-parts";
 import { jobStatus } from "./job-status";
 import { Runs } from "./runs";
 
@@ -36,6 +38,7 @@ export function JobPage({ name }: { name: string }) {
         {job && (
           <IfCanWrite>
             <RunNow name={name} action={action} />
+            <DisableSwitch job={job} action={action} />
             <ConfirmButton
               label="Remove"
               question={`Remove ${name}?`}
@@ -49,7 +52,11 @@ export function JobPage({ name }: { name: string }) {
       </PageHeader>
       <Outcome action={action} />
       {job ? (
-        <JobDetails job={job} path={path} />
+        <>
+          <ReasonNotices row={job} />
+          <CurrentRuns job={job} action={action} />
+          <JobDetails job={job} path={path} />
+        </>
       ) : (
         <Empty>{jobs ? "This job does not exist." : "Waiting for Chronos…"}</Empty>
       )}
@@ -78,6 +85,7 @@ function JobDetails({ job, path }: { job: JobRow; path: string }) {
           "Last run": <LastRun job={job} />,
           Totals: `${job.successes} succeeded, ${job.failures} failed`,
           Resources: definition && formatResources(definition.cpus, definition.mem),
+          Timeout: job.timeoutSeconds ? formatElapsed(job.timeoutSeconds * 1000) : undefined,
           Image: image && <code>{image}</code>,
           Command: definition?.command && (
             <code class="clamp" title={definition.command}>

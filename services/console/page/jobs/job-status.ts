@@ -1,5 +1,5 @@
 import type { JobRow } from "../../live/rows";
-import type { Status } from "../../live/task-states";
+import { type Status, verdictTones } from "../../live/task-states";
 
 /** The result and time of a job's last run; undefined if it has never run. */
 export function lastRun({ lastSuccess, lastFailure }: JobRow): { hasFailed: boolean; time: string } | undefined {
@@ -7,7 +7,11 @@ export function lastRun({ lastSuccess, lastFailure }: JobRow): { hasFailed: bool
   return lastSuccess ? { hasFailed: false, time: lastSuccess } : undefined;
 }
 
-export function jobStatus({ state, isDisabled }: JobRow): Status {
+/** What a job is doing, or else its verdict if it needs attention. */
+export function jobStatus({ state, isDisabled, verdict, trouble }: JobRow): Status {
+  const tone = verdictTones[verdict];
+  if (trouble) return { label: state === "idle" ? verdict : `${verdict}, ${state}`, tone };
   if (state === "idle") return { label: isDisabled ? "disabled" : "idle", tone: "neutral" };
-  return { label: state, tone: state === "queued" ? "warn" : "good" };
+  if (verdict === "starting") return { label: state === "queued" ? state : verdict, tone };
+  return { label: isDisabled ? `disabled, ${state}` : state, tone };
 }

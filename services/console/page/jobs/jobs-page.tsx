@@ -2,6 +2,7 @@ import { Outcome, useAction } from "../components/action";
 import { Badge } from "../components/badge";
 import { IfCanWrite } from "../components/if-can-write";
 import { Empty, PageHeader } from "../components/page-parts";
+import { ReasonLine } from "../components/reasons";
 import { SearchableTable } from "../components/searchable-table";
 import { useCanWrite, useTable } from "../live";
 import { linkToJob } from "../route";
@@ -37,6 +38,7 @@ export function JobsPage() {
             <tr key={job.name}>
               <th scope="row" class="branch" style={{ "--depth": String(depth) }}>
                 <a href={linkToJob(job.name)}>{job.name}</a>
+                <ReasonLine row={job} />
               </th>
               <td>
                 <Trigger job={job} />

@@ -7,7 +7,7 @@ import { SlaveLink } from "../components/slave-link";
 import { Table } from "../components/table";
 import { useRows } from "../live";
 import { linkToMachine } from "../route";
-import { memberStatus, serviceName, slaveStatuses } from "./status";
+import { memberStatus, serviceName, slaveStatus } from "./status";
 
 /** The core machines with their services, and the slaves with their allocations. */
 export function MachinesPage() {
@@ -24,7 +24,7 @@ export function MachinesPage() {
         <SearchableTable
           items="slaves"
           rows={slaves}
-          textOf={({ name, address, zone = "", state }) => `${name} ${address} ${zone} ${slaveStatuses[state].label}`}
+          textOf={(slave) => `${slave.name} ${slave.address} ${slave.zone ?? ""} ${slaveStatus(slave).label}`}
           headings={["Name", "Status", "Zone", "Tasks", "CPUs allocated", "Memory allocated", "Disk allocated"]}
         >
           {(slave) => (
@@ -33,7 +33,7 @@ export function MachinesPage() {
                 <SlaveLink slave={slave} /> <small>{slave.address}</small>
               </th>
               <td>
-                <Badge {...slaveStatuses[slave.state]} />
+                <Badge {...slaveStatus(slave)} />
               </td>
               <td>{slave.zone ?? "–"}</td>
               <td>{slave.tasks}</td>

@@ -1,21 +1,27 @@
 import type { SlaveRow } from "../../live/rows";
 import { describeState, hasEnded } from "../../live/task-states";
 import type { TaskRow } from "../../tasks/task-row";
-import { Ago, Since } from "../components/ago";
+import { Outcome } from "../components/action";
+import { Since, When } from "../components/ago";
 import { Badge } from "../components/badge";
 import { useFetch, useTicks } from "../components/fetch";
 import { formatResources } from "../components/format";
+import { IfCanWrite } from "../components/if-can-write";
 import { inGb, LoadBar } from "../components/load";
 import { Empty, Facts, PageHeader, Section } from "../components/page-parts";
 import { SearchableTable } from "../components/searchable-table";
-import { slaveProblems } from "../home/problems";
+import { slaveProblem } from "../home/problems";
 import { useTable } from "../live";
 import { OutputRow } from "../logs/output-row";
 import { History } from "../monitoring/history";
-import { linkToApp, linkToJob } from "../route";
-import { slaveStatuses } from "./status";
+import { Owner, TaskLink } from "../tasks/task-parts";
+import { DrainControls, DrainLog, useDrain } from "./drain";
+import { slaveStatus } from "./status";
 
 const everyMs = 5_000;
+
+/** A crashing app leaves hundreds of ended tasks. */
+const shownTasks = 15;
 
 /** One slave: its allocations, attributes and tasks. */
 export function SlavePage({ name }: { name: string }) {
@@ -23,9 +29,14 @@ export function SlavePage({ name }: { name: string }) {
   // Mesos lists a recreated machine's old agent for a while, too.
   const agents = [...(slaves ?? [])].filter(([, slave]) => slave.name === name);
   const [id, slave] = agents.find(([, { state }]) => state !== "silent") ?? agents[0] ?? [];
+  const drain = useDrain();
   return (
     <>
-      <PageHeader title={name} status={slave && <Badge {...slaveStatuses[slave.state]} />} />
+      <PageHeader title={name} status={slave && <Badge {...slaveStatus(slave)} />}>
+        <IfCanWrite>{id && slave && <DrainControls id={id} slave={slave} drain={drain} />}</IfCanWrite>
+      </PageHeader>
+      <Outcome action={drain.action} />
+      <DrainLog progress={drain.progress} />
       {id && slave ? (
         <SlaveDetails key={id} id={id} slave={slave} />
       ) : (
@@ -45,8 +56,8 @@ function SlaveDetails({ id, slave }: { id: string; slave: SlaveRow }) {
   return (
     <>
       {state !== "active" && (
-        <p class={`notice tone-${slaveStatuses[state].tone}`}>
-          {slaveProblems[state]} {since && <Since time={since} />}
+        <p class={`notice tone-${slaveStatus(slave).tone}`}>
+          {slaveProblem(slave)} {since && <Since time={since} />}
         </p>
       )}
       <Facts
@@ -79,11 +90,6 @@ function SlaveDetails({ id, slave }: { id: string; slave: SlaveRow }) {
   );
 }
 
-function Owner({ task: { app, job, name } }: { task: TaskRow }) {
-  if (app) return <a href={linkToApp(app)}>{app.slice(1)}</a>;
-  return job ? <a href={linkToJob(job)}>{job}</a> : name;
-}
-
 function Tasks({ title, time, tasks }: { title: string; time: string; tasks: readonly TaskRow[] }) {
   return (
     <Section title={title}>
@@ -93,22 +99,26 @@ function Tasks({ title, time, tasks }: { title: string; time: string; tasks: rea
         <SearchableTable
           items={title.toLowerCase()}
           rows={tasks}
+          step={shownTasks}
           textOf={({ id, app = "", name, state, reason = "" }) => `${id} ${app} ${name} ${state} ${reason}`}
-          headings={["App or job", "Status", "Resources", time, "Output"]}
+          headings={["Task", "Status", "Resources", time, "Output"]}
         >
           {(task) => {
             const at = task.endedAt ?? task.startedAt;
             return (
               <OutputRow key={task.id} task={task}>
-                <th scope="row" title={task.id}>
-                  <Owner task={task} />
+                <th scope="row">
+                  <Owner task={task} />{" "}
+                  <small>
+                    <TaskLink {...task} />
+                  </small>
                 </th>
                 <td>
                   <Badge {...describeState(task.state)} />
                   {task.reason && <small class="reason">{task.reason}</small>}
                 </td>
                 <td>{formatResources(task.cpus, task.memMb)}</td>
-                <td>{at ? <Ago time={at} /> : "–"}</td>
+                <td>{at ? <When time={at} /> : "–"}</td>
               </OutputRow>
             );
           }}

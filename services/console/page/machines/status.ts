@@ -21,11 +21,15 @@ export function serviceStatus({ elects, members, leader }: ServiceRow): Status {
   return { label, tone: up < members.length ? "warn" : "good" };
 }
 
-export const slaveStatuses: Record<SlaveRow["state"], Status> = {
+const slaveStatuses: Record<SlaveRow["state"], Status> = {
   active: { label: "active", tone: "good" },
   drained: { label: "drained", tone: "warn" },
   silent: { label: "disconnected", tone: "bad" },
 };
+
+export function slaveStatus({ state, isDraining }: SlaveRow): Status {
+  return isDraining ? { label: "draining", tone: "warn" } : slaveStatuses[state];
+}
 
 /** The status of a service on one core machine. */
 export function memberStatus({ elects, members, leader }: ServiceRow, name: string): Status {
