@@ -109,6 +109,9 @@ StartLimitIntervalSec=0
 EnvironmentFile=${envFile}
 ${steps.join("")}ExecStart=${mesosPrograms}/mesos-agent
 KillMode=process
+# Executors and their tasks may be in this unit's cgroup. Their deaths and their number must not affect the agent.
+OOMPolicy=continue
+TasksMax=infinity
 Restart=always
 RestartSec=1
 # The first start may have to pull the image.

@@ -12,7 +12,10 @@
 
 using namespace std::chrono_literals;
 
-/** The `cgroup.procs` file of the root cgroup in each hierarchy that this process belongs to. */
+/**
+ * The `cgroup.procs` file of the root cgroup in each v1 hierarchy that this process belongs to. The agent never kills a
+ * v2 cgroup, and in a container the root of that hierarchy accepts no processes.
+ */
 static Strings rootCgroups() {
   Strings result;
   std::ifstream own("/proc/self/cgroup");
@@ -20,6 +23,7 @@ static Strings rootCgroups() {
     // "4:cpu,cpuacct:/mesos/…", "1:name=systemd:/…"; version 2: "0::/…"
     size_t from = line.find(':') + 1, end = line.find(':', from);
     std::string name = line.substr(from, end - from);
+    if (name.empty()) continue;
     if (name.compare(0, 5, "name=") == 0) name.erase(0, 5);
     std::string file = "/sys/fs/cgroup/" + name + "/cgroup.procs";
     if (access(file.c_str(), W_OK) == 0) result.push_back(file);
