@@ -11,7 +11,7 @@ import {
   textFlag,
 } from "@drover/lib/flags";
 import type { IngressCertificates } from "@drover/lib/ingress-certificates";
-import { parseHostName } from "./routes/host-name";
+import { parseHostName } from "@drover/lib/routing/host-name";
 import type { PortRange } from "./routes/route-table";
 
 /**

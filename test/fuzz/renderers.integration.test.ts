@@ -34,7 +34,7 @@ import { sharedVolumeClient } from "../../templates/storage/shared-volume";
 import { fuzz, timeoutMs } from "./support/fuzz";
 
 // Every configuration that the environment schema accepts must render to files that their real parsers accept. App
-// labels are fuzzed in services/edge/labels/labels.integration.test.ts.
+// labels are fuzzed in services/edge/routes/labels.integration.test.ts.
 
 const directory = mkdtempSync(join(tmpdir(), "fuzz-renderers-"));
 const round = join(directory, "round");

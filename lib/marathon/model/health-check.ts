@@ -15,3 +15,12 @@ export function isUnusedCheck(checks: readonly HealthCheck[], index: number): bo
 export function usesPort(check: HealthCheck): boolean {
   return check.protocol !== "COMMAND" && check.port === undefined;
 }
+
+/** Marathon's first health check of a port. */
+export function checkOf(checks: readonly HealthCheck[], index: number): HealthCheck | undefined {
+  return checksOf(checks, index)[0];
+}
+
+export function checksOf(checks: readonly HealthCheck[], index: number): HealthCheck[] {
+  return checks.filter(({ port, portIndex = 0 }) => port === undefined && portIndex === index);
+}

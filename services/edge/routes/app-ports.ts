@@ -1,5 +1,4 @@
 import { isIPv4 } from "node:net";
-import type { HealthCheck } from "@drover/lib/marathon/types";
 import type { Workload, WorkloadTask } from "./types";
 
 /** An app port that can be proxied. */
@@ -29,15 +28,6 @@ export function fixedHostPorts(app: Workload): number[] {
   const mapped = (app.container?.portMappings ?? []).map((mapping) => mapping.hostPort ?? 0);
   const defined = app.requirePorts ? (app.portDefinitions ?? []).map((definition) => definition.port) : [];
   return [...mapped, ...defined].filter((port) => port > 0);
-}
-
-/** Marathon's first health check of a port. */
-export function checkOf(checks: readonly HealthCheck[], index: number): HealthCheck | undefined {
-  return checksOf(checks, index)[0];
-}
-
-export function checksOf(checks: readonly HealthCheck[], index: number): HealthCheck[] {
-  return checks.filter(({ port, portIndex = 0 }) => port === undefined && portIndex === index);
 }
 
 /**

@@ -1,9 +1,10 @@
 import { appHostName } from "@drover/lib/marathon/app-host-name";
+import { checkOf, checksOf } from "@drover/lib/marathon/model/health-check";
 import type { HealthCheck } from "@drover/lib/marathon/types";
-import type { AppLabels } from "../labels/labels";
-import { noPortLabels, type PortLabels, usersOf } from "../labels/port-labels";
-import { type AppPort, checkOf, checksOf, endpoint, tcpPorts } from "./app-ports";
-import { parseHostName } from "./host-name";
+import { parseHostName } from "@drover/lib/routing/host-name";
+import type { AppLabels } from "@drover/lib/routing/labels";
+import { noPortLabels, type PortLabels, usersOf } from "@drover/lib/routing/port-labels";
+import { type AppPort, endpoint, tcpPorts } from "./app-ports";
 import type { AppRoutes, Backend, HostRoute, Mode, PortRoute, Server, Workload, WorkloadTask } from "./types";
 
 export interface AppRoutesOptions {

@@ -1,4 +1,4 @@
-import type { DeploymentGroup } from "../labels/labels";
+import type { DeploymentGroup } from "@drover/lib/routing/labels";
 import type { AppRoutes, Server } from "./types";
 
 /** One app of a deployment group. */

@@ -1,4 +1,4 @@
-import { type AppLabels, type DeploymentGroup, readLabels } from "../labels/labels";
+import { type AppLabels, type DeploymentGroup, readLabels } from "@drover/lib/routing/labels";
 import { fixedHostPorts } from "./app-ports";
 import { type AppRoutesOptions, appRoutes, usableTasks } from "./app-routes";
 import type { AppRoutes, Problem, Workload } from "./types";

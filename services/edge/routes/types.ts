@@ -1,7 +1,8 @@
 import type { RouteProblem as Problem } from "@drover/lib/marathon/route-problem";
 import type { App, HealthCheck, Network, Task } from "@drover/lib/marathon/types";
+import type { Mode } from "@drover/lib/routing/values";
 
-export type { Problem };
+export type { Mode, Problem };
 
 /** What routing needs to know about a task, or about a pod's instance. */
 export interface WorkloadTask extends Pick<Task, "id" | "host" | "state" | "ipAddresses" | "ready"> {
@@ -19,8 +20,6 @@ export interface Workload extends Pick<App, "id" | "version" | "labels" | "portD
   healthChecks: readonly HealthCheck[];
   tasks?: readonly WorkloadTask[];
 }
-
-export type Mode = "http" | "tcp";
 
 /** One task behind a port. */
 export interface Server {

@@ -1,7 +1,7 @@
 import type { App, HealthCheck } from "@drover/lib/marathon/types";
+import { deploymentLabels } from "@drover/lib/routing/other-labels";
+import { portLabels } from "@drover/lib/routing/port-labels";
 import fc from "fast-check";
-import { deploymentLabels } from "../labels/other-labels";
-import { portLabels } from "../labels/port-labels";
 import { testApp } from "./marathon";
 
 const oneOf = (words: string) => fc.constantFrom(...words.split(" "));

@@ -1,4 +1,4 @@
-import { quotedWord } from "@drover/lib/haproxy";
+import { quotedWord } from "../haproxy";
 
 /** HAProxy's backslash escapes, which apply outside quotes and in double quotes. */
 const escapes: Readonly<Record<string, string>> = {

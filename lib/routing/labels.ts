@@ -1,6 +1,5 @@
-import type { HealthCheck } from "@drover/lib/marathon/types";
-import { checkOf } from "../routes/app-ports";
-import type { Workload } from "../routes/types";
+import { checkOf } from "../marathon/model/health-check";
+import type { HealthCheck } from "../marathon/types";
 import { deploymentLabels, unsupportedLabels } from "./other-labels";
 import { noPortLabels, type PortLabels, portLabels } from "./port-labels";
 
@@ -23,13 +22,20 @@ export interface AppLabels {
   unknown: string[];
 }
 
+/** An app or a pod. */
+export interface Labelled {
+  labels: Readonly<Record<string, string>>;
+  healthChecks: readonly HealthCheck[];
+  version: string;
+}
+
 const portLabel = /^HAPROXY_(\d{1,3})_([A-Z0-9_]+)$/;
 
 /**
  * Reads an app's labels as marathon-lb does.
  * @throws Error that names an invalid or unsupported label
  */
-export function readLabels({ labels, healthChecks, version }: Workload): AppLabels {
+export function readLabels({ labels, healthChecks, version }: Labelled): AppLabels {
   const found: AppLabels = { groups: [], ports: new Map(), unknown: [] };
   const given = new Map<number, Map<string, string>>();
   for (const [label, value] of Object.entries(labels)) {

@@ -3,16 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CLIENTS_TABLE } from "@drover/lib/haproxy";
 import type { App, HealthCheck } from "@drover/lib/marathon/types";
+import { deploymentLabels, unsupportedLabels } from "@drover/lib/routing/other-labels";
+import { portLabels } from "@drover/lib/routing/port-labels";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { readApp } from "../routes/read-app";
-import { render } from "../routes/render";
-import { routeTable } from "../routes/route-table";
 import { anyApp } from "../test/any-app";
 import { testApp } from "../test/marathon";
-import { deploymentLabels, unsupportedLabels } from "./other-labels";
-import { portLabels } from "./port-labels";
+import { readApp } from "./read-app";
+import { render } from "./render";
+import { routeTable } from "./route-table";
 
 const httpCheck = {
   ...{ protocol: "HTTP", path: "/health", portIndex: 0, gracePeriodSeconds: 10, intervalSeconds: 20 },

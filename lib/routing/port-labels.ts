@@ -1,12 +1,12 @@
-import { parseInteger } from "@drover/lib/flags";
-import { quotedFormat, quotedWord } from "@drover/lib/haproxy";
-import type { HealthCheck } from "@drover/lib/marathon/types";
-import { parseHostName } from "../routes/host-name";
-import type { Mode } from "../routes/types";
+import { parseInteger } from "../flags";
+import { quotedFormat, quotedWord } from "../haproxy";
+import type { HealthCheck } from "../marathon/types";
 import { fillIn } from "./config-text";
+import { parseHostName } from "./host-name";
 import { serverLineOptions, serverOptions } from "./server-options";
 import { headPlaceholders, readStatements, stickyCookie } from "./statements";
 import { checkRedirectToHttps, readUsers } from "./templates";
+import type { Mode } from "./values";
 import {
   parseAuth,
   parseBalance,

@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
-import { quotedWord } from "@drover/lib/haproxy";
-import type { Mode } from "../routes/types";
+import { quotedWord } from "../haproxy";
+
+export type Mode = "http" | "tcp";
 
 /** Parsers for label values. Each throws an Error for an invalid value. */
 

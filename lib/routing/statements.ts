@@ -1,8 +1,8 @@
-import type { Mode } from "../routes/types";
 import { readWords, writeWords } from "./config-text";
 import { checkCriterion } from "./expression";
 import { httpCheck, httpCheckOption } from "./http-check";
 import { httpRule, legacyRule, redirect } from "./http-rules";
+import type { Mode } from "./values";
 import { isTime, parseBalance } from "./values";
 
 const time = /^\d{1,9}(us|ms|s|m|h|d)?$/;
