@@ -8,7 +8,6 @@ import { ancestorsOf, isWithin } from "@drover/lib/marathon/model/path-id";
 import { appsOf, type GroupInfo, newGroup, type Root } from "@drover/lib/marathon/model/root";
 import { rootProblems } from "@drover/lib/marathon/model/root-validation";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
-import type { TaskFailure } from "@drover/lib/marathon/types";
 import { hasParents, type MarathonRules, predict } from "../../operations/workloads/complete";
 import type { ClusterApi } from "../cluster/api";
 import { clusterNotes, type Slave } from "./cluster-fit";
@@ -21,8 +20,6 @@ export interface Step {
   differences: Difference[];
   /** Why Marathon or Chronos would reject it. */
   errors: string[];
-  /** The app's last failure before the deployment. */
-  lastFailure?: TaskFailure;
 }
 
 export interface Plan {
@@ -73,8 +70,7 @@ export async function planDeployment(
     const { before, after, errors } = predict(workload, current, { ...rules, jobConfinement });
     const changed = before && after ? differences(before, after) : [];
     const action = !current ? "create" : changed.length > 0 || !before || !after ? "update" : "unchanged";
-    const lastFailure = current?.lastTaskFailure as TaskFailure | undefined;
-    plan.steps.push({ workload, action, differences: changed, errors, lastFailure });
+    plan.steps.push({ workload, action, differences: changed, errors });
     if (after && errors.length === 0) completed.set(workload, after);
     if (workload.kind === "group" && current) plan.unlisted.push(...memberIds(current).filter((id) => !listed.has(id)));
   }

@@ -1,13 +1,15 @@
 import type * as z from "zod";
 import { nearest } from "../nearest";
 import type { Kind } from "./exported";
-import { fieldName, isEmpty, isFields, noBreakSpace, type Path } from "./problem";
+import { type Fields, fieldName, isEmpty, isFields, noBreakSpace, type Path } from "./problem";
 
 type Schema = z.core.$ZodType;
 type SchemaDefinition = z.core.$ZodTypes["_zod"]["def"];
 
 export interface ConformContext {
   kind: Kind;
+  /** Whether the definition is an API response. */
+  isExport: boolean;
   spellingOf(path: Path): string | undefined;
   warn(path: Path, message: string): void;
 }
@@ -85,7 +87,7 @@ export function conform(schema: Schema, value: unknown, path: Path, context: Con
       for (const key of Object.keys(value).filter((name) => value[name] === null)) {
         // In a map such as `env`, the key is the user's data, and YAML makes `FOO:` look like an empty string.
         if (def.type === "record") context.warn([...path, key], 'has no value, ignored. Write "" for an empty string');
-        else if (Object.hasOwn(def.shape, key) && isSetting(def.shape[key]) && !nullInExports.has(key)) {
+        else if (Object.hasOwn(def.shape, key) && selectsDefault(key, def.shape[key], value, context)) {
           context.warn([...path, key], "has no value, so the default is used. Give it one, or remove the field");
         }
       }
@@ -126,6 +128,18 @@ export function conform(schema: Schema, value: unknown, path: Path, context: Con
     default:
       return value;
   }
+}
+
+/** Whether a null probably stands for a missing value, such as a template's, that a default would hide. */
+function selectsDefault(
+  key: string,
+  schema: Schema | undefined,
+  fields: Fields,
+  { isExport }: ConformContext,
+): boolean {
+  // Without them, an image runs its default command.
+  if (key === "cmd" || key === "command") return !isExport && !fields.args && !fields.protocol;
+  return isSetting(schema) && !nullInExports.has(key);
 }
 
 /** Whether a field holds a number, a switch or a choice. Without a text, list or object, there just is none. */

@@ -169,6 +169,7 @@ it.each<[string, string]>([
   ["id: a\n? [b]\n: c", "f:2: invalid YAML: a field's name must be plain text"],
   [json({ id: "a", cpus: "500m" }), "The unit is cores: write 0.5"],
   [json({ ...pod, environment: { "A-B": "c" } }), "environment.A-B: is not a valid name. Use letters, digits and _"],
+  ['{"id": "a", "cpus": NaN}', "f:1: invalid JSON: NaN is not a JSON value"],
   ["web: 1", "f:1: expected an app, group or pod"],
   ["name: shop\nservices:\n  web: {}", "f:1: this is a Docker Compose file"],
   ["web:\n  build: .", "f:1: this is a Docker Compose file"],

@@ -114,6 +114,7 @@ function readEntry(
   }
   const value = conform(schemas[kind], withoutState(kind, entry), [], {
     kind,
+    isExport: "version" in entry || "successCount" in entry,
     spellingOf: (path) => source.spellingOf(inSource(source.value, [...base, ...path])),
     warn: (path, message) => warnings.push(problemAt(path, message)),
   }) as Fields;

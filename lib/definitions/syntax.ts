@@ -60,6 +60,7 @@ function lineOf(text: string, offset: number): string {
 function commonCause(token: string, line: string): string | undefined {
   if (/[\u00a0\u2007\u202f]/.test(token)) return `the line has ${noBreakSpace}`;
   if (/[\u200b-\u200d\u2060\ufeff]/.test(token)) return "the line has an invisible character. Type it again";
+  if (/^(-?Infinity|NaN|None|undefined|True|False)$/.test(token)) return `${token} is not a JSON value`;
   if (/^(<{7}|={7}|>{7})/.test(line)) return "the file has an unresolved merge conflict";
   const unquoted = line.replace(/"[^"]*"/g, "");
   return /\{\{|\{%|\$\{|<%/.test(unquoted)

@@ -8,10 +8,8 @@ import { appPorts } from "../../marathon/model/ports";
 import type { UnversionedApp } from "../../marathon/model/run-spec";
 import { type Note, noteIf, type Path } from "../problem";
 import type { Workload } from "../workloads";
+import { labelNotes, misplacedLabels, whyClosed } from "./labels";
 import { lintTask, listed, type Task, unusedSecrets, variablesIn } from "./task";
-
-/** The service ports that the slaves' proxies listen on. */
-const served = { first: 10_000, last: 20_000 };
 
 export function lintApp({ id, value }: Workload): Note[] {
   const raw = appSchema.safeParse(value).data;
@@ -27,6 +25,10 @@ export function lintApp({ id, value }: Workload): Note[] {
     ...noteIf(isIgnoredUser, ["user"], "does not apply inside a container. Use the Docker parameter user"),
     ...noteIf(app.tty && app.container?.type === "DOCKER", ["tty"], 'is ignored. Set the container "type" to MESOS'),
     ...noteIf(app.cpus === 0, ["cpus"], "0 reserves nothing, and does not mean unlimited. Write a share, such as 0.1"),
+    ...labelNotes(
+      app,
+      appPorts(app).map(({ protocol }) => protocol !== "udp"),
+    ),
     ...unusedSecrets(raw.secrets, raw.env),
     ...lintTask(taskOf(raw)),
   ];
@@ -101,21 +103,11 @@ function networkNotes(raw: RawApp, app: UnversionedApp): Note[] {
     ),
     ...ports.flatMap(({ servicePort, hostPort, labels }, index) => {
       const path: Path = [...(isHost ? definitionsPath : mappingsPath), index];
-      const isUnserved = servicePort > 0 && (servicePort < served.first || servicePort > served.last);
+      const closed = whyClosed(servicePort);
       const fix = isHost ? "To listen on it, set requirePorts. Otherwise write 0, and listen on $PORT0" : "Write 0";
       return [
-        ...noteIf(
-          isUnserved && servicePort !== hostPort,
-          path,
-          `service port ${servicePort} stays closed, because only ${served.first} to ${served.last} are served. ${fix}`,
-        ),
-        ...Object.keys(labels).flatMap((name) =>
-          noteIf(
-            name.startsWith("HAPROXY_"),
-            [...path, "labels", name],
-            "is ignored here. Move it to the app's labels",
-          ),
-        ),
+        ...noteIf(closed && servicePort !== hostPort, path, `${closed}. ${fix}`),
+        ...misplacedLabels(labels, path),
       ];
     }),
   ];

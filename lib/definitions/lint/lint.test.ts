@@ -47,6 +47,22 @@ describe("names input that is dropped or cannot work", () => {
     [plain("mem: 2"), "mem: 2 MB is too little"],
     [plain("cpus: null"), "cpus: has no value, so the default is used"],
     [check("protocol: null"), "healthChecks[0].protocol: has no value"],
+    [image("", "cmd: null"), "cmd: has no value"],
+    [app('cmd: "a\\0b"'), "cmd: is cut off at its NUL character"],
+    [app('cmd: "a\\r\\nb"'), "cmd: has Windows line ends"],
+    [plain("labels: {HAPROXY_0_VHOSTS: a.test}"), "unknown label, ignored. Did you mean HAPROXY_0_VHOST?"],
+    [plain("labels: {HAPROXY_VHOST: a.test}"), "Did you mean HAPROXY_0_VHOST?"],
+    [
+      plain("labels: {haproxy_group: internal}"),
+      "labels.haproxy_group: unknown label, ignored. Did you mean HAPROXY_GROUP?",
+    ],
+    [plain("labels: {HAPROXY_0_VHOST: 'a b!'}"), "labels.HAPROXY_0_VHOST: "],
+    [plain("labels: {HAPROXY_1_VHOST: a.test}"), "labels.HAPROXY_1_VHOST: there is no TCP port with the index 1"],
+    [plain("labels: {HAPROXY_0_VHOST: a.test, HAPROXY_0_MODE: tcp}"), "it needs HTTP"],
+    [plain("labels: {HAPROXY_0_PORT: 80}"), "labels.HAPROXY_0_PORT: service port 80 stays closed"],
+    [plain("labels: {HAPROXY_0_BIND_OPTIONS: x}"), "No port is served with this label"],
+    [pod("tty: true", "labels: {HAPROXY_0_VHOST: a.test}"), "there is no TCP port with the index 0"],
+    [pod("endpoints: [{name: e, labels: {HAPROXY_GROUP: a}}]"), "endpoints[0].labels.HAPROXY_GROUP: is ignored here"],
     [plain("residency: {}"), "residency: is ignored"],
     [plain("secrets: {s: {source: x}}"), "secrets.s: is not used"],
     [plain("image: web"), "image: unknown field, ignored. Write container.docker.image"],
@@ -154,13 +170,14 @@ describe("has no warning", () => {
     volume(`containerPath: /var/lib/mysql, ${external}`),
     volume("containerPath: data, persistent: {size: 1}}, {containerPath: /var/lib/mysql, hostPath: data"),
     plain("ports: [8080], requirePorts: true"),
+    plain("labels: {HAPROXY_GROUP: external, HAPROXY_0_VHOST: a.test, HAPROXY_0_PORT: 10080, team: shop}"),
     plain("uris: ['file:///etc/docker.tar.gz'], env: {A: $HOME, B: {secret: s}}, secrets: {s: {source: x}}"),
     app("args: [sh, -c, serve $PORT0]"),
     image("", "", "image: 'Hub.test:5000/a_b/c-d.e:V1@sha256:0123456789abcdef0123456789abcdef'"),
     // As Marathon 1.4 exports it.
     bridged(
       "containerPort: 80, servicePort: 10001",
-      "ports: [10001], portDefinitions: [{port: 10001, name: default}], cmd: null, user: null, ipAddress: null, taskKillGracePeriodSeconds: null, healthChecks: [{protocol: TCP, path: /, port: null, delaySeconds: 15}]",
+      "version: v, ports: [10001], portDefinitions: [{port: 10001, name: default}], cmd: null, user: null, ipAddress: null, taskKillGracePeriodSeconds: null, healthChecks: [{protocol: TCP, path: /, port: null, delaySeconds: 15}]",
     ),
   ])("for %s, nor for what Marathon stores of it", (text) => {
     expect(warningsOf(text)).toEqual([]);

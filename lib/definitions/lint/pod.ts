@@ -1,12 +1,15 @@
 import { podSchema, type RawPod } from "../../marathon/model/pod-schema";
 import { type Note, noteIf, type Path } from "../problem";
 import type { Workload } from "../workloads";
+import { labelNotes, misplacedLabels } from "./labels";
 import { lintTask, listed, type Task, unusedSecrets, variablesIn } from "./task";
 
 export function lintPod({ value }: Workload): Note[] {
   const pod = podSchema.safeParse(value).data;
   if (!pod) return [];
+  const isTcp = pod.containers.flatMap(({ endpoints }) => endpoints.map(({ protocol }) => protocol.includes("tcp")));
   const notes = [
+    ...labelNotes({ labels: pod.labels, healthChecks: [] }, isTcp),
     ...unusedSecrets(pod.secrets, pod.environment, ...pod.containers.map(({ environment }) => environment)),
     ...listed(pod.networks, "networks").flatMap(([{ name }, path]) =>
       noteIf(/^dcos6?$/.test(name ?? ""), path, "the DC/OS overlay does not exist here. Use the mode container/bridge"),
@@ -15,6 +18,8 @@ export function lintPod({ value }: Workload): Note[] {
       ...listed(container.artifacts, ...path, "artifacts").flatMap(([{ cache }, at]) =>
         noteIf(cache, [...at, "cache"], "is ignored: a pod downloads its artifacts at every start"),
       ),
+      ...misplacedLabels(container.labels, path),
+      ...listed(container.endpoints, ...path, "endpoints").flatMap(([{ labels }, at]) => misplacedLabels(labels, at)),
       ...lintTask(taskOf(pod, container, path)),
     ]),
   ];

@@ -49,18 +49,20 @@ const tooLittleMb = 4;
 export function lintTask(task: Task): Note[] {
   const { image, script, args, variables, mounts, downloads, parameters, memory } = task;
   const { mb = Number.POSITIVE_INFINITY } = memory;
+  const texts = [script ?? [], args, variables].flat();
   return [
     ...(image ? imageNotes(image) : []),
     ...(script ? scriptNotes(script) : []),
     ...variables.flatMap(({ name, path }) =>
       noteIf(/[\s=]/.test(name), path, "a variable's name cannot contain = or white space"),
     ),
+    ...texts.flatMap(({ path, text }) => noteIf(text.includes("\0"), path, "is cut off at its NUL character")),
     ...unexpandedNotes(task),
     ...downloads.flatMap(downloadNotes),
     ...parameters.flatMap(parameterNotes),
     ...(image ? mountNotes(mounts) : []),
     ...noteIf(mb <= tooLittleMb, memory.path, `${mb} MB is too little for any program. The unit is MB`),
-    ...databaseNotes(image?.text, [...mounts, ...parameters.flatMap(mountOf)], [script ?? [], args, variables].flat()),
+    ...databaseNotes(image?.text, [...mounts, ...parameters.flatMap(mountOf)], texts),
   ];
 }
 
@@ -80,6 +82,7 @@ function imageNotes({ path, text }: Text): Note[] {
 
 function scriptNotes({ path, text }: Text): Note[] {
   return [
+    ...noteIf(text.includes("\r\n"), path, "has Windows line ends, which the shell takes as part of each line"),
     ...noteIf(/^\s*[“‘„]/.test(text), path, "starts with a typographic quote, which is run as part of the command"),
     ...noteIf(text.replace(/"[^"]*"|'[^']*'/g, "").includes("\u00a0"), path, `has ${noBreakSpace}`),
   ];
