@@ -7,9 +7,16 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <mutex>
 
 static constexpr uint64_t DEFAULT_BYTES = 10 << 20;
 static constexpr uint64_t MIN_BYTES = 4 << 10;
+
+/** Very short lines fill the index faster than the log. It may reach the log's size limit, or this if that is less. */
+static constexpr uint64_t MIN_INDEX_BYTES = 1 << 20;
+
+/** Makes output appear in the files in the order of its recorded times. */
+static std::mutex writing;
 
 static uint64_t maxLogBytes(const Variables& environment, const std::string& stream) {
   auto found =
@@ -29,11 +36,16 @@ SandboxLog::SandboxLog(int file, const std::string& folder, const std::string& s
     : file(file),
       path(folder + "/" + stream),
       maxBytes(maxLogBytes(environment, stream)),
+      index(folder, stream),
       forwarder(environment, taskId, stream) {
   struct stat info = {};
-  fstat(file, &info);
+  isRegular = fstat(file, &info) == 0 && S_ISREG(info.st_mode);
+  if (!isRegular) return;
   size = uint64_t(info.st_size);
-  if (!S_ISREG(info.st_mode)) maxBytes = UINT64_MAX;
+  std::lock_guard lock(writing);
+  index.add(file, 0);
+  // The agent and the fetcher may have written already.
+  index.mark(0);
 }
 
 void SandboxLog::rotate() {
@@ -46,16 +58,42 @@ void SandboxLog::rotate() {
   (void)!fchown(next, info.st_uid, info.st_gid);
   dup2(next, file);
   close(next);
+  start += size;
   size = 0;
+  index.add(file, start);
+}
+
+/** Returns how many bytes were written. */
+size_t SandboxLog::append(std::string_view text) {
+  const size_t lineStart = atLineStart ? 0 : std::min(text.find('\n'), text.size()) + 1;
+  if (isRegular && lineStart < text.size()) index.mark(size + lineStart);
+  size_t done = 0;
+  while (done < text.size()) {
+    ssize_t written = ::write(file, text.data() + done, text.size() - done);
+    if (written <= 0) break;
+    done += size_t(written);
+  }
+  size += done;
+  if (done > 0) atLineStart = text[done - 1] == '\n';
+  return done;
 }
 
 void SandboxLog::write(const char* text, size_t length) {
   forwarder.write({text, length});
-  if (size > 0 && length > maxBytes - std::min(maxBytes, size)) rotate();
-  while (length > 0) {
-    ssize_t written = ::write(file, text, length);
-    // A full disk must not stop the task, so drop the output.
-    if (written <= 0) return;
-    text += written, length -= size_t(written), size += uint64_t(written);
+  std::lock_guard lock(writing);
+  struct stat info = {};
+  if (isRegular && fstat(file, &info) == 0) {
+    // Others may have appended to the file or truncated it. The index needs offsets that only grow.
+    const bool isTruncated = uint64_t(info.st_size) < size;
+    size = std::max(size, uint64_t(info.st_size));
+    const bool isFull = size + length > maxBytes || index.size() >= std::max(maxBytes, MIN_INDEX_BYTES);
+    if (size > 0 && (isFull || isTruncated)) rotate();
   }
+  // A full disk must not stop the task, so drop the output, and report that once there is space again.
+  if (lostBytes > 0) {
+    const std::string note = std::string(atLineStart ? "" : "\n") + "drover: " + std::to_string(lostBytes) +
+                             " bytes of output are missing here, because they could not be written to the disk\n";
+    if (append(note) == note.size()) lostBytes = 0;
+  }
+  lostBytes += length - (lostBytes > 0 ? 0 : append({text, length}));
 }

@@ -2,9 +2,11 @@
 #pragma once
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "child.hpp"
 #include "log-forwarder.hpp"
+#include "log-index.hpp"
 
 /** A sandbox's `stdout` or `stderr`. A full file is rotated to `<name>.1`, replacing the previous one. */
 class SandboxLog {
@@ -26,9 +28,16 @@ class SandboxLog {
 
  private:
   void rotate();
+  size_t append(std::string_view text);
 
   const int file;
   const std::string path;
-  uint64_t maxBytes, size;
+  const uint64_t maxBytes;
+  bool isRegular = false, atLineStart = true;
+  /** The offset of the current file in the stream, and its size. */
+  uint64_t start = 0, size = 0;
+  /** Output that could not be written, and is not yet reported. */
+  uint64_t lostBytes = 0;
+  LogIndex index;
   LogForwarder forwarder;
 };
