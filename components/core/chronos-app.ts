@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "@drover/lib/roots";
 import * as pulumi from "@pulumi/pulumi";
+import { shellCommand } from "../../operations/ssh/shell";
 import type { Definition } from "../../operations/workloads/definition";
 import { MarathonApp } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
@@ -20,7 +21,7 @@ const definitionFile = join(packageRoot, "apps", "chronos", "app.json");
  */
 function chronosApp(environment: Environment, image: string): Definition {
   const definition = JSON.parse(readFileSync(definitionFile, "utf8")) as Definition;
-  const flags = chronosFlags(environment).join(" ");
+  const flags = shellCommand(chronosFlags(environment));
   const parameters = [...confinedParameters, { key: "user", value: users.nobody }];
   return {
     ...definition,
