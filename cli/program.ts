@@ -10,6 +10,7 @@ import { addBench } from "./commands/bench";
 import { addCompletion } from "./commands/completion";
 import { addDeploy } from "./commands/deploy";
 import { addDiagnose } from "./commands/diagnose";
+import { addDisable, addEnable } from "./commands/disable";
 import { addDown } from "./commands/down";
 import { addDrain, addUndrain } from "./commands/drain";
 import { addEnv } from "./commands/env";
@@ -42,6 +43,7 @@ import { addShow } from "./commands/show";
 import { addSsh } from "./commands/ssh";
 import { addState, addUnlock } from "./commands/state";
 import { addStatus } from "./commands/status";
+import { addStop } from "./commands/stop";
 import { addTest } from "./commands/test";
 import { addUninstall } from "./commands/uninstall";
 import { addUp } from "./commands/up";
@@ -79,10 +81,13 @@ const groups: Record<string, Record<string, Entry>> = {
     scale: ["Set an app's number of instances", () => addScale],
     restart: ["Restart an app's instances", () => addRestart],
     remove: ["Remove an app, pod or job", () => addRemove],
-    logs: ["Print the logs of an app, job, service or machine", () => addLogs],
+    logs: ["Print the logs of an app, pod, job, service or machine", () => addLogs],
     exec: ["Run a command in an app's instance", () => addExec],
     jobs: ["List Chronos jobs", () => addJobs],
     run: ["Start a Chronos job now", () => addRun],
+    stop: ["Stop a job's run", () => addStop],
+    disable: ["Keep a job from starting runs", () => addDisable],
+    enable: ["Let a disabled job run again", () => addEnable],
     volumes: ["List volumes and manage snapshots", () => addVolumes],
     secrets: ["Seal secrets and list their uses", () => addSecrets],
     import: ["Convert definitions from Marathon or DC/OS", () => addImport],

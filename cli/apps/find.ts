@@ -1,11 +1,11 @@
 import type { JobSummary } from "@drover/lib/chronos/summary";
 import type { Kind } from "@drover/lib/definitions/exported";
 import type { Fields } from "@drover/lib/definitions/problem";
-import { taskName } from "@drover/lib/marathon/app-log";
 import { type MarathonClient, resourcePath } from "@drover/lib/marathon/client";
 import { findService, listServices } from "@drover/lib/marathon/read-services";
 import { containersOf, type Service } from "@drover/lib/marathon/services";
 import type { Task } from "@drover/lib/marathon/types";
+import { taskName } from "@drover/lib/mesos/task-owner";
 import { nearest } from "@drover/lib/nearest";
 import { type ClusterContext, readContext } from "@drover/lib/verdict/context";
 import type { VerdictContext } from "@drover/lib/verdict/verdict";

@@ -32,6 +32,11 @@ export class ClusterApi {
     this.marathon = new MarathonClient({ ...connection, timeoutMs });
   }
 
+  /** Whether requests carry a user's session. Such a user has no SSH access. */
+  get usesSingleSignOn(): boolean {
+    return this.connection.headers?.authorization !== undefined;
+  }
+
   /** Sends a request and returns the JSON response, or undefined if it is empty. */
   async request<T>(service: Service, path: string, options: { method?: string; body?: unknown } = {}) {
     const body = await readText(await this.open(service, path, options)).catch(unavailable);

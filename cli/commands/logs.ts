@@ -1,107 +1,154 @@
+import type { JobLogResult } from "@drover/lib/chronos/job-log";
 import { nameOf } from "@drover/lib/definitions/workloads";
-import { type LogOptions, printAppLog } from "@drover/lib/marathon/app-log";
-import { ServerSentEventParser } from "@drover/lib/marathon/server-sent-events";
-import type { Command } from "commander";
+import { type LogOptions, type LogOutput, type Stream, streams } from "@drover/lib/mesos/logs/entry";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { DateTime } from "luxon";
 import { findWorkload } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
 import { type Cluster, withCluster, withClusterApi } from "../cluster/cluster";
 import { sshTarget } from "../cluster/ssh-targets";
-import { environmentOption, examples, exitCodes, exitsWith, wholeNumber } from "../command-line";
-import { printJobLog } from "../jobs/jobs";
+import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { savedLogin } from "../login/saved-login";
 import { machineLog, printFromMachines, serviceLog } from "../logs/machine-log";
+import { appLog, defaultLines, jobLog, printer } from "../logs/workload-log";
 import { stackEnvironment } from "../pulumi/stack";
 
 export function addLogs(drover: Command): void {
   drover
     .command("logs")
     .description(
-      "Print the output of an app's instances, a job's last run, a cluster service, or a machine's journal. " +
-        "For a failing app, this includes the last task that exited.",
+      "Print the output of an app's instances, a pod's containers, a job's last run, a cluster service, or a machine's journal. " +
+        "For a failing app or pod, this includes the last task that exited. " +
+        "Following a job ends with its newest run, and fails unless that run succeeds.",
     )
-    .argument("<name>", "an app, job, service or machine; /marathon is always the app")
+    .argument("<name>", "an app, pod, job, service or machine; /marathon is always the app")
     .option("-f, --follow", "keep printing new output")
-    .option("-n, --lines <count>", "the number of past lines", wholeNumber, 100)
+    .option(
+      "-n, --lines <count>",
+      `the number of past lines of each task, or all (default: ${defaultLines})`,
+      parseLines,
+    )
+    .option("--since <time>", "all lines of the last 10m, 2h or 1d, or since a time in ISO 8601", (text) =>
+      parseSince(text, Date.now()),
+    )
+    .option("-t, --timestamps", "print when each line was written, in UTC")
+    .addOption(new Option("--stream <name>", "only this stream of an app, pod or job").choices(streams))
+    .option("-c, --container <name>", "only this container of a pod")
     .option("-p, --previous", "an app's last task that exited, or a job's run before the last")
+    .addOption(new Option("--run <id>", "this run of a job, as `drover run` names it").conflicts("previous"))
     .option("--job", "the job, if something else has the same name")
     .addOption(environmentOption())
     .addHelpText(
       "after",
-      examples("logs demo-nginx -f", "logs web --previous", "logs mesos-master -n 20", "logs slave-000"),
+      examples(
+        ...["logs demo-nginx -f", "logs web --previous", "logs web --since 10m --timestamps"],
+        ...["logs mesos-master -n 20", "logs slave-000"],
+      ),
     )
     .action(exitsWith(logs));
 }
 
-type Options = LogOptions & { environment: string; job?: boolean };
+function parseLines(text: string): number {
+  if (text === "all") return Infinity;
+  if (/^\d+$/.test(text)) return Number.isSafeInteger(Number(text)) ? Number(text) : Infinity;
+  throw new InvalidArgumentError("it must be a whole number from 0, or all");
+}
+
+const unitMs: Record<string, number> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Parses `--since`. A time without an offset is in UTC, like the timestamps. */
+export function parseSince(text: string, nowMs: number): number {
+  if (/^(\d+(\.\d+)?[smhd])+$/.test(text)) {
+    const parts = [...text.matchAll(/([\d.]+)(\w)/g)].map(
+      ([, count, unit = ""]) => Number(count) * (unitMs[unit] ?? 0),
+    );
+    return Math.max(0, Math.round(parts.reduce((time, part) => time - part, nowMs)));
+  }
+  const time = DateTime.fromISO(text.replace(" ", "T"), { zone: "utc" });
+  if (/^\d{4}-/.test(text) && time.isValid) return Math.max(0, time.toMillis());
+  throw new InvalidArgumentError(
+    "it must be a duration such as 90s, 10m or 1h30m, or a time such as 2030-01-31T08:00Z",
+  );
+}
+
+interface Flags {
+  environment: string;
+  follow?: boolean;
+  lines?: number;
+  since?: number;
+  timestamps?: boolean;
+  stream?: Stream;
+  container?: string;
+  previous?: boolean;
+  run?: string;
+  job?: boolean;
+}
 
 const print = (text: string): void => void process.stdout.write(text);
 const warn = (text: string): void => void process.stderr.write(`${text}\n`);
 
-async function logs(name: string, given: Options): Promise<number> {
+async function logs(name: string, { environment, since, job, ...flags }: Flags): Promise<number> {
   // The reader has closed the pipe, as in `drover logs … | head`.
   process.stdout.on("error", () => process.exit(0));
-  const options = { ...given, follow: given.follow ?? false };
-  const { environment } = options;
-  if (savedLogin(environment) && !isInfrastructure(name, options)) {
-    const isPrinted = await withClusterApi(environment, async (api) => {
-      const { kind, id } = await findWorkload(api, name, options.job);
-      if (kind === "app") await printFromConsole(api, id, options, print);
-      return kind === "app";
-    });
-    if (isPrinted) return 0;
-  }
-  return withCluster(environment, async (cluster) => ((await printLog(cluster, name, options)) ? 0 : exitCodes.failed));
+  const lines = flags.lines ?? (since === undefined ? defaultLines : Infinity);
+  const options: LogOptions = { ...flags, lines, sinceMs: since, follow: flags.follow ?? false };
+  const onlyJobs = job === true || flags.run !== undefined;
+  const printWorkload = (api: ClusterApi): Promise<boolean> => printWorkloadLog(api, name, onlyJobs, options);
+  const succeeded =
+    savedLogin(environment) && (onlyJobs || !isInfrastructure(name, environment, options))
+      ? await withClusterApi(environment, printWorkload)
+      : await withCluster(environment, async (cluster) =>
+          onlyJobs
+            ? printWorkload(cluster)
+            : ((await printMachineLog(cluster, name, options)) ?? printWorkload(cluster)),
+        );
+  return succeeded ? 0 : exitCodes.failed;
 }
 
 /** Whether the name is a machine's or a service's, according to the environment file. */
-function isInfrastructure(name: string, options: Options): boolean {
-  const environment = stackEnvironment(options.environment);
+function isInfrastructure(name: string, stack: string, options: LogOptions): boolean {
+  const environment = stackEnvironment(stack);
   const isMachine = [...environment.core, ...environment.slaves].some(({ hostname }) => hostname === name);
   return isMachine || serviceLog(name, environment, options) !== undefined;
 }
 
-async function printLog(cluster: Cluster, name: string, options: Options): Promise<boolean> {
+/** @returns undefined if the name is not a machine's or a service's */
+async function printMachineLog(cluster: Cluster, name: string, options: LogOptions): Promise<boolean | undefined> {
   const service = serviceLog(name, stackEnvironment(cluster.name), options);
   const machines = cluster.outputs.machines.filter(({ hostname, role }) =>
     service ? role === service.role : hostname === name,
   );
-  if (machines.length > 0 && !options.job) {
-    if (options.previous) throw new Error("--previous applies only to apps and jobs");
-    const targets = machines.map((machine) => sshTarget(cluster.name, cluster.outputs, machine));
-    return printFromMachines(targets, service?.command ?? machineLog(options), options.follow, print, warn);
-  }
-  const found = await findWorkload(cluster, name, options.job);
-  if (found.kind === "group") throw new Error(`${nameOf(found)} is a group. Name one of its apps`);
-  if (found.kind === "pod") throw new Error(`${nameOf(found)} is a pod. Its logs are in Mesos' UI: drover open mesos`);
-  const printer = { app: printAppLog, job: printJobLog }[found.kind];
-  let isEmpty = true;
-  const printed = (text: string): void => {
-    isEmpty = false;
-    print(text);
-  };
-  const hasTasks = await printer(cluster, found.id, options, printed, warn);
-  if (!hasTasks) warn(`${nameOf(found)} ${options.previous ? "has no previous task" : "has not started yet"}`);
-  else if (isEmpty && options.lines > 0) warn(`${nameOf(found)} has written no output`);
-  return hasTasks;
+  if (machines.length === 0) return undefined;
+  const flag = (["previous", "stream", "container"] as const).find((key) => options[key] !== undefined);
+  if (flag) throw new Error(`--${flag} applies only to ${flag === "container" ? "pods" : "apps and jobs"}`);
+  const targets = machines.map((machine) => sshTarget(cluster.name, cluster.outputs, machine));
+  return printFromMachines(targets, service?.command ?? machineLog(options), options.follow, print, warn);
 }
 
-/** The console sends a keep-alive every 10 s. */
-const timeoutMs = 30_000;
-
-/** Prints an app's output through the console, for users without SSH access. */
-async function printFromConsole(
+async function printWorkloadLog(
   api: ClusterApi,
-  id: string,
-  { lines, follow, previous }: LogOptions,
-  print: (text: string) => void,
-) {
-  const answer = await api.open(
-    "frontDoor",
-    `/api/log${id}?lines=${lines}&follow=${follow}${previous ? "&previous=true" : ""}`,
-    { timeoutMs },
-  );
-  const parser = new ServerSentEventParser();
-  for await (const text of answer.setEncoding("utf8")) {
-    for (const { data } of parser.push(text)) print(JSON.parse(data));
+  name: string,
+  onlyJobs: boolean,
+  options: LogOptions,
+): Promise<boolean> {
+  const found = await findWorkload(api, name, onlyJobs);
+  const subject = nameOf(found);
+  if (found.kind === "group") throw new Error(`${subject} is a group. Name one of its apps`);
+  if (found.kind !== "pod" && options.container !== undefined) throw new Error("--container applies only to pods");
+  const printEntries = printer(options.timestamps);
+  let isEmpty = true;
+  const output: LogOutput = (entries) => {
+    isEmpty &&= entries.every((entry) => "notice" in entry);
+    return printEntries(entries);
+  };
+  const read = found.kind === "job" ? jobLog : appLog;
+  const { tasks, hasFailed, run }: JobLogResult = await read(api, found.id, options, output);
+  if (tasks === 0 && run === undefined) {
+    if (options.run !== undefined) warn(`${subject} has no run ${options.run}. Chronos remembers only the last ones`);
+    else warn(`${subject} ${options.previous ? "has no previous task" : "has not started yet"}`);
+  } else if (tasks > 0 && isEmpty && !hasFailed && options.lines > 0) {
+    const isFiltered = options.sinceMs !== undefined || options.stream !== undefined;
+    warn(`${subject} has written no ${isFiltered ? "such " : ""}output`);
   }
+  return tasks > 0 && !hasFailed && !(options.follow && run && run.state !== "succeeded");
 }

@@ -1,8 +1,8 @@
-import { type JobRun, whyDropped } from "@drover/lib/chronos/summary";
-import { type LogOptions, printTaskLogs, taskName } from "@drover/lib/marathon/app-log";
-import { shortMessage } from "@drover/lib/marathon/why-waiting";
-import type { TaskLocation } from "@drover/lib/mesos/sandbox";
-import { jobPath, jobSummaries, notFound } from "../apps/find";
+import { ChronosClient } from "@drover/lib/chronos/client";
+import { type JobStatus, type RunStatus, stateOf } from "@drover/lib/chronos/job-status";
+import { exitMessage, shortMessage } from "@drover/lib/verdict/reasons";
+import { type Verdict, verdictOf } from "@drover/lib/verdict/verdict";
+import { jobSummaries, notFound } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
 import { formatDuration } from "../terminal/format";
 
@@ -18,107 +18,92 @@ export interface Job {
   lastError: string | null;
   /** Why the last run failed, if it did. */
   failure?: string;
+  /** When the last run was stopped, if it was. */
+  lastStopped?: string;
+  /** The runs that have not ended, if there are any. */
+  current?: RunStatus[];
+  verdict: Verdict;
 }
 
-/** Each failure takes a request. */
-const maxExplained = 20;
+export function chronosOf(cluster: ClusterApi): ChronosClient {
+  return new ChronosClient((path, method, body) => cluster.request("chronos", path, { method, body }));
+}
 
-const timeOf = (time: string | null): number => (time ? Date.parse(time) : 0);
+const timeOf = (time: string | null | undefined): number => (time ? Date.parse(time) : 0);
 
-export function hasFailed({ lastSuccess, lastError }: Job): boolean {
+function hasFailed({ lastSuccess, lastError }: Partial<Pick<Job, "lastSuccess" | "lastError">>): boolean {
   return timeOf(lastError) > timeOf(lastSuccess);
 }
 
-async function runsOf(cluster: ClusterApi, name: string): Promise<JobRun[]> {
-  const path = `/v1/scheduler/job/stat/${encodeURIComponent(name)}`;
-  return (await cluster.request<{ taskStatHistory: JobRun[] }>("chronos", path)).taskStatHistory;
+export async function allJobs(cluster: ClusterApi): Promise<Job[]> {
+  return (await chronosOf(cluster).statuses()).map(jobOf);
 }
 
-export async function allJobs(cluster: ClusterApi): Promise<Job[]> {
-  const [summaries, details] = await Promise.all([
-    jobSummaries(cluster),
-    cluster.request<{ name: string; lastSuccess?: string; lastError?: string }[]>("chronos", "/v1/scheduler/jobs"),
-  ]);
-  const detailsOf = new Map(details.map((job) => [job.name, job]));
-  const jobs = summaries.map(
-    ({ name, state, schedule, parents = [], disabled }): Job => ({
-      name,
-      runs: schedule || `after ${parents.join(" and ")}`,
-      state: disabled ? "disabled" : state,
-      lastSuccess: detailsOf.get(name)?.lastSuccess || null,
-      lastError: detailsOf.get(name)?.lastError || null,
-    }),
-  );
-  const explain = async (job: Job): Promise<void> => {
-    // The job may have been removed since it was listed.
-    const runs = await runsOf(cluster, job.name).catch(() => []);
-    const message = runs.find((run) => run.message)?.message;
-    if (message) job.failure = shortMessage(message);
+function jobOf(status: JobStatus): Job {
+  const { name, schedule, parents, disabled, lastSuccess = null, lastError = null, current, ended } = status;
+  const failed = hasFailed(status) ? ended.find(({ state }) => state === "failed") : undefined;
+  const failure = failed && shortMessage(exitMessage(failed));
+  return {
+    name,
+    runs: schedule || `after ${parents.join(" and ")}`,
+    state: disabled ? "disabled" : stateOf(status),
+    lastSuccess,
+    lastError,
+    ...(failure && { failure }),
+    ...(ended[0]?.state === "stopped" && { lastStopped: ended[0].since }),
+    ...(current.length > 0 && { current }),
+    verdict: verdictOf(status),
   };
-  await Promise.all(jobs.filter(hasFailed).slice(0, maxExplained).map(explain));
-  return jobs;
 }
 
 /** The result of a job's last run: "failed 5 min ago". */
 export function lastRun(job: Job, now: number): string {
-  if (hasFailed(job)) return `failed ${formatDuration(now - timeOf(job.lastError))} ago`;
-  return job.lastSuccess ? `succeeded ${formatDuration(now - timeOf(job.lastSuccess))} ago` : "has not run";
+  const ago = (time: string | null): string => `${formatDuration(now - timeOf(time))} ago`;
+  if (job.lastStopped) return `stopped ${ago(job.lastStopped)}`;
+  if (hasFailed(job)) return `failed ${ago(job.lastError)}`;
+  if (job.lastSuccess) return `succeeded ${ago(job.lastSuccess)}`;
+  return job.current?.some(({ agentId }) => agentId !== undefined) ? "has not ended" : "has not run";
+}
+
+/** A job's state, with how long its oldest run has been in it: "1 running for 5 min". */
+export function currentState({ state, current = [] }: Job, now: number): string {
+  const launched = current.filter((run) => run.state !== "queued");
+  const [oldest] = launched.length > 0 ? launched : current;
+  if (oldest === undefined) return state;
+  const prefix = state === "disabled" ? `disabled, ${launched.length} running` : state;
+  return `${prefix} for ${formatDuration(now - timeOf(oldest.startedAt ?? oldest.since))}`;
+}
+
+/** What keeps a job from working. The time of a failure has its own column. */
+export function problemsOf({ verdict, failure }: Job, now: number): string {
+  const waits = verdict.reasons
+    .filter(({ state }) => state !== "failing")
+    .map(({ text, since }) => (since ? `${text}, for ${formatDuration(now - timeOf(since))}` : text));
+  return [...waits, ...(failure ? [failure] : [])].join("; ");
+}
+
+/**
+ * Acts on a job.
+ * @throws Error that suggests the nearest name if there is no such job, or Chronos's reason for a rejection
+ */
+export async function withJob<T>(
+  cluster: ClusterApi,
+  name: string,
+  act: (chronos: ChronosClient) => Promise<T>,
+): Promise<T> {
+  const names = (await jobSummaries(cluster)).map((job) => job.name);
+  if (!names.includes(name)) throw notFound("job", name, names, "`drover jobs`");
+  return act(chronosOf(cluster)).catch((error: Error & { status?: number }) => {
+    const [, message] = (error.status === 409 && /"message":("(?:[^"\\]|\\.)*")/.exec(error.message)) || [];
+    throw message === undefined ? error : new Error(JSON.parse(message));
+  });
 }
 
 /**
  * Queues a run of a job, regardless of its schedule.
+ * @returns the run's id
  * @throws Error when the job does not exist, or when Chronos would drop the run
  */
-export async function runJob(cluster: ClusterApi, name: string): Promise<void> {
-  const jobs = await jobSummaries(cluster);
-  const summary = jobs.find((job) => job.name === name);
-  const names = jobs.map((job) => job.name);
-  if (summary === undefined) throw notFound("job", name, names, "`drover jobs`");
-  const isRunning = summary.state.endsWith("running");
-  const definition = isRunning ? await cluster.request<{ concurrent?: boolean }>("chronos", jobPath(name)) : {};
-  const reason = whyDropped(summary, definition.concurrent ?? false);
-  if (reason !== undefined) throw new Error(`cannot start ${name}: ${reason}`);
-  await cluster.request("chronos", jobPath(name), { method: "PUT" });
-}
-
-interface MesosSummary {
-  slaves: { id: string; hostname: string }[];
-  frameworks: { id: string; name: string; active?: boolean }[];
-}
-
-/**
- * Prints the output of a job's last run, or with `previous` of the one before. Following ends with the run.
- * @returns whether there is such a run
- */
-export async function printJobLog(
-  cluster: ClusterApi,
-  name: string,
-  options: LogOptions,
-  print: (text: string) => void,
-  warn: (text: string) => void,
-): Promise<boolean> {
-  let run = (await runsOf(cluster, name))[options.previous ? 1 : 0];
-  if (!run) return false;
-  const { taskId, slaveId } = run;
-  const { slaves, frameworks } = await cluster.request<MesosSummary>("mesos", "/state-summary");
-  const host = slaves.find(({ id }) => id === slaveId)?.hostname;
-  const chronos = frameworks.filter((framework) => /chronos/i.test(framework.name));
-  const frameworkId = (chronos.find(({ active }) => active) ?? chronos[0])?.id;
-  if (host === undefined) warn("the output is unavailable, because the run's slave has left the cluster");
-  else if (frameworkId === undefined) warn("the output is unavailable, because Chronos is not registered with Mesos");
-  else {
-    let isFirst = true;
-    const findTasks = async (): Promise<TaskLocation[]> => {
-      if (!isFirst) run = (await runsOf(cluster, name)).find((each) => each.taskId === taskId);
-      const isShown = isFirst || run?.status === "Running";
-      isFirst = false;
-      return isShown ? [{ taskId, host }] : [];
-    };
-    await printTaskLogs(cluster, { frameworkId, findTasks }, options, print, warn);
-  }
-  const outcome = { Running: "is running", Success: "succeeded", Fail: "failed" }[run?.status ?? "Running"];
-  warn(
-    `${host ? taskName(taskId, cluster.machineName(host)) : name} ${outcome}${run?.message ? `: ${run.message}` : ""}`,
-  );
-  return true;
+export function runJob(cluster: ClusterApi, name: string): Promise<string> {
+  return withJob(cluster, name, (chronos) => chronos.start(name));
 }

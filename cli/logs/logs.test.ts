@@ -1,14 +1,20 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
-import { type AddressInfo, connect } from "node:net";
-import { printAppLog } from "@drover/lib/marathon/app-log";
-import { lastLines } from "@drover/lib/mesos/sandbox";
+import type { AddressInfo } from "node:net";
+import { readAppLog } from "@drover/lib/marathon/app-log";
+import { formatEntry, type LogMessage, optionsFromQuery, type Stream } from "@drover/lib/mesos/logs/entry";
+import { readLogs } from "@drover/lib/mesos/logs/read-logs";
+import { modelAgent } from "@drover/lib/mesos/test/model-agent";
+import { ModelSandbox } from "@drover/lib/mesos/test/model-sandbox";
 import { NamedLines } from "@drover/lib/named-lines";
 import { expect, it, onTestFinished } from "vitest";
+import { ClusterApi } from "../cluster/api";
+import { parseSince } from "../commands/logs";
 import { stackEnvironment } from "../pulumi/stack";
 import { anApp } from "../test/app";
 import { mockCluster } from "../test/cluster";
 import { serviceLog } from "./machine-log";
+import { appLog } from "./workload-log";
 
 it("prefixes whole lines with their name, across chunk boundaries", () => {
   let printed = "";
@@ -22,54 +28,121 @@ it("prefixes whole lines with their name, across chunk boundaries", () => {
   expect(printed).toBe("a | größe\na | b\na | c\n");
 });
 
-it.each([
-  ["", 2, ""],
-  ["a\nb\nc\n", 2, "b\nc\n"],
-  ["a\nb\nc", 2, "b\nc"],
-  ["\n", 5, "\n"],
-  ["a\n", 0, ""],
-])("of %j the last %i lines are %j", (text, lines, last) => {
-  expect(lastLines(Buffer.from(text), lines).toString()).toBe(last);
-});
+const uuid = (letter: string): string => `${letter.repeat(8)}-0000-0000-0000-000000000000`;
 
-it("follows an app through past lines, new lines and a new instance, until it is removed", async () => {
-  const ids = ["web.instance-aaaaaaaa-0000", "web.instance-bbbbbbbb-0000"];
-  const files: Record<string, string> = { [`${ids[0]}/stdout`]: "one\ntwo\nthree\n" };
-  const agent = createServer(async (request, response) => {
-    let body = "";
-    for await (const chunk of request) body += chunk;
-    const { path, offset, length } = JSON.parse(body).read_file;
-    const [, id, name] = /^\/frameworks\/f\/executors\/(.+)\/runs\/latest\/(.+)$/.exec(path) ?? [];
-    const bytes = Buffer.from(files[`${id}/${name}`] ?? "");
-    const data = bytes.subarray(offset, offset + length).toString("base64");
-    response.end(JSON.stringify({ read_file: { size: bytes.length, data } }));
-  });
-  agent.listen(0, "127.0.0.1");
-  await once(agent, "listening");
-  onTestFinished(() => void agent.close());
+function sandboxWith(...writes: [Stream, string][]): ModelSandbox {
+  const sandbox = new ModelSandbox();
+  for (const [stream, text] of writes) sandbox.write(stream, text);
+  return sandbox;
+}
 
-  const withTasks = (...tasks: string[]) => ({
-    body: { app: anApp({ tasks: tasks.map((id) => ({ id, host: "10.0.0.20" })) as never }) },
+it("follows an app through past lines, new lines, a new instance and a brief one, until it is removed", async () => {
+  const [a = "", b = "", c = ""] = ["a", "b", "c"].map((letter) => `web.instance-${uuid(letter)}._app.1`);
+  const sandboxes = new Map([
+    [a, sandboxWith(["stdout", "one\n"], ["stderr", "two\n"], ["stdout", "three\n"])],
+    [b, sandboxWith(["stderr", "begins\nand\ngoes on"])],
+    [c, sandboxWith(["stdout", "crashes\n"])],
+  ]);
+  const lastTaskFailure = { taskId: c, host: "slave", timestamp: "noon", message: "status 1", version: "" };
+  const withTasks = (ids: string[], more: object = {}) => ({
+    body: { app: anApp({ tasks: ids.map((id) => ({ id, host: "slave" })) as never, ...more }) },
   });
   const { cluster } = await mockCluster({
     "GET /v2/info": [{ body: { frameworkId: "f" } }],
-    "GET /v2/apps/web": [withTasks(ids[0] ?? ""), withTasks(...ids), { status: 404, body: { message: "gone" } }],
+    "GET /v2/apps/web": [
+      withTasks([a]),
+      withTasks([a, b], { lastTaskFailure }),
+      { status: 404, body: { message: "" } },
+    ],
   });
-  Object.assign(cluster.link, {
-    dial: async () => connect((agent.address() as AddressInfo).port, "127.0.0.1"),
-  });
+  Object.assign(cluster.link, { dial: await modelAgent(sandboxes) });
   const printed: string[] = [];
-  const print = (text: string) => {
-    printed.push(text);
-    if (text.includes("three")) {
-      files[`${ids[0]}/stdout`] += "four\n";
-      files[`${ids[1]}/stderr`] = "begins\nand\ngoes on\n";
-    }
-  };
-  await printAppLog(cluster, "/web", { lines: 2, follow: true }, print, expect.fail);
-  expect(printed.join("")).toBe(
-    "10.0.0.20/aaaa | two\n10.0.0.20/aaaa | three\n10.0.0.20/aaaa | four\n10.0.0.20/bbbb | begins\n10.0.0.20/bbbb | and\n10.0.0.20/bbbb | goes on\n",
+  const result = await readAppLog(cluster, "/web", { lines: 2, follow: true }, (entries) => {
+    if (printed.length === 0) sandboxes.get(a)?.write("stdout", "four\n");
+    printed.push(...entries.map((entry) => formatEntry(entry).trim()));
+  });
+  const of = (name: string): string[] => printed.flatMap((line) => line.split(`slave/${name} `).slice(1));
+  expect([of("aaaa"), of("bbbb"), of("cccc"), result]).toEqual([
+    ["| two", "| three", "| four"],
+    ["| begins", "| and", "| goes on"],
+    ["| crashes", "exited at noon: status 1"],
+    { tasks: 3, hasFailed: false },
+  ]);
+}, 30_000);
+
+it("merges tasks by time, and reports those that it leaves out or cannot read", async () => {
+  const [first, second] = [sandboxWith(["stdout", "1\n"]), sandboxWith()];
+  second.nowMs += 10;
+  second.write("stderr", "2\n");
+  first.nowMs += 20;
+  first.write("stdout", "3\n");
+  const down = { read: () => Promise.reject(new Error("timeout")), list: () => Promise.reject(new Error("timeout")) };
+  const tasks = [first, second, down, down].map((sandbox, index) => ({
+    taskId: `${index}`,
+    name: `t${index}`,
+    sandbox,
+  }));
+  let text = "";
+  const { hasFailed } = await readLogs(
+    async () => ({ tasks, isOpen: false }),
+    { lines: 9, follow: false, most: 3 },
+    (entries) => {
+      text += entries.map((entry) => formatEntry(entry, true)).join("");
+    },
   );
+  expect([hasFailed, ...text.split("\n")]).toEqual([
+    true,
+    "only 3 of 4 tasks are shown",
+    "t0 | 2030-01-01T00:00:00.002Z 1",
+    "t1 | 2030-01-01T00:00:00.012Z 2",
+    "t0 | 2030-01-01T00:00:00.023Z 3",
+    "t2: cannot read its output: timeout",
+    "",
+  ]);
+});
+
+it("through the console, following resumes without loss when the console ends its stream", async () => {
+  const sandbox = sandboxWith(["stdout", "old\n"], ["stdout", "one\n"]);
+  let connections = 0;
+  const server = createServer(async (request, response) => {
+    const options = optionsFromQuery(new URL(request.url ?? "", "http://console").searchParams, {
+      lines: 0,
+      follow: true,
+    });
+    const send = (message: LogMessage): void => void response.write(`data: ${JSON.stringify(message)}\n\n`);
+    const tasks = [{ taskId: "web", name: "web", sandbox, hasEnded: true }];
+    const result = await readLogs(async () => ({ tasks, isOpen: false }), options, send);
+    sandbox.write("stderr", `between ${++connections}\n`);
+    if (connections === 3) send({ result });
+    response.end();
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => void server.close());
+  const frontDoor = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  let text = "";
+  await appLog(
+    new ClusterApi("test", { frontDoor }, { urls: [frontDoor], headers: { authorization: "Bearer token" } }),
+    "/web",
+    { lines: 1, follow: true },
+    (entries) => {
+      text += entries.map((entry) => formatEntry(entry)).join("");
+    },
+  );
+  expect(text).toBe("web | one\nweb | between 1\nweb | between 2\n");
+});
+
+it.each([
+  ["90s", "2030-01-31T07:58:30Z"],
+  ["1h30m", "2030-01-31T06:30:00Z"],
+  ["2030-01-30", "2030-01-30T00:00:00Z"],
+  ["2030-01-31 07:00", "2030-01-31T07:00:00Z"],
+  ["2030-01-31T07:00:00.123+02:00", "2030-01-31T05:00:00.123Z"],
+])("--since %s", (text, time) => {
+  expect(parseSince(text, Date.parse("2030-01-31T08:00:00Z"))).toBe(Date.parse(time));
+});
+
+it.each(["", "10", "2030", "-5m", "yesterday", "2030-02-30"])("--since rejects %j", (text) => {
+  expect(() => parseSince(text, 0)).toThrow("it must be a duration such as 90s");
 });
 
 it("finds each service's log, except for a Chronos that runs as an app", () => {

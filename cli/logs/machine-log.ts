@@ -1,4 +1,4 @@
-import type { LogOptions } from "@drover/lib/marathon/app-log";
+import type { LogOptions } from "@drover/lib/mesos/logs/entry";
 import { NamedLines } from "@drover/lib/named-lines";
 import { execOn, type SshTarget } from "../../operations/ssh/connection";
 import { shellCommand } from "../../operations/ssh/shell";
@@ -15,7 +15,17 @@ export interface ServiceLog {
   command: string;
 }
 
-const journal = ({ lines, follow }: LogOptions) => ["journalctl", `--lines=${lines}`, ...(follow ? ["--follow"] : [])];
+/** journalctl takes a 32-bit number. */
+const countOf = (lines: number): string => (lines < 2 ** 31 ? String(lines) : "all");
+
+function journal({ lines, follow, sinceMs, timestamps }: LogOptions): string[] {
+  return [
+    ...["journalctl", `--lines=${countOf(lines)}`],
+    ...(follow ? ["--follow"] : []),
+    ...(sinceMs === undefined ? [] : [`--since=@${Math.floor(sinceMs / 1000)}`]),
+    ...(timestamps ? ["--utc", "--output=short-iso-precise"] : []),
+  ];
+}
 
 /** Undefined if the name is not a cluster service, or the service runs as an app. */
 export function serviceLog(name: string, { chronos }: Environment, options: LogOptions): ServiceLog | undefined {
@@ -24,11 +34,14 @@ export function serviceLog(name: string, { chronos }: Environment, options: LogO
   }
   const isApp = name === "chronos" && chronos.placement === "marathon";
   if (isApp || !serviceNames.some((known) => known === name)) return undefined;
-  const follow = options.follow ? ["--follow"] : [];
-  return {
-    role: "core",
-    command: `${shellCommand(["docker", "logs", `--tail=${options.lines}`, ...follow, name])} 2>&1`,
-  };
+  const { lines, follow, sinceMs, timestamps } = options;
+  const flags = [
+    `--tail=${countOf(lines)}`,
+    ...(follow ? ["--follow"] : []),
+    ...(sinceMs === undefined ? [] : [`--since=${Math.floor(sinceMs / 1000)}`]),
+    ...(timestamps ? ["--timestamps"] : []),
+  ];
+  return { role: "core", command: `${shellCommand(["docker", "logs", ...flags, name])} 2>&1` };
 }
 
 /** The command that prints a machine's journal, which excludes the output of containers. */

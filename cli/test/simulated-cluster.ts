@@ -83,8 +83,9 @@ export class SimulatedCluster {
         json({ slaves: [{ id: "agent", hostname: "10.0.0.20" }], frameworks: [{ id: "c", name: "chronos" }] }),
       )
       .on("POST", "/api/v1", async ({ request }) => {
-        const { path, offset, length } = JSON.parse(await text(request)).read_file;
-        const [, taskId, name] = /executors\/(.+)\/runs\/latest\/(.+)$/.exec(path) ?? [];
+        const { path = "", offset, length } = JSON.parse(await text(request)).read_file ?? {};
+        const [, taskId, name] = /executors\/(.+)\/runs\/latest\/(.*std(?:out|err))$/.exec(path) ?? [];
+        if (name === undefined) return json({}, 404);
         const bytes = Buffer.from(this.sandboxes[`${taskId}/${name}`] ?? "");
         return json({ read_file: { size: bytes.length, data: bytes.toString("base64", offset, offset + length) } });
       });

@@ -15,6 +15,7 @@ it("`drover verify --json` reports each step that ran, and why one failed", asyn
   const { cluster } = await mockCluster({
     "GET /v1/scheduler/jobs/summary": [{ body: { jobs: [job] } }],
     "GET /v1/scheduler/jobs": [{ body: [job] }],
+    [`GET /v1/scheduler/job/stat/${testName}`]: [{ body: { taskStatHistory: [] } }],
     "POST /v1/scheduler/iso8601": [{ status: 204, body: undefined }],
     [`PUT /v1/scheduler/job/${testName}`]: [{ status: 204, body: undefined }],
     [`DELETE /v1/scheduler/job/${testName}`]: [{ status: 204, body: undefined }],

@@ -66,8 +66,9 @@ export class ChronosClient {
     return withFallback(
       async () => (await this.request<{ id: string }>(pathOf("job/run", name), "POST")).id,
       async () => {
-        const { concurrent = false } = await this.definition(name);
-        const reason = whyDropped(await this.summary(name), concurrent);
+        const summary = await this.summary(name);
+        const isConcurrent = summary.state.endsWith("running") && (await this.definition(name)).concurrent === true;
+        const reason = whyDropped(summary, isConcurrent);
         if (reason !== undefined) throw new ConflictError(`cannot start ${name}: ${reason}`);
         const dueTimes = (await this.runs(name)).map(({ taskId }) => Number(taskId.split(":")[1]));
         await this.request(pathOf("job", name), "PUT");

@@ -1,141 +1,84 @@
-import { setTimeout as delay } from "node:timers/promises";
-import { outputFiles, Sandboxes, type TaskLocation } from "../mesos/sandbox";
-import { NamedLines } from "../named-lines";
-import { healthEmbeds, whyUnhealthy } from "./app-health";
+import type { LogOptions, LogOutput, LogResult } from "../mesos/logs/entry";
+import { type LogSource, type LogSources, readLogs } from "../mesos/logs/read-logs";
+import { agentSandbox, type TaskLocation, taskDirectory } from "../mesos/sandbox";
+import { taskName } from "../mesos/task-owner";
+import { isSettled, verdictOf } from "../verdict/verdict";
 import type { ClusterAccess } from "./client";
 import { isTransient } from "./error";
+import type { Pod } from "./pod-types";
+import { findService } from "./read-services";
+import { containersOf, currentFailure, type Service } from "./services";
 import type { TaskFailure } from "./types";
-import { currentFailure } from "./why-waiting";
-
-const pollMs = 500;
 
 /** A task that exited this recently is shown in addition to its replacement, which may not have written anything yet. */
 const recentMs = 60_000;
 
-export interface LogOptions {
-  /** The number of past lines. */
-  lines: number;
-  follow: boolean;
-  /** Prints the last task that exited instead of the running ones. */
-  previous?: boolean;
-  /** The maximum number of tasks to read. Default: all. */
-  most?: number;
-  /** Stops following. */
-  signal?: AbortSignal;
-}
-
-/** A short name for a task: its machine, and the start of its UUID or a job's due time and attempt. */
-export function taskName(taskId: string, machine: string): string {
-  const run = /^ct:\d*?(\d{1,4}:\d+):/.exec(taskId)?.[1];
-  const unique = /[0-9a-f]{8}(?=-[0-9a-f]{4})/.exec(taskId)?.[0] ?? taskId.slice(-8);
-  return `${machine}/${run ?? unique.slice(0, 4)}`;
-}
-
-/** A task's stdout and stderr. */
-class TaskLog {
-  private readonly files: { file: string; offset?: number; lines: NamedLines }[];
-
-  constructor(
-    private readonly sandboxes: Sandboxes,
-    private readonly task: TaskLocation,
-    name: string,
-    print: (text: string) => void,
-    isNew: boolean,
-  ) {
-    const offset = isNew ? 0 : undefined;
-    this.files = outputFiles.map((file) => ({ file, offset, lines: new NamedLines(name, print) }));
-  }
-
-  /** Prints the new output. The first call prints the last lines of an existing task, or everything of a new one. */
-  async printMore(lines: number): Promise<void> {
-    for (const each of this.files) {
-      const { data, offset } =
-        each.offset === undefined
-          ? await this.sandboxes.end(this.task, each.file, lines)
-          : await this.sandboxes.from(this.task, each.file, each.offset);
-      each.offset = offset;
-      each.lines.write(data);
-    }
-  }
-
-  /** Prints an unterminated last line. */
-  end(): void {
-    for (const { lines } of this.files) lines.end();
-  }
-}
+/** The end of a pod's task id: `.<container>.<incarnation>`. */
+const containerPart = /\.[^.]+(\.\d+)$/;
 
 /**
- * Prints the output of a framework's tasks. Following includes new tasks, and ends when `findTasks` returns none.
- * @param warn receives an error for each task whose output cannot be read
- * @returns whether there was any task
+ * Reads the output of an app's instances, or of a pod's containers. For a failing one, this includes the last instance
+ * that exited. Following ends when it is removed.
+ * @throws Error if `options.container` is not one of the pod's
  */
-export async function printTaskLogs(
-  cluster: Pick<ClusterAccess, "link" | "machineName">,
-  { frameworkId, findTasks }: { frameworkId: string; findTasks: () => Promise<TaskLocation[]> },
-  { lines, follow, most, signal }: LogOptions,
-  print: (text: string) => void,
-  warn: (text: string) => void,
-): Promise<boolean> {
-  const sandboxes = new Sandboxes(cluster.link.dial, frameworkId);
-  const logs = new Map<string, TaskLog>();
-  const ended = new Set<string>();
-  let tasks: TaskLocation[] = [];
-  for (let isFirst = true; ; isFirst = false) {
-    tasks = await findTasks().catch((error) => {
-      if (isFirst || !isTransient(error)) throw error;
-      return tasks;
-    });
-    for (const task of tasks.slice(0, most)) {
-      const name = taskName(task.taskId, cluster.machineName(task.host));
-      if (!logs.has(task.taskId)) logs.set(task.taskId, new TaskLog(sandboxes, task, name, print, !isFirst));
-    }
-    const open = [...logs].filter(([taskId]) => !ended.has(taskId));
-    await Promise.all(
-      open.map(async ([taskId, log]) => {
-        const isFollowed = follow && tasks.some((task) => task.taskId === taskId);
-        // A task that is about to start has no files yet.
-        await log.printMore(lines).catch((error: Error) => !isFollowed && warn(error.message));
-        if (isFollowed) return;
-        log.end();
-        ended.add(taskId);
-      }),
-    );
-    if (!follow || tasks.length === 0) break;
-    await delay(pollMs, undefined, { signal }).catch(() => {});
-    if (signal?.aborted) break;
-  }
-  return logs.size > 0;
-}
-
-/**
- * Prints the output of an app's instances. For a failing app, this includes the last task that exited.
- * @param warn receives why that task exited, and errors for tasks whose output cannot be read
- * @returns whether there was any task
- */
-export async function printAppLog(
+export async function readAppLog(
   cluster: ClusterAccess,
   id: string,
   options: LogOptions,
-  print: (text: string) => void,
-  warn: (text: string) => void,
-): Promise<boolean> {
+  output: LogOutput,
+): Promise<LogResult> {
   const { frameworkId = "" } = await cluster.marathon.info();
-  let exited: TaskFailure | undefined;
-  const findTasks = async (): Promise<TaskLocation[]> => {
-    const app = await cluster.marathon.tryFindApp(id, ["apps.tasks", ...healthEmbeds]);
-    if (!app) return [];
-    const running = options.previous ? [] : (app.tasks ?? []).map((task) => ({ taskId: task.id, host: task.host }));
-    const failure = currentFailure(app);
-    const isFailing = failure && (whyUnhealthy(app, []) || Date.now() - Date.parse(failure.timestamp) < recentMs);
-    if (running.length === 0) exited = app.failureHistory?.recent[0] ?? app.lastTaskFailure;
-    else exited = isFailing ? failure : undefined;
-    return exited ? [exited, ...running] : running;
+  const sourceOf = ({ taskId, host, name }: TaskLocation & { name?: string }): LogSource => ({
+    taskId,
+    name: `${taskName(taskId, cluster.machineName(host))}${name === undefined ? "" : `/${name}`}`,
+    sandbox: agentSandbox(cluster.link.dial, host, taskDirectory(frameworkId, taskId)),
+  });
+  /** The tasks that had exited before reading began. */
+  let earlier: Set<string> | undefined;
+
+  const findTasks = async (): Promise<LogSources> => {
+    const service = await findService(cluster.marathon, id);
+    if (!service) return { tasks: [], isOpen: false };
+    const names = wantedContainers(service, options.container);
+    const running = containersOf(service).filter(({ name }) => !options.previous && (!name || names?.includes(name)));
+    const { failureHistory, lastTaskFailure, instances } = service;
+    const exits = [...(failureHistory?.recent ?? []), ...(lastTaskFailure ? [lastTaskFailure] : [])];
+    // A task may start and exit between two polls.
+    const exited = earlier
+      ? exits.filter(({ taskId }) => !earlier?.has(taskId)).reverse()
+      : [running.length === 0 ? exits[0] : relevantFailure(service)].filter((exit) => exit !== undefined);
+    if (!earlier && options.follow && !options.previous && running.length === 0 && instances > 0) {
+      await output([{ notice: `waiting for an instance of ${id.slice(1)} to start` }]);
+    }
+    earlier ??= new Set(exits.map(({ taskId }) => taskId));
+    const tasks = new Map(running.map((task) => [task.taskId, sourceOf(task)]));
+    const ended = exited.flatMap(({ taskId: exitedId, host, timestamp, message, state }) =>
+      (names ?? [undefined]).flatMap((name) => {
+        const taskId = name === undefined ? exitedId : exitedId.replace(containerPart, `.${name}$1`);
+        const epilogue = taskId === exitedId ? `exited at ${timestamp}: ${message || state}` : undefined;
+        // The other containers of a pod's instance may still be stopping.
+        if (!epilogue && tasks.has(taskId)) return [];
+        return [[taskId, { ...sourceOf({ taskId, host, name }), hasEnded: true, epilogue }] as const];
+      }),
+    );
+    // Those that exited come first, and replace their entries among the running ones.
+    return { tasks: [...new Map([...ended, ...tasks, ...ended]).values()], isOpen: instances > 0 || exits.length > 0 };
   };
-  const follow = options.follow && !options.previous;
-  const hasTasks = await printTaskLogs(cluster, { frameworkId, findTasks }, { ...options, follow }, print, warn);
-  if (exited) {
-    const { taskId, host, timestamp, message, state } = exited;
-    warn(`${taskName(taskId, cluster.machineName(host))} exited at ${timestamp}: ${message || state}`);
-  }
-  return hasTasks;
+  return readLogs(findTasks, { ...options, follow: options.follow && !options.previous }, output, isTransient);
+}
+
+/** The names of a pod's containers that are to be read. Undefined for an app. */
+function wantedContainers({ id, pod }: Service, wanted: string | undefined): string[] | undefined {
+  const names = (pod?.spec as Pod | undefined)?.containers.map(({ name }) => name);
+  if (wanted === undefined) return names;
+  if (names === undefined) throw new Error(`${id.slice(1)} is an app, and only pods have named containers`);
+  if (!names.includes(wanted)) throw new Error(`${id.slice(1)} has no container ${wanted}. It has ${names.join(", ")}`);
+  return [wanted];
+}
+
+/** The last failure, if it is recent or the workload has not recovered. */
+function relevantFailure(service: Service): TaskFailure | undefined {
+  const failure = currentFailure(service);
+  const isRecent = failure !== undefined && Date.now() - Date.parse(failure.timestamp) < recentMs;
+  return isRecent || !isSettled(verdictOf(service)) ? failure : undefined;
 }

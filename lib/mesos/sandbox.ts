@@ -4,10 +4,7 @@ import { mesosAgentPort } from "../ports";
 const timeoutMs = 10_000;
 
 /** The most that an agent returns for one read. */
-const partBytes = 64 * 1024;
-
-/** The two files that a task's output goes to. */
-export const outputFiles = ["stdout", "stderr"] as const;
+export const maxReadBytes = 64 * 1024;
 
 /** A task and the address of its agent, which keeps the sandbox for days after the task ends. */
 export interface TaskLocation {
@@ -15,59 +12,44 @@ export interface TaskLocation {
   host: string;
 }
 
-/** Reads the output of a framework's tasks through the agent API. */
-export class Sandboxes {
-  constructor(
-    private readonly dial: Dial,
-    private readonly frameworkId: string,
-  ) {}
-
-  /**
-   * Reads part of a file, and the file's total size.
-   * @throws Error if the agent does not respond or the file does not exist
-   */
-  private async part(
-    { taskId, host }: TaskLocation,
-    file: string,
-    offset: number,
-    length: number,
-  ): Promise<{ data: Buffer; size: number }> {
-    const path = `/frameworks/${this.frameworkId}/executors/${taskId}/runs/latest/${file}`;
-    const body = JSON.stringify({ type: "READ_FILE", read_file: { path, offset, length } });
-    const request = { method: "POST", path: "/api/v1", body, timeoutMs };
-    const response = await tunnelRequest(this.dial, host, mesosAgentPort, request);
-    if (response.status === 404) throw new Error(`the agent at ${host} has no ${file} of ${taskId}`);
-    if (response.status !== 200) throw new Error(`the agent at ${host} returned ${response.status}: ${response.body}`);
-    const { read_file } = JSON.parse(response.body) as { read_file: { data?: string; size?: number } };
-    return { data: Buffer.from(read_file.data ?? "", "base64"), size: read_file.size ?? 0 };
-  }
-
-  /** Reads a file from an offset to its end. Restarts at 0 if the file was truncated or rotated. */
-  async from(location: TaskLocation, file: string, offset: number): Promise<{ data: Buffer; offset: number }> {
-    const parts: Buffer[] = [];
-    let at = offset;
-    for (;;) {
-      const { data, size } = await this.part(location, file, at, partBytes);
-      if (size < at) at = 0;
-      else if (data.length === 0) return { data: Buffer.concat(parts), offset: at };
-      else {
-        parts.push(data);
-        at += data.length;
-      }
-    }
-  }
-
-  /** The last lines of a file, within its last 64 KiB, and the offset of its end. */
-  async end(location: TaskLocation, file: string, lines: number): Promise<{ data: Buffer; offset: number }> {
-    const { size } = await this.part(location, file, 0, 1);
-    const from = Math.max(0, size - partBytes);
-    const { data } = await this.part(location, file, from, partBytes);
-    return { data: lastLines(data, lines), offset: from + data.length };
-  }
+/** The directory with a task's `stdout` and `stderr`. Both methods return undefined for a path that does not exist. */
+export interface Sandbox {
+  /** Part of a file, and the file's total size. */
+  read(file: string, offset: number, length: number): Promise<{ data: Buffer; size: number } | undefined>;
+  list(directory: string): Promise<{ name: string; size: number }[] | undefined>;
 }
 
-/** The last lines of a buffer, with their bytes unchanged. An unterminated line counts. */
-export function lastLines(text: Buffer, lines: number): Buffer {
-  const all = text.toString("latin1").split(/(?<=\n)/);
-  return Buffer.from(all.slice(Math.max(0, all.length - lines)).join(""), "latin1");
+/** The agent's path of a task's directory. The containers of a Marathon pod have theirs below their executor's. */
+export function taskDirectory(frameworkId: string, taskId: string): string {
+  const [, pod, uuid] = /^([^:]+)\.instance-([^.]+)\.(?!_app\.)[^.]+\.\d+$/.exec(taskId) ?? [];
+  if (pod === undefined) return executorDirectory(frameworkId, taskId);
+  return `${executorDirectory(frameworkId, `instance-${pod}.${uuid}`)}/tasks/${taskId}`;
+}
+
+export function executorDirectory(frameworkId: string, executorId: string): string {
+  return `/frameworks/${frameworkId}/executors/${executorId}/runs/latest`;
+}
+
+/** A directory that is read through the agent's API. Its methods throw if the agent does not respond. */
+export function agentSandbox(dial: Dial, host: string, directory: string): Sandbox {
+  const call = async <T>(message: object): Promise<T | undefined> => {
+    const request = { method: "POST", path: "/api/v1", body: JSON.stringify(message), timeoutMs };
+    const { status, body } = await tunnelRequest(dial, host, mesosAgentPort, request);
+    if (status === 404) return undefined;
+    if (status !== 200) throw new Error(`the agent at ${host} returned ${status}: ${body}`);
+    return JSON.parse(body) as T;
+  };
+  return {
+    read: async (file, offset, length) => {
+      const message = { type: "READ_FILE", read_file: { path: `${directory}/${file}`, offset, length } };
+      const part = (await call<{ read_file: { data?: string; size?: number } }>(message))?.read_file;
+      return part && { data: Buffer.from(part.data ?? "", "base64"), size: part.size ?? 0 };
+    },
+    list: async (name) => {
+      const message = { type: "LIST_FILES", list_files: { path: `${directory}/${name}` } };
+      const listing = await call<{ list_files?: { file_infos?: { path: string; size?: number }[] } }>(message);
+      const files = listing?.list_files?.file_infos ?? [];
+      return listing && files.map(({ path, size = 0 }) => ({ name: path.slice(path.lastIndexOf("/") + 1), size }));
+    },
+  };
 }

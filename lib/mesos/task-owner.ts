@@ -21,3 +21,8 @@ export function shortTaskId(id: string): string {
   const unique = /[0-9a-f]{8}(?=-[0-9a-f]{4})/.exec(id)?.[0] ?? id.slice(-8);
   return run ?? unique.slice(0, 4);
 }
+
+/** A short name for a task, which prefixes its log lines. */
+export function taskName(taskId: string, machine: string): string {
+  return `${machine}/${shortTaskId(taskId)}`;
+}

@@ -1,7 +1,6 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import { type AddressInfo, connect } from "node:net";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { modelAgent } from "@drover/lib/mesos/test/model-agent";
+import { ModelSandbox } from "@drover/lib/mesos/test/model-sandbox";
+import { expect, it, vi } from "vitest";
 import type { Cluster } from "../../cli/cluster/cluster";
 import { anApp, aQueueEntry } from "../../cli/test/app";
 import { mockCluster } from "../../cli/test/cluster";
@@ -11,21 +10,9 @@ vi.mock("node:timers/promises", () => import("@drover/lib/test/instant-delay"));
 
 /** A mock agent that serves the `stderr` of the task web.3. */
 async function agentWith(cluster: Cluster, log: string): Promise<void> {
-  const agent = createServer(async (request, response) => {
-    let body = "";
-    for await (const chunk of request) body += chunk;
-    const { path, offset, length } = JSON.parse(body).read_file;
-    if (!path.endsWith("/executors/web.3/runs/latest/stderr")) return response.writeHead(404).end();
-    const data = Buffer.from(log)
-      .subarray(offset, offset + length)
-      .toString("base64");
-    response.end(JSON.stringify({ read_file: { size: Buffer.byteLength(log), data } }));
-  });
-  agent.listen(0, "127.0.0.1");
-  await once(agent, "listening");
-  onTestFinished(() => void agent.close());
-  const { port } = agent.address() as AddressInfo;
-  Object.assign(cluster.link, { dial: async () => connect(port, "127.0.0.1") });
+  const sandbox = new ModelSandbox();
+  sandbox.write("stderr", log);
+  Object.assign(cluster.link, { dial: await modelAgent(new Map([["web.3", sandbox]])) });
 }
 
 it("waits until the deployment has finished and all tasks are healthy, and reports what blocks it", async () => {

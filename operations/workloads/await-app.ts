@@ -3,7 +3,8 @@ import type { ClusterAccess } from "@drover/lib/marathon/client";
 import { isTransient } from "@drover/lib/marathon/error";
 import { findServices } from "@drover/lib/marathon/read-services";
 import { containersOf, currentFailure, isUp, type Service } from "@drover/lib/marathon/services";
-import { outputFiles, Sandboxes, type TaskLocation } from "@drover/lib/mesos/sandbox";
+import { lastLines } from "@drover/lib/mesos/logs/task-log";
+import { agentSandbox, type TaskLocation, taskDirectory } from "@drover/lib/mesos/sandbox";
 import { type ClusterContext, readContext } from "@drover/lib/verdict/context";
 import { shortMessage } from "@drover/lib/verdict/reasons";
 import { describeVerdict, isSettled, type Verdict, verdictOf } from "@drover/lib/verdict/verdict";
@@ -25,10 +26,8 @@ const shownLines = 10;
 /** The tail of a task's log, formatted for an error. Empty if there is no log. */
 async function logTail(cluster: ClusterAccess, location: TaskLocation): Promise<string> {
   const { frameworkId = "" } = await cluster.marathon.info();
-  const sandboxes = new Sandboxes(cluster.link.dial, frameworkId);
-  const read = (file: string) => sandboxes.end(location, file, shownLines).catch(() => ({ data: "" }));
-  const ends = await Promise.all(outputFiles.map(read));
-  const lines = ends.flatMap(({ data }) => data.toString().split("\n")).filter((line) => line !== "");
+  const sandbox = agentSandbox(cluster.link.dial, location.host, taskDirectory(frameworkId, location.taskId));
+  const lines = (await lastLines(sandbox, shownLines)).filter((line) => line !== "");
   if (lines.length === 0) return "";
   return `\nLast log lines on ${cluster.machineName(location.host)}:\n${lines.map((line) => `  ${line}`).join("\n")}`;
 }

@@ -121,7 +121,7 @@ it(
     await page.getByText("1 of 1 running").waitFor();
 
     await scaleApp(page, 2, "running");
-    const log = page.getByRole("log");
+    const log = page.getByRole("log", { name: "Log" });
     for (const host of ["127.0.0.1", "127.0.0.2"]) await log.getByText(`hello from ${host}`).last().waitFor();
     expect(await accessibilityViolations(page)).toEqual([]);
   },
@@ -329,7 +329,7 @@ it(
 
     await page.getByRole("link", { name: "check" }).click();
     const run = page.getByRole("table", { name: "runs" }).getByRole("row", { name: "exited with status 3" });
-    await page.getByRole("figure", { name: "stderr" }).getByText("disk is 100% full").waitFor();
+    await page.getByRole("log", { name: "Output" }).locator(".log-stderr").getByText("disk is 100% full").waitFor();
     // The slave's page lists the same task.
     await run.getByRole("link").first().click();
     await page

@@ -72,13 +72,13 @@ export class Console {
         log.error({ error: (error as Error).message, method, path }, "request failed"),
     });
     addPageRoutes(this.router, page);
-    addAppRoutes(this.router, marathon, mesos);
+    addAppRoutes(this.router, marathon);
     addDefinitionRoutes(this.router, marathon);
     addTrafficRoutes(this.router, settings.edge_urls);
     addPrometheusRoutes(this.router, settings, marathon, log);
     addMonitoringRoutes(this.router, settings);
     addProblemRoutes(this.router, this.problems);
-    addOutputRoutes(this.router, mesos);
+    addOutputRoutes(this.router, { marathon, mesos, chronos });
     addVolumeRoutes(this.router, marathon, mesos);
     const history = new TaskHistory(mesos);
     addTaskRoutes(this.router, { marathon, chronos: chronos && jobClient(chronos), history, events: this.events });

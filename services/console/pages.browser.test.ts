@@ -43,7 +43,7 @@ it("shows an app's image, resources, failed health check and ended tasks", async
   await row("ended tasks", /^slave-002.\w{4} failed Out of memory .memory limit: 512 MB/)
     .getByRole("button")
     .click();
-  await page.getByRole("figure", { name: "stderr" }).getByText("WARN heap is 97% full").waitFor();
+  await page.getByRole("log", { name: "Output" }).locator(".log-stderr").getByText("WARN heap is 97% full").waitFor();
 });
 
 it("shows an ended task's timeline and files", async () => {
@@ -63,6 +63,24 @@ it("colours and searches the log, and keeps markup as text", async () => {
   await page.getByText("1 of 7 lines").waitFor();
   expect(await log.locator("mark").allTextContents()).toEqual(["<b>boots"]);
   expect(await log.textContent()).toMatch(/^slave-000\/\w+ INFO +GET \/search\?q=<b>boots<\/b> 200 31 ms$/);
+});
+
+it("switches the log between its streams, shows timestamps, and downloads it", async () => {
+  await page.getByRole("searchbox", { name: "Search the log" }).fill("");
+  const log = page.getByRole("log", { name: "Log" });
+  await page.getByRole("checkbox", { name: "Timestamps" }).check();
+  await log
+    .getByText(/^2030-01-01T00:00:00\.\d{3}Z/)
+    .first()
+    .waitFor();
+  const url = await page.getByRole("link", { name: "Download all lines" }).getAttribute("href");
+  const text = await (await page.request.get(url ?? "")).text();
+  expect(text.match(/^slave-\S+ \| 2030-\S+Z /gm)).toHaveLength(7);
+  const streams = page.getByRole("combobox", { name: "Streams in the log" });
+  await streams.selectOption("stderr");
+  await log.getByText("No output yet.").waitFor();
+  await streams.selectOption("stdout");
+  await log.getByText("ERROR").waitFor();
 });
 
 it("shows what changed in a version", async () => {

@@ -1,6 +1,5 @@
 import { HttpError, json, type Reply } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
-import { printAppLog } from "@drover/lib/marathon/app-log";
 import { changeApp } from "@drover/lib/marathon/change-app";
 import {
   restartService,
@@ -13,20 +12,12 @@ import { type MarathonClient, resourcePath } from "@drover/lib/marathon/client";
 import { findService } from "@drover/lib/marathon/read-services";
 import type { Service } from "@drover/lib/marathon/services";
 import type { AppRequest, Task } from "@drover/lib/marathon/types";
-import type { ServiceClient } from "../service-client";
-import { findAgents } from "./agents";
-import { EventStream } from "./event-stream";
 
 /** Further tasks are only counted. */
 const maxTasks = 200;
 
-/** The log merges at most this many instances. */
-const maxLogs = 20;
-
-const defaultLogLines = 200;
-
 /** Adds the routes that read and change apps and pods. */
-export function addAppRoutes(router: Router, marathon: MarathonClient, mesos: ServiceClient): void {
+export function addAppRoutes(router: Router, marathon: MarathonClient): void {
   const idOf = ({ params: { id = "" } }: Context) => `/${id}`;
   const change = async (context: Context, work: (id: string, force: boolean) => Promise<unknown>): Promise<Reply> => {
     const id = idOf(context);
@@ -90,20 +81,7 @@ export function addAppRoutes(router: Router, marathon: MarathonClient, mesos: Se
     })
     .on("DELETE", "/api/deployments/:id", async ({ params: { id = "" } }) =>
       json(await marathon.call("DELETE", `/v2/deployments/${encodeURIComponent(id)}`)),
-    )
-    .on("GET", "/api/log/*id", async (context) => {
-      const { dial, machineName } = await findAgents(mesos);
-      const stream = new EventStream(context.response);
-      const send = (text: string) => stream.send(JSON.stringify(text));
-      const lines = Number(context.query.get("lines") ?? defaultLogLines);
-      const [follow, previous] = [context.query.get("follow") !== "false", context.query.get("previous") === "true"];
-      const options = { lines, follow, previous, most: maxLogs, signal: stream.closed };
-      await printAppLog({ marathon, link: { dial }, machineName }, idOf(context), options, send, (text) =>
-        send(`${text}\n`),
-      ).catch((error: Error) => send(`${error.message}\n`));
-      stream.end();
-      return undefined;
-    });
+    );
 }
 
 /** Keeps unhealthy tasks first, then the newest. */

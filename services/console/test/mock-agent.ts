@@ -1,5 +1,7 @@
 import { json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
+import { streams } from "@drover/lib/mesos/logs/entry";
+import { ModelSandbox } from "@drover/lib/mesos/test/model-sandbox";
 import type { AgentTask, MasterTask } from "../tasks/mesos-task";
 
 /** A Mesos task of the mock cluster. */
@@ -73,7 +75,10 @@ export function agentApi(tasks: () => readonly MockTask[]): Router {
       const [, id, name = ""] = /executors\/(.+)\/runs\/latest\/?(.*)$/.exec(path) ?? [];
       const task = tasks().find((each) => each.id === id);
       if (!task) return json({}, 404);
-      const files: Record<string, string> = { stdout: task.stdout ?? "", stderr: task.stderr ?? "", ...task.files };
+      const sandbox = new ModelSandbox();
+      for (const stream of streams) sandbox.write(stream, task[stream] ?? "");
+      const logs = [...sandbox.files].map(([file, { data }]) => [file, data] as const);
+      const files: Record<string, string | Buffer> = { ...Object.fromEntries(logs), ...task.files };
       if (list_files) return json({ type, list_files: { file_infos: listing(files, path, name, task.at) } });
       if (files[name] === undefined) return json({}, 404);
       const content = Buffer.from(files[name]);
@@ -83,7 +88,7 @@ export function agentApi(tasks: () => readonly MockTask[]): Router {
 }
 
 /** The entries of one directory. @param path its virtual path on the agent */
-function listing(files: Record<string, string>, path: string, directory: string, at: number): object[] {
+function listing(files: Record<string, string | Buffer>, path: string, directory: string, at: number): object[] {
   const prefix = directory && `${directory}/`;
   const below = Object.keys(files).flatMap((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : []));
   return [...new Set(below.map((name) => name.split("/")[0]))].map((name) => {

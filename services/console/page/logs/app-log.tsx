@@ -1,95 +1,39 @@
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { type LogMessage, logQuery, type Stream } from "@drover/lib/mesos/logs/entry";
+import { useEffect, useState } from "preact/hooks";
 import { idPath } from "../api";
-import { count } from "../components/format";
 import { Section } from "../components/page-parts";
 import { subscribe } from "../subscribe";
-import { highlight, parseAnsi, type Segment } from "./segments";
-import { StyledText } from "./styled-text";
+import { LogView, maxLines, type Row, rowOf } from "./log-view";
 
-const maxLines = 1_000;
+/** Of each instance. */
+const pastLines = 200;
 
-const instanceColors = ["blue", "magenta", "cyan", "yellow"];
-
-interface Line {
-  number: number;
-  instance: string;
-  segments: readonly Segment[];
-}
-
-/** Follows the output of all instances, starting with their last lines. */
-function useLog(id: string): readonly Line[] {
-  const [lines, setLines] = useState<readonly Line[]>([]);
+/** The merged log of an app's instances, or of a pod's containers. */
+export function AppLog({ id }: { id: string }) {
+  const path = `log/${idPath(id)}`;
+  const [stream, setStream] = useState<Stream>();
+  const [rows, setRows] = useState<readonly Row[]>([]);
   useEffect(() => {
-    let number = 0;
     let isReconnect = true;
-    return subscribe(`log/${idPath(id)}`, {
+    setRows([]);
+    return subscribe(`${path}?${logQuery({ lines: pastLines, follow: true, stream })}&format=entries`, {
       // The server sends the last lines again.
       onOpen: () => {
         isReconnect = true;
       },
-      onMessage: (message) => {
-        const added = String(message)
-          .split("\n")
-          .slice(0, -1)
-          .map((line) => {
-            const [, instance = "", text = line] = /^(\S+) \| (.*)$/s.exec(line) ?? [];
-            return { number: number++, instance, segments: parseAnsi(text) };
-          });
+      onMessage: (received) => {
+        const message = received as LogMessage;
+        if ("result" in message || (Array.isArray(message) && message.length === 0)) return;
+        const added = ("error" in message ? [{ notice: message.error }] : message).slice(-maxLines).map(rowOf);
         const replaces = isReconnect;
         isReconnect = false;
-        setLines((known) => [...(replaces ? [] : known), ...added].slice(-maxLines));
+        setRows((known) => [...(replaces ? [] : known), ...added].slice(-maxLines));
       },
     });
-  }, [id]);
-  return lines;
-}
-
-/** The lines that contain `query` in their text or instance name. */
-function search(lines: readonly Line[], query: string): Line[] {
-  return lines.flatMap((line) => {
-    const segments = highlight(line.segments, query);
-    if (segments) return { ...line, segments };
-    return line.instance.includes(query) ? line : [];
-  });
-}
-
-/** The merged log of an app's instances. It scrolls along unless the user has scrolled up. */
-export function AppLog({ id }: { id: string }) {
-  const lines = useLog(id);
-  const [query, setQuery] = useState("");
-  const box = useRef<HTMLPreElement>(null);
-  const isAtEnd = useRef(true);
-  const onScroll = () => {
-    const { scrollTop = 0, scrollHeight = 0, clientHeight = 0 } = box.current ?? {};
-    isAtEnd.current = scrollTop + clientHeight > scrollHeight - 20;
-  };
-  useLayoutEffect(() => {
-    if (isAtEnd.current) box.current?.scrollTo(0, box.current.scrollHeight);
-  }, [lines, query]);
-  const instances = [...new Set(lines.map(({ instance }) => instance))].sort();
-  const colorOf = (instance: string) => instanceColors[instances.indexOf(instance) % instanceColors.length];
-  const shown = search(lines, query);
+  }, [path, stream]);
   return (
     <Section title="Log">
-      <div class="search">
-        <input
-          type="search"
-          aria-label="Search the log"
-          placeholder="Search the log"
-          value={query}
-          onInput={({ currentTarget }) => setQuery(currentTarget.value)}
-        />
-        <output aria-live="off">{query && `${shown.length} of ${count(lines.length, "line")}`}</output>
-      </div>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users need the focus to scroll */}
-      <pre ref={box} class="code" role="log" aria-live="off" aria-label="Log" tabIndex={0} onScroll={onScroll}>
-        {shown.length === 0 && <span class="hint">{lines.length === 0 ? "No output yet." : "No line matches."}</span>}
-        {shown.map(({ number, instance, segments }) => (
-          <div key={number}>
-            <span class={`ansi-${colorOf(instance)}`}>{instance}</span> <StyledText segments={segments} />
-          </div>
-        ))}
-      </pre>
+      <LogView label="Log" placeholder="No output yet." showsSources onStream={setStream} {...{ path, rows, stream }} />
     </Section>
   );
 }
