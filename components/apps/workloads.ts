@@ -1,3 +1,5 @@
+import { warningsIn } from "@drover/lib/definitions/lint/lint";
+import { inspectDefinitions } from "@drover/lib/definitions/read";
 import * as pulumi from "@pulumi/pulumi";
 import type { Tree } from "../../operations/workloads/members";
 import { labelPattern } from "../../stacks/patterns";
@@ -68,11 +70,23 @@ function locate(
   };
 }
 
+/** Logs the warnings that a file with this definition would get. Errors are left to the provider. */
+function warnAbout(definition: pulumi.Output<object>, resource: pulumi.Resource): void {
+  definition.apply((value) => {
+    const inspection = inspectDefinitions("definition", JSON.stringify(value));
+    if (inspection.errors.length > 0) return;
+    // The text is on one line.
+    for (const line of warningsIn([inspection])) void pulumi.log.warn(line.replace(/^definition:1: /, ""), resource);
+  });
+}
+
 class MarathonWorkload extends pulumi.CustomResource {
   constructor(type: string, name: string, args: AppArgs, opts?: pulumi.CustomResourceOptions) {
     const place = locate(name, args, opts);
     // With the cluster as its parent, only `inCode` tells it from an entry of `drover:apps`.
-    super(type, place.name, { ...marathonInputs(place.target, name, args), inCode: true }, place.opts);
+    const inputs = marathonInputs(place.target, name, args);
+    super(type, place.name, { ...inputs, inCode: true }, place.opts);
+    warnAbout(inputs.definition, this);
     addToPlan(place.plan, args.definition);
     place.workloads.push(this);
   }
@@ -100,7 +114,9 @@ export class Group extends MarathonWorkload {
 export class Job extends pulumi.CustomResource {
   constructor(name: string, args: JobArgs, opts?: pulumi.CustomResourceOptions) {
     const place = locate(name, args, opts);
-    super("drover:index:ChronosJob", place.name, chronosInputs(place.target, name, args), place.opts);
+    const inputs = chronosInputs(place.target, name, args);
+    super("drover:index:ChronosJob", place.name, inputs, place.opts);
+    warnAbout(inputs.definition, this);
     place.plan.jobs.push(args.definition.name);
     place.workloads.push(this);
   }

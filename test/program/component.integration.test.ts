@@ -77,6 +77,18 @@ it("a group in code passes outputs and secrets on, and needs plain ids for its a
   expect(group?.secret).toContain("secrets");
 });
 
+it("an app and a job in code get the warnings of a file", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  await run("ci", ({ App, Cluster, Job }) => {
+    const cluster = new Cluster("shop", { core: { ops100: { id: 1 } }, slaves: 1 });
+    new App("web", { cluster, definition: { id: "/web", cmd: "serve", memory: pulumi.output(64) } });
+    new Job("report", { cluster, definition: { name: "report", command: "report", schedule: "@daily", mem: 0 } });
+  });
+  const lines = warn.mock.calls.join("\n");
+  expect(lines).toContain("memory: unknown field, ignored. Did you mean mem?");
+  expect(lines).toContain("mem: 0 is replaced by the default");
+});
+
 it("the minimal example creates three slaves, whatever the stack's file says", async () => {
   const built = await build("ci", shipped("ci"), undefined, () => import("../../examples/minimal"));
   expect([...ofType(built, "drover:index:Drain").keys()].sort()).toEqual(

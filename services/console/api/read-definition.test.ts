@@ -15,7 +15,19 @@ it("warns about an unknown field", () => {
   expect(warnings).toMatchObject([{ line: 3, field: "memory", message: expect.stringContaining("mem?") }]);
 });
 
+it("warns about a field that has no effect, as deploy does", () => {
+  const { definition, warnings } = readDefinition("job", "name: a\ncommand: ls\nparents: [b]\nschedule: R//P1D");
+  expect(definition).toBeDefined();
+  expect(warnings).toEqual([{ line: 4, field: "schedule", message: "is ignored, because the job has parents" }]);
+});
+
+it("rejects a job that Chronos would reject", () => {
+  const { errors } = readDefinition("job", "name: a\ncommand: ls\nschedule: soon");
+  expect(errors).toMatchObject([{ message: expect.stringContaining("'soon'") }]);
+});
+
 it.each([
+  ["GPUs", "id: a\ncmd: ls\ngpus: 1", { line: 3, message: expect.stringContaining("GPUs are not supported") }],
   ["a syntax error", '{\n"id": "/web"\n"cmd": "x"}', { line: 3 }],
   ["a wrong type", "id: /web\ncmd: sleep 9\nmem: lots", { line: 3, field: "mem" }],
   [

@@ -1,7 +1,10 @@
+import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { plainMessage } from "@drover/lib/definitions/explain";
 import { linterFor } from "@drover/lib/definitions/lint/lint";
-import { DefinitionError, type Note, type Problem } from "@drover/lib/definitions/problem";
-import { readDefinitions } from "@drover/lib/definitions/read";
+import { DefinitionError, type Fields, type Note, type Problem } from "@drover/lib/definitions/problem";
+import { jobDefaults, readDefinitions } from "@drover/lib/definitions/read";
 import { notesOfDetails, workloadsIn } from "@drover/lib/definitions/workloads";
+import { HttpError } from "@drover/lib/http/reply";
 import type { EditorKind, ReadResult } from "../definition";
 import { checkApp } from "./app-check";
 
@@ -12,6 +15,18 @@ const maxSeparators = 4_000;
 const isTooLarge = (text: string) => text.length > maxLength || text.split(/[\n,[\]{}]/).length > maxSeparators;
 
 const rejected = (message: string): ReadResult => ({ errors: [{ message }], warnings: [] });
+
+/** Validates a job with Chronos's rules. Only Chronos knows whether its parents exist. */
+function checkJob(job: Fields): Note[] {
+  const read = String(job.parents ?? "") === "" ? readScheduledJob : readDependentJob;
+  try {
+    read(Buffer.from(JSON.stringify(job)), jobDefaults);
+    return [];
+  } catch (error) {
+    if (!(error instanceof HttpError)) throw error;
+    return [{ path: [], message: plainMessage(error.message) }];
+  }
+}
 
 /** Reads one app or job from the editor's text, as `drover deploy` reads a file. */
 export function readDefinition(kind: EditorKind, text: string): ReadResult {
@@ -28,7 +43,7 @@ export function readDefinition(kind: EditorKind, text: string): ReadResult {
       return rejected(`expected one ${kind}, but found ${found}. Use drover deploy instead`);
     }
     const located = ({ path, message }: Note): Problem => first.problemAt(path, message);
-    const errors = notesOfDetails(kind === "app" ? checkApp(first.value) : []).map(located);
+    const errors = (kind === "app" ? notesOfDetails(checkApp(first.value)) : checkJob(first.value)).map(located);
     const workloads = workloadsIn(file);
     const warnings = [...file.warnings, ...workloads.flatMap(linterFor(workloads)).map(located)];
     return { ...(errors.length === 0 && { definition: first.value }), errors, warnings };
