@@ -310,7 +310,7 @@ it(
     };
     const job = { command: "echo done", cpus: 0.1, mem: 32 };
     await create({ ...job, name: "backup", schedule: "sometimes" });
-    await page.getByRole("alert").getByText("sometimes").waitFor();
+    await page.getByRole("listitem").getByText("sometimes").waitFor();
     await create({ ...job, name: "backup", schedule: "R/2030-01-01T00:00:00Z/P1D" });
     await page.getByRole("heading", { name: "backup" }).waitFor();
     await create({
