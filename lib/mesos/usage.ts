@@ -1,4 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { type TaskOwner, taskOwner } from "./task-owner";
 import type { Resource } from "./types";
 
@@ -149,7 +148,8 @@ async function sample(source: UsageSource, slave: MasterSlave, intervalMs: numbe
   };
   const first = await take();
   if (intervalMs === 0) return [first];
-  await delay(intervalMs);
+  // Not node:timers, because the console's page imports this file's types.
+  await new Promise((resolve) => setTimeout(resolve, intervalMs));
   return [await take(), first];
 }
 

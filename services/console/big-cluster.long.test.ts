@@ -21,11 +21,11 @@ beforeAll(async () => {
 
 afterAll(() => big?.stop(), 30_000);
 
-it("lists the apps with less than 30 KB of script", async () => {
+it("lists the apps with less than 40 KB of script", async () => {
   await visit(page, `${console.url}/#/apps`);
   await page.getByRole("link", { name: "shop/app-099" }).waitFor();
   const script = await fetch(`${console.url}/_drover/console.js`);
-  expect(Number(script.headers.get("content-length"))).toBeLessThan(30_000);
+  expect(Number(script.headers.get("content-length"))).toBeLessThan(40_000);
 });
 
 it("updates live, and shows only the start of a long list", async () => {

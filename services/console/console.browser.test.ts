@@ -121,6 +121,11 @@ it(
     await page.getByText("1 of 1 running").waitFor();
 
     await scaleApp(page, 2, "running");
+    await page
+      .getByRole("table", { name: "instances" })
+      .getByText(/^[\d.]+ of 32 MB$/)
+      .first()
+      .waitFor();
     const log = page.getByRole("log", { name: "Log" });
     for (const host of ["127.0.0.1", "127.0.0.2"]) await log.getByText(`hello from ${host}`).last().waitFor();
     expect(await accessibilityViolations(page)).toEqual([]);

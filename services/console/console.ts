@@ -19,6 +19,7 @@ import { addProblemRoutes } from "./api/problem-routes";
 import { ShellSockets } from "./api/shell-socket";
 import { addTaskRoutes } from "./api/task-routes";
 import { addTrafficRoutes } from "./api/traffic-routes";
+import { addUsageRoutes } from "./api/usage-routes";
 import { addVolumeRoutes } from "./api/volume-routes";
 import { setCredentials } from "./credentials";
 import { ClusterWatch } from "./live/cluster-watch";
@@ -79,6 +80,7 @@ export class Console {
     addMonitoringRoutes(this.router, settings);
     addProblemRoutes(this.router, this.problems);
     addOutputRoutes(this.router, { marathon, mesos, chronos });
+    addUsageRoutes(this.router, mesos);
     addVolumeRoutes(this.router, marathon, mesos);
     const history = new TaskHistory(mesos);
     addTaskRoutes(this.router, { marathon, chronos: chronos && jobClient(chronos), history, events: this.events });

@@ -49,7 +49,7 @@ it("shows an app's image, resources, failed health check and ended tasks", async
 it("shows an ended task's timeline and files", async () => {
   await row("ended tasks", "slave-002").getByRole("link").last().click();
   const timeline = page.getByRole("region", { name: "Timeline" });
-  for (const step of ["Pulling the image shop/api:5.0.0", "Starting 1.2 s", "Task failed: Out of memory"])
+  for (const step of ["Pulling the image shop/api:5.0.0", "Starting for 1.2 s", "Task failed: Out of memory"])
     await timeline.getByText(step).waitFor();
   await page.getByRole("button", { name: ".docker/" }).click();
   await row("files", "config.json Not shown: it may hold a secret").waitFor();
@@ -93,7 +93,7 @@ it("shows what changed in a version", async () => {
 it("links to a page for each slave", async () => {
   await row("instances", "slave-001").getByRole("link", { name: "slave-001" }).click();
   await page.getByText("zone:zone-2").waitFor();
-  await row("running tasks", /^shop.web \w{4} running/).waitFor();
+  await row("running tasks", /^shop.web \w{4} running .*128 of 256 MB 0.1 CPUs .0.5 requested, no limit/).waitFor();
   await row("ended tasks", /^export-orders .* failed Command exited with status 1/).waitFor();
   await row("running tasks", "shop/search (proxy)").getByRole("link").first().click();
   await row("instances", "engine running proxy running").waitFor();

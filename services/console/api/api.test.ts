@@ -1,6 +1,8 @@
 import { accessHeader } from "@drover/lib/access";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
+import type { SlaveUsage } from "@drover/lib/mesos/usage";
+import { freePort } from "@drover/lib/test/port";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { Console } from "../console";
 import { readBackups } from "../live/backups-watch";
@@ -123,6 +125,28 @@ describe("a sandbox", () => {
     expect((await read("file", "conf/app.yaml", access)).status).toBe(403);
     expect((await read("file", "stdout", access)).body).toEqual({ text: "out", size: 3 });
   });
+});
+
+it("measures the named slaves, and does not report an unreachable one as idle", async () => {
+  const { agents } = cluster;
+  onTestFinished(() => {
+    cluster.agents = agents;
+  });
+  const closed = await freePort();
+  cluster.agents = agents.map((agent) =>
+    agent.id === "S2" ? { ...agent, pid: `slave(1)@127.0.0.1:${closed}` } : agent,
+  );
+  const [first, second, ...others] = await get<SlaveUsage[]>("usage?slave=S1&slave=S2&slave=unknown");
+  expect(first?.tasks.find(({ app }) => app === "/blog")).toMatchObject({
+    cpus: { used: expect.closeTo(0.1), requested: 0.5 },
+    memoryMb: { used: 128, limit: 256 },
+  });
+  expect([second?.error, second?.memoryMb.used, others]).toEqual([
+    expect.stringContaining("ECONNREFUSED"),
+    undefined,
+    [],
+  ]);
+  expect((await request("usage")).status).toBe(400);
 });
 
 it("stops only an instance that the named app has", async () => {

@@ -66,7 +66,18 @@ interface AgentCall {
 
 /** The parts of an agent's API that the console uses. */
 export function agentApi(tasks: () => readonly MockTask[]): Router {
+  const running = () => tasks().filter(({ state }) => state === "TASK_RUNNING");
+  // Each task uses a fifth of its CPUs and half of its memory.
+  const statistics = ({ id, cpus = 0.1, mem = 32 }: MockTask) => {
+    const timestamp = Date.now() / 1000;
+    const used = { timestamp, cpus_user_time_secs: (timestamp * cpus) / 5, mem_rss_bytes: mem * 2 ** 19 };
+    return { framework_id: frameworkId, executor_id: id, statistics: used };
+  };
   return new Router()
+    .on("GET", "/state", () =>
+      json({ frameworks: [{ executors: running().map((task) => ({ tasks: [masterView(task)] })) }] }),
+    )
+    .on("GET", "/monitor/statistics", () => json(running().map(statistics)))
     .on("GET", "/metrics/snapshot", () => json({ "slave/uptime_secs": 3_600 }))
     .on("POST", "/api/v1", async (context) => {
       const { type, read_file, list_files } = (await context.json()) as AgentCall;

@@ -170,6 +170,9 @@ export class MockCluster {
         json({ "master/elected": Number(this.isElected), "master/tasks_running": 3 }),
       )
       .on("GET", "/state-summary", () => json({ slaves: this.agents }))
+      .on("GET", "/slaves", ({ query }) =>
+        json({ slaves: this.agents.filter(({ id }) => id === query.get("slave_id")) }),
+      )
       .on("GET", "/tasks", () => json({ tasks: this.tasks.map(masterView) }))
       .on("GET", "/registrar(1)/registry", () => json(this.registry))
       .on("GET", "/v2/info", () => json({ frameworkId }))

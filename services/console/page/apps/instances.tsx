@@ -15,6 +15,7 @@ import { useCanWrite, useSlaveName, useTable } from "../live";
 import { linkToTask } from "../route";
 import { TaskLink } from "../tasks/task-parts";
 import { TaskShell } from "../terminal/task-shell";
+import { UsageCell } from "../usage/usage-parts";
 import { describeCheck } from "./app-facts";
 
 /** An instance's status, and which check it fails. */
@@ -61,7 +62,7 @@ export function Instances({ app }: { app: Service }) {
           items="instances"
           rows={tasks}
           textOf={(task) => `${nameOf(task.host)} ${task.host} ${task.id} ${healthOf(app, task).label}`}
-          headings={["Instance", "Status", "Ports", "Started", ...(canWrite ? ["Actions"] : [])]}
+          headings={["Instance", "Status", "Usage", "Ports", "Started", ...(canWrite ? ["Actions"] : [])]}
         >
           {(task) => {
             const { cause, ...status } = healthOf(app, task);
@@ -83,6 +84,7 @@ export function Instances({ app }: { app: Service }) {
                   <Badge {...status} />
                   {cause && <small class="bad reason">{cause}</small>}
                 </td>
+                <UsageCell agentId={task.slaveId} taskId={own[0]?.taskId ?? task.id} />
                 <td>{task.ports.join(", ") || "–"}</td>
                 <td>
                   <When time={task.startedAt ?? task.stagedAt} />
@@ -129,7 +131,10 @@ export function Instances({ app }: { app: Service }) {
 function Containers({ containers }: { containers: readonly ServiceContainer[] }) {
   return containers.map(({ taskId, slaveId, name, state }) => (
     <small key={taskId}>
-      <a href={linkToTask(slaveId, taskId)}>{name}</a> {describeState(state).label}
+      <a class="task-link" href={linkToTask(slaveId, taskId)}>
+        {name}
+      </a>{" "}
+      {describeState(state).label}
     </small>
   ));
 }

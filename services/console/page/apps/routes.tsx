@@ -31,22 +31,24 @@ export function Routes({ row }: { row: AppRow }) {
       {capitalize(note)}
     </p>
   ));
-  if (ports.length === 0) return notes.length > 0 ? <Section title="Networking">{notes}</Section> : null;
+  if (ports.length === 0 && !row.address && notes.length === 0) return null;
   const service = dnsName(id)
     .replace(/\.marathon\.mesos$/, "")
     .replaceAll(".", "-");
   return (
     <Section title="Networking">
       {notes}
-      <Facts
-        facts={{
-          "From other apps": <InternalAddresses row={row} />,
-          "Service ports": `${ports.join(", ")} on every machine`,
-          "DNS A record": <code>{dnsName(id)}</code>,
-          "DNS SRV record": <code>_{service}._tcp.marathon.mesos</code>,
-        }}
-      />
-      <Traffic id={id} />
+      {ports.length > 0 && (
+        <Facts
+          facts={{
+            "From other apps": <InternalAddresses row={row} />,
+            "Service ports": `${ports.join(", ")} on every machine`,
+            "DNS A record": <code>{dnsName(id)}</code>,
+            "DNS SRV record": <code>_{service}._tcp.marathon.mesos</code>,
+          }}
+        />
+      )}
+      {row.address && <Traffic id={id} />}
     </Section>
   );
 }

@@ -1,10 +1,10 @@
 import type { Load } from "../../live/rows";
 
-const number = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
+const rounded = (value: number) => value.toLocaleString("en", { maximumFractionDigits: value < 1 ? 2 : 1 });
 
 /** A usage meter. @param what the label for screen readers */
 export function LoadBar({ load: { used, total }, unit, what }: { load: Load; unit: string; what: string }) {
-  const text = `${number.format(used)} of ${number.format(total)} ${unit}`;
+  const text = `${rounded(used)} of ${rounded(total)} ${unit}`;
   return (
     <span class="load">
       <meter aria-label={what} value={used} max={total || 1} low={0.75 * total} high={0.9 * total} optimum={0} />

@@ -5,13 +5,19 @@ import { PageHeader, Section } from "../components/page-parts";
 import { SearchableTable } from "../components/searchable-table";
 import { SlaveLink } from "../components/slave-link";
 import { Table } from "../components/table";
-import { useRows } from "../live";
+import { useRows, useTable } from "../live";
 import { linkToMachine } from "../route";
+import { SlaveUse } from "../usage/usage-parts";
 import { memberStatus, serviceName, slaveStatus } from "./status";
 
-/** The core machines with their services, and the slaves with their allocations. */
+/** Each slave on the page is measured every few seconds. */
+const shownSlaves = 30;
+
+/** The core machines with their services, and the slaves with their usage and allocations. */
 export function MachinesPage() {
-  const slaves = useRows("slaves").sort((a, b) => a.name.localeCompare(b.name));
+  const slaves = [...(useTable("slaves") ?? [])]
+    .map(([id, slave]) => ({ id, ...slave }))
+    .sort((a, b) => a.name.localeCompare(b.name));
   const lost = useRows("lostSlaves").map(({ name = "a slave with an unknown name" }) => name);
   return (
     <>
@@ -24,11 +30,22 @@ export function MachinesPage() {
         <SearchableTable
           items="slaves"
           rows={slaves}
+          step={shownSlaves}
           textOf={(slave) => `${slave.name} ${slave.address} ${slave.zone ?? ""} ${slaveStatus(slave).label}`}
-          headings={["Name", "Status", "Zone", "Tasks", "CPUs allocated", "Memory allocated", "Disk allocated"]}
+          headings={[
+            "Name",
+            "Status",
+            "Zone",
+            "Tasks",
+            "CPUs used",
+            "Memory used",
+            "CPUs allocated",
+            "Memory allocated",
+            "Disk allocated",
+          ]}
         >
           {(slave) => (
-            <tr key={slave.address}>
+            <tr key={slave.id}>
               <th scope="row" class="nowrap">
                 <SlaveLink slave={slave} /> <small>{slave.address}</small>
               </th>
@@ -37,6 +54,12 @@ export function MachinesPage() {
               </td>
               <td>{slave.zone ?? "–"}</td>
               <td>{slave.tasks}</td>
+              <td>
+                <SlaveUse agentId={slave.id} name={slave.name} of="cpus" />
+              </td>
+              <td>
+                <SlaveUse agentId={slave.id} name={slave.name} of="memoryMb" />
+              </td>
               <td>
                 <LoadBar load={slave.cpus} unit="CPUs" what={`CPUs of ${slave.name}`} />
               </td>

@@ -15,15 +15,16 @@ import { useTable } from "../live";
 import { OutputRow } from "../logs/output-row";
 import { History } from "../monitoring/history";
 import { Owner, TaskLink } from "../tasks/task-parts";
+import { SlaveUse, UsageCell } from "../usage/usage-parts";
 import { DrainControls, DrainLog, useDrain } from "./drain";
 import { slaveStatus } from "./status";
 
 const everyMs = 5_000;
 
 /** A crashing app leaves hundreds of ended tasks. */
-const shownTasks = 15;
+const shownEndedTasks = 15;
 
-/** One slave: its allocations, attributes and tasks. */
+/** One slave: its usage, allocations, attributes and tasks. */
 export function SlavePage({ name }: { name: string }) {
   const slaves = useTable("slaves");
   // Mesos lists a recreated machine's old agent for a while, too.
@@ -62,6 +63,8 @@ function SlaveDetails({ id, slave }: { id: string; slave: SlaveRow }) {
       )}
       <Facts
         facts={{
+          "CPUs used": <SlaveUse agentId={id} name={slave.name} of="cpus" />,
+          "Memory used": <SlaveUse agentId={id} name={slave.name} of="memoryMb" />,
           "CPUs allocated": <LoadBar load={cpus} unit="CPUs" what="CPUs" />,
           "Memory allocated": <LoadBar load={inGb(memMb)} unit="GB" what="Memory" />,
           "Disk allocated": <LoadBar load={inGb(diskMb)} unit="GB" what="Disk" />,
@@ -82,15 +85,15 @@ function SlaveDetails({ id, slave }: { id: string; slave: SlaveRow }) {
       {error && <p class="notice tone-bad">{error.message}</p>}
       {tasks && (
         <>
-          <Tasks title="Running tasks" time="Started" tasks={tasks.filter((task) => !hasEnded(task.state))} />
-          <Tasks title="Ended tasks" time="Ended" tasks={tasks.filter((task) => hasEnded(task.state))} />
+          <Tasks title="Running tasks" tasks={tasks.filter((task) => !hasEnded(task.state))} />
+          <Tasks title="Ended tasks" haveEnded tasks={tasks.filter((task) => hasEnded(task.state))} />
         </>
       )}
     </>
   );
 }
 
-function Tasks({ title, time, tasks }: { title: string; time: string; tasks: readonly TaskRow[] }) {
+function Tasks({ title, haveEnded, tasks }: { title: string; haveEnded?: boolean; tasks: readonly TaskRow[] }) {
   return (
     <Section title={title}>
       {tasks.length === 0 ? (
@@ -99,9 +102,9 @@ function Tasks({ title, time, tasks }: { title: string; time: string; tasks: rea
         <SearchableTable
           items={title.toLowerCase()}
           rows={tasks}
-          step={shownTasks}
+          step={haveEnded ? shownEndedTasks : undefined}
           textOf={({ id, app = "", name, state, reason = "" }) => `${id} ${app} ${name} ${state} ${reason}`}
-          headings={["Task", "Status", "Resources", time, "Output"]}
+          headings={["Task", "Status", ...(haveEnded ? ["Resources", "Ended"] : ["Usage", "Started"]), "Output"]}
         >
           {(task) => {
             const at = task.endedAt ?? task.startedAt;
@@ -117,7 +120,11 @@ function Tasks({ title, time, tasks }: { title: string; time: string; tasks: rea
                   <Badge {...describeState(task.state)} />
                   {task.reason && <small class="reason">{task.reason}</small>}
                 </td>
-                <td>{formatResources(task.cpus, task.memMb)}</td>
+                {haveEnded ? (
+                  <td>{formatResources(task.cpus, task.memMb)}</td>
+                ) : (
+                  <UsageCell agentId={task.agentId} taskId={task.id} isPart={Boolean(task.container)} />
+                )}
                 <td>{at ? <When time={at} /> : "–"}</td>
               </OutputRow>
             );

@@ -9,6 +9,7 @@ import { SlaveLink } from "../components/slave-link";
 import { formatElapsed } from "../components/time";
 import { useTable } from "../live";
 import { TaskOutput } from "../logs/task-output";
+import { usageFacts, useTaskUsage } from "../usage/usage-parts";
 import { Sandbox } from "./sandbox";
 import { Owner, ownerName } from "./task-parts";
 
@@ -19,6 +20,7 @@ export function TaskPage({ name }: { name: string }) {
   const [agentId = "", id = ""] = name.split("/");
   const path = `slaves/${encodeURIComponent(agentId)}/tasks/${encodeURIComponent(id)}`;
   const { value: task, error } = useFetch<TaskDetails>(path, useTicks(everyMs));
+  const usage = useTaskUsage(agentId, id);
   const slave = useTable("slaves")?.get(agentId);
   return (
     <>
@@ -34,7 +36,8 @@ export function TaskPage({ name }: { name: string }) {
               "Belongs to": <Owner task={task} />,
               Slave: <SlaveLink slave={slave} />,
               Image: task.image && <code>{task.image}</code>,
-              Resources: formatResources(task.cpus, task.memMb),
+              Requested: formatResources(task.cpus, task.memMb),
+              ...usageFacts(usage),
               "Task id": <code>{task.id}</code>,
             }}
           />
@@ -52,15 +55,19 @@ export function TaskPage({ name }: { name: string }) {
 function Timeline({ steps }: { steps: readonly TimelineStep[] }) {
   return (
     <Section title="Timeline">
-      <ol class="plain card timeline">
+      <ol class="card timeline">
         {steps.map(({ time, text, tone, until, isOngoing }) => (
           <li key={`${time} ${text}`} class={`tone-${tone}`}>
             <span class="hint">{time ? <Timestamp time={time} /> : "time unknown"}</span>
             <span class={tone === "bad" ? "wrap bad" : "wrap"}>
               {text}{" "}
               <small class="nowrap">
-                {time && until && formatElapsed(Date.parse(until) - Date.parse(time))}
-                {isOngoing && time && <Ago time={time} asDuration />}
+                {time && until && `for ${formatElapsed(Date.parse(until) - Date.parse(time))}`}
+                {isOngoing && time && (
+                  <>
+                    for <Ago time={time} asDuration />
+                  </>
+                )}
                 {isOngoing && (time ? " so far" : "in progress")}
               </small>
             </span>

@@ -16,7 +16,7 @@ export function Owner({ task }: { task: TaskRow }) {
 /** Links to a task's page with the id that prefixes its log lines. */
 export function TaskLink({ agentId, id }: Pick<TaskRow, "agentId" | "id">) {
   return (
-    <a href={linkToTask(agentId, id)} title={id}>
+    <a class="task-link" href={linkToTask(agentId, id)} title={id}>
       <code>{shortTaskId(id)}</code>
     </a>
   );
