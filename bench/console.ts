@@ -28,7 +28,7 @@ export async function consolePages(): Promise<number> {
     const change = await median("a changed app on screen", 1_000, async (round) => {
       const started = performance.now();
       cluster.change(appOf(0, { instances: 20 + round }));
-      await page.getByText(`of ${20 + round} running`).waitFor();
+      await page.getByText(`of ${20 + round} up`).waitFor();
       return performance.now() - started;
     });
     await page.getByRole("link", { name: "Events" }).click();

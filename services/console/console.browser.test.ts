@@ -365,7 +365,7 @@ it(
     await page.getByRole("button", { name: "Save" }).click();
     await page.getByRole("definition").getByText("sleep 600").waitFor();
     await page.getByRole("button", { name: "Run now" }).click();
-    await page.getByText("A run is running").waitFor();
+    await page.getByText(/^Run \d+: running/).waitFor();
     await confirm("Stop", "Stop run");
     await page.getByRole("table", { name: "runs" }).getByRole("row", { name: "stopped" }).waitFor();
     await page.getByRole("button", { name: "Disable" }).click();
@@ -394,6 +394,7 @@ it(
     await openSection(page, "Apps");
     await page.getByRole("table", { name: "apps" }).getByRole("link", { name: "duo" }).click();
     await settled(page, "1 of 1 running");
+    await page.getByRole("log", { name: "Log" }).getByText("ready-42").waitFor();
     await typeInShell("in web", "echo has-$(ls notes*)", "has-notes.txt");
 
     await page.getByRole("table", { name: "instances" }).getByRole("link", { name: "web" }).click();

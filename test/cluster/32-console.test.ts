@@ -51,6 +51,15 @@ it("the console creates, scales, rolls back and removes an app", async () => {
   });
   await page.getByRole("log").getByText("GET /?for-the-log").first().waitFor();
 
+  await page.getByRole("table", { name: "instances" }).getByRole("link").last().click();
+  await page
+    .getByRole("region", { name: "Timeline" })
+    .getByText(/^Pulling the image nginx.* for [\d.]+ s$/)
+    .waitFor();
+  await page.getByRole("meter", { name: "Memory use" }).waitFor();
+  await page.getByRole("table", { name: "files" }).getByRole("button", { name: "stdout", exact: true }).waitFor();
+  await page.getByRole("link", { name, exact: true }).click();
+
   await page.getByRole("button", { name: "Edit", exact: true }).click();
   await breakApp(page);
   await rollBack(page);

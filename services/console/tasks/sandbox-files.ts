@@ -1,6 +1,7 @@
 import { constants } from "node:fs";
 import { HttpError } from "@drover/lib/http/reply";
 import { open } from "@drover/lib/marathon/connection";
+import { indexDirectory } from "@drover/lib/mesos/logs/segments";
 import type { AgentLocation } from "../api/agents";
 import { credentialsFor } from "../credentials";
 import type { FilePart, SandboxEntry } from "./task-row";
@@ -44,12 +45,15 @@ export class SandboxFiles {
   async list(directory: string): Promise<SandboxEntry[]> {
     const path = parsePath(directory);
     const { file_infos: infos = [] } = await this.call<{ file_infos?: FileInfo[] }>("LIST_FILES", path);
-    const entries = infos.map(({ path: full, size = 0, mode = 0, mtime }): SandboxEntry => {
-      const name = full.slice(full.lastIndexOf("/") + 1);
-      const type = typeOf(mode);
-      const modifiedAt = new Date((mtime?.nanoseconds ?? 0) / 1e6).toISOString();
-      return { name, type, size, modifiedAt, withheld: this.whyWithheld([...path, name], type) };
-    });
+    // The log index repeats the output files.
+    const entries = infos
+      .filter((info) => !info.path.endsWith(`/${indexDirectory}`))
+      .map(({ path: full, size = 0, mode = 0, mtime }): SandboxEntry => {
+        const name = full.slice(full.lastIndexOf("/") + 1);
+        const type = typeOf(mode);
+        const modifiedAt = new Date((mtime?.nanoseconds ?? 0) / 1e6).toISOString();
+        return { name, type, size, modifiedAt, withheld: this.whyWithheld([...path, name], type) };
+      });
     const rank = ({ type }: SandboxEntry) => Number(type !== "directory");
     return entries.sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));
   }

@@ -69,7 +69,7 @@ export function CurrentRuns({ job: { name, runs }, action }: { job: JobRow; acti
   return runs.map(({ id, state, since }) => (
     <div key={id} class="notice tone-info actions">
       <span>
-        A run is {state} <Since time={since} />
+        Run {id}: {state} <Since time={since} />
       </span>
       <IfCanWrite>
         {state !== "stopping" && (
