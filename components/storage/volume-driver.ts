@@ -1,4 +1,5 @@
 import { volumesPort } from "@drover/lib/ports";
+import { readyTimeout, scaledTimeout } from "@drover/lib/ready-timeout";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment, PlannedSlave } from "../../stacks/environment";
 import { systemCgroupOption } from "../../templates/firewall/task-isolation";
@@ -18,7 +19,11 @@ const capabilities = ["SYS_ADMIN", "MKNOD", "SYS_PTRACE", "KILL", "DAC_OVERRIDE"
 
 /** The variables of services/volumes on a slave. */
 export function volumesEnv(slave: PlannedSlave, environment: Environment): Record<string, string> {
+  const { readyTimeoutSeconds, images } = environment;
+  // The image of an earlier release would reject the variable.
+  const isSlow = readyTimeoutSeconds > readyTimeout.defaultSeconds && !images.volumes;
   return {
+    ...(isSlow && { VOLUMES_USAGE_TIMEOUT_SECONDS: String(scaledTimeout(7, readyTimeoutSeconds)) }),
     VOLUMES_BACKEND: cloudFacts(environment).volumes.backend,
     VOLUMES_ZK: zooKeeperUrl(environment.core, "drover/volumes"),
     VOLUMES_SLAVE: slave.hostname,

@@ -51,12 +51,15 @@ async function serve(settings: Settings, log: Logger): Promise<void> {
     await listenOnSocket(plugin.handle, join(settings.pluginFolder, `${name}.sock`));
   }
   await listenOnSocket(controlApi(driver).handle, settings.controlSocket);
-  const metrics = slaveMetrics({
-    attachedCount: () => driver.attachedCount,
-    sharedVolume: probeSharedVolume,
-    containers: () => containerUsage(settings.dockerSocket),
-    processes: () => processUsage("/proc"),
-  });
+  const metrics = slaveMetrics(
+    {
+      attachedCount: () => driver.attachedCount,
+      sharedVolume: probeSharedVolume,
+      containers: () => containerUsage(settings.dockerSocket, settings.usageTimeoutMs),
+      processes: () => processUsage("/proc"),
+    },
+    settings.usageTimeoutMs,
+  );
   const api = reportApi(backend, leases).on("GET", "/metrics", metricsHandler(metrics));
   const report = withBasicAuth(api.handle, settings.httpCredentials);
   await listen(report, settings.listen.port, settings.listen.host);

@@ -25,6 +25,8 @@ export interface Settings {
   cluster: string;
   /** The ZooKeeper session timeout: how long a lease outlives its holder's last heartbeat. */
   graceMs: number;
+  /** How long Docker may take to report the usage of all tasks. */
+  usageTimeoutMs: number;
   /** The parent of the volumes' mount points. Mounts must propagate to the machine. */
   folder: string;
   /** Where Docker looks for plugins. */
@@ -58,6 +60,7 @@ const FLAGS = {
   slave: requiredFlag(parseWord),
   cluster: requiredFlag(parseWord),
   grace_seconds: integerFlag(10, 1, 600),
+  usage_timeout_seconds: integerFlag(7, 1, 600),
   folder: textFlag("/var/lib/drover/volumes"),
   plugin_folder: textFlag("/run/docker/plugins"),
   control_socket: textFlag("/run/drover-volumes.sock"),
@@ -86,6 +89,7 @@ export function readSettings(environment: Record<string, string | undefined>): S
     zookeeper: values.zk,
     slave: values.slave,
     cluster: values.cluster,
+    usageTimeoutMs: values.usage_timeout_seconds * 1000,
     graceMs: values.grace_seconds * 1000,
     folder: values.folder,
     pluginFolder: values.plugin_folder,

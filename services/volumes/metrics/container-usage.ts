@@ -2,8 +2,6 @@ import * as z from "zod";
 import { readDocker } from "../docker-engine";
 import type { Usage } from "./usage";
 
-/** For all requests together. Prometheus waits 10 s for a scrape. */
-const timeoutMs = 7_000;
 const concurrency = 4;
 
 /** The executors set this label to the task's id. */
@@ -19,9 +17,10 @@ const statistics = z.object({
 /**
  * Measures the containers of tasks. Docker is the source because the Mesos agent reads only cgroup v1, and does not see
  * the containers of pods.
+ * @param timeoutMs for all requests together
  * @throws Error if Docker does not list its containers
  */
-export async function containerUsage(socketPath: string | undefined): Promise<Usage[]> {
+export async function containerUsage(socketPath: string | undefined, timeoutMs: number): Promise<Usage[]> {
   const signal = AbortSignal.timeout(timeoutMs);
   const filters = encodeURIComponent(JSON.stringify({ label: [taskLabel] }));
   const containers = listed.parse(await readDocker(socketPath, `/containers/json?filters=${filters}`, signal));

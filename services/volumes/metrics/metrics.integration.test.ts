@@ -59,7 +59,7 @@ test("reads Docker's statistics for cgroup v1 and v2, and tolerates a container 
   const server = createServer(docker.handle).listen(socket);
   onTestFinished(() => void server.close());
   await once(server, "listening");
-  expect((await containerUsage(socket)).map(({ reading }) => reading)).toEqual([
+  expect((await containerUsage(socket, 60_000)).map(({ reading }) => reading)).toEqual([
     { cpuSeconds: 2.5, memoryBytes: 600 },
     { cpuSeconds: 2.5, memoryBytes: 800 },
     undefined,

@@ -16,17 +16,22 @@ const sharedMs = 3_000;
 /** Prometheus waits 10 s. A failed scrape would report the volume driver as down. */
 const timeoutMs = 8_000;
 
+const scrapeIntervalMs = 15_000;
+
 const gb = 1024 ** 3;
 
-/** `GET /metrics`. It includes tasks' usage, because the volume driver already sees the slave's Docker and processes. */
-export function slaveMetrics(sources: SlaveSources): () => Promise<Metric[]> {
+/**
+ * `GET /metrics`. It includes tasks' usage, because the volume driver already sees the slave's Docker and processes.
+ * @param usageTimeoutMs how long a measurement of the usage may take. One that outlasts its scrape serves the next ones.
+ */
+export function slaveMetrics(sources: SlaveSources, usageTimeoutMs = 0): () => Promise<Metric[]> {
   const totals = new UsageTotals();
   const usage = shared(async () => {
     // Waits for both, so that a stuck scan of the processes is never started twice.
     const [containers, processes] = await Promise.allSettled([sources.containers(), sources.processes()]);
     if (containers.status === "rejected" || processes.status === "rejected") return undefined;
     return totals.update([...containers.value, ...processes.value]);
-  });
+  }, usageTimeoutMs + scrapeIntervalMs);
   const sharedVolume = shared(sources.sharedVolume);
   return async () => {
     const [tasks, volume] = await Promise.all([usage(), sharedVolume()]);
@@ -42,15 +47,23 @@ export function slaveMetrics(sources: SlaveSources): () => Promise<Metric[]> {
   };
 }
 
-/** Shares a running or recent result among callers. A caller gets undefined after the timeout. */
-function shared<T>(measure: () => Promise<T>): () => Promise<T | undefined> {
+/**
+ * Shares a running or recent result among callers.
+ * @param maxAgeMs after the timeout, a caller gets the last finished result if it is at most this old, or else undefined
+ */
+function shared<T>(measure: () => Promise<T>, maxAgeMs = 0): () => Promise<T | undefined> {
   let result: Promise<T | undefined> | undefined;
+  let last: { value: T; at: number } | undefined;
+  const orLast = (value: T | undefined) => value ?? (last && Date.now() - last.at < maxAgeMs ? last.value : undefined);
   return () => {
-    if (result) return result;
-    const measured = measure();
+    if (result) return result.then(orLast);
+    const measured = measure().then((value) => {
+      last = { value, at: Date.now() };
+      return value;
+    });
     const forget = () => setTimeout(() => (result = undefined), sharedMs).unref();
     measured.then(forget, forget);
     result = Promise.race([measured, delay(timeoutMs, undefined, { ref: false })]);
-    return result;
+    return result.then(orLast);
   };
 }
