@@ -1,3 +1,4 @@
+import { packageFunctions } from "../machine/packages";
 import { housekeepingFolder, stateFolder } from "./units";
 
 /** See `drover:logForwarding`. */
@@ -87,12 +88,11 @@ export function renderShipperInstall({ url, caCertificate }: LogForwarding): str
   const tls = url.startsWith("tls:") ? ["rsyslog-openssl", ...(caCertificate ? [] : ["ca-certificates"])] : [];
   const packages = ["rsyslog", ...tls].join(" ");
   return `set -eu
-! dpkg -s ${packages} >/dev/null 2>&1 || exit 0
+${packageFunctions}! dpkg -s ${packages} >/dev/null 2>&1 || is_unfinished ${packages} || exit 0
 # The boot script uses apt too.
 systemctl is-active --quiet drover-boot.service
 command -v rsyslogd >/dev/null || systemctl mask rsyslog.service
-apt-get update -q
-DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends ${packages}
+install_packages --no-install-recommends ${packages}
 `;
 }
 
