@@ -8,13 +8,14 @@ const run = promisify(execFile);
 const root = join(__dirname, "..", "..");
 
 /**
- * Builds an image from images/ or services/ as `drover-test/<name>`. Docker's cache makes repeats cheap.
+ * Builds an image from images/, services/ or apps/ as `drover-test/<name>`. Docker's cache makes repeats cheap.
  * @param context the build context. Default: the image's directory.
  * @returns the tag
  */
 export async function buildTestImage(name: string, context?: string): Promise<string> {
   const tag = `drover-test/${name}`;
-  const folder = [join(root, "images", name), join(root, "services", name)].find((path) => existsSync(path)) ?? "";
+  const folder =
+    ["images", "services", "apps"].map((kind) => join(root, kind, name)).find((path) => existsSync(path)) ?? "";
   const dockerfile = join(folder, "Dockerfile");
   await docker("build", "--quiet", "--network", "host", "--file", dockerfile, "--tag", tag, context ?? folder);
   return tag;

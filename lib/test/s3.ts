@@ -1,12 +1,11 @@
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { cacheDir } from "../../cli/host/paths";
 import { freePort } from "./port";
+import { condaProgram } from "./programs";
 import { ServerProcess } from "./server-process";
 import { waitFor } from "./wait";
 
@@ -26,36 +25,13 @@ export interface TestS3 {
   stop(): Promise<void>;
 }
 
-/** Installs Garage into the cache unless it is there. Debian has no small S3 server. */
-async function installGarage(): Promise<string> {
-  const folder = join(cacheDir, "garage");
-  const program = join(folder, "bin", "garage");
-  if (existsSync(program)) return program;
-  await mkdir(cacheDir, { recursive: true });
-  const temporary = await mkdtemp(`${folder}-`);
-  try {
-    const prefix = join(temporary, "prefix");
-    await run("micromamba", ["create", "-q", "-y", "-p", prefix, "-c", "conda-forge", "garage"], { timeout: 600_000 });
-    await rename(prefix, folder);
-  } catch (error) {
-    // Another test may have installed it meanwhile.
-    if (!existsSync(program)) {
-      throw new Error(`cannot install the S3 server Garage. Install micromamba, or put Garage at ${program}`, {
-        cause: error,
-      });
-    }
-  } finally {
-    await rm(temporary, { recursive: true, force: true });
-  }
-  return program;
-}
-
 /**
  * Starts a real S3 server, which checks signatures.
  * @param host the address to listen on; containers reach `(await testNetwork()).host`
  */
 export async function startS3({ host = "127.0.0.1" }: { host?: string } = {}): Promise<TestS3> {
-  const program = await installGarage();
+  // Debian has no small S3 server.
+  const program = await condaProgram("garage");
   const folder = await mkdtemp(join(tmpdir(), "drover-s3-"));
   const [port, rpcPort] = [await freePort(), await freePort()];
   const config = join(folder, "garage.toml");
