@@ -19,6 +19,9 @@ export interface ResticOptions {
 const notFound =
   /(repository|key|bucket|blob|container|object|file|<config\/>) does(n't| not) exist|not ?found|no such (file|object)|[ =]404\b/i;
 
+/** Since 0.17, restic retries this for 15 minutes. Once interrupted, it reports that there is no repository. */
+const retriesMissingContainer = /Stat\(<config\/>\) returned error, retrying.*(container|bucket) does not exist/s;
+
 /** restic failed. `output` has its own words. */
 export class ResticError extends Error {
   constructor(
@@ -142,6 +145,7 @@ export class Restic {
     let errors = "";
     child.stderr.setEncoding("utf8").on("data", (chunk: string) => {
       errors = (errors + chunk).slice(-keptErrorCharacters);
+      if (!child.killed && retriesMissingContainer.test(errors)) interrupt();
     });
     // A broken pipe means that restic has exited, and its exit reports why.
     child.stdin.on("error", () => {});
