@@ -1,13 +1,24 @@
 import type { RouteReport } from "@drover/lib/marathon/routes";
+import type { Service } from "@drover/lib/marathon/services";
 import type { TaskStatus } from "@drover/lib/mesos/types";
 import type { Cause } from "@drover/lib/verdict/verdict";
 import { beforeEach, describe, expect, it, vi } from "vitest";
+import { readServices } from "../cli/apps/find";
 import type { Cluster } from "../cli/cluster/cluster";
 import { addApps } from "../cli/commands/apps";
 import { addDeploy } from "../cli/commands/deploy";
+import { addJobs } from "../cli/commands/jobs";
+import { addRun } from "../cli/commands/run";
+import { chronosOf } from "../cli/jobs/jobs";
 import { overallState } from "../cli/status/report";
 import { serviceFindings } from "../cli/status/services";
 import { SimulatedCluster } from "../cli/test/simulated-cluster";
+import { never } from "../services/chronos/test/simulated-chronos";
+import type { AppRow, JobRow } from "../services/console/live/rows";
+import { appRow, jobRow } from "../services/console/live/workload-rows";
+import { appStatus } from "../services/console/page/apps/app-status";
+import { findProblems } from "../services/console/page/home/problems";
+import { jobStatus } from "../services/console/page/jobs/job-status";
 import { prometheusMetrics } from "../services/marathon/api/prometheus";
 import type { SimulatedTask } from "../services/marathon/test/simulated-mesos";
 
@@ -36,11 +47,13 @@ const endsWith =
 
 let behaviour: Behaviour;
 let routeReport: RouteReport | undefined;
+/** The tasks of jobs, with their ages. */
+let runs: Map<SimulatedTask, number>;
 let ages: Map<SimulatedTask, number>;
 
 beforeEach(async () => {
   cluster = await SimulatedCluster.start();
-  [behaviour, ages, routeReport] = [works, new Map(), undefined];
+  [behaviour, ages, runs, routeReport] = [works, new Map(), new Map(), undefined];
   const { marathon } = cluster.api;
   const tryGet = marathon.tryGet.bind(marathon);
   vi.spyOn(marathon, "tryGet").mockImplementation(async (path) => (path === "/v2/routes" ? routeReport : tryGet(path)));
@@ -61,9 +74,24 @@ async function tick(): Promise<void> {
     const side = mesos.live.find(({ id }) => id === task.id.replace(".main.", ".side.") && id !== task.id);
     if (side && state && state !== "TASK_RUNNING") mesos.update(side, state === "TASK_FAILED" ? "TASK_KILLED" : state);
   }
+  await runJobs();
   await vi.advanceTimersByTimeAsync(500);
   mesos.offer();
   await vi.advanceTimersByTimeAsync(500);
+}
+
+/** Launches the runs that are due, and applies the behaviour to their tasks. */
+async function runJobs(): Promise<void> {
+  const { chronos } = cluster;
+  const update = vi.spyOn(chronos, "update").mockResolvedValue();
+  for (const id of await chronos.launch()) runs.set({ id } as SimulatedTask, 0);
+  update.mockRestore();
+  for (const [task, age] of runs) {
+    const { state, reason, message } = (task.id.includes(":subject:") ? behaviour : works)(task, age) ?? {};
+    if (state) await chronos.update(task.id, state, reason, message);
+    if (state && state !== "TASK_RUNNING") runs.delete(task);
+    else runs.set(task, age + 1);
+  }
 }
 
 interface Wish {
@@ -241,6 +269,7 @@ const subject = (kind: Kind, wish: Wish = {}) => ({ id: subjectId, role: wish.ro
 /** The findings of `drover status` about workloads, and its last word. */
 async function status(what: "apps" | "jobs") {
   const findings = (await serviceFindings(cluster.api as Cluster)).filter((finding) => finding.what === what);
+  expect(findings).toHaveLength(1);
   return { ...findings[0], overall: overallState(findings) };
 }
 
@@ -248,6 +277,18 @@ async function listed(): Promise<{ state: string; reasons: { cause: string }[] }
   const rows = JSON.parse((await cluster.run(addApps, "--json")).stdout);
   return rows.find(({ id }: { id: string }) => id === subjectId);
 }
+
+async function consoleRow(): Promise<AppRow> {
+  const { services, context } = await readServices(cluster.api);
+  return appRow(services.find(({ id }) => id === subjectId) as Service, context);
+}
+
+/** The problems on the console's home page. */
+const home = (rows: { apps?: AppRow[]; jobs?: JobRow[] }) =>
+  findProblems({ services: [], slaves: undefined, lostSlaves: [], apps: [], jobs: [], ...rows });
+
+/** The page adds durations itself. */
+const withoutDuration = ({ source }: RegExp): RegExp => new RegExp(source.replace(/, for.*$/, ""));
 
 async function expectProblem({ cause, says }: Pick<Way, "cause" | "says">): Promise<void> {
   expect(await status("apps")).toMatchObject({
@@ -258,7 +299,13 @@ async function expectProblem({ cause, says }: Pick<Way, "cause" | "says">): Prom
   const { state, reasons } = await listed();
   expect(state).toMatch(/waiting|failing/);
   expect(reasons.map((reason) => reason.cause)).toContain(cause);
-  // CONSOLE
+  const row = await consoleRow();
+  expect([row.verdict, home({ apps: [row] })]).toEqual([state, [expect.objectContaining({ subject: name })]]);
+  expect(row.trouble).toMatch(withoutDuration(says));
+  expect(appStatus(row)).toMatchObject({
+    label: expect.stringContaining(state),
+    tone: expect.not.stringMatching("good"),
+  });
   const metrics = await prometheusMetrics(cluster.marathon.leader, async () => routeReport);
   const alerting = metrics.find((metric) => metric.name === "drover_marathon_problem")?.value;
   expect(alerting).toContainEqual([expect.objectContaining({ app: subjectId }), 1]);
@@ -281,6 +328,7 @@ describe.each(Object.keys(kinds) as Kind[])("a %s", (kind) => {
     expect(await deploy(subject(kind, { isChecked: true }))).toMatchObject({ code: 0 });
     expect(await status("apps")).toMatchObject({ ok: true, text: "1 healthy", overall: "healthy" });
     expect(await listed()).toMatchObject({ state: "healthy", reasons: [] });
+    expect(appStatus(await consoleRow())).toEqual({ label: "1 of 1 healthy", tone: "good" });
   });
 
   it("that has just been launched is starting: neither healthy nor a problem", async () => {
@@ -288,6 +336,7 @@ describe.each(Object.keys(kinds) as Kind[])("a %s", (kind) => {
     expect(await deploy(subject(kind), 3)).toMatchObject({ code: 1 });
     expect(await status("apps")).toMatchObject({ ok: true, isWarning: true, overall: "up, with warnings about apps" });
     expect(await listed()).toMatchObject({ state: "starting" });
+    expect(appStatus(await consoleRow()).label).toBe("starting, 0 of 1 up");
   });
 
   it("whose new version crashes is a problem although the old one still runs", async () => {
@@ -321,5 +370,91 @@ describe.each(Object.keys(kinds) as Kind[])("a %s", (kind) => {
     expect(stderr).toContain(`${name} is up, 1 of 1 running`);
     expect(stderr).not.toContain(`drover remove ${name}`);
     expect([code, (await listed()).state]).toEqual([1, "healthy"]);
+  });
+});
+
+describe("a job", () => {
+  beforeEach(() => {
+    // The fake clock does not drive this timer.
+    const spy = vi.spyOn(AbortSignal, "timeout").mockImplementation((ms) => {
+      const controller = new AbortController();
+      setTimeout(() => controller.abort(), ms);
+      return controller.signal;
+    });
+    return () => spy.mockRestore();
+  });
+
+  const job = { name: "subject", command: "work", schedule: never, retries: 0 };
+  const container = { type: "DOCKER", image, parameters };
+  const timedOut = { message: "Command ran too long", reason: "REASON_MAX_COMPLETION_TIME_REACHED" } as const;
+
+  it.each<Pick<Way, "way" | "cause" | "says" | "slave"> & { fields?: object; beside?: object }>([
+    { way: "fails", slave: endsWith(exit3), cause: "crash", says: /exited with status 3/ },
+    { way: "runs out of memory", slave: endsWith(outOfMemory), cause: "out-of-memory", says: /out of memory/ },
+    { way: "exceeds its disk limit", slave: endsWith(outOfDisk), cause: "disk-limit", says: /exceeds quota/ },
+    { way: "times out", slave: endsWith(timedOut), cause: "timeout", says: /too long|time/ },
+    { way: "pulls its image forever", slave: neverStarts, cause: "image-pull", says: /pull the image.*, for \d+ s/ },
+    {
+      way: "is given up during its pull",
+      slave: endsWith(discarded, 0),
+      cause: "image-pull",
+      says: /did not start in time/,
+    },
+    {
+      way: "needs too many CPUs",
+      fields: { cpus: 1e6 },
+      cause: "resources",
+      says: /no slave has 1000000 cpus free, for/,
+    },
+    {
+      way: "has an unmet constraint",
+      fields: { constraints: [["rack", "EQUALS", "z"]] },
+      cause: "resources",
+      says: /rack EQUALS z\), for/,
+    },
+    {
+      way: "needs another job's volume",
+      fields: { container },
+      beside: { container },
+      cause: "volume",
+      says: /block volume db, for/,
+    },
+    {
+      way: "hangs while its next run is due",
+      fields: { schedule: "* * * * * *" },
+      cause: "blocking-run",
+      says: /blocks the next run, for/,
+    },
+  ])(
+    "that $way fails `run --wait`, and is a problem everywhere",
+    async ({ slave = works, fields, beside, cause, says }) => {
+      behaviour = slave;
+      if (beside) await cluster.chronos.post({ ...job, ...beside, name: "other" });
+      if (beside) await cluster.chronos.run("other");
+      await cluster.chronos.post({ ...job, ...fields });
+      const { code, stderr } = await cluster.run(addRun, "subject", "--timeout", "35");
+      expect(code).not.toBe(0);
+      expect(stderr).toMatch(cause === "blocking-run" ? /stopped waiting.*is running/ : withoutDuration(says));
+      expect(await status("jobs")).toMatchObject({
+        isWarning: true,
+        text: expect.stringMatching(says),
+        overall: "up, with warnings about jobs",
+      });
+      const rows = JSON.parse((await cluster.run(addJobs, "--json")).stdout);
+      const { verdict } = rows.find((row: { name: string }) => row.name === "subject");
+      expect(verdict).toMatchObject({ state: expect.stringMatching(/waiting|failing/), reasons: [{ cause }] });
+      const row = jobRow(await chronosOf(cluster.api).status("subject"));
+      expect(home({ jobs: [row] })).toMatchObject([{ subject: "subject" }]);
+      expect(row.trouble).toMatch(withoutDuration(says));
+      expect(jobStatus(row).label).toContain(verdict.state);
+    },
+  );
+
+  it("that succeeds is healthy everywhere", async () => {
+    behaviour = endsWith({ state: "TASK_FINISHED" });
+    await cluster.chronos.post(job);
+    expect(await cluster.run(addRun, "subject", "--wait")).toMatchObject({ code: 0 });
+    expect(await status("jobs")).toEqual({ what: "jobs", ok: true, text: "1, none failing", overall: "healthy" });
+    expect(home({ jobs: [jobRow(await chronosOf(cluster.api).status("subject"))] })).toEqual([]);
   });
 });

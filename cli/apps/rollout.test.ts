@@ -5,6 +5,7 @@ import { addRestart } from "../commands/restart";
 import { addRollback } from "../commands/rollback";
 import { addScale } from "../commands/scale";
 import { addShow } from "../commands/show";
+import { addStop } from "../commands/stop";
 import { SimulatedCluster } from "../test/simulated-cluster";
 
 let cluster: SimulatedCluster;
@@ -178,5 +179,47 @@ describe("a pod", () => {
         containers: [{ containerId: main.id, lastKnownState: "TASK_FAILED" }],
       },
     ]);
+  });
+});
+
+describe.each([
+  ["an app", app("web", { instances: 2 })],
+  [
+    "a pod",
+    {
+      id: "web",
+      scaling: { kind: "fixed", instances: 2 },
+      containers: [{ name: "main", resources: { cpus: 0.1 }, exec: { command: { shell: "one" } } }],
+    },
+  ],
+])("stopping one instance of %s", (_, definition) => {
+  const taskIds = (): string[] => cluster.marathon.mesos.live.map(({ id }) => id);
+  const shortId = (taskId = ""): string => /instance-(.{4})/.exec(taskId)?.[1] ?? "";
+  beforeEach(() => deploy(definition).then(() => {}));
+
+  it("replaces it, and leaves the other one alone", async () => {
+    const [stopped, kept] = taskIds();
+    expect(await cluster.run(addStop, "web", "--instance", shortId(stopped))).toMatchObject({ code: 0, stdout: "" });
+    expect(taskIds()).toEqual([kept, expect.not.stringContaining(stopped ?? "")]);
+  });
+
+  it("lowers the number of instances with --scale", async () => {
+    const [stopped, kept] = taskIds();
+    const { stderr } = await cluster.run(addStop, "web", "--instance", `slave-000/${shortId(stopped)}`, "--scale");
+    expect([stderr, taskIds()]).toEqual([expect.stringContaining("web is up, 1 of 1 running"), [kept]]);
+  });
+
+  it.each([
+    [[], /choose one of slave-000\/\w{4}, slave-000\/\w{4} with --instance/],
+    [["--instance", "nope"], /web has no instance nope. Its instances are: slave-000/],
+    [["--instance", "slave-000"], /slave-000 matches several instances/],
+  ])("stops nothing with the options %j", async (options, message) => {
+    const before = taskIds();
+    expect(await cluster.run(addStop, "web", ...options)).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(message),
+    });
+    await tick();
+    expect(taskIds()).toEqual(before);
   });
 });

@@ -12,8 +12,6 @@ import { Command } from "commander";
 import { onTestFinished, vi } from "vitest";
 import { addJobRoutes } from "../../services/chronos/api/job-routes";
 import { errorReply } from "../../services/chronos/api/replies";
-import type { Leader } from "../../services/chronos/leader/leader";
-import { Statistics } from "../../services/chronos/leader/statistics";
 import { SimulatedChronos } from "../../services/chronos/test/simulated-chronos";
 import { SimulatedMarathon } from "../../services/marathon/test/simulated-marathon";
 import { ClusterApi } from "../cluster/api";
@@ -73,11 +71,12 @@ export class SimulatedCluster {
   /** Chronos, and what commands read from the Mesos master, an agent and the console. */
   private routes(): Router {
     const router = new Router({ onError: errorReply, onUnexpectedError: () => {} });
-    const leader = { registry: this.chronos.registry, statistics: new Statistics(), kill() {} } as unknown as Leader;
+    const { leader } = this.chronos;
     const options = { leaderOf: () => leader, defaults: jobDefaults, secretsKey, historyLimit: 5 };
     addJobRoutes(router, "/v1/scheduler", false, options);
     const volumes = [{ name: "pgdata", sizeGb: 2, holder: { slave: "slave-001" } }];
     return router
+      .on("GET", "/v1/scheduler/leader", () => json({ leader: "10.0.0.10:4400" }))
       .on("GET", "/api/volumes", () => json({ volumes, snapshots: [{ name: "monday", volume: "pgdata", sizeGb: 2 }] }))
       .on("GET", "/state-summary", () =>
         json({ slaves: [{ id: "agent", hostname: "10.0.0.20" }], frameworks: [{ id: "c", name: "chronos" }] }),

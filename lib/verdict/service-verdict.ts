@@ -103,7 +103,8 @@ function failureReasons(
 ): Reason[] {
   const [failure, history] = [currentFailure(service, nowMs), currentHistory(service, nowMs)];
   const isBackingOff = entry !== undefined && !entry.delay.overdue;
-  const text = `the next try is in ${entry?.delay.timeLeftSeconds} s`;
+  // An earlier release does not report a pod's failures.
+  const text = `${failure ? "" : "a task has exited, and "}the next try is in ${entry?.delay.timeLeftSeconds} s`;
   const backoff: Reason[] = isBackingOff ? [{ cause: "backoff", state: "waiting", text }] : [];
   if (!failure) return backoff;
   const isRecent = history !== undefined || nowMs - Date.parse(failure.timestamp) < recentFailureMs;
@@ -151,6 +152,9 @@ const lacking: Record<RejectReason, (service: Service) => string> = {
   DeclinedScarceResources: () => "is without gpus, and those with gpus are reserved for apps that request them",
 };
 
+/** Mesos makes its first offer within this time. */
+const firstOfferMs = 3_000;
+
 /** Why a queued instance has not been launched. */
 function offerWaits(
   service: Service,
@@ -182,7 +186,8 @@ function offerWaits(
     return [{ cause, state: "waiting", text, since }];
   }
   // Each restart queues the service again, so a crashing one is briefly without offers even on healthy slaves.
-  const hasNoOffers = !hasFailed && delay.overdue && offers.processedOffersCount === 0;
+  const isOfferDue = !hasFailed && delay.overdue && nowMs - Date.parse(since) >= firstOfferMs;
+  const hasNoOffers = isOfferDue && offers.processedOffersCount === 0;
   return [hasNoOffers && wait("resources", "no slave has offered anything yet", since, nowMs)];
 }
 

@@ -133,7 +133,7 @@ class Watch {
     const name = this.id.slice(1);
     const text = describeVerdict(verdict);
     // A crashing app cycles through the same states, with other counts.
-    const state = text.replace(/the next try is in \d+ s, |\d+ restarts, /g, "");
+    const state = text.replace(/the next try is in \d+ s(, )?|\d+ restarts, /g, "");
     const isNew = !this.reported.has(state);
     if (isNew || nowMs - this.reportedAtMs >= reminderMs) {
       this.options.progress(`${name}: ${isNew ? text : describeVerdict(verdict, nowMs)}`);

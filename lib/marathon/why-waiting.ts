@@ -1,2 +1,0 @@
-export { shortMessage } from "../verdict/reasons";
-export { currentFailure, currentHistory, upOf } from "./services";
