@@ -26,7 +26,7 @@ import { nodeExporter } from "../../templates/monitoring/node-exporter";
 import { expectedSlaves, healMetrics, zooKeeperMetrics } from "../../templates/monitoring/textfiles";
 import { brickGuards } from "../../templates/storage/brick-guards";
 import { glusterServer } from "../../templates/storage/glusterd";
-import { sharedVolumeClient } from "../../templates/storage/shared-volume";
+import { cachedFolders, sharedVolumeClient } from "../../templates/storage/shared-volume";
 import { catchUpKeys } from "../auth/catch-up-keys";
 import type { Logins } from "../auth/logins";
 import { coreKeyring, slaveLogins } from "../auth/machines";
@@ -128,6 +128,9 @@ export class MachineParts {
       { name: "python", packages: ["python3"] },
       ...when(environment.internalAuth, () => [taskIsolation([dirname(sharedVolume.mountPoint), mountFolder])]),
       ...when(shared.enabled, () => [sharedVolumeClient(addresses, shared.tls)]),
+      ...when(shared.enabled && shared.cachedFolders.length > 0, () => [
+        cachedFolders(addresses, shared.tls, shared.cachedFolders),
+      ]),
       ...when(environment.appRegistry, () => [
         this.identity.authorities.apply((authorities) => appRegistryClient(authorities, this.image("registry"))),
       ]),

@@ -63,6 +63,11 @@ export const storageSettings = {
       reserveGb: quotaGb.optional(),
       /** Quotas for folders, by path from the volume's root. Missing folders are created. */
       quotasGb: z.record(volumeFolder, quotaGb).default({}),
+      /**
+       * Folders that slaves cache, by path from the volume's root. They are faster, but a lock there does not make another
+       * slave's writes visible. Keep `/docker`, the registry's folder, in the list.
+       */
+      cachedFolders: z.array(volumeFolder).default(["/docker"]),
       /** Use mutual TLS. It cannot change after the first `up`. Default: as `internalAuth`. */
       tls: z.boolean().optional(),
     })

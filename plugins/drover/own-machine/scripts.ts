@@ -138,7 +138,7 @@ docker system prune --all --force --volumes >/dev/null
 # Mesos mounts persistent volumes into sandboxes. /proc/mounts has real paths, with octal escapes.
 agent=$(readlink -m ${agentFolder})
 while read -r _ target _; do
-  case $target/ in ${sharedVolume.mountPoint}/* | $at/?* | "$agent"/?* | /run/drover-*) printf '%s\\n' "$target" ;; esac
+  case $target/ in ${sharedVolume.mountPoint}/* | ${sharedVolume.mountPoint}-cached/ | $at/?* | "$agent"/?* | /run/drover-*) printf '%s\\n' "$target" ;; esac
 done </proc/mounts | sort -r | sed 's/\\\\/&0/g' | while read -r target; do umount -l "$(printf %b "$target")"; done
 [ ! -x ${nsswitchScript} ] || ${nsswitchScript} restore
 pkill -KILL -u ${adminUser}

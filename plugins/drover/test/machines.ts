@@ -33,6 +33,7 @@ const thirdOctets = {
   patch: 41,
   images: 42,
   scaleSet: 32,
+  locks: 15,
 } as const;
 
 /** What a test machine has in addition to {@link baseParts}. */

@@ -178,6 +178,7 @@ const drafts: Record<string, Draft[]> = {
   "sharedVolume.sizeGb": docker(10),
   "sharedVolume.reserveGb": docker(10),
   "sharedVolume.quotasGb": docker({ "/a": 1 }),
+  "sharedVolume.cachedFolders": [...docker(["/a"]), ...docker([])],
   "sharedVolume.tls": docker(false),
   backup: [...everywhere(undefined), ...docker(undefined, { given: { "backup.repository": "/backups" } })],
   "backup.repository": [...everywhere("s3:host/bucket"), ...docker("/backups")],
