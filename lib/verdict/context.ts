@@ -1,5 +1,6 @@
 import type { MarathonClient } from "../marathon/client";
 import { type Routes, readRoutes } from "../marathon/routes";
+import type { Deployment } from "../marathon/types";
 import type { MesosRole, VerdictContext } from "./service-verdict";
 
 export interface ContextSources {
@@ -16,9 +17,9 @@ export async function readContext(
   marathon: MarathonClient,
   { publicUrl, readRoles }: ContextSources = {},
 ): Promise<ClusterContext> {
-  const [queue, deployments, routes] = await Promise.all([
+  const [queue, deployments = [], routes] = await Promise.all([
     marathon.queue(),
-    marathon.deployments(),
+    marathon.tryGet<Deployment[]>("/v2/deployments"),
     readRoutes(marathon, publicUrl),
   ]);
   // The default role cannot have a quota. Without the roles, a quota shows as a lack of resources.

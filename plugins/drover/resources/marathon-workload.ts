@@ -146,14 +146,16 @@ function workload(kind: Kind): Handler {
         { kind: kind.collection === "apps" ? "app" : "group", id: absoluteId(definition.id), value: body },
         ...apps.map((value) => ({ kind: "app" as const, id: value.id, value })),
       ]);
-      const problems = (await deployer.awaitUp(ids)).flatMap(
-        ({ id, service, problem }) =>
-          problem ?? (service ? [] : `${id.slice(1)} was removed while it was being deployed`),
-      );
-      if (problems.length > 0) {
-        if (rollBack) await restorePrevious(marathon, path, former);
-        const result = rollBack ? "The change was rolled back." : "Marathon keeps retrying the deployment.";
-        throw new Error(`${problems.join("\n")}\n${result}`);
+      const failed = (await deployer.awaitUp(ids)).filter(({ service, problem }) => problem || !service);
+      if (failed.length > 0) {
+        const lines = failed.map(
+          ({ id, problem }) => problem ?? `${id.slice(1)} was removed while it was being deployed`,
+        );
+        if (rollBack) {
+          await restorePrevious(marathon, path, former);
+          lines.push("The change was rolled back.");
+        } else if (failed.some(({ isFinal }) => !isFinal)) lines.push("Marathon keeps retrying the deployment.");
+        throw new Error(lines.join("\n"));
       }
       await releaseVolumes(marathon, lost);
     });

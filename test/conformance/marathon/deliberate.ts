@@ -84,9 +84,11 @@ export const deliberate: readonly Deliberate[] = [
   { where: /^residency\/06-.* \/app\/tasks/, why: "Keeps its volumes, unlisted" },
   { where: /^residency\/13-.* \/details\/0\/path/, why: errorText },
   // Events.
+  { where: /^events\/status_update_event \/stagedAt: undefined/, why: "The launch time" },
   { where: /^events\/.* \/plan\/(original|target): undefined/, why: "Full, unless `plan-format=light`" },
   { where: /^events\/api_post_event \/appDefinition\/versionInfo/, why: "As in the response" },
   // Pods.
+  { where: /^pods\/.*\/versionInfo: undefined/, why: "with `lastTaskFailure` and `versionInfo`" },
   { where: /^pods\/.*\/spec\/scheduling\/placement: undefined/, why: "Always shown" },
   { where: /^pods\/10-.* \/message/, why: errorText },
   { where: /^pods\/16-.* status: 422/, why: "Not found" },
