@@ -1,3 +1,4 @@
+import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import { expect, it } from "vitest";
 import { testApp } from "../../edge/test/marathon";
 import { appVolumes } from "./app-volumes";
@@ -8,4 +9,9 @@ it("lists each volume in an app's definition once", () => {
   const folders = ["/mnt/gv0", "/mnt/gv0/sites", "/mnt/gv00", "/etc"];
   const volumes = [{ ...at, external }, ...folders.map((hostPath) => ({ ...at, hostPath }))];
   expect(appVolumes(testApp("/db", 10_000, [], { container: { type: "DOCKER", volumes } }))).toEqual(["pgdata", "gv0"]);
+});
+
+it("finds the shared volume among a pod's host volumes", () => {
+  const spec = { volumes: [{ name: "scratch" }, { name: "sites", host: "/mnt/gv0/sites" }] };
+  expect(appVolumes({ pod: { spec } as PodStatus })).toEqual(["gv0"]);
 });
