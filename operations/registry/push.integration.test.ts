@@ -116,5 +116,6 @@ it("uploads an image without the engine's help, and each layer only once", async
   await docker("rmi", image);
   await docker("--config", config, "pull", pulled);
   await docker("tag", pulled, image);
+  onTestFinished(async () => void (await docker("rmi", pulled)));
   expect(await layersOf(pulled)).toBe(layers);
 });
