@@ -47,7 +47,7 @@ async function restoreJobs({ chronos }: RestoreTarget, plan: Plan, journal: Jour
     }
   }
   for (const { name } of removed.flatMap((name) => live.find((job) => job.name === name) ?? [])) {
-    await callChronos(chronos, "DELETE", `job/${name}`);
+    await callChronos(chronos, "DELETE", `job/${encodeURIComponent(name)}`);
   }
 }
 

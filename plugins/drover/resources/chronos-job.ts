@@ -74,7 +74,7 @@ const isMissing = (status: number, body: string) => status === 404 || (status >=
 /** Deletes a job, unless the update declares it under another key. */
 async function remove(askChronos: AskChronos, { name }: JobDefinition, operation?: Operation): Promise<void> {
   if (declaredIn(operation).jobs.has(name)) return;
-  const { status, body } = await askChronos("DELETE", `/v1/scheduler/job/${name}`);
+  const { status, body } = await askChronos("DELETE", `/v1/scheduler/job/${encodeURIComponent(name)}`);
   if (status >= 400 && !isMissing(status, body)) throw new Error(`Chronos did not delete the job ${name}: ${body}`);
 }
 
@@ -110,7 +110,7 @@ export const chronosJob: ResourceHandler<ChronosJobInputs, object> = {
     ),
   read: (olds) =>
     withChronos(olds.core, olds.placement, async (askChronos) => {
-      const { status, body } = await askChronos("GET", `/v1/scheduler/job/${olds.definition.name}`);
+      const { status, body } = await askChronos("GET", `/v1/scheduler/job/${encodeURIComponent(olds.definition.name)}`);
       if (isMissing(status, body)) return undefined;
       if (status >= 400) throw new Error(`Chronos did not return the job ${olds.definition.name}: ${body}`);
       const found = JSON.parse(body) as JobDefinition & { environmentVariables: Variable[] };
