@@ -112,6 +112,15 @@ it("a wait that times out says why the run has not ended", async () => {
   );
 });
 
+it("a wait fails when its job is removed", async () => {
+  const { chronos, cluster, printed, output, play } = await setUp({});
+  const waiting = awaitRun(cluster, "migrate", await runJob(cluster, "migrate"), 60, output);
+  await play("working");
+  await waitFor("the output", () => printed.length > 0);
+  await chronos.actions.remove("migrate");
+  await expect(waiting).rejects.toThrow("migrate was removed before its run ended");
+});
+
 it("the list and the log name an out-of-memory kill, and the list a run that blocks the next", async () => {
   const { chronos, cluster, printed, output, play } = await setUp({ schedule: "R//PT0.001S" });
   await chronos.update(await play("allocating"), "TASK_FAILED", "REASON_CONTAINER_LIMITATION_MEMORY", "Killed");

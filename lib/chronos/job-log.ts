@@ -61,7 +61,10 @@ export async function readJobLog(
   let entered = { state: "", atMs: 0 };
 
   const findTasks = async (): Promise<LogSources> => {
-    const attempts = attemptsOfRun(status ?? (await access.chronos.status(name)), id);
+    status ??= await access.chronos.status(name).catch((error: Error & { status?: number }) => {
+      throw error.status === 400 ? new DroppedRunError(`${name} was removed before its run ended`) : error;
+    });
+    const attempts = attemptsOfRun(status, id);
     status = undefined;
     run = attempts.at(-1);
     if (run === undefined || run.isRetried) {

@@ -31,45 +31,66 @@ const upper = <const Words extends readonly [string, ...string[]]>(words: Words)
   text.transform((word) => word.toUpperCase()).pipe(z.enum(words, `must be one of ${words.join(", ")}`));
 /** An ISO 8601 timestamp, or empty. */
 const instant = text.refine((value) => value === "" || !Number.isNaN(Date.parse(value)), "must be a time in ISO 8601");
-const port = number.pipe(z.int().min(0).max(65_535));
-const keyValue = z.object({ key: text, value: text });
+const port = number.refine(
+  (value) => Number.isInteger(value) && value >= 0 && value <= 65_535,
+  "must be a port from 0 to 65535",
+);
+const list = <Item extends z.ZodType>(item: Item) => z.array(item, "must be a list");
+const object = <Shape extends z.ZodRawShape>(shape: Shape, example: string) =>
+  z.object(shape, `must be an object such as ${example}`);
+const keyValue = object({ key: text, value: text }, '{"key": "a", "value": "b"}');
 
-const fetch = z.object({
-  uri: text,
-  executable: flag.default(false),
-  cache: flag.default(false),
-  extract: flag.default(true),
-  output_file: text.default(""),
-});
+const fetch = object(
+  {
+    uri: text,
+    executable: flag.default(false),
+    cache: flag.default(false),
+    extract: flag.default(true),
+    output_file: text.default(""),
+  },
+  '{"uri": "https://example.org/a.tgz"}',
+);
 
-const volume = z.object({
-  containerPath: text,
-  hostPath: text.optional(),
-  mode: upper(["RO", "RW"]).optional(),
-  external: z.object({ name: text, provider: text, options: z.array(keyValue).default([]) }).optional(),
-});
+const volume = object(
+  {
+    containerPath: text,
+    hostPath: text.optional(),
+    mode: upper(["RO", "RW"]).optional(),
+    external: z.object({ name: text, provider: text, options: list(keyValue).default([]) }).optional(),
+  },
+  '{"containerPath": "/data", "hostPath": "/mnt/gv0/data"}',
+);
 
-const networkInfo = z.object({
-  name: text,
-  protocol: z.enum(["IPv4", "IPv6"], "must be IPv4 or IPv6").optional(),
-  labels: z.array(keyValue).default([]),
-  portMappings: z.array(z.object({ hostPort: port, containerPort: port, protocol: text.optional() })).default([]),
-});
+const networkInfo = object(
+  {
+    name: text,
+    protocol: z.enum(["IPv4", "IPv6"], "must be IPv4 or IPv6").optional(),
+    labels: list(keyValue).default([]),
+    portMappings: list(z.object({ hostPort: port, containerPort: port, protocol: text.optional() })).default([]),
+  },
+  '{"name": "backend"}',
+);
 
-const container = z.object({
-  type: upper(["DOCKER", "MESOS"]).default("DOCKER"),
-  image: text,
-  network: upper(["BRIDGE", "HOST", "USER"]).default("HOST"),
-  networkName: text.optional(),
-  networkInfos: z.array(networkInfo).default([]),
-  volumes: z.array(volume).default([]),
-  forcePullImage: flag.default(false),
-  parameters: z.array(keyValue).default([]),
-});
+const container = object(
+  {
+    type: upper(["DOCKER", "MESOS"]).default("DOCKER"),
+    image: text,
+    network: upper(["BRIDGE", "HOST", "USER"]).default("HOST"),
+    networkName: text.optional(),
+    networkInfos: list(networkInfo).default([]),
+    volumes: list(volume).default([]),
+    forcePullImage: flag.default(false),
+    parameters: list(keyValue).default([]),
+  },
+  '{"image": "debian"}',
+);
 
 const constraint = z
   .tuple([text, upper(["EQUALS", "LIKE", "UNLIKE"]), text], "must be [attribute, operator, value]")
-  .refine(([, operator, value]) => operator === "EQUALS" || !patternProblem(value), "must be a regular expression");
+  .refine(
+    ([, operator, value]) => operator === "EQUALS" || !patternProblem(value),
+    "its value is not a valid regular expression",
+  );
 
 /** Defaults that come from the server's flags. */
 export interface JobDefaults {
@@ -91,7 +112,7 @@ export function jobSchema(defaults: JobDefaults) {
     name: text,
     command: text.default(""),
     shell: flag.default(true),
-    arguments: z.array(text).default([]),
+    arguments: list(text).default([]),
     executor: text.default(""),
     executorFlags: text.default(""),
     taskInfoData: text.default(""),
@@ -116,14 +137,14 @@ export function jobSchema(defaults: JobDefaults) {
     dataProcessingJobType: flag.default(false),
     maxCompletionTime: count.default(0),
     runAsUser: text.default(defaults.user),
-    fetch: z.array(fetch).default([]),
-    uris: z.array(text).default([]),
-    environmentVariables: z.array(z.object({ name: text, value: text })).default([]),
-    constraints: z.array(constraint).default([]),
+    fetch: list(fetch).default([]),
+    uris: list(text).default([]),
+    environmentVariables: list(object({ name: text, value: text }, '{"name": "A", "value": "b"}')).default([]),
+    constraints: list(constraint).default([]),
     container: container.optional(),
     schedule: text.optional(),
     scheduleTimeZone: text.default(""),
-    parents: z.array(text).optional(),
+    parents: list(text).optional(),
   });
 }
 

@@ -196,6 +196,13 @@ describe("controlling runs", () => {
   });
 
   test.each([
+    [{ arguments: "a" }, "arguments: must be a list"],
+    [{ fetch: ["a"] }, 'fetch.0: must be an object such as {"uri": '],
+  ])("%j is rejected in plain words", async (fields, message) => {
+    await expect(post(fields)).rejects.toThrow(message);
+  });
+
+  test.each([
     ["a:b", "it contains ':'. Use the letters"],
     ["a\u00a0b", "it contains the character U+00A0"],
     ["a ", "it starts or ends with a space"],

@@ -23,6 +23,8 @@ export function taskInfo(
   const container = job.container ? { container: containerInfo(job.container) } : {};
   const name = !job.container && isConfined(job.name, confinement) ? unprivilegedUser : job.runAsUser;
   const user = name === "" ? {} : { user: name };
+  // Mesos rejects a launch whose timeout exceeds 64 bits of nanoseconds, which is 292 years.
+  const hasTimeout = job.maxCompletionTime > 0 && job.maxCompletionTime < 9e9;
   return {
     name: `ChronosTask:${job.name}`,
     task_id: { value: run.taskId },
@@ -39,7 +41,7 @@ export function taskInfo(
           },
           data: Buffer.from(job.taskInfoData || `${job.executorFlags}|${job.command}`).toString("base64"),
         }),
-    ...(job.maxCompletionTime > 0 ? { max_completion_time: { nanoseconds: job.maxCompletionTime * 1e9 } } : {}),
+    ...(hasTimeout ? { max_completion_time: { nanoseconds: job.maxCompletionTime * 1e9 } } : {}),
   };
 }
 
