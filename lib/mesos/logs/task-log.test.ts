@@ -45,9 +45,16 @@ const scenarios = fc.record({
 
 type Scenario = typeof scenarios extends fc.Arbitrary<infer T> ? T : never;
 
+/** It never repeats, because without an index, files of the same size and beginning cannot be told apart. */
+function filler(line: number, length: number): string {
+  return Array.from({ length: length / 8 + 1 }, (_, word) => `é${line}€${word}`.padEnd(8))
+    .join("")
+    .slice(0, length);
+}
+
 /** Numbered lines with multi-byte characters, and the writes that cut them at arbitrary bytes. */
 function scriptOf({ lines, writeSizes, endsWithNewline }: Scenario): { written: Line[]; writes: [Stream, Buffer][] } {
-  const written = lines.map(({ stream, length }, index) => ({ stream, text: `${index} ${"é€".repeat(length / 2)}.` }));
+  const written = lines.map(({ stream, length }, index) => ({ stream, text: `${index} ${filler(index, length)}.` }));
   const writes: [Stream, Buffer][] = [];
   let run = "";
   for (const [index, { stream, text }] of written.entries()) {
@@ -193,6 +200,16 @@ test("says what it cannot do for a task of an earlier executor", async () => {
     "stdout",
     "stderr",
   ]);
+});
+
+test("without an index, a rotation right before a read does not pass off the new file as the old one", async () => {
+  const model = new ModelSandbox({ maxBytes: 10, hasIndex: false });
+  model.write("stdout", "one\n");
+  const log = new TaskLog(model, { lines: Infinity });
+  await log.read(false);
+  model.write("stdout", "number two\n");
+  expect(await log.next()).toMatchObject({ text: "one" });
+  expect(textsOf(await drain(log, true))).toEqual(["number two"]);
 });
 
 test("following from the end does not begin in the middle of a line, and survives the deletion of the index", async () => {
