@@ -21,7 +21,7 @@ link_launcher() {
     -Wl,--as-needed,--unresolved-symbols=ignore-in-shared-libs,-z,lazy,--disable-new-dtags,-rpath,"\$ORIGIN:\$ORIGIN/.."
 }
 link_launcher mesos-master "$objects"/{mesos-master,start,settings}.o
-link_launcher mesos-agent "$objects"/{mesos-agent,start,settings}.o
+link_launcher mesos-agent "$objects"/{mesos-agent,start,settings,task-limits}.o
 link_launcher libexec/mesos-containerizer-library "$objects/mesos-containerizer.o"
 link_launcher libexec/mesos-io-switchboard "$objects/mesos-io-switchboard.o"
 
@@ -42,7 +42,8 @@ link_executor() {
 link_executor mesos-executor commandExecutorMain
 link_executor mesos-docker-executor dockerExecutorMain
 link_executor mesos-default-executor defaultExecutorMain
-link_static mesos-containerizer "$objects/containerizer.o"
+link_executor mesos-limits limitsMain
+link_static mesos-containerizer "$objects"/{containerizer,mesos.pb}.o -l:libprotobuf-lite.a
 # The shared libraries are those bundled for libmesos, one folder up.
 link_static mesos-fetcher "$objects/fetcher.o" -l:libarchive.a -l:libacl.a -l:libbz2.a -l:liblzma.a -l:libz.a \
   -lcurl-gnutls -l:libnettle.so.8 -l:libzstd.so.1 "-Wl,--disable-new-dtags,-rpath,\$ORIGIN/.."

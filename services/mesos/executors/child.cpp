@@ -81,6 +81,8 @@ struct Files {
 
 }  // namespace
 
+uid_t userId(const std::string& name) { return findUser(name).id; }
+
 pid_t startChild(const Child& child) {
   // Allocate everything before the fork: another thread may hold the allocator's lock at that moment.
   Strings variables;
@@ -94,6 +96,7 @@ pid_t startChild(const Child& child) {
       child.networkOf ? files.add(openOrThrow("/proc/" + std::to_string(child.networkOf) + "/ns/net", O_RDONLY)) : -1;
   std::vector<int> cgroups;
   for (auto& group : child.cgroups) cgroups.push_back(files.add(openOrThrow(group, O_WRONLY)));
+  const std::string oomScore = std::to_string(child.oomScoreAdjustment);
   int errorPipe[2];
   if (pipe2(errorPipe, O_CLOEXEC)) throw std::runtime_error(std::string("pipe: ") + std::strerror(errno));
   files.add(errorPipe[0]);
@@ -109,6 +112,8 @@ pid_t startChild(const Child& child) {
                  dup2(child.output < 0 ? devNull : child.output, 1) >= 0 &&
                  dup2(child.errors < 0 ? devNull : child.errors, 2) >= 0;
     for (int group : cgroups) ready = ready && write(group, "0", 1) == 1;
+    if (child.oomScoreAdjustment)
+      (void)!write(open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC), oomScore.data(), oomScore.size());
     ready = ready && (network < 0 || setns(network, CLONE_NEWNET) == 0);
     ready = ready && mountAll(child.mounts);
     if (switchUser)

@@ -27,12 +27,16 @@ struct Child {
   int errors = -1;
   pid_t networkOf = 0;             // the process whose network namespace the child joins
   std::vector<Mount> mounts = {};  // bind mounts; they require root
-  Strings cgroups = {};            // the `cgroup.procs` files of the cgroups to join
+  Strings cgroups = {};            // the `cgroup.procs` or `tasks` files of the cgroups to join
+  int oomScoreAdjustment = 0;      // 0: the executor's
   bool ownSession = true;          // lets the child and its descendants be signalled together
 };
 
 /** The executor's own environment. */
 Variables ownEnvironment();
+
+/** @throws std::runtime_error when the user does not exist */
+uid_t userId(const std::string& name);
 
 /**
  * Starts a program.

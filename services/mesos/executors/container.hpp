@@ -28,6 +28,11 @@ struct ExitResult {
   std::string diagnosis = {};
 };
 
+/** The end of a diagnosis about memory. @param bytes 0: no limit */
+inline std::string memoryLimitNote(int64_t bytes) {
+  return bytes > 0 ? " (memory limit: " + std::to_string(bytes >> 20) + " MB)" : "";
+}
+
 /** A Docker container or a process. Its methods block, so they are called on background threads. */
 class Runnable {
  public:

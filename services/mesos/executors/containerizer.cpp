@@ -1,4 +1,5 @@
 // mesos-containerizer: launches a container of the Mesos containerizer, and stays to record its exit status.
+// It also creates the container's cgroups, which needs root; the executor may run as another user.
 // Loading libmesos takes 20 times as long as starting a plain process, so this program handles containers that need only
 // a user, a working directory and an environment. It delegates all others to mesos-containerizer-library.
 #include <fcntl.h>
@@ -12,8 +13,10 @@
 #include <set>
 
 #include "child.hpp"
+#include "container-config.hpp"
 #include "flags.hpp"
 #include "json.hpp"
+#include "limits.hpp"
 #include "text.hpp"
 
 namespace {
@@ -60,7 +63,7 @@ Flags launchFlags() {
 
 bool isPlain(const Flags& flags, const Json& info) {
   auto items = info.items();
-  return flags.count("runtime_directory") && std::all_of(flags.begin(), flags.end(), [](auto& flag) { return PLAIN_FLAGS.count(flag.first); }) &&
+  return std::all_of(flags.begin(), flags.end(), [](auto& flag) { return PLAIN_FLAGS.count(flag.first); }) &&
          std::all_of(items.begin(), items.end(), [](auto& item) { return PLAIN_INFO.count(item.first); }) &&
          info.has("/command/value") && info.items("/task_environment").empty();
 }
@@ -76,6 +79,36 @@ void awaitAgent(const Flags& flags) {
   }
   if (got != 1) fail("The agent exited before it allowed this container to start");
   close(pipe);
+}
+
+/**
+ * Moves this process into the container's cgroups, if the agent limits tasks.
+ * @returns the cgroups for the container's program, where they differ from this process's
+ */
+Strings enterCgroups(std::filesystem::path runtimeFolder) {
+  // A nested container's folder is <its parent's folder>/containers/<id>.
+  bool isNested = false;
+  for (; std::filesystem::exists(runtimeFolder / "../../config"); isNested = true)
+    runtimeFolder = runtimeFolder.parent_path().parent_path();
+  const auto config = readContainerConfig(runtimeFolder);
+  if (isNested) {
+    if (const auto parent = ExecutorCgroups::find(config.directory())) parent->add("sessions").join();
+    return {};
+  }
+  const auto cgroups = ExecutorCgroups::enter(config.directory());
+  if (!cgroups) return {};
+  if (config.has_task_info()) {
+    const TaskLimits limits(config.task_info());
+    cgroups->top.setWeight(limits.cpus);
+    const Cgroup task = cgroups->add(TASK_CGROUP, limits);
+    if (config.has_user()) task.allowJoining(config.user());
+    return {};
+  }
+  cgroups->top.setWeight(amountOf(config.resources(), "cpus"));
+  // A custom executor gains and loses tasks without this program's knowledge, so it has no memory limit of its own.
+  if (!isPod(config)) return cgroups->add(TASK_CGROUP).joinFiles();
+  if (config.has_user()) cgroups->top.delegate(config.user());
+  return {};
 }
 
 Child childOf(const Json& info) {
@@ -106,7 +139,14 @@ Child childOf(const Json& info) {
 int main(int argc, char** argv) {
   const Flags flags = launchFlags();
   const Json info(flag(flags, "launch_info"));
-  if (argc != 2 || std::string(argv[1]) != "launch" || !isPlain(flags, info)) {
+  const bool isLaunch = argc == 2 && std::string(argv[1]) == "launch" && flags.count("runtime_directory");
+  Strings cgroups;
+  try {
+    if (isLaunch) cgroups = enterCgroups(flag(flags, "runtime_directory"));
+  } catch (const std::exception& error) {
+    fail(error.what());
+  }
+  if (!isLaunch || !isPlain(flags, info)) {
     const std::string library = std::filesystem::read_symlink("/proc/self/exe").string() + "-library";
     execv(library.c_str(), argv);
     fail(library + " cannot be executed");
@@ -117,7 +157,9 @@ int main(int argc, char** argv) {
   awaitAgent(flags);
   close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
   try {
-    container = startChild(childOf(info));
+    Child child = childOf(info);
+    child.cgroups = cgroups;
+    container = startChild(child);
   } catch (const std::exception& error) {
     fail(error.what());
   }

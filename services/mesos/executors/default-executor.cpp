@@ -53,8 +53,8 @@ extern "C" int defaultExecutorMain(int argc, char** argv) {
       Pod::Options options;
       options.sandbox = sandbox;
       options.programs = std::filesystem::read_symlink("/proc/self/exe").parent_path();
-      // The agent would treat containers named "mesos-…" as its own orphans.
-      options.name = "pod-" + std::filesystem::path(sandbox).filename().string();
+      options.name = podName(sandbox);
+      options.resources = event.subscribed().executor_info().resources();
       options.grace = parseDuration(variable("MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD"), std::chrono::seconds(5));
       options.network = dockerNetworkOf(event.subscribed().executor_info());
       options.announceKilling = false;

@@ -76,9 +76,19 @@ StartResult DockerContainer::start() {
     const Json container(*info);
     running.pid = pid_t(container.number("/State/Pid"));
     running.addresses = addressesOf(container);
+    if (settings.cgroups) setWeight();
   }
   malloc_trim(0);
   return running;
+}
+
+/** On cgroup v2, runc converts shares to a weight with a formula that depends on its version and distorts ratios. */
+void DockerContainer::setWeight() const {
+  try {
+    settings.cgroups->top.child(id).setWeight(TaskLimits(task).cpus);
+  } catch (const std::exception&) {
+    // The container has already exited, or a parameter has placed it elsewhere.
+  }
 }
 
 void DockerContainer::followOutput() {
@@ -118,11 +128,10 @@ void DockerContainer::copy(http::Connection& stream) {
 
 /** Explains an exit that the memory limit caused or may have caused; empty otherwise. */
 static std::string memoryDiagnosis(const Json& container, int status) {
-  int64_t limitMb = container.number("/HostConfig/Memory") >> 20;
-  std::string limit = limitMb > 0 ? " (memory limit: " + std::to_string(limitMb) + " MB)" : "";
+  const std::string limit = memoryLimitNote(container.number("/HostConfig/Memory"));
   if (container.flag("/State/OOMKilled")) return ": out of memory" + limit;
   // Docker can miss the kernel's event when the container exits right after one of its processes was killed.
-  if (status == 128 + SIGKILL && limitMb > 0) return ": killed by SIGKILL, probably out of memory" + limit;
+  if (status == 128 + SIGKILL && !limit.empty()) return ": killed by SIGKILL, probably out of memory" + limit;
   return "";
 }
 

@@ -22,6 +22,7 @@ class DockerContainer : public Runnable {
   /** Uses the Docker CLI, so that an app's parameters mean exactly what they mean to `docker create`. */
   void create(const Strings& secretMounts);
   /** Starts copying the container's output to the sandbox. */
+  void setWeight() const;
   void followOutput();
   void copy(http::Connection& stream);
 

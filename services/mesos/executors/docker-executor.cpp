@@ -1,4 +1,6 @@
 // mesos-docker-executor: runs a task with a Docker image, for the agent's Docker containerizer.
+#include <iostream>
+
 #include "docker-container.hpp"
 #include "flags.hpp"
 #include "json.hpp"
@@ -19,7 +21,15 @@ extern "C" int dockerExecutorMain(int argc, char** argv) {
   settings.defaultDns = flag(flags, "default_container_dns");
   for (auto& [name, value] : Json(flag(flags, "task_environment")).items()) settings.environment[name] = value.text();
 
-  runSingleTask([&](const mesos::Task& task) -> std::unique_ptr<Runnable> {
+  try {
+    settings.cgroups = ExecutorCgroups::enter(settings.sandbox);
+  } catch (const std::exception& error) {
+    std::cerr << error.what() << std::endl;
+    return EXIT_FAILURE;
+  }
+
+  runSingleTask(settings.sandbox, [&](const mesos::Task& task) -> std::unique_ptr<Runnable> {
+    if (settings.cgroups) settings.cgroups->top.setWeight(TaskLimits(task).cpus);
     Variables variables = settings.environment;
     for (auto& entry : task.command().environment().variables()) variables[entry.name()] = entry.value();
     static SandboxLog output(1, settings.sandbox, "stdout", variables, task.task_id().value());

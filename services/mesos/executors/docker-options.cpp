@@ -1,7 +1,6 @@
 #include "docker-options.hpp"
 
 #include <algorithm>
-#include <cmath>
 
 #include "container.hpp"
 #include "json.hpp"
@@ -16,45 +15,24 @@ std::string pathUnder(const std::string& folder, const std::string& path) {
 
 namespace {
 
-constexpr double MIN_MEMORY_MB = 32;
-constexpr double MAX_CPUS = 4096, MAX_MEMORY_MB = 1e9;
-
 class Options {
  public:
   Strings args;
   void add(const std::string& name, const std::string& value) { args.push_back("--" + name + "=" + value); }
 };
 
-double amountOf(const mesos::Task& task, const std::string& name) {
-  double sum = 0;
-  for (auto& resource : task.resources())
-    if (resource.name() == name) sum += resource.scalar().value();
-  return sum;
-}
-
-/** The task's limit for a resource: negative when unset, infinite when unlimited. */
-double limitOf(const mesos::Task& task, const std::string& name) {
-  auto found = task.limits().find(name);
-  return found == task.limits().end() ? -1 : found->second.value();
-}
-
-std::string megabytes(double amount) {
-  return std::to_string(int64_t(std::clamp(amount, MIN_MEMORY_MB, MAX_MEMORY_MB) * (1 << 20)));
-}
-
 /** One CPU is 1024 shares. If the task has a memory limit, its request becomes the memory reservation. */
-void addLimits(Options& options, const mesos::Task& task, bool hardCpuLimit) {
-  double cpus = std::min(amountOf(task, "cpus"), MAX_CPUS), memory = amountOf(task, "mem");
-  options.add("cpu-shares", std::to_string(std::max(2, int(cpus * 1024))));
-  double cpuLimit = limitOf(task, "cpus"), memoryLimit = limitOf(task, "mem");
-  if (cpuLimit < 0 && hardCpuLimit) cpuLimit = cpus;
-  if (cpuLimit > 0 && std::isfinite(cpuLimit))
-    options.add("cpu-quota", std::to_string(std::max(1000, int(std::min(cpuLimit, MAX_CPUS) * 100000))));
-  if (memoryLimit >= 0) options.add("memory-reservation", megabytes(memory));
-  if (memoryLimit < 0)
-    options.add("memory", megabytes(memory));
-  else if (std::isfinite(memoryLimit))
-    options.add("memory", megabytes(std::max(memory, memoryLimit)));
+void addLimits(Options& options, const mesos::Task& task, const DockerSettings& settings) {
+  TaskLimits limits(task);
+  options.add("cpu-shares", std::to_string(std::max(2, int(limits.cpus * 1024))));
+  if (settings.hardCpuLimit && !task.limits().count("cpus") && limits.cpus > 0) limits.cpuLimit = limits.cpus;
+  if (limits.cpuLimit) options.add("cpu-quota", std::to_string(std::max(1000, int(*limits.cpuLimit * 100000))));
+  if (task.limits().count("mem")) options.add("memory-reservation", std::to_string(limits.memoryBytes));
+  if (limits.memoryLimitBytes) options.add("memory", std::to_string(*limits.memoryLimitBytes));
+  if (!settings.cgroups) return;
+  options.add("cgroup-parent", settings.cgroups->top.path);
+  options.add("pids-limit", std::to_string(settings.cgroups->processLimit));
+  if (int score = limits.oomScoreAdjustment()) options.add("oom-score-adj", std::to_string(score));
 }
 
 /** Formats one CSV field of --mount. */
@@ -162,7 +140,7 @@ Strings createArgs(const mesos::Task& task, const DockerSettings& settings) {
   if (shell && command.value().empty()) throw TaskError("Shell specified but no command value provided");
   std::string network = settings.network.empty() ? networkOf(container) : settings.network;
   Options options;
-  addLimits(options, task, settings.hardCpuLimit);
+  addLimits(options, task, settings);
   if (docker.privileged()) options.args.push_back("--privileged");
   options.add("mount", "type=bind," + field("source", settings.sandbox) + "," + field("target", settings.mapped));
   for (auto& volume : container.volumes()) addVolume(options, volume, docker.volume_driver(), settings);

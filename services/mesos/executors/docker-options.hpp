@@ -1,7 +1,7 @@
 // Translates a task into arguments of `docker create`.
 #pragma once
 #include "child.hpp"
-#include "mesos.pb.h"
+#include "limits.hpp"
 
 struct DockerSettings {
   std::string program = "docker";
@@ -15,6 +15,7 @@ struct DockerSettings {
   std::string mapped = "/mnt/mesos/sandbox";  // the sandbox's path in the container
   Variables environment;                      // the agent's variables, in addition to the task's
   bool hardCpuLimit = false;
+  std::optional<ExecutorCgroups> cgroups;  // the container's parent; it needs Docker's cgroupfs driver
   std::string defaultDns;  // the agent's flag default_container_dns, JSON
 };
 

@@ -31,6 +31,12 @@ static Strings rootCgroups() {
   return result;
 }
 
+std::string podName(const std::string& sandbox) { return "pod-" + std::filesystem::path(sandbox).filename().string(); }
+
+std::string podContainersPath(const std::string& pod) {
+  return "/containers/json?all=1&filters=%7B%22label%22%3A%5B%22mesos.pod%3D" + pod + "%22%5D%7D";
+}
+
 void startGuard(const std::string& pod) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC)) throw std::runtime_error("cannot create a pipe for the pod's guard");
@@ -48,10 +54,9 @@ void guard(const std::string& pod) {
   while (read(0, &ignored, 1) > 0) {
   }
   const DockerEngine engine(DOCKER_SOCKET);
-  const std::string query = "/containers/json?all=1&filters=%7B%22label%22%3A%5B%22mesos.pod%3D" + pod + "%22%5D%7D";
   // Docker may be down, or still creating a container when the executor exits.
   for (int emptyPolls = 0, tries = 0; emptyPolls < 2 && tries < 600; tries++) {
-    auto response = engine.request("GET", query);
+    auto response = engine.request("GET", podContainersPath(pod));
     auto containers = Json(response.body).items();
     for (auto& [index, container] : containers)
       engine.request("DELETE", "/containers/" + container.text("/Id") + "?force=1&v=1");

@@ -2,9 +2,15 @@
 #pragma once
 #include <string>
 
+/** The name of the pod in a sandbox. The agent would treat containers named "mesos-…" as its own orphans. */
+std::string podName(const std::string& sandbox);
+
+/** The request that lists a pod's containers in Docker's API. */
+std::string podContainersPath(const std::string& pod);
+
 /**
- * Starts a pod's guard: a second instance of this program. It runs outside the executor's session and cgroups, so it
- * survives whatever kills the executor.
+ * Starts a pod's guard: a second instance of this program. It runs outside the executor's session and v1 cgroups, so
+ * it survives whatever kills the executor.
  */
 void startGuard(const std::string& pod);
 

@@ -109,6 +109,7 @@ std::unique_ptr<Runnable> PodTask::container() {
     if (files::exists(folder + "/config.json", unreadable)) settings.config = folder;
   settings.network = context.network ? context.network->name() : "host";
   settings.subject = "Command";
+  settings.cgroups = context.cgroups;
   return std::make_unique<DockerContainer>(dockerTask, settings, output, errors);
 }
 
@@ -124,5 +125,6 @@ std::unique_ptr<Runnable> PodTask::process() {
     std::string mountPoint = startsWith(target, "/") ? target : pathUnder(context.folder, target);
     child.mounts.push_back({sourceOf(volume), mountPoint, volume.mode() == mesos::Volume::RO});
   }
-  return std::make_unique<ProcessContainer>(task, child, output, errors);
+  const auto cgroup = context.cgroups ? std::optional(context.cgroups->add(context.cgroupName, TaskLimits(task))) : std::nullopt;
+  return std::make_unique<ProcessContainer>(task, child, cgroup, output, errors);
 }

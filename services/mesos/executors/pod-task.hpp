@@ -4,6 +4,7 @@
 #include <mutex>
 
 #include "container.hpp"
+#include "limits.hpp"
 #include "pod-network.hpp"
 #include "sandbox-log.hpp"
 
@@ -16,6 +17,8 @@ class PodTask : public Runnable {
     std::string containerName;  // the task's Docker container
     std::string programs;       // the folder that contains the fetcher
     PodNetwork* network;        // null: the host network
+    std::optional<ExecutorCgroups> cgroups;
+    std::string cgroupName;     // the task's cgroup, if it has no image
   };
 
   /** @param output, errors receive the task's stdout and stderr */

@@ -4,6 +4,7 @@
 #include <list>
 #include <memory>
 
+#include "limits.hpp"
 #include "pod-network.hpp"
 #include "sandbox-log.hpp"
 #include "task-run.hpp"
@@ -15,13 +16,15 @@ class Pod {
     std::string programs;    // the folder that contains the fetcher
     std::string name;        // the prefix of the pod's Docker container names
     mesos::Network network;  // without a name: the first network that a task requests
+    google::protobuf::RepeatedPtrField<mesos::Resource> resources;  // the executor's own
     Nanoseconds grace;
     bool announceKilling;
     std::function<void(const mesos::Status&)> report;
   };
 
   /** Must never be destroyed, because detached threads use it. */
-  Pod(Loop& loop, Options options) : loop(loop), options(std::move(options)) {}
+  Pod(Loop& loop, Options options)
+      : loop(loop), options(std::move(options)), cgroups(ExecutorCgroups::find(this->options.sandbox)) {}
 
   /** Starts the tasks of a group. When one fails or is killed, the others are killed. */
   void launch(const mesos::Event::TaskGroup& group);
@@ -36,11 +39,13 @@ class Pod {
     std::unique_ptr<TaskRun> run;
   };
 
-  void launch(const mesos::Task& task, int group);
+  void launch(const mesos::Task& task, int group, const std::optional<int64_t>& sharedBytes);
+  void updateWeight() const;
   void onStatus(int group, const mesos::Status& status);
 
   Loop& loop;
   const Options options;
+  const std::optional<ExecutorCgroups> cgroups;
   std::list<Member> members;
   std::unique_ptr<PodNetwork> network;
   int groups = 0;

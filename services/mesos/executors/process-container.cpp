@@ -11,9 +11,11 @@
 #include <sstream>
 
 #include "docker-options.hpp"
+#include "limits.hpp"
 
-ProcessContainer::ProcessContainer(const mesos::Task& task, Child child, SandboxLog& output, SandboxLog& errors)
-    : task(task), common(std::move(child)), output(output), errors(errors) {}
+ProcessContainer::ProcessContainer(const mesos::Task& task, Child child, std::optional<Cgroup> cgroup, SandboxLog& output,
+                                   SandboxLog& errors)
+    : task(task), common(std::move(child)), cgroup(std::move(cgroup)), output(output), errors(errors) {}
 
 /** Runs `/bin/sh -c value` in shell mode. Otherwise it executes `value`, and the first argument is only argv[0]. */
 Child ProcessContainer::childFor(const mesos::Command& command) const {
@@ -27,10 +29,14 @@ Child ProcessContainer::childFor(const mesos::Command& command) const {
       child.args.insert(child.args.end(), command.arguments().begin() + 1, command.arguments().end());
   }
   for (auto& [name, value] : variablesOf(command)) child.environment[name] = value;
+  if (cgroup) {
+    child.cgroups = cgroup->joinFiles();
+    child.oomScoreAdjustment = TaskLimits(task).oomScoreAdjustment();
+  }
   return child;
 }
 
-/** How long to wait for remaining output. A process in another session may outlive the task and keep the pipe open. */
+/** How long to wait for remaining output. Without a cgroup, a process may outlive the task and keep the pipe open. */
 static constexpr auto OUTPUT_TIMEOUT = std::chrono::seconds(1);
 
 /** Copies a pipe to a log until all writers have closed it. */
@@ -84,6 +90,24 @@ static bool isGroupRunning(pid_t group) {
   return false;
 }
 
+bool ProcessContainer::isRunning() const { return cgroup ? !cgroup->processes().empty() : isGroupRunning(pid); }
+
+/** As with Docker, the kernel kills a single process for lack of memory, and the task fails only if its command does. */
+void ProcessContainer::explainFailure(ExitResult& result) const {
+  if (cgroup->ranOutOfMemory()) {
+    result.outOfMemory = true;
+    result.diagnosis = ": out of memory" + memoryLimitNote(cgroup->memoryLimit().value_or(0));
+  } else if (cgroup->ranOutOfProcesses()) {
+    result.diagnosis =
+        ": could not start a process (limit: " + std::to_string(cgroup->processLimit().value_or(0)) + " processes and threads)";
+  }
+}
+
+static ExitResult exitResultOf(int status) {
+  if (WIFSIGNALED(status)) return {false, std::string("Command terminated with signal ") + strsignal(WTERMSIG(status))};
+  return {status == 0, "Command exited with status " + std::to_string(WEXITSTATUS(status))};
+}
+
 static constexpr auto GROUP_POLL_INTERVAL = std::chrono::milliseconds(50);
 
 ExitResult ProcessContainer::wait() {
@@ -94,16 +118,19 @@ ExitResult ProcessContainer::wait() {
   {
     std::unique_lock lock(mutex);
     // A shell exits on SIGTERM at once; the programs that it started still get the grace period.
-    while (stopped && !graceExpired && isGroupRunning(pid)) changed.wait_for(lock, GROUP_POLL_INTERVAL);
+    while (stopped && !graceExpired && isRunning()) changed.wait_for(lock, GROUP_POLL_INTERVAL);
     ended = true;
     changed.notify_all();
     // Leftover processes would keep the output pipes and the sandbox in use.
     kill(-pid, SIGKILL);
   }
-  int status = awaitChild(pid);
+  ExitResult result = exitResultOf(awaitChild(pid));
+  if (cgroup) {
+    explainFailure(result);
+    cgroup->kill();
+  }
   for (auto& done : copying) done.wait_for(OUTPUT_TIMEOUT);
-  if (WIFSIGNALED(status)) return {false, std::string("Command terminated with signal ") + strsignal(WTERMSIG(status))};
-  return {status == 0, "Command exited with status " + std::to_string(WEXITSTATUS(status))};
+  return result;
 }
 
 /** Even with no grace period, the exit status shows whether the process honoured SIGTERM. */
@@ -114,6 +141,9 @@ void ProcessContainer::stop(Nanoseconds grace) {
   stopped = true;
   if (pid == 0 || ended) return;
   kill(-pid, SIGTERM);
+  if (cgroup)
+    for (pid_t process : cgroup->processes())
+      if (getpgid(process) != pid) kill(process, SIGTERM);
   if (changed.wait_for(lock, std::max(grace, MIN_GRACE), [this] { return ended; })) return;
   graceExpired = true;
   kill(-pid, SIGKILL);

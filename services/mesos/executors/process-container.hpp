@@ -4,14 +4,17 @@
 #include <future>
 #include <mutex>
 
-#include "child.hpp"
+#include "cgroup.hpp"
 #include "container.hpp"
 #include "sandbox-log.hpp"
 
 class ProcessContainer : public Runnable {
  public:
-  /** @param child everything except the command and output @param output, errors receive stdout and stderr */
-  ProcessContainer(const mesos::Task& task, Child child, SandboxLog& output, SandboxLog& errors);
+  /**
+   * @param child everything except the command and output @param output, errors receive stdout and stderr
+   * @param cgroup has the task's limits. Without one, only the command's process group counts as the task.
+   */
+  ProcessContainer(const mesos::Task& task, Child child, std::optional<Cgroup> cgroup, SandboxLog& output, SandboxLog& errors);
 
   StartResult start() override;
   ExitResult wait() override;
@@ -20,9 +23,12 @@ class ProcessContainer : public Runnable {
 
  private:
   Child childFor(const mesos::Command& command) const;
+  bool isRunning() const;
+  void explainFailure(ExitResult& result) const;
 
   const mesos::Task task;
   const Child common;
+  const std::optional<Cgroup> cgroup;
   SandboxLog& output;
   SandboxLog& errors;
   std::future<void> copying[2];

@@ -7,10 +7,11 @@
 #include <iostream>
 
 #include "libprocess.hpp"
+#include "limits.hpp"
 #include "task-run.hpp"
 #include "text.hpp"
 
-void runSingleTask(const std::function<std::unique_ptr<Runnable>(const mesos::Task&)>& runnableFor) {
+void runSingleTask(const std::string& sandbox, const std::function<std::unique_ptr<Runnable>(const mesos::Task&)>& runnableFor) {
   // By default, each thread gets a malloc arena with 64 MB of address space and some resident pages.
   mallopt(M_ARENA_MAX, 1);
   signal(SIGPIPE, SIG_IGN);
@@ -31,8 +32,9 @@ void runSingleTask(const std::function<std::unique_ptr<Runnable>(const mesos::Ta
       // The agent may be down when the task exits. After its recovery timeout, no acknowledgement will come.
       if (run && run->hasEnded()) loop.after(recoveryTimeout, [] { _exit(0); });
     };
-    run = std::make_unique<TaskRun>(loop, message.task(), runnableFor(message.task()),
-                                    TaskRun::Options{announceKilling, grace, report});
+    TaskRun::Options options = {announceKilling, grace, report};
+    if (LimitPolicy::ofSandbox(sandbox).enforcesDisk) options.diskQuotas = diskQuotasOf(message.task(), sandbox, sandbox);
+    run = std::make_unique<TaskRun>(loop, message.task(), runnableFor(message.task()), options);
     run->start();
   };
   handlers.kill = [](const mesos::KillTaskMessage& message) {

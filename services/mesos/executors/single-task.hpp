@@ -6,4 +6,4 @@
 #include "container.hpp"
 
 /** Registers with the agent, runs one task, and exits when the agent has acknowledged its terminal status. */
-[[noreturn]] void runSingleTask(const std::function<std::unique_ptr<Runnable>(const mesos::Task&)>& runnableFor);
+[[noreturn]] void runSingleTask(const std::string& sandbox, const std::function<std::unique_ptr<Runnable>(const mesos::Task&)>& runnableFor);

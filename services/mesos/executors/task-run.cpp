@@ -50,6 +50,9 @@ void TaskRun::onStarted(const StartResult& running) {
   if (!running.data.empty()) update.set_data(running.data);
   options.report(update);
   startChecks(running.pid);
+  if (!options.diskQuotas.empty())
+    diskWatch = std::make_unique<DiskWatch>(
+        options.diskQuotas, [this](const std::string& message) { loop.post([this, message] { onDiskExceeded(message); }); });
   if (task.has_max_completion_time())
     loop.after(nanoseconds(task.max_completion_time().nanoseconds()), [this] { requestStop(StopReason::timedOut, Nanoseconds(0)); });
 }
@@ -89,6 +92,12 @@ void TaskRun::onHealth(HealthTracker::Verdict verdict) {
   if (verdict == HealthTracker::Verdict::fatal) requestStop(StopReason::unhealthy, grace);
 }
 
+void TaskRun::onDiskExceeded(const std::string& message) {
+  diskMessage = message;
+  // During a grace period, the task could fill the disk.
+  requestStop(StopReason::diskExceeded, Nanoseconds(0));
+}
+
 void TaskRun::kill(const mesos::KillPolicy& policy) {
   requestStop(StopReason::killed, policy.has_grace_period() ? nanoseconds(policy.grace_period().nanoseconds()) : grace);
 }
@@ -103,7 +112,8 @@ void TaskRun::requestStop(StopReason reason, Nanoseconds newGrace) {
 void TaskRun::stop() {
   healthChecks.reset();
   checks.reset();
-  if (started && !announced && options.announceKilling && stopReason != StopReason::timedOut) {
+  const bool endsAsKilled = stopReason == StopReason::killed || stopReason == StopReason::unhealthy;
+  if (started && !announced && options.announceKilling && endsAsKilled) {
     announced = true;
     options.report(status(mesos::KILLING));
   }
@@ -113,6 +123,7 @@ void TaskRun::stop() {
 void TaskRun::finish(const ExitResult& exitResult) {
   healthChecks.reset();
   checks.reset();
+  diskWatch.reset();
   ended = true;
   // The stop reason outranks the exit status: a task that exits 0 on SIGTERM has not finished its work.
   auto state = mesos::FAILED;
@@ -124,10 +135,14 @@ void TaskRun::finish(const ExitResult& exitResult) {
   bool failedByItself = stopReason == StopReason::none && !exitResult.succeeded;
   update.set_message(validUtf8(failedByItself ? exitResult.message + exitResult.diagnosis : exitResult.message));
   if (stopReason == StopReason::unhealthy) update.set_healthy(false);
-  if (stopReason == StopReason::timedOut)
+  if (stopReason == StopReason::timedOut) {
     update.set_reason(mesos::Status::MAX_COMPLETION_TIME_REACHED);
-  else if (exitResult.outOfMemory && state == mesos::FAILED)
+  } else if (stopReason == StopReason::diskExceeded) {
+    update.set_reason(mesos::Status::CONTAINER_LIMITATION_DISK);
+    update.set_message(validUtf8(diskMessage));
+  } else if (exitResult.outOfMemory && state == mesos::FAILED) {
     update.set_reason(mesos::Status::CONTAINER_LIMITATION_MEMORY);
+  }
   options.report(update);
 }
 

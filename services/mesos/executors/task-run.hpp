@@ -6,6 +6,7 @@
 
 #include "checks.hpp"
 #include "container.hpp"
+#include "disk-watch.hpp"
 #include "loop.hpp"
 
 class TaskRun {
@@ -17,6 +18,8 @@ class TaskRun {
     Nanoseconds grace;
     /** Receives each status update; the last one is terminal. */
     std::function<void(const mesos::Status&)> report;
+    /** The task fails when it exceeds one. */
+    std::vector<DiskQuota> diskQuotas = {};
   };
 
   /** Must never be destroyed, because detached threads use it. */
@@ -32,11 +35,12 @@ class TaskRun {
   const mesos::Task task;
 
  private:
-  enum class StopReason { none, killed, unhealthy, timedOut };
+  enum class StopReason { none, killed, unhealthy, timedOut, diskExceeded };
 
   void onStarted(const StartResult& running);
   void startChecks(pid_t networkOf);
   void onHealth(HealthTracker::Verdict verdict);
+  void onDiskExceeded(const std::string& message);
   void requestStop(StopReason reason, Nanoseconds grace);
   void stop();
   void finish(const ExitResult& exitResult);
@@ -48,6 +52,8 @@ class TaskRun {
   const Options options;
   std::unique_ptr<PeriodicCheck> healthChecks, checks;
   std::unique_ptr<HealthTracker> health;
+  std::unique_ptr<DiskWatch> diskWatch;
+  std::string diskMessage;
   std::optional<mesos::CheckStatus> checkResult;
   std::optional<bool> healthy;
   mesos::Status::ContainerStatus container;

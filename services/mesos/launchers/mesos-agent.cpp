@@ -5,6 +5,7 @@
 #include <sstream>
 #include "../library/agent.hpp"
 #include "start.hpp"
+#include "task-limits.hpp"
 
 using namespace mesos::internal::slave;
 using mesos::internal::PendingFutureTracker;
@@ -61,7 +62,7 @@ static Containerizer* createContainerizer(const Settings& settings, const Flags&
       fail("--containerizers accepts `docker` and `mesos`, not `" + name + "`");
     }
   }
-  return ComposingContainerizer::create(all).orExit("containerizers");
+  return new MeasuringContainerizer(all, settings);
 }
 
 int main(int argc, char** argv) {
@@ -73,13 +74,15 @@ int main(int argc, char** argv) {
 
   auto master = settings.find("MASTER");
   if (!master.isSome()) fail("--master is required: zk://host:port,…/path, or host:port of a single master");
+  startTaskLimits(settings);
   auto detector = MasterDetector::create(master, {}, settings.duration("ZK_SESSION_TIMEOUT")).orExit("master");
   auto garbage = new GarbageCollector(settings["WORK_DIR"]);
   auto groups = settings.find("VOLUME_GID_RANGE").isSome() ? VolumeGidManager::create(*flags).orExit("volume_gid_range") : nullptr;
   auto trackerProcess = new PendingFutureTrackerProcess();
   process::spawn(trackerProcess, false);
   auto tracker = new PendingFutureTracker{process::Owned<PendingFutureTrackerProcess>(trackerProcess)};
-  auto agent = new Slave(id, *flags, detector, createContainerizer(settings, *flags, garbage, groups, tracker),
+  auto agent = new Slave(id, acceptingHardLimits(*flags, settings, argc, argv), detector,
+                         createContainerizer(settings, *flags, garbage, groups, tracker),
                          new mesos::internal::Files(std::string("mesos-agent-readonly"), authorizer), garbage,
                          new TaskStatusUpdateManager(*flags),
                          mesos::slave::ResourceEstimator::create({}).orExit("resource_estimator"),

@@ -1,6 +1,7 @@
 // Declarations of the libmesos classes that make up an agent.
 #pragma once
 #include <list>
+#include <map>
 #include "common.hpp"
 
 namespace JSON {
@@ -17,7 +18,27 @@ class Docker {
                                             const Option<JSON::Object>& config);
 };
 
+namespace google { namespace protobuf {
+template <typename Key, typename Value> class Map;
+} }  // namespace google::protobuf
+
 namespace mesos {
+class ContainerID;
+std::ostream& operator<<(std::ostream&, const ContainerID&);
+class Image;
+class Resources;
+class Value_Scalar;
+
+/** A google::protobuf::Message. */
+class ResourceStatistics {
+  int64_t padding[128];
+
+ public:
+  ResourceStatistics();
+  ~ResourceStatistics();
+  void MergeFrom(const ResourceStatistics&);
+};
+
 class SecretGenerator;
 class SecretResolver {
  public:
@@ -25,6 +46,7 @@ class SecretResolver {
 };
 
 namespace slave {
+class ContainerConfig;
 class ContainerLogger {
  public:
   static Try<ContainerLogger*> create(const Option<std::string>& module);
@@ -55,6 +77,7 @@ struct PendingFutureTracker {
 };
 
 namespace slave {
+namespace state { struct SlaveState; }
 class CSIServer;
 class Flags : public virtual logging::Flags {
   int64_t padding[4096];
@@ -103,10 +126,29 @@ class DockerContainerizer : public Containerizer {
   DockerContainerizer(const Flags&, Fetcher*, const process::Owned<mesos::slave::ContainerLogger>&, process::Shared<Docker>,
                       const Option<NvidiaComponents>&);
 };
-/** Passes each task to the first containerizer that supports it. */
+/**
+ * Passes each task to the first containerizer that supports it. A subclass needs all virtual methods in upstream's order.
+ * Only the library calls those that are declared void, which return futures.
+ */
 class ComposingContainerizer : public Containerizer {
+  int64_t padding[8];
+
  public:
-  static Try<ComposingContainerizer*> create(const std::vector<Containerizer*>&);
+  explicit ComposingContainerizer(const std::vector<Containerizer*>&);
+  ~ComposingContainerizer() override;
+  virtual void recover(const Option<state::SlaveState>&);
+  virtual void launch(const ContainerID&, const mesos::slave::ContainerConfig&, const std::map<std::string, std::string>&,
+                      const Option<std::string>&);
+  virtual void attach(const ContainerID&);
+  virtual void update(const ContainerID&, const Resources&, const google::protobuf::Map<std::string, Value_Scalar>&);
+  virtual process::Future<ResourceStatistics> usage(const ContainerID&);
+  virtual void status(const ContainerID&);
+  virtual void wait(const ContainerID&);
+  virtual void destroy(const ContainerID&);
+  virtual void kill(const ContainerID&, int signal);
+  virtual void containers();
+  virtual void remove(const ContainerID&);
+  virtual void pruneImages(const std::vector<Image>&);
 };
 
 class Slave : public virtual process::ProcessBase {

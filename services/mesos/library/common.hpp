@@ -7,6 +7,7 @@ namespace google { namespace protobuf {
 class Message;
 struct TextFormat {
   static bool ParseFromString(const std::string& text, Message*);
+  static bool MergeFromString(const std::string& text, Message*);
 };
 } }  // namespace google::protobuf
 

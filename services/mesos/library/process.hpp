@@ -70,11 +70,30 @@ class RateLimiter {
 };
 
 template <typename T> class Future {
-  std::shared_ptr<void> data;
+  /** The first fields of the shared state. */
+  struct Data {
+    bool lock;
+    enum { PENDING, READY } state;
+    bool discard, associated, abandoned;
+  };
+  std::shared_ptr<Data> data;
+
+  Future();
 
  public:
+  /** A future for the caller to complete, as a Promise creates it. */
+  static Future pending() {
+    Future future;
+    future.data->abandoned = false;
+    return future;
+  }
+  bool set(const T&);
+  bool fail(const std::string&);
+
   /** Waits until it is ready or has failed. A negative timeout waits forever. */
   bool await(const Duration&) const;
+  bool isReady() const { return data->state == Data::READY; }
+  const T& get() const;
 };
 
 namespace network {

@@ -18,7 +18,7 @@ import { TestFramework } from "@drover/lib/test/test-framework";
 import { waitFor } from "@drover/lib/test/wait";
 
 /** A task without the ids that the framework adds. */
-export type TaskOptions = Partial<Omit<TaskInfo, "task_id" | "agent_id">> & { ports?: number[] };
+export type TaskOptions = Partial<Omit<TaskInfo, "task_id" | "agent_id">> & { ports?: number[]; disk?: number };
 
 /** One agent with its executors, and a framework that launches tests' tasks there. */
 export class TestExecutors {
@@ -45,9 +45,9 @@ export class TestExecutors {
     return new TestExecutors(name, master, agent, framework);
   }
 
-  launch(id: string, { ports = [], ...task }: TaskOptions): Promise<void> {
+  launch(id: string, { ports = [], disk, ...task }: TaskOptions): Promise<void> {
     return this.withOffer((offer) => {
-      const resources = [...share(offer, 0.1, 32), ...portsOf(offer, ports)];
+      const resources = [...share(offer, 0.1, 32, disk), ...portsOf(offer, ports)];
       return { type: "LAUNCH", launch: { task_infos: [{ ...named(id, offer), resources, ...task }] } };
     });
   }
