@@ -89,7 +89,7 @@ export interface Workers extends Slaves {
 
 /** Publishes the images, and creates the cluster's keys and certificates. */
 export function createFoundation(
-  { environment, planned, local: built }: Declaration,
+  { environment, planned, local: built, limitsByDefault }: Declaration,
   cloud: Cloud,
   parent: pulumi.Resource,
 ): Foundation {
@@ -100,7 +100,7 @@ export function createFoundation(
   const { name, domain, internalAuth, rotation } = environment;
   const identity = new Identity(
     "identity",
-    { cluster: recordedClusterName(name), format: stateFormat, domain, internalAuth, rotation },
+    { cluster: recordedClusterName(name), format: stateFormat, domain, internalAuth, rotation, limitsByDefault },
     { parent, dependsOn: size },
   );
   const logins = internalAuth ? identity.seeds.apply((seeds) => new Logins(seeds)) : undefined;
@@ -115,7 +115,7 @@ export function createFoundation(
     logins,
     keys: secretsKeys(environment, identity),
     userData: new UserData(environment, identity.authorizedKeys),
-    parts: new MachineParts(environment, local, identity, logins, child),
+    parts: new MachineParts(environment, local, identity, logins, limitsByDefault, child),
     child,
   };
 }
@@ -265,7 +265,7 @@ export function prepareForApps(
 }
 
 export function clusterOutputs(
-  { environment, identity, logins }: Foundation,
+  { environment, identity, logins, parts }: Foundation,
   { machines: core, bastion }: Core,
   slaves: Slaves,
   loadBalancer: PublicEndpoint,
@@ -289,6 +289,7 @@ export function clusterOutputs(
     frontDoorAddress: pulumi.output(loadBalancer.address),
     zookeeper: zooKeeperServers(core),
     dnsServers: core.map(({ address }) => address),
+    taskLimits: parts.limitsTasks,
     credentials: pulumi.secret(admin.apply((login) => ({ ...login, viewer: viewerLogin(login) }))),
     frameworks:
       logins?.apply((all) => Object.fromEntries(frameworks.map((name) => [name, all.framework(name)]))) ?? null,

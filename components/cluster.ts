@@ -32,6 +32,7 @@ export class Cluster extends pulumi.ComponentResource implements ClusterOutputs 
   declare readonly frontDoorAddress: ClusterOutputs["frontDoorAddress"];
   declare readonly zookeeper: ClusterOutputs["zookeeper"];
   declare readonly dnsServers: ClusterOutputs["dnsServers"];
+  declare readonly taskLimits: ClusterOutputs["taskLimits"];
   declare readonly credentials: ClusterOutputs["credentials"];
   declare readonly frameworks: ClusterOutputs["frameworks"];
   declare readonly caCertificate: ClusterOutputs["caCertificate"];

@@ -42,6 +42,8 @@ export interface Declaration {
   checked: Promise<unknown>;
   /** The names in the state of image disks that earlier releases named after their images. */
   imageDisks: Promise<readonly string[]>;
+  /** False for a cluster that an earlier release created, whose apps may rely on having no limits. */
+  limitsByDefault: Promise<boolean>;
   /** Options for the cluster's component. They hold it back until the data check has passed. */
   opts: pulumi.ComponentResourceOptions;
 }
@@ -196,10 +198,14 @@ export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.Com
     ({ imageDisks: names = [] }) => names.filter((disk) => prefixes.includes(splitName(disk).prefix)),
     () => [],
   );
+  const limitsByDefault = checked.then(
+    ({ withoutLimits = [] }) => !withoutLimits.some((old) => prefixes.includes(old)),
+    () => false,
+  );
   // The policy pack needs the settings before it sees any other resource of the cluster.
   const dependsOn = pulumi.all([recorded.urn, opts.dependsOn ?? []]).apply(([, resources]) => [resources].flat());
   const aliases = adopts ? [{ name: defaultClusterName(stack), parent: pulumi.rootStackResource }] : [];
   const observers = checkRulesInPreview({ environment, prefixes, qualifiedStack: qualifiedStack() });
   const own = pulumi.mergeOptions(opts, { aliases, transformations: [formerNames(prefixes), ...observers] });
-  return { prefix, environment, ...inputs, planned, checked, imageDisks, opts: { ...own, dependsOn } };
+  return { prefix, environment, ...inputs, planned, checked, imageDisks, limitsByDefault, opts: { ...own, dependsOn } };
 }

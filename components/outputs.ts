@@ -29,6 +29,8 @@ export interface ClusterOutputs {
   readonly zookeeper: string;
   /** Addresses of the cluster's DNS servers. */
   readonly dnsServers: string[];
+  /** Whether [task limits](apps.md#limits) are on. */
+  readonly taskLimits: pulumi.Output<boolean>;
   /** Secret: `username` and `password` of the admin, and of the read-only `viewer`. */
   readonly credentials: pulumi.Output<Login & { viewer: Login }>;
   /** Secret: `principal` and `secret` of each of `drover:frameworks`, or null without internal authentication. */

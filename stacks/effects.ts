@@ -175,6 +175,12 @@ export const effects: Readonly<Record<string, Effect>> = {
   "machines.bastion.size": { ...cloud, note: "The cloud restarts the bastion." },
   tags: cloud,
   slaveTimeoutSeconds: onCore("mesos-master"),
+  "taskLimits.enabled": {
+    slave: [...restart("mesos-agent"), ...drain("docker")],
+    note: "Applies to tasks that start afterwards. Docker restarts only without `internalAuth`.",
+    on: { docker: { slave: restart("mesos-agent") } },
+  },
+  ...all("taskLimits", ["processes", "reservedMemoryMb"], { slave: restart("mesos-agent") }),
   drainTimeoutSeconds: onCore("console"),
   maxUnavailable: none,
   purpose: cloud,

@@ -126,6 +126,8 @@ export interface Outputs {
   frontDoorAddress: string;
   zookeeper: string;
   dnsServers: string[];
+  /** Releases up to 0.2.0 omit it, and have no such limits. */
+  taskLimits?: boolean;
   /** The admin, and the read-only viewer. */
   credentials: Login & { viewer: Login };
   caCertificate: string;

@@ -25,8 +25,23 @@ export function mesosAttributes(slave: PlannedSlave): string {
     .join(";");
 }
 
+/** The variables of services/mesos/executors/mesos-limits.cpp. */
+function limitVariables({ processes, reservedMemoryMb }: Environment["taskLimits"]): Record<string, string> {
+  return {
+    DROVER_TASK_CGROUP: "mesos",
+    DROVER_TASK_PROCESSES: String(processes),
+    DROVER_RESERVED_MEMORY_MB: String(reservedMemoryMb),
+    DROVER_ENFORCE_DISK: "true",
+  };
+}
+
 /** A slave's Mesos agent. It finds the masters through ZooKeeper. */
-export function agentPart(slave: PlannedSlave, environment: Environment, image: string): ConfigPart {
+export function agentPart(
+  slave: PlannedSlave,
+  environment: Environment,
+  image: string,
+  limitsTasks: boolean,
+): ConfigPart {
   const env = {
     MESOS_MASTER: zooKeeperUrl(environment.core, "mesos"),
     MESOS_IP: slave.address,
@@ -54,6 +69,7 @@ export function agentPart(slave: PlannedSlave, environment: Environment, image: 
     // For the fetcher, which downloads tasks' URIs.
     ...proxyVariables(mirrorsOf(environment)),
     MESOS_GC_DELAY: `${Math.ceil(environment.retention.sandboxDays * 86_400)}secs`,
+    ...(limitsTasks && limitVariables(environment.taskLimits)),
     ...(environment.internalAuth && slaveAuth.agent),
   };
   return mesosAgent({ image, env, before: environment.sharedVolume.enabled ? [waitForSharedVolume] : [] });

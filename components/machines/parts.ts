@@ -10,6 +10,7 @@ import type { Environment, PlannedMachine, PlannedSlave } from "../../stacks/env
 import { type ImageName, imageNamesOf } from "../../stacks/settings/services";
 import { appRegistryClient } from "../../templates/cloud-init/app-registry";
 import { bootPart } from "../../templates/cloud-init/boot";
+import { cgroupfsDaemon } from "../../templates/cloud-init/mesos-agent";
 import { aptProxy } from "../../templates/cloud-init/mirrors";
 import { placeholders } from "../../templates/cloud-init/placeholders";
 import { hostFirewall } from "../../templates/firewall/host-firewall";
@@ -48,12 +49,20 @@ type Role = PlannedMachine["role"];
 
 const when = <T>(condition: unknown, parts: () => T[]): T[] => (condition ? parts() : []);
 
+/** What a slave adds to Docker's settings. */
+function slaveDaemon(environment: Environment, limitsTasks: boolean): object | undefined {
+  if (environment.internalAuth) return isolatingDaemon;
+  // Machines in containers always use this driver, and a changed setting would drain them.
+  return limitsTasks && !cloudFacts(environment).isSingleHost ? cgroupfsDaemon : undefined;
+}
+
 /** Lists the parts of each machine's configuration. */
 export class MachineParts {
   /** The parts with secrets, which are the same on all machines of a role. */
   private readonly secrets: Record<Role, Parts>;
   /** The keys with which slaves fetch their configuration. A scale set's members need them first. */
   readonly fetchKeys: pulumi.Output<ConfigPart>;
+  readonly limitsTasks: pulumi.Output<boolean>;
 
   /** @param local has the image references that machines use */
   constructor(
@@ -61,8 +70,10 @@ export class MachineParts {
     private readonly local: LocalSetUp,
     private readonly identity: Identity,
     logins: pulumi.Output<Logins> | undefined,
+    limitsByDefault: Promise<boolean>,
     opts: pulumi.CustomResourceOptions,
   ) {
+    this.limitsTasks = pulumi.output(environment.taskLimits.enabled ?? limitsByDefault);
     this.fetchKeys = identity.seeds.apply((seeds) => fetchKeys(catchUpKeys(seeds, "slave")));
     this.secrets = {
       core: [
@@ -141,9 +152,9 @@ export class MachineParts {
       own(edgePart(slave, args)),
       proxyPart(args),
       // Last, because an agent that has gained an attribute cannot be rolled back without losing its tasks.
-      pulumi.output(added.attributes).apply((more) => {
+      pulumi.all([added.attributes, this.limitsTasks]).apply(([more, limitsTasks]) => {
         const attributes = { ...slave.attributes, ...more };
-        return own(agentPart({ ...slave, attributes }, environment, this.image("mesos")));
+        return own(agentPart({ ...slave, attributes }, environment, this.image("mesos"), limitsTasks));
       }),
     ];
   }
@@ -161,13 +172,21 @@ export class MachineParts {
     const { environment } = this;
     const { domain, retention, logForwarding } = environment;
     const resolvers = resolving.map(({ address }) => address);
-    const daemon = role === "slave" && environment.internalAuth ? isolatingDaemon : undefined;
+    const docker = (limitsTasks: boolean) => {
+      const daemon = role === "slave" ? slaveDaemon(environment, limitsTasks) : undefined;
+      return dockerPart({
+        resolvers,
+        mirrors: mirrorsOf(environment),
+        hasDataDisk: added.dataDisk !== undefined,
+        daemon,
+      });
+    };
     return [
       ...this.system(added),
       pulumi.output(added.dataDisk).apply((dataDisk) => bootPart({ dataDisk })),
       resolverPart({ domain, resolvers, fallbackResolver: added.fallbackResolver }),
       this.firewall(role),
-      dockerPart({ resolvers, mirrors: mirrorsOf(environment), hasDataDisk: added.dataDisk !== undefined, daemon }),
+      this.limitsTasks.apply(docker),
       openFilesLimit(),
       ...startTimeouts(role, environment.readyTimeoutSeconds),
       ...(added.parts ?? []),

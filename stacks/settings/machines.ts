@@ -61,6 +61,22 @@ export const machineSettings = {
     })
     .prefault({}),
 
+  /** [Limits](apps.md#limits) on what tasks use. */
+  taskLimits: z
+    .strictObject({
+      /** Enforce them. Default: on, unless release 0.2.0 or earlier created the cluster. */
+      enabled: z.boolean("true or false").optional(),
+      /** Processes and threads that one task may have. */
+      processes: z.int("a whole number").min(16, "at least 16").max(4_194_304, "at most 4194304").default(4096),
+      /** Memory that all tasks together must leave to a slave's own services, up to half of the slave's. */
+      reservedMemoryMb: z
+        .int("a whole number of MB")
+        .min(256, "at least 256 MB")
+        .max(1_048_576, "at most 1048576 MB")
+        .default(1024),
+    })
+    .prefault({}),
+
   /** Core machines by name: 1, 3 or 5. Default: `ops100`, `ops110` and `ops120`. */
   core: z
     .record(label, coreMachine)

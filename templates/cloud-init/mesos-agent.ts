@@ -8,6 +8,12 @@ export const mesosPrograms = "/opt/drover/mesos";
 
 export const agentUnit = "mesos-agent.service";
 
+/**
+ * The Docker setting that task limits need. The systemd driver, which is the default on cgroup v2, cannot put a container
+ * into its task's cgroup.
+ */
+export const cgroupfsDaemon = { "exec-opts": ["native.cgroupdriver=cgroupfs"] };
+
 const envFile = "/etc/drover/mesos-agent.env";
 const programsScript = "/usr/local/sbin/drover-mesos-programs";
 const offerScript = "/usr/local/sbin/drover-agent-offer";

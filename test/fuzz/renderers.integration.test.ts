@@ -114,7 +114,7 @@ function render(environment: Environment): void {
       volumeDriverPart(slave, args),
       edgePart(slave, args),
       proxyPart(args),
-      agentPart(slave, environment, args.imageOf("mesos")),
+      agentPart(slave, environment, args.imageOf("mesos"), true),
     );
   }
   for (const machine of core.slice(0, 1)) {

@@ -62,6 +62,7 @@ describe.each([
       "machines",
       "slaves",
       "ssh",
+      "taskLimits",
       "zookeeper",
     ]);
   });

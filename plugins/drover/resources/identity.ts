@@ -23,6 +23,8 @@ export interface IdentityInputs {
   rotation: number;
   /** Whether internal authentication is on. Default: false. */
   internalAuth?: boolean;
+  /** Records the default of `drover:taskLimits.enabled`, which the program reads back. Default: false. */
+  limitsByDefault?: boolean;
 }
 
 /** The secret that internal passwords are derived from. */

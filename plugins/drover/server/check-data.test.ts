@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type CheckedCluster, refusalOf } from "./check-data";
+import { type CheckedCluster, clustersWithoutLimits, refusalOf } from "./check-data";
 
 const urn = (types: string, name: string) => `urn:pulumi:dev::p::${types}::${name}`;
 const child = (type: string, name: string, inputs = {}) => ({
@@ -37,4 +37,10 @@ it.each<[string, Partial<CheckedCluster>, string]>([
   ["loses a volume", { plan: { ...plan, disks: [] } }, "--delete-data volume:pgdata"],
 ])("refuses an update in which a cluster %s", (_what, change, advice) => {
   expect(check({ ...shop, ...change })).toContain(advice);
+});
+
+it("leaves task limits off in a cluster that an earlier release created, also after its upgrade", () => {
+  const recorded = (name: string, limitsByDefault: boolean) => child(identity.type, name, { limitsByDefault });
+  const resources = [identity, volume, recorded("upgraded/identity", false), recorded("new/identity", true)];
+  expect(clustersWithoutLimits(resources)).toEqual(["shop/", "upgraded/"]);
 });

@@ -28,6 +28,8 @@ export interface CheckDataResult {
   refusal: string;
   /** The names of the slaves' image disks that earlier releases named after their images. */
   imageDisks?: string[];
+  /** The prefixes of the clusters that were created before tasks had limits. */
+  withoutLimits?: string[];
 }
 
 type Recorded = RecordedResource & { parent?: string };
@@ -94,5 +96,11 @@ export async function checkData(args: CheckDataArgs, explainer?: Explainer): Pro
   const refusal = refusalOf(resources, args);
   const wanted = args.clusters.map(({ settings }) => settings);
   if (!refusal) explainer?.start(wanted, resources);
-  return { refusal, imageDisks };
+  return { refusal, imageDisks, withoutLimits: clustersWithoutLimits(resources) };
+}
+
+export function clustersWithoutLimits(resources: readonly Recorded[]): string[] {
+  return resources
+    .filter(({ type, inputs }) => type === "drover:index:Identity" && inputs?.limitsByDefault !== true)
+    .map(({ urn }) => parseUrn(urn).prefix);
 }
