@@ -45,6 +45,7 @@ import { addState, addUnlock } from "./commands/state";
 import { addStatus } from "./commands/status";
 import { addStop } from "./commands/stop";
 import { addTest } from "./commands/test";
+import { addTop } from "./commands/top";
 import { addUninstall } from "./commands/uninstall";
 import { addUp } from "./commands/up";
 import { addVerify } from "./commands/verify";
@@ -72,6 +73,7 @@ const groups: Record<string, Record<string, Entry>> = {
   },
   "Apps and jobs": {
     apps: ["List apps", () => addApps],
+    top: ["Show the CPU and memory that tasks use", () => addTop],
     install: ["Build and deploy a service from apps/", () => addInstall],
     uninstall: ["Remove a service and keep its data", () => addUninstall],
     deploy: ["Deploy apps, groups, pods or jobs", () => addDeploy],

@@ -8,6 +8,7 @@ import { backupFinding } from "./backups";
 import { configurationFindings, slavesBehind } from "./configurations";
 import { checkCoreMachines, coreFindings, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";
+import { limitsFinding } from "./limits";
 import { checkLoadBalancer, loadBalancerFindings } from "./load-balancer";
 import { checkPatchStates, patchFindings } from "./patches";
 import { serviceFindings } from "./services";
@@ -32,13 +33,14 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
   const environment = stackEnvironment(stack);
   // Gluster has no heal status for a single replica.
   const isReplicated = environment.sharedVolume.enabled && core.length > 1;
-  const [loadBalancer, services, { machines, volume }, backup, others] = await Promise.all([
+  const [loadBalancer, services, { machines, volume }, backup, others, limits] = await Promise.all([
     checkLoadBalancer(outputs, timeoutMs),
     serviceFindings(cluster),
     checkCoreMachines(core, isReplicated, timeoutMs),
     environment.backup && backupFinding(core, timeoutMs),
     // Containers have no kernel of their own.
     cloudFacts(environment).isSingleHost ? [] : checkOtherMachines(cluster, timeoutMs),
+    limitsFinding(cluster, timeoutMs),
   ]);
   const slaves = outputs.machines.filter(({ role }) => role === "slave").map(({ hostname }) => hostname);
   const behind = slavesBehind(machines.map(({ configurations }) => configurations ?? "").join("\n"), slaves);
@@ -49,6 +51,7 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     ...coreFindings(machines),
     ...vitalsFindings(machines),
     ...services,
+    ...(services.some(({ what, ok }) => what === "mesos" && ok) ? [limits] : []),
     ...configurationFindings(stack, behind),
     ...routeFindings(machines.flatMap(({ edge }) => edge?.problems ?? [])),
     ...(volume ? [volumeFinding(volume, (address) => cluster.machineName(address))] : []),
