@@ -1,10 +1,13 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { poll } from "@drover/lib/poll";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
+import { median } from "./timing";
 
 const rounds = 9;
 const pollMs = 20;
+const settleMs = 1_500;
 const timeoutMs = 60_000;
 
 /** Targets in seconds. */
@@ -33,6 +36,27 @@ async function medianMs(cluster: Cluster, name: string, more: object): Promise<n
     times.push(await startMs(cluster, { id: `/bench-${name}-${round}`, ...more }));
   }
   return times.sort((a, b) => a - b)[Math.floor(rounds / 2)] ?? 0;
+}
+
+/** The median seconds until this many command tasks run. Each start waits until the previous one's tasks are gone. */
+export async function commandStartSeconds(cluster: Cluster, instances: number): Promise<number> {
+  const taskCount = async () => {
+    const { frameworks } = await cluster.request<{ frameworks: { TASK_RUNNING: number; TASK_KILLING: number }[] }>(
+      "mesos",
+      "/state-summary",
+    );
+    return frameworks.reduce((sum, each) => sum + each.TASK_RUNNING + each.TASK_KILLING, 0);
+  };
+  const others = await taskCount();
+  const times: number[] = [];
+  for (let round = 0; round < (instances === 1 ? 15 : 5); round++) {
+    times.push(await startMs(cluster, { id: `/bench-start-${instances}-${round}`, instances }));
+    const isGone = await poll(async () => (await taskCount()) <= others || undefined, { timeoutMs, intervalMs: 200 });
+    if (!isGone) throw new Error(`the benchmark's tasks still run after ${timeoutMs / 1000} s`);
+    // Executors exit, and their resources are offered again.
+    await delay(settleMs);
+  }
+  return median(times) / 1000;
 }
 
 /** Measures task start latency on the running cluster `local`. */

@@ -3,6 +3,7 @@ import { backup } from "./backup";
 import { coldStart } from "./cold-start";
 import { compare } from "./compare/main";
 import { consolePages } from "./console";
+import { cpuWeights } from "./cpu-weights";
 import { dns } from "./dns";
 import { electedMaster } from "./elected-master";
 import { firstLight } from "./first-light";
@@ -30,6 +31,7 @@ const benches: Record<string, () => Promise<number>> = {
   "app-start": appStart,
   backup,
   console: consolePages,
+  "cpu-weights": cpuWeights,
   dns,
   "elected-master": electedMaster,
   "image-builds": () => compare(["--rows", "images"]),

@@ -2,8 +2,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { parseDocument } from "yaml";
+import { Cluster } from "../../cli/cluster/cluster";
 import { dockerObjectsOf, runningContainers } from "../../test/cluster/support/engine";
 import type { Checkout } from "../../test/upgrade/support/checkout";
+import { commandStartSeconds } from "../app-start";
 import { totalMb } from "../memory";
 import { median, seconds } from "../timing";
 import type { RowName } from "./rows";
@@ -60,6 +62,7 @@ export async function measureLifeCycle(turn: Turn): Promise<void> {
     record("memory", await totalMb(stack));
   }
 
+  await measureTaskStarts(turn);
   await drover("deploy", `apps/${app}/app.json`);
   await measureShortCommands(turn, drover);
 
@@ -73,6 +76,14 @@ export async function measureLifeCycle(turn: Turn): Promise<void> {
     const left = await dockerObjectsOf(stack);
     if (left.length > 0) throw new Error(`down left ${left.join(", ")}`);
   });
+}
+
+async function measureTaskStarts({ checkout, wants, record }: Turn) {
+  const counts = ([1, 20, 100] as const).filter((count) => wants(`start-${count}`));
+  if (counts.length === 0) return;
+  const outputs = await checkout.pulumi("stack", "output", "--json", "--show-secrets", "-s", stack);
+  const cluster = new Cluster(stack, JSON.parse(outputs));
+  for (const count of counts) record(`start-${count}`, await commandStartSeconds(cluster, count));
 }
 
 async function measureShortCommands({ wants, record }: Turn, drover: (...args: string[]) => Promise<string>) {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { comparison, selectRows } from "./rows";
 
 it("selects rows by name and by group, in the order of the table", () => {
-  expect(selectRows()).toHaveLength(12);
+  expect(selectRows()).toHaveLength(15);
   expect(selectRows("unit,up")).toEqual(["up", "unit"]);
   expect(selectRows().filter((row) => !selectRows("cluster").includes(row))).toEqual(["images", "test", "unit"]);
   expect(() => selectRows("up,dwon")).toThrow('unknown row "dwon": --rows takes up, up-unchanged');
