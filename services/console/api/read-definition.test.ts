@@ -9,6 +9,12 @@ it.each([
   expect(readDefinition("app", text)).toEqual({ definition: { id: "/web", cmd: "sleep 9" }, errors: [], warnings: [] });
 });
 
+it("reads a pod", () => {
+  const container = { name: "web", exec: { command: { shell: "sleep 9" } }, resources: { cpus: 0.1, mem: 32 } };
+  const definition = { id: "/duo", containers: [container] };
+  expect(readDefinition("pod", JSON.stringify(definition))).toEqual({ definition, errors: [], warnings: [] });
+});
+
 it("warns about an unknown field", () => {
   const { definition, warnings } = readDefinition("app", "id: /web\ncmd: sleep 9\nmemory: 64");
   expect(definition).toBeDefined();

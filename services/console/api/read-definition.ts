@@ -28,7 +28,14 @@ function checkJob(job: Fields): Note[] {
   }
 }
 
-/** Reads one app or job from the editor's text, as `drover deploy` reads a file. */
+const checks: Record<EditorKind, (definition: Fields) => Note[]> = {
+  app: (app) => notesOfDetails(checkApp(app)),
+  // Marathon validates a pod when it is submitted.
+  pod: () => [],
+  job: checkJob,
+};
+
+/** Reads one app, pod or job from the editor's text, as `drover deploy` reads a file. */
 export function readDefinition(kind: EditorKind, text: string): ReadResult {
   if (isTooLarge(text)) {
     const limits = `${maxLength / 1024} KiB and ${maxSeparators} lines, commas and brackets`;
@@ -43,7 +50,7 @@ export function readDefinition(kind: EditorKind, text: string): ReadResult {
       return rejected(`expected one ${kind}, but found ${found}. Use drover deploy instead`);
     }
     const located = ({ path, message }: Note): Problem => first.problemAt(path, message);
-    const errors = (kind === "app" ? notesOfDetails(checkApp(first.value)) : checkJob(first.value)).map(located);
+    const errors = checks[kind](first.value).map(located);
     const workloads = workloadsIn(file);
     const warnings = [...file.warnings, ...workloads.flatMap(linterFor(workloads)).map(located)];
     return { ...(errors.length === 0 && { definition: first.value }), errors, warnings };
