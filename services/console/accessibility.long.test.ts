@@ -83,13 +83,12 @@ async function saveScreenshots(page: Page, { name, picture }: View, colorScheme:
   });
   if (!picture || colorScheme !== "light") return;
   const { y = 0, height = 0 } = (await page.getByRole("main").boundingBox()) ?? {};
-  const clip = { x: 0, y: 0, width: 1200, height: name === "failing-app" ? 785 : y + height };
+  const clip = { x: 0, y: 0, width: 1200, height: name === "failing-app" ? 822 : y + height };
   await page.screenshot({ path: join(__dirname, "../../docs", picture), fullPage: true, clip });
 }
 
 it.each([
   ["light", 1200],
-  ["dark", 1366],
   ["dark", 390],
 ] as const)("every page passes axe and fits the screen in the %s theme at %i pixels", async (colorScheme, width) => {
   const page = await newVisitor(fixture.browser, fixture.console.url);

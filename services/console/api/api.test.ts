@@ -92,9 +92,9 @@ describe("a sandbox", () => {
     return { status: response.status, body: await response.json() };
   };
 
-  it("is listed with its directories first", async () => {
+  it("is listed with its directories first, and without the log index", async () => {
     const names = ((await read("files", "")).body as SandboxEntry[]).map(({ name }) => name);
-    expect(names.slice(0, 7)).toEqual([".docker", ".drover-log", "conf", "secrets", "tasks", "tls", "copy.json"]);
+    expect(names.slice(0, 6)).toEqual([".docker", "conf", "secrets", "tasks", "tls", "copy.json"]);
   });
 
   it("serves a text file in parts, without splitting a character", async () => {
