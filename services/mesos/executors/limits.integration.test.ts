@@ -1,3 +1,4 @@
+import type { ContainerInfo } from "@drover/lib/mesos/types";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestExecutors } from "./test/test-executors";
@@ -28,6 +29,16 @@ test.concurrent("a task that exceeds its `disk` fails at once, and one within it
   });
   expect(executors.statesOf("full")).not.toContain("TASK_KILLING");
   for (const id of ["within", "undeclared"]) await executors.reached(id, "TASK_FINISHED");
+});
+
+test.concurrent("a pod's task has its own `disk`, and a shared volume has the whole pod's", async () => {
+  const source = { type: "SANDBOX_PATH", sandbox_path: { type: "PARENT", path: "shared" } } as const;
+  const container: ContainerInfo = { type: "MESOS", volumes: [{ container_path: "data", mode: "RW", source }] };
+  const writing = (file: string, megabytes: number) => ({ value: `${write(file, megabytes)}; sleep 900` });
+  await executors.launchPod("own", { writer: { disk: 2, command: writing("a", 3) } });
+  await executors.launchPod("shared", { sharer: { disk: 2, command: writing("data/a", 13), container } });
+  expect((await executors.reached("writer", "TASK_FAILED")).message).toMatch(/exceeds quota \(2 MB\)$/);
+  expect((await executors.reached("sharer", "TASK_FAILED")).message).toMatch(/quota \(12 MB\) of volume data$/);
 });
 
 test.concurrent("/monitor/statistics has commands, Docker tasks, and all containers of a pod", async () => {

@@ -64,9 +64,9 @@ export class TestExecutors {
           resources: [...share(offer, 0.1, 32, 10), ...portsOf(offer, ports)],
         },
         task_group: {
-          tasks: Object.entries(tasks).map(([id, task]) => ({
+          tasks: Object.entries(tasks).map(([id, { disk, ...task }]) => ({
             ...named(id, offer),
-            resources: share(offer, 0.1, 32),
+            resources: share(offer, 0.1, 32, disk),
             ...task,
           })),
         },
