@@ -138,7 +138,7 @@ async function printWorkloadLog(
   const printEntries = printer(options.timestamps);
   let isEmpty = true;
   const output: LogOutput = (entries) => {
-    isEmpty &&= entries.every((entry) => "notice" in entry);
+    isEmpty &&= entries.every((entry) => "notice" in entry && entry.source === undefined);
     return printEntries(entries);
   };
   const read = found.kind === "job" ? jobLog : appLog;

@@ -5,8 +5,9 @@ import { NoOutputError, TaskLog, timeOf } from "./task-log";
 
 const pollMs = 500;
 
-/** The characters in one batch of output. */
+/** The approximate size of one batch of output, and of an entry without its text. */
 const batchSize = 64 * 1024;
+const entrySize = 100;
 
 /** How often the last read of a followed task is tried, since nothing would make up for it later. */
 const lastReadTries = 3;
@@ -178,13 +179,13 @@ async function readOnce(tasks: readonly FollowedTask[], output: LogOutput, signa
     }
     const [task, entry] = [tasks[first], heads[first]];
     if (task === undefined || entry === undefined) break;
-    // The lines of one write have the same time. They stay in one batch, because `resume` continues after a time.
-    if (size >= batchSize * (timeOf(entry) === lastTime ? 8 : 1)) {
+    // The lines of one write have the same time. They stay in one batch if possible, because `resume` continues after a time.
+    if (size >= batchSize * (timeOf(entry) === lastTime ? 4 : 1)) {
       await output(batch);
       [batch, size] = [[], 0];
     }
     batch.push({ source: task.source.name, ...entry });
-    size += task.source.name.length + ("text" in entry ? entry.text.length : 0) + 1;
+    size += entrySize + ("text" in entry ? entry.text.length : 0);
     lastTime = timeOf(entry);
     heads[first] = await task.next();
   }

@@ -6,7 +6,12 @@ import { maxRotations, rotatedTooFast, type Segment, type Segments } from "./seg
 /** A longer line is split, so that output without newlines cannot use up the memory. */
 export const maxLineBytes = 1024 * 1024;
 
+/** A chunk can have 65,536 lines. Parsing only some at a time lets the console read many tasks in its small heap. */
+const maxParsedLines = 256;
+
 const newline = 10;
+
+const noChunk: { from: number; data: Buffer } = { from: 0, data: Buffer.alloc(0) };
 
 /** Where a line begins. */
 export interface LineStart {
@@ -22,8 +27,10 @@ export class StreamReader {
   private pending: { offset: number; entry: Line | Notice }[] = [];
   /** The beginning of a line whose newline has not been read. */
   private partial: (LineStart & { data: Buffer }) | undefined;
-  /** A gap has swallowed the beginning of the current line. */
-  private isInLostLine = false;
+  /** After a gap in a line, its rest is skipped up to this offset. Output without newlines must not stay hidden. */
+  private skipsUntil = 0;
+  /** The bytes that were read last. */
+  private chunk = noChunk;
 
   /** @param refresh lists the files again */
   constructor(
@@ -86,8 +93,11 @@ export class StreamReader {
         yield { offset: 0, timeMs: following, isGap: true };
         return;
       }
-      const from = Math.max(segment.start, to - maxReadBytes);
-      const data = await segments.read(segment, from, to);
+      const isRead = this.chunk.from < to && to <= this.chunk.from + this.chunk.data.length;
+      if (!isRead) this.chunk = noChunk;
+      const rest = await this.bytes(segment, isRead ? this.chunk.from : Math.max(segment.start, to - maxReadBytes), to);
+      const data = rest && lastLinesOf(rest);
+      const from = to - (data?.length ?? 0);
       const offsets = data ? [from, ...lineStartsIn(data, from)] : [];
       const times = data && (await segments.timesAt(segment, offsets));
       if (data === undefined || times === undefined) {
@@ -109,7 +119,7 @@ export class StreamReader {
 
   private async skipTo(segment: Segment): Promise<void> {
     const { stream, segments } = this;
-    this.isInLostLine = !(await segments.beginsWithLine(segment));
+    this.skipsUntil = (await segments.beginsWithLine(segment)) ? 0 : segment.start + maxLineBytes;
     const offset = this.partial?.offset ?? this.position;
     const what = segments.isExact ? `${formatBytes(segment.start - offset)} of ${stream} are` : `some ${stream} may be`;
     this.pending = [{ offset, entry: { notice: `${what} missing here, because the log was rotated` } }];
@@ -122,19 +132,30 @@ export class StreamReader {
   /** @returns false if the file was rotated away */
   private async readChunk(segment: Segment): Promise<boolean> {
     const { segments, position } = this;
-    const data = await segments.read(segment, position, segment.end);
+    const rest = await this.bytes(segment, position, segment.end);
+    const data = rest && firstLinesOf(rest);
     const offsets = data ? [position, ...lineStartsIn(data, position)] : [];
     const times = data && (await segments.timesAt(segment, offsets));
     if (data === undefined || times === undefined) return false;
     for (const [index, offset] of offsets.entries()) {
       const piece = data.subarray(offset - position, (offsets[index + 1] ?? Infinity) - position);
       const isComplete = piece.at(-1) === newline;
-      if (this.isInLostLine) this.isInLostLine = !isComplete;
+      if (offset < this.skipsUntil) this.skipsUntil = isComplete ? 0 : this.skipsUntil;
       else this.append({ offset, timeMs: times[index] }, isComplete ? piece.subarray(0, -1) : piece, isComplete);
     }
     this.pending.reverse();
     this.position += data.length;
     return true;
+  }
+
+  /** The bytes from an offset, as far as one chunk has them. Undefined if the file was rotated away. */
+  private async bytes(segment: Segment, from: number, to: number): Promise<Buffer | undefined> {
+    if (from < this.chunk.from || from >= this.chunk.from + this.chunk.data.length) {
+      const data = await this.segments.read(segment, from, to);
+      if (data === undefined) return undefined;
+      this.chunk = { from, data };
+    }
+    return this.chunk.data.subarray(from - this.chunk.from, to - this.chunk.from);
   }
 
   private append(pieceStart: LineStart, piece: Buffer, isComplete: boolean): void {
@@ -163,4 +184,17 @@ function lineStartsIn(data: Buffer, from: number): number[] {
     starts.push(from + at + 1);
   }
   return starts;
+}
+
+function firstLinesOf(data: Buffer): Buffer {
+  let end = 0;
+  for (let lines = 0; lines < maxParsedLines; lines++) end = data.indexOf(newline, end) + 1 || data.length;
+  return data.subarray(0, end);
+}
+
+/** Begins with the newline before them, unless they are all of `data`. */
+function lastLinesOf(data: Buffer): Buffer {
+  let start = data.length;
+  for (let lines = 0; lines < maxParsedLines && start > 0; lines++) start = data.lastIndexOf(newline, start - 1);
+  return data.subarray(Math.max(0, start));
 }

@@ -230,6 +230,20 @@ test("splits endless output without a newline between characters", async () => {
   expect([pieces.length, pieces.join("") === text]).toEqual([2, true]);
 });
 
+test("shows output without newlines whose beginning is gone", async () => {
+  const model = new ModelSandbox({ maxBytes: maxLineBytes });
+  for (const letter of "abc") model.write("stdout", letter.repeat(maxLineBytes));
+  const [gap, ...pieces] = await tail(model, { lines: 5 });
+  expect([gap, pieces.join("") === "c".repeat(maxLineBytes)]).toEqual([expect.stringContaining("are missing"), true]);
+});
+
+test.each([255, 256, 257, 40_000])("counts %i very short and empty lines", async (lines) => {
+  const model = new ModelSandbox();
+  const written = Array.from({ length: 50_000 }, (_, n) => (n % 3 === 0 ? "" : String(n % 97)));
+  model.write("stdout", `${written.join("\n")}\n`);
+  expect((await tail(model, { lines })).join()).toBe(written.slice(-lines).join());
+});
+
 test("memory does not grow with the log", async () => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
