@@ -51,5 +51,20 @@ export function programEnvironment(): Environment {
   }
   const source = readStackFile(stack, readFileSync(file, "utf8"), file);
   compare(stack, source, config);
-  return environmentOf(stack, config, { source, warn: (warning) => void pulumi.log.warn(warning) });
+  const warn = (warning: string): void => void pulumi.log.warn(warning);
+  const environment = environmentOf(stack, config, { source, warn });
+  for (const warning of unencryptedLogins(environment, source)) warn(warning);
+  return environment;
+}
+
+/** Pulumi copies every setting into the state, and encrypts only those that are secrets in the file. */
+function unencryptedLogins({ name: stack, registryLogins }: Environment, { file, config }: StackFile): string[] {
+  const inFile = Object(decoded(config["drover:registryLogins"] ?? "{}"));
+  return Object.entries(registryLogins)
+    .filter(([name, { password }]) => String(inFile[name]?.password) === password)
+    .map(([name]) => `drover:registryLogins.${name}.password`)
+    .map(
+      (key) =>
+        `${key} is in clear text in ${file} and in the state. Run: pulumi config set --secret --path ${key} -s ${stack}`,
+    );
 }

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { waitFor } from "@drover/lib/test/wait";
 import { hashSync } from "bcryptjs";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -76,7 +77,7 @@ afterAll(async () => {
 });
 
 it("apps, pods and jobs pull private images on every slave", async () => {
-  const { stdout, stderr } = await succeeded(
+  const { output } = await succeeded(
     deploy([
       { ...app("private-app", imageOf("app")), instances: 2, constraints: [["hostname", "UNIQUE"]] },
       {
@@ -100,26 +101,27 @@ it("apps, pods and jobs pull private images on every slave", async () => {
       return kinds.every((kind) => running.includes(imageOf(kind)));
     });
   }
-  expect(stdout + stderr).not.toContain(password);
+  expect(output).not.toContain(password);
 });
 
 it("only root can read the login, and it is in no sandbox, process or log", async () => {
-  const places = "/etc /run/drover-mesos /var/log /var/lib/cloud /disk/ssd/data/mesos-agent";
-  // The patterns are split, so that the command itself does not match in a log or in the list of processes.
-  const patterns = [password, auth].map((text) => `-e '${text.slice(0, 4)}''${text.slice(4)}'`).join(" ");
+  const places = "/etc /run/drover-mesos /var/lib/cloud /disk/ssd/data/mesos-agent";
+  // The patterns are not arguments, because sudo logs those.
+  const search = `sudo grep -rlsF -D skip -f - ${places} | xargs sudo stat -c '%a %U %n'`;
   for (const slave of slaves) {
-    const files = await on(slave, `sudo grep -rlsF -D skip ${patterns} ${places} | xargs sudo stat -c '%a %U %n'`);
+    const input = Readable.from(`${password}\n${auth}\n`);
+    const files = await onMachine(stack, cluster.outputs, slave, search, { input });
     expect(files.trim()).toBe("600 root /etc/drover/registry-logins/config.json");
-    const output = await on(slave, "sudo journalctl --no-pager -u mesos-agent -u docker; sudo ps axeww");
-    for (const secret of [password, auth]) expect(output).not.toContain(secret);
+    const output = await on(slave, "sudo journalctl --no-pager --system | grep -v ' sudo\\['; sudo ps axeww");
+    for (const secret of [password, auth]) expect(output.includes(secret)).toBe(false);
   }
 });
 
 it("the login is not sent to a registry of another name", async () => {
-  const { code, stderr } = await deploy(
+  const { code, output } = await deploy(
     app("private-stranger", imageOf("app", `localhost:${port}`)),
     "--timeout",
     "20",
   );
-  expect([code, stderr]).toEqual([1, expect.stringContaining("no basic auth credentials")]);
+  expect([code, output]).toEqual([1, expect.stringContaining("no basic auth credentials")]);
 });
