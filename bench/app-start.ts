@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { isTerminal, type TaskState } from "@drover/lib/mesos/types";
 import { poll } from "@drover/lib/poll";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { computer } from "./computer";
@@ -40,19 +41,20 @@ async function medianMs(cluster: Cluster, name: string, more: object): Promise<n
 
 /** The median seconds until this many command tasks run. Each start waits until the previous one's tasks are gone. */
 export async function commandStartSeconds(cluster: Cluster, instances: number): Promise<number> {
-  const taskCount = async () => {
-    const { frameworks } = await cluster.request<{ frameworks: { TASK_RUNNING: number; TASK_KILLING: number }[] }>(
+  const name = `bench-start-${instances}`;
+  const areGone = async () => {
+    const { frameworks } = await cluster.request<{ frameworks: { tasks: { id: string; state: TaskState }[] }[] }>(
       "mesos",
-      "/state-summary",
+      "/frameworks",
     );
-    return frameworks.reduce((sum, each) => sum + each.TASK_RUNNING + each.TASK_KILLING, 0);
+    return !frameworks.some(({ tasks }) => tasks.some(({ id, state }) => id.startsWith(name) && !isTerminal(state)));
   };
-  const others = await taskCount();
   const times: number[] = [];
   for (let round = 0; round < (instances === 1 ? 15 : 5); round++) {
-    times.push(await startMs(cluster, { id: `/bench-start-${instances}-${round}`, instances }));
-    const isGone = await poll(async () => (await taskCount()) <= others || undefined, { timeoutMs, intervalMs: 200 });
-    if (!isGone) throw new Error(`the benchmark's tasks still run after ${timeoutMs / 1000} s`);
+    times.push(await startMs(cluster, { id: `/${name}-${round}`, instances }));
+    if (!(await poll(areGone, { timeoutMs, intervalMs: 500 }))) {
+      throw new Error(`the benchmark's tasks still run after ${timeoutMs / 1000} s`);
+    }
     // Executors exit, and their resources are offered again.
     await delay(settleMs);
   }
