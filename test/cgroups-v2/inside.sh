@@ -14,5 +14,7 @@ printf '  drover:internalAuth: "true"\n  drover:readyTimeoutSeconds: "900"\n' >>
 ./drover up ci
 [ "$(docker exec drover-ci-slave-000 docker exec edge cat /sys/fs/cgroup/memory.max)" = $((256 << 20)) ]
 ./drover verify ci
+# Pods and task limits use the cgroup namespace of a machine in a container.
+DROVER_TEST_ENV=ci node node_modules/vitest/vitest.mjs run --project cluster test/cluster/36-task-limits.test.ts
 ./drover down ci --yes
 echo "Drover works with cgroup v2"
