@@ -4,13 +4,14 @@ import type { EventRow } from "./rows";
 import { describeState } from "./task-states";
 
 /** The text for each event type. Other types are of no use to operators. */
-const formats: Record<string, (event: Record<string, string>) => { text: string; isBad?: boolean }> = {
+const formats: Record<string, (event: Record<string, string>) => { text: string; isBad?: boolean } | undefined> = {
   status_update_event: ({ taskStatus = "", message }) => {
     const { label, tone } = describeState(taskStatus);
     return { text: `Task ${label}${message ? `: ${message}` : ""}`, isBad: tone === "bad" };
   },
   health_status_changed_event: ({ alive }) =>
     alive ? { text: "Health check passed" } : { text: "Health check failed", isBad: true },
+  readiness_changed_event: ({ ready }) => (ready ? { text: "Readiness check passed" } : undefined),
   unhealthy_instance_kill_event: ({ reason }) => ({ text: `Replacing an unhealthy instance: ${reason}`, isBad: true }),
   api_post_event: () => ({ text: "Definition changed" }),
   deployment_info: () => ({ text: "Deployment step started" }),

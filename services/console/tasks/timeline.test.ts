@@ -56,6 +56,12 @@ it("puts the pull of a pod's container after its executor's start", () => {
   expect(steps(task, { stagedAt: at(10) })).toEqual(["10-11 Preparing the sandbox", `11… ${pull}`]);
 });
 
+it("shows that a running task is not ready yet", () => {
+  expect(steps({ statuses: [status("RUNNING", 5)] }, { ready: false }).at(-1)).toBe(
+    "5… Waiting for its readiness check",
+  );
+});
+
 it("invents no time for another framework's launch, and no progress for a task that ended without a time", () => {
   expect(steps({ statuses: [status("RUNNING", 5)] })).toEqual(["?-5 Preparing the sandbox", "5… Running"]);
   expect(steps({ state: "TASK_DROPPED" })).toEqual(["? Preparing the sandbox", "? Task dropped"]);

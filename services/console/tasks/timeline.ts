@@ -7,6 +7,8 @@ import type { TimelineStep } from "./task-row";
 export interface Milestones {
   stagedAt?: string;
   startedAt?: string;
+  /** False until the task passes its readiness check. */
+  ready?: boolean;
 }
 
 /**
@@ -50,6 +52,9 @@ export function timelineOf(task: AgentTask, known: Milestones, events: readonly 
     ...start,
     ...(runningAt ? [{ ...phase("Running", runningAt, killingAt), tone: "good" as const }] : []),
     ...later,
+    ...(known.ready === false && state === "TASK_RUNNING"
+      ? [phase("Waiting for its readiness check", runningAt, undefined)]
+      : []),
     ...(hasEnded(state) ? [{ time: endedAt, text: `Task ${label}${reason ? `: ${reason}` : ""}`, tone }] : []),
   ];
 }

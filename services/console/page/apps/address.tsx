@@ -10,9 +10,16 @@ export function Address({ address }: { address?: string }) {
   );
 }
 
-/** A host name that wraps after its dots, and not inside its port. */
-export function HostName({ name }: { name: string }) {
-  return <span class="host">{name.split(/(?<=\.)/).flatMap((label, index) => [label, <wbr key={index} />])}</span>;
+/**
+ * A host name or an image's name. It wraps after its dots and slashes, and not inside its port.
+ * @param isCompact also wraps on a wide screen
+ */
+export function HostName({ name, isCompact }: { name: string; isCompact?: boolean }) {
+  // A digest has no place to wrap, and would widen its table.
+  const parts = name.split(/(?<=[./@])/).flatMap((part) => part.match(/.{1,24}/g) ?? []);
+  return (
+    <span class={isCompact ? undefined : "host"}>{parts.flatMap((part, index) => [part, <wbr key={index} />])}</span>
+  );
 }
 
 /** An app's own address and its virtual hosts. */

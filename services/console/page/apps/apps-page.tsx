@@ -7,7 +7,7 @@ import { problemsFirst, ReasonLine } from "../components/reasons";
 import { SearchableTable } from "../components/searchable-table";
 import { useTable } from "../live";
 import { linkToApp } from "../route";
-import { Address } from "./address";
+import { Address, HostName } from "./address";
 import { appStatus } from "./app-status";
 import { Deployments } from "./deployments";
 
@@ -44,7 +44,15 @@ export function AppsPage() {
                 <Badge {...appStatus(app)} />
                 {app.trouble && app.since ? <Since time={app.since} /> : app.isDeploying && <small>deploying</small>}
               </td>
-              <td class="wrap">{app.image ? <code>{app.image}</code> : "–"}</td>
+              <td>
+                {app.image ? (
+                  <code>
+                    <HostName name={app.image} isCompact />
+                  </code>
+                ) : (
+                  "–"
+                )}
+              </td>
               <td class="nowrap">{formatResources(app.cpus, app.memMb)}</td>
               <td>
                 <Address address={app.address} />

@@ -23,8 +23,8 @@ export function Deployments({ app }: { app?: string }) {
             </span>
           ))}
           <small>
-            {row.apps.length > 1 && `step ${Math.max(1, row.step)} of ${row.steps}, `}started{" "}
-            <Ago time={row.startedAt} />
+            {row.apps.length > 1 && `step ${Math.max(1, row.step)} of ${row.steps}, `}for{" "}
+            <Ago time={row.startedAt} asDuration />
           </small>
           <IfCanWrite>
             <button type="button" onClick={() => rollBack(row)}>
