@@ -1,3 +1,5 @@
+import { resourcePath } from "@drover/lib/marathon/client";
+import type { MarathonError } from "@drover/lib/marathon/error";
 import { sharedVolume } from "@drover/lib/shared-volume";
 import { execOn } from "../../operations/ssh/connection";
 import { shellCommand } from "../../operations/ssh/shell";
@@ -7,7 +9,7 @@ import type { Cluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
 import { allJobs } from "../jobs/jobs";
-import { testName } from "./test-app";
+import { groupedAppId, testName } from "./test-app";
 
 /** A cloud may take half a minute to detach a volume. */
 const volumesTimeoutMs = 120_000;
@@ -22,7 +24,12 @@ rm -rf ${sharedVolume.mountPoint}/${testName}
 
 /** Removes everything that this run, or a killed one, has created. */
 export async function cleanUp(cluster: Cluster): Promise<void> {
-  await removeAndWait(cluster, `/${testName}`);
+  for (const id of [`/${testName}`, groupedAppId]) await removeAndWait(cluster, id);
+  await cluster.marathon
+    .text("DELETE", resourcePath("groups", testName), { query: { force: "true" } })
+    .catch((error: MarathonError) => {
+      if (error.status !== 404) throw error;
+    });
   if ((await allJobs(cluster)).some(({ name }) => name === testName)) {
     await cluster.request("chronos", `/v1/scheduler/job/${testName}`, { method: "DELETE" });
   }

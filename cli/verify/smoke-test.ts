@@ -1,5 +1,4 @@
 import { get } from "@drover/lib/http/tunnel";
-import { appAddress } from "@drover/lib/marathon/app-address";
 import type { App } from "@drover/lib/marathon/types";
 import { retry } from "@drover/lib/poll";
 import { execOn } from "../../operations/ssh/connection";
@@ -9,7 +8,7 @@ import type { Cluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
 import { allJobs, runJob } from "../jobs/jobs";
-import { firstTaskPath, testApp, testName, type VolumeKind } from "./test-app";
+import { appIdWith, firstTaskPath, testApp, testName, type VolumeKind } from "./test-app";
 
 /** A cloud may have to create a disk. */
 const appTimeoutSeconds = 300;
@@ -38,13 +37,20 @@ export class SmokeTest {
 
   private async awaitApp(): Promise<string> {
     const wait = { timeoutSeconds: machineTimeout(appTimeoutSeconds) };
-    this.app = await awaitApp(this.cluster, `/${testName}`, wait, this.progress);
+    this.app = await awaitApp(this.cluster, appIdWith(this.volumes), wait, this.progress);
     return this.cluster.machineName(this.app.tasks?.[0]?.host ?? "");
+  }
+
+  /** The app's address at the load balancer. */
+  private get url(): URL {
+    const url = new URL(this.cluster.outputs.endpoints.frontDoor ?? "");
+    url.hostname = `${testName}.${url.hostname}`;
+    return url;
   }
 
   /** Reads a file that the app serves, through the load balancer. */
   private async page(path: string): Promise<string> {
-    const address = this.app && appAddress(this.app, this.cluster.outputs.endpoints.frontDoor ?? "");
+    const address = this.url.origin;
     const { status, body } = await this.cluster.getPublic(`${address}${path}`);
     if (status !== 200) throw new Error(`${address}${path} returned ${status}`);
     return body.trim();
@@ -67,7 +73,10 @@ export class SmokeTest {
 
   async deploy(): Promise<string> {
     const run = Date.now().toString(36);
-    await this.cluster.marathon.putApp(`/${testName}`, testApp(run, await this.proxyImage(), this.volumes));
+    await this.cluster.marathon.putApp(
+      appIdWith(this.volumes),
+      testApp(run, await this.proxyImage(), this.url.hostname, this.volumes),
+    );
     return `healthy on ${await this.awaitApp()}`;
   }
 
@@ -90,7 +99,7 @@ export class SmokeTest {
   async keepData(): Promise<string> {
     const { volumes } = this;
     const first = this.task;
-    await this.cluster.marathon.restartApp(`/${testName}`);
+    await this.cluster.marathon.restartApp(appIdWith(this.volumes));
     const host = await this.awaitApp();
     for (const volume of volumes) {
       const found = await retryFor(routeTimeoutMs, () => this.page(firstTaskPath(volume)));

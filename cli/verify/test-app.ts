@@ -15,6 +15,12 @@ export function volumeKinds(environment: Environment): VolumeKind[] {
   return environment.sharedVolume.enabled ? [own, "shared"] : [own];
 }
 
+/** The app's id if it has a persistent volume. That needs a role, which an app gets from its group. */
+export const groupedAppId = `/${testName}/app`;
+
+export const appIdWith = (volumes: readonly VolumeKind[]): string =>
+  volumes.includes("persistent") ? groupedAppId : `/${testName}`;
+
 const folderOf = (volume: VolumeKind): string => `/verify/${volume}`;
 
 /** The file with the first task's id in a volume, and its URL path. */
@@ -59,9 +65,11 @@ function mounts(volume: VolumeKind, run: string) {
 /**
  * A web server with these volumes.
  * @param image HAProxy's, which every slave has. A cluster on a closed network could pull no other.
+ * @param hostName directly below the domain. The cluster's certificate does not cover a grouped app's own name.
  */
-export function testApp(run: string, image: string, volumes: readonly VolumeKind[]): AppRequest {
+export function testApp(run: string, image: string, hostName: string, volumes: readonly VolumeKind[]): AppRequest {
   return {
+    ...(volumes.includes("persistent") && { role: testName, labels: { HAPROXY_0_VHOST: hostName } }),
     cmd: script(volumes),
     cpus: 0.1,
     mem: 64,

@@ -47,6 +47,11 @@ it("`drover status` finds the cluster healthy at its own address", async () => {
 it("`drover verify` passes without block storage and without a registry", { timeout: 600_000 }, async () => {
   const { stdout } = await succeeded(run("./drover", ["verify", cluster.stack], { timeoutSeconds: 550 }));
   expect(stdout).toContain("reads what the first one wrote: persistent and shared volume");
+  const { groups } = await (await cluster.frontDoor()).marathon<{ groups: unknown[] }>("/v2/groups");
+  expect(groups).toEqual([]);
+  const markers = `find ${agentFolder}/volumes -name first 2>/dev/null || true`;
+  for (const number of slaves)
+    await expect.poll(() => cluster.machines.run(number, markers), { timeout: 60_000 }).toBe("");
 });
 
 it("the slave with iptables-legacy has its firewall", async () => {
@@ -105,6 +110,7 @@ it("`drover down` leaves the machines as they were, also with a mounted persiste
   const { machines, before } = cluster;
   const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 1 } }];
   const app = {
+    role: "keep",
     cmd: "exec sleep 86399",
     cpus: 0.1,
     mem: 32,
@@ -112,11 +118,11 @@ it("`drover down` leaves the machines as they were, also with a mounted persiste
   };
   const endpoint = await cluster.frontDoor();
   const docker = { image: readLocalSetUp().images.haproxy };
-  await endpoint.marathon("/v2/apps/in-docker", {
+  await endpoint.marathon("/v2/apps/keep/in-docker", {
     method: "PUT",
     body: { ...app, container: { type: "DOCKER", docker, volumes } },
   });
-  await endpoint.marathon("/v2/apps/command", {
+  await endpoint.marathon("/v2/apps/keep/command", {
     method: "PUT",
     body: { ...app, container: { type: "MESOS", volumes } },
   });
