@@ -9,7 +9,7 @@ const integration = "**/*.integration.test.ts";
 const long = "**/*.long.test.ts";
 const browser = "**/*.browser.test.ts";
 /** Each of these folders is a project of its own. */
-const suites = "test/{cluster,engine,openstack,workloads,faults,upgrade}/**";
+const suites = "test/{cluster,engine,openstack,workloads,faults,upgrade,vm}/**";
 
 /** Other projects run these with small numbers. */
 const inFullSize = [
@@ -130,6 +130,8 @@ export default defineConfig({
         globalSetup: testCluster,
         setupFiles: newClusterAfterFailure,
       }),
+      // Guests with a kernel of their own. They need the host alone.
+      serial("vm", 1800, { include: ["test/vm/**/*.test.ts"] }),
       serial("openstack", 300, {
         include: ["test/openstack/**/*.test.ts"],
         globalSetup: "test/openstack/support/control-plane.ts",

@@ -5,9 +5,9 @@ import { phasesOf, type Selection } from "./phases";
 const projectsOf = (selection: Selection) =>
   phasesOf(selection).flatMap(({ pool, background = [] }) => [...pool, ...background]);
 
-it("runs every project in exactly one of the two tiers", () => {
+it("runs every project in exactly one of the two tiers, except the virtual machines", () => {
   const projects = config.test.projects.map(({ test }) => test.name);
-  expect([...projectsOf({}), ...projectsOf({ long: true })].sort()).toEqual(projects.sort());
+  expect([...projectsOf({}), ...projectsOf({ long: true }), "vm"].sort()).toEqual(projects.sort());
 });
 
 it.each([

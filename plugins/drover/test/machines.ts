@@ -34,6 +34,7 @@ const thirdOctets = {
   images: 42,
   scaleSet: 32,
   locks: 15,
+  guest: 77,
 } as const;
 
 /** What a test machine has in addition to {@link baseParts}. */
@@ -49,7 +50,7 @@ export const baseParts: readonly ConfigPart[] = [
 ];
 
 /** The account on machines that simulate existing servers. */
-const owner = "admin";
+export const owner = "admin";
 
 /** Machines on a network of their own, from the real machine image, booted by the real cloud-init. */
 export class Machines {
@@ -70,13 +71,16 @@ export class Machines {
     this.label = `drover.test.machines=${name}`;
   }
 
-  /** @param name distinguishes test files, which may run concurrently */
-  static async make(name: keyof typeof thirdOctets): Promise<Machines> {
+  /**
+   * @param name distinguishes test files, which may run concurrently
+   * @param isClosed the network has no route out
+   */
+  static async make(name: keyof typeof thirdOctets, isClosed = false): Promise<Machines> {
     const machines = new Machines(await buildTestImage("machine"), thirdOctets[name], name);
     await machines.clear();
     await docker(
       ...["network", "create", "--label", suiteLabel, "--label", machines.label],
-      ...["--subnet", machines.subnet, machines.network],
+      ...[`--internal=${isClosed}`, "--subnet", machines.subnet, machines.network],
     );
     return machines;
   }
@@ -87,6 +91,16 @@ export class Machines {
 
   name(number: number): string {
     return `${this.network}-${number}`;
+  }
+
+  /** The options of `docker run` that put a container on the network, and remove it with the machines. */
+  membership(number: number): string[] {
+    const labels = ["--label", suiteLabel, "--label", this.label];
+    return ["--name", this.name(number), ...labels, "--network", this.network, "--ip", this.address(number)];
+  }
+
+  get publicKey(): string {
+    return this.key.public.trim();
   }
 
   /** A machine's data disk, which outlives its container. */
@@ -129,7 +143,7 @@ export class Machines {
 
   /** A machine's user data. */
   userData(number: number, parts: readonly ConfigPart[] = []): string {
-    return renderUserData({ hostname: `m${number}`, sshPublicKey: this.key.public.trim(), parts });
+    return renderUserData({ hostname: `m${number}`, sshPublicKey: this.publicKey, parts });
   }
 
   /** A file with the private key of all machines. */
@@ -175,8 +189,7 @@ systemctl list-units --failed --plain --no-legend`,
     writeFileSync(join(seed, "meta-data"), renderMetaData(hostname, hostname));
     await docker("volume", "create", "--label", suiteLabel, "--label", this.label, this.disk(number));
     await docker(
-      ...["create", "--name", this.name(number), "--hostname", hostname, "--label", suiteLabel, "--label", this.label],
-      ...["--network", this.network, "--ip", this.address(number)],
+      ...["create", "--hostname", hostname, ...this.membership(number)],
       ...["SYS_ADMIN", "NET_ADMIN", "SYS_PTRACE"].map((capability) => `--cap-add=${capability}`),
       ...["seccomp", "apparmor"].map((profile) => `--security-opt=${profile}=unconfined`),
       ...["--cgroupns=host", "--volume=/sys/fs/cgroup:/sys/fs/cgroup", "--volume=/var/lib/docker"],

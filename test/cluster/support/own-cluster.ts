@@ -5,7 +5,7 @@ import { configFile, outputs } from "../../../cli/pulumi/stack";
 import { seedScript } from "../../../components/clouds/docker/seed-script";
 import { readLocalSetUp } from "../../../components/local-setup";
 import { buildDebian12Machine } from "../../../images/machine/test/debian-12";
-import { Machines } from "../../../plugins/drover/test/machines";
+import { Machines, owner } from "../../../plugins/drover/test/machines";
 import { slaveName } from "../../../stacks/addresses";
 import { npm } from "./cli";
 import { docker } from "./engine";
@@ -15,7 +15,7 @@ import { PublicEndpoint } from "./public-endpoint";
 export class ExistingServersCluster {
   readonly stack = "selftest-own";
 
-  private constructor(
+  constructor(
     readonly machines: Machines,
     /** Host names, indexed by machine number. */
     readonly hostnames: readonly string[],
@@ -35,22 +35,30 @@ export class ExistingServersCluster {
     const machines = await Machines.make("cluster");
     const coreNames = Array.from({ length: core }, (_, i) => `ops1${i}0`);
     const hostnames = [...coreNames, ...Array.from({ length: slaves }, (_, i) => slaveName(i))];
-    const login = await Promise.all(hostnames.flatMap((_, n) => (n === core ? [] : machines.bootOwned(n))));
+    await Promise.all(hostnames.flatMap((_, n) => (n === core ? [] : machines.bootOwned(n))));
     machines.image = await buildDebian12Machine();
     await machines.bootOwned(core);
     for (const [number, script] of Object.entries(ownersScripts)) await machines.run(Number(number), script);
     const before = await Promise.all(hostnames.map((_, number) => machines.everythingOn(number)));
     const cluster = new ExistingServersCluster(machines, hostnames, before);
+    cluster.configure();
+    return cluster;
+  }
+
+  /** Writes the environment file. @param changes replace top-level settings */
+  configure(changes: object = {}): void {
+    const { machines, hostnames, stack } = this;
+    const core = hostnames.filter((name) => name.startsWith("ops"));
     const settings = {
       cloud: "machines",
       internalAuth: "true",
-      domain: `${cluster.stack}.drover.localhost`,
-      slaves: String(slaves),
-      core: Object.fromEntries(coreNames.map((name, i) => [name, { id: i + 1 }])),
+      domain: `${stack}.drover.localhost`,
+      slaves: String(hostnames.length - core.length),
+      core: Object.fromEntries(core.map((name, i) => [name, { id: i + 1 }])),
       network: { subnet: machines.subnet },
       ownMachines: {
         addresses: Object.fromEntries(hostnames.map((name, number) => [name, machines.address(number)])),
-        user: login[0]?.user,
+        user: owner,
         key: machines.keyFile,
       },
       // Docker's embedded DNS server: the machines are containers.
@@ -58,10 +66,10 @@ export class ExistingServersCluster {
       frontDoor: { httpPort: 80, httpsPort: 443 },
       limits: { zookeeper: { memoryMb: 256 } },
       slave: { cpus: 2, memoryMb: 1024, diskMb: 4000 },
+      ...changes,
     };
     const keys = Object.entries(settings).map(([key, value]) => [`drover:${key}`, value]);
-    writeFileSync(configFile(cluster.stack), stringify({ config: Object.fromEntries(keys) }));
-    return cluster;
+    writeFileSync(configFile(stack), stringify({ config: Object.fromEntries(keys) }));
   }
 
   /** Seeds a machine from the host's image store. Copying the images over SSH takes about a minute. */
