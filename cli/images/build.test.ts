@@ -14,7 +14,7 @@ async function project(onBuild: string, engine: MockEngine = {}) {
   return {
     mock,
     folder,
-    build: () => buildImages([{ name: "example", folder, stored: false }], () => {}),
+    build: (more = {}) => buildImages([{ name: "example", folder, stored: false, ...more }], () => {}),
     output: () => readFileSync(join(mock, "output"), "utf8").trim(),
   };
 }
@@ -35,6 +35,14 @@ it("builds the same modes whatever the umask is", async () => {
     "files/etc/shared 644",
     "files/script 755",
   ]);
+});
+
+it("keeps the modes of a user's files", async () => {
+  const { folder, build, output } = await project("stat -c %a $context/files/key >$MOCK/output");
+  writeFileSync(join(folder, "files", "key"), "", { mode: 0o600 });
+  const { appImage } = await import("./catalogue");
+  await build({ keepsModes: appImage("of-a-user").keepsModes });
+  expect(output()).toBe("600");
 });
 
 it("repeats a build that fails once", async () => {

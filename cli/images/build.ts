@@ -74,7 +74,7 @@ function buildIfMissing(spec: ImageSpec, reference: string, note: Note): Promise
     await withBuildContext(async (context) => {
       await stage(spec, context, note);
       await appendFile(join(context, "Dockerfile"), `\nLABEL ${patchLevelLabel}=${patchLevel()}\n`);
-      await resetModes(context);
+      if (!spec.keepsModes) await resetModes(context);
       const build = () => buildFolder(context, reference, { timeoutMs: 14 * 60_000 });
       // Parallel builds on one base image race in Docker 29.0 to 29.3, and package mirrors fail now and then.
       await build().catch((error: unknown) => {

@@ -24,6 +24,8 @@ export interface ImageSpec {
   stored: boolean;
   /** An example that is built and stored only after the project has requested it. */
   onDemand?: boolean;
+  /** The folder may be the user's, whose file modes are deliberate. Drover's own get those of umask 022. */
+  keepsModes?: boolean;
 }
 
 /** An image of the package's own. */
@@ -67,10 +69,11 @@ function withNode(spec: ImageSpec): ImageSpec {
 /** The image of an app: from the project's apps/, or else from the package's examples. */
 export function appImage(name: string): ImageSpec {
   const folder = appFolder(name) ?? join(root, "apps", name);
-  if (folder === join(packageRoot, "apps", name)) return withNode({ ...own("apps", name), stored: false });
+  const keepsModes = folder === join(root, "apps", name) && !catalogue.some((spec) => spec.folder === folder);
+  if (folder === join(packageRoot, "apps", name)) return withNode({ ...own("apps", name), stored: false, keepsModes });
   const entry = join(folder, "main.ts");
   const program: Target = { entry, output: join(bundlesDir, name), base: root, isStandalone: true };
-  return withNode({ name, folder, ...(existsSync(entry) && { program }), stored: false });
+  return withNode({ name, folder, ...(existsSync(entry) && { program }), stored: false, keepsModes });
 }
 
 /** The catalogue and the images of all other apps. */
