@@ -1,7 +1,7 @@
 import { timeoutLines } from "./base";
-import { type Server, serversWithFallback } from "./servers";
+import type { Server } from "./servers";
 import { loadBalancerPolicy, loadBalancerTimeouts, maxConnections } from "./settings";
-import { port } from "./syntax";
+import { host, name, port } from "./syntax";
 
 export interface LoadBalancerOptions {
   /** The load balancer's own ports. */
@@ -19,6 +19,7 @@ export interface LoadBalancerOptions {
  * haproxy.cfg of the local equivalent of a cloud load balancer. It forwards TCP to the healthy ingress proxies without
  * terminating TLS. A failed connection marks a proxy down until it passes its checks again, and is retried on another.
  * Connections to a dead machine close after 30 s without an ACK; `shutdown-sessions` would also kill the retried one.
+ * Any change of this text replaces the load balancer of existing clusters, which drops requests.
  * @throws Error that names an invalid value
  */
 export function renderLoadBalancer(options: LoadBalancerOptions): string {
@@ -29,11 +30,14 @@ export function renderLoadBalancer(options: LoadBalancerOptions): string {
   const pass = (section: string, listenPort: number, serverPort: number) => `
 listen ${section}
   bind :${port(listenPort, `${section} port`)}
-  option allbackups
   option httpchk GET ${probePath}
   default-server check port ${checkPort} inter ${probeSeconds.local}s fastinter 500ms fall ${failures} rise ${rise} observe layer4 error-limit 1 on-error mark-down tcp-ut 30s
-  ${serversWithFallback(options.servers.map((server) => ({ ...server, port: port(serverPort, `server ${section} port`) }))).join("\n  ")}
-`;
+${options.servers
+  .map(
+    (server) =>
+      `  server ${name(server.name, "server name")} ${host(server.address, "server address")}:${port(serverPort, `server ${section} port`)}\n`,
+  )
+  .join("")}`;
 
   return `global
   user haproxy
