@@ -12,7 +12,7 @@ const drover = (...words: string[]): Promise<CommandResult> => run("./drover", w
 /** Deploys a pod of nginx and a second container that runs `shell`. */
 function deploy(shell: string, ...options: string[]): Promise<CommandResult> {
   const common = { image: { kind: "DOCKER", id: "nginx:latest" }, resources: { cpus: 0.02, mem: 32 } };
-  const healthCheck = { http: { endpoint: "http", path: "/" }, intervalSeconds: 1, delaySeconds: 1 };
+  const healthCheck = { http: { endpoint: "http", path: "/" }, intervalSeconds: 3, timeoutSeconds: 2 };
   const containers = [
     { ...common, name: "web", endpoints: [{ name: "http", containerPort: 80, hostPort: 0 }], healthCheck },
     { ...common, name: "side", exec: { command: { shell } }, environment: { WHO: "side" } },
@@ -42,8 +42,8 @@ it("a pod is deployed with an address, and has a shell in each container", async
 });
 
 it("a version whose second container crashes fails everywhere, and is rolled back", async () => {
-  const { code, output } = await deploy("echo config file is missing >&2; exit 3", "--timeout", "30");
-  expect(output).toMatch(/is not up after 30 s: the new version waits: .*container side: .*status 3/);
+  const { code, output } = await deploy("echo config file is missing >&2; exit 3", "--timeout", "60");
+  expect(output).toMatch(/is not up after 60 s: the new version waits: .*container side: .*status 3/);
   expect(output).toContain("  config file is missing");
   expect(code).toBe(1);
   expect(await listed()).toMatchObject({ state: "failing" });
