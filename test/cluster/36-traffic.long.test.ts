@@ -28,7 +28,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_response(200 if self.path == "/health" or time.time() > ready else 503)
         self.send_header("Content-Length", "0")
         self.end_headers()
-server = http.server.ThreadingHTTPServer(("", int(os.environ.get("PORT0") or os.environ["ENDPOINT_HTTP"])), Handler)
+server = http.server.ThreadingHTTPServer(("", int(os.environ["PORT0"])), Handler)
 if os.path.exists("key.pem"):
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain("key.pem")
@@ -111,12 +111,12 @@ it("an app with an HTTPS health check is served at its name", () => {
 
 it("a pod is served at its name and its virtual host", async () => {
   const container = {
-    ...{ name: "web", resources: { cpus: 0.05, mem: 48 }, exec: { command: { shell: serve } } },
-    endpoints: [{ name: "http", hostPort: 0 }],
-    healthCheck: { http: { endpoint: "http", path: "/health" }, intervalSeconds: 2 },
+    ...{ name: "web", resources: { cpus: 0.05, mem: 48 }, image: { kind: "DOCKER", id: "nginx:latest" } },
+    endpoints: [{ name: "http", containerPort: 80, hostPort: 0 }],
+    healthCheck: { http: { endpoint: "http", path: "/" }, intervalSeconds: 10, timeoutSeconds: 9 },
   };
   const labels = { HAPROXY_0_VHOST: cluster.frontDoor.host("pod-alias") };
-  const pod = { id: "routed-pod", labels, environment: { SERVER: server }, containers: [container] };
+  const pod = { id: "routed-pod", labels, networks: [{ mode: "container/bridge" }], containers: [container] };
   await expectServed(pod, "routed-pod");
   await servedByAllProxies("pod-alias");
 });
