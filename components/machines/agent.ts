@@ -1,6 +1,6 @@
 import { mesosAgentPort } from "@drover/lib/ports";
 import type { Environment, PlannedSlave } from "../../stacks/environment";
-import { mesosAgent, mesosPrograms } from "../../templates/cloud-init/mesos-agent";
+import { mesosAgent, mesosPrograms, tasksCgroup } from "../../templates/cloud-init/mesos-agent";
 import { proxyVariables } from "../../templates/cloud-init/mirrors";
 import type { ConfigPart } from "../../templates/machine/config";
 import { waitForSharedVolume } from "../../templates/storage/shared-volume";
@@ -28,7 +28,7 @@ export function mesosAttributes(slave: PlannedSlave): string {
 /** The variables of services/mesos/executors/mesos-limits.cpp. */
 function limitVariables({ processes, reservedMemoryMb }: Environment["taskLimits"]): Record<string, string> {
   return {
-    DROVER_TASK_CGROUP: "mesos",
+    DROVER_TASK_CGROUP: tasksCgroup,
     DROVER_TASK_PROCESSES: String(processes),
     DROVER_RESERVED_MEMORY_MB: String(reservedMemoryMb),
     DROVER_ENFORCE_DISK: "true",

@@ -8,6 +8,9 @@ export const mesosPrograms = "/opt/drover/mesos";
 
 export const agentUnit = "mesos-agent.service";
 
+/** The cgroup of all tasks. The agent kills what it does not know in there, so it is not upstream's default, `mesos`. */
+export const tasksCgroup = "drover-tasks";
+
 /**
  * The Docker setting that task limits need. The systemd driver, which is the default on cgroup v2, cannot put a container
  * into its task's cgroup.

@@ -5,6 +5,7 @@ import * as z from "zod";
 import { shellCommand, shellWord } from "../../../operations/ssh/shell";
 import { agentFolder } from "../../../operations/volumes/copy";
 import { bootPart, bootUnitName } from "../../../templates/cloud-init/boot";
+import { tasksCgroup } from "../../../templates/cloud-init/mesos-agent";
 import { type ConfigPart, configFolder, filesOf } from "../../../templates/machine/config";
 import { packageFunctions } from "../../../templates/machine/packages";
 import { nsswitchScript } from "../../../templates/machine/resolver";
@@ -131,10 +132,19 @@ systemctl stop $units 2>/dev/null
 systemctl kill --signal=KILL $units 2>/dev/null
 systemctl disable $units 2>/dev/null
 # Tasks with limits have cgroups outside the agent's unit.
-grep -lsE ':(/.*)?/mesos/' /proc/[0-9]*/cgroup | cut -d / -f 3 | xargs -r kill -KILL 2>/dev/null
+machine=$(sed -n 's,^[^:]*:[^:]*:\\(.*\\)/init.scope$,\\1,p' /proc/1/cgroup | head -n 1)
+in_trees() { find /sys/fs/cgroup"$machine"/${tasksCgroup} /sys/fs/cgroup/*"$machine"/${tasksCgroup} "$@" 2>/dev/null; }
+in_trees -maxdepth 1 -name pids.max | while read -r limit; do echo 0 >"$limit"; done
+for _ in $(seq 100); do
+  # A process of another pid namespace is listed as 0.
+  pids=$(in_trees -name cgroup.procs -exec cat {} + | grep -vx 0) || break
+  kill -KILL $pids 2>/dev/null
+  sleep 0.1
+done
 systemctl start docker
 docker ps -aq | xargs -r docker rm --force --volumes >/dev/null
 docker system prune --all --force --volumes >/dev/null
+in_trees -depth -type d -delete
 # Mesos mounts persistent volumes into sandboxes. /proc/mounts has real paths, with octal escapes.
 agent=$(readlink -m ${agentFolder})
 while read -r _ target _; do
