@@ -5,14 +5,21 @@
 #include <sys/statvfs.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 
 #include "text.hpp"
 
 namespace {
 
-/** A sandbox without a quota may always be this large, so that a disk that others have filled kills no small task. */
+/** A sandbox without a quota may be this large, even if that is more than the free space. */
 constexpr int64_t MIN_SANDBOX_BYTES = int64_t(256) << 20;
+
+/** What such a sandbox may still add when space is short. It is more than its rotated logs take. */
+constexpr int64_t GROWTH_BYTES = int64_t(64) << 20;
+
+/** In the last twentieth of the disk, only that growth is allowed. The agent is then deleting ended tasks' sandboxes. */
+constexpr int FREE_FLOOR_DIVISOR = 20;
 
 constexpr auto FREE_SPACE_INTERVAL = std::chrono::seconds(1);
 constexpr auto MEASURE_INTERVAL = std::chrono::seconds(5);
@@ -24,37 +31,62 @@ int64_t diskBytesOf(double megabytes) { return int64_t(std::clamp(megabytes, 0.0
 
 std::string inMegabytes(int64_t bytes) { return std::to_string((bytes + (1 << 20) - 1) >> 20) + " MB"; }
 
-int64_t freeBytes(const std::string& folder) {
+struct DiskSpace {
+  int64_t free, total;
+};
+
+DiskSpace diskSpaceOf(const std::string& folder) {
   struct statvfs info;
-  return statvfs(folder.c_str(), &info) == 0 ? int64_t(info.f_bavail * info.f_frsize) : INT64_MAX / 2;
+  if (statvfs(folder.c_str(), &info) != 0) return {INT64_MAX / 2, 0};
+  return {int64_t(info.f_bavail * info.f_frsize), int64_t(info.f_blocks * info.f_frsize)};
+}
+
+/** @param folder in a sandbox, at <work folder>/slaves/… */
+std::string fullVolumeAdvice(const std::string& folder) {
+  std::error_code ignored;
+  const std::string path = std::filesystem::canonical(std::filesystem::path(folder).parent_path(), ignored);
+  return ". Restarts fail too, until you delete files under " +
+         path.substr(0, path.find("/slaves/")) + "/volumes on the slave";
 }
 
 /** Walking a folder is slow and reading the free space is not, so the latter tells when a walk is urgent. */
 class QuotaMeter {
  public:
-  explicit QuotaMeter(DiskQuota quota) : quota(std::move(quota)), freeThen(freeBytes(this->quota.folder)) {}
+  explicit QuotaMeter(DiskQuota quota) : quota(std::move(quota)), freeThen(diskSpaceOf(this->quota.folder).free) {}
 
   /** @returns a message if the quota is exceeded */
   std::optional<std::string> check() {
-    const int64_t free = freeBytes(quota.folder);
+    const DiskSpace space = diskSpaceOf(quota.folder);
     const auto now = Clock::now();
-    const bool mayExceed = used + (freeThen - free) > allowed(free);
-    const Nanoseconds pause = mayExceed ? took * FILLING_PAUSE_FACTOR : std::max<Nanoseconds>(MEASURE_INTERVAL, took * IDLE_PAUSE_FACTOR);
+    const int64_t written = freeThen - space.free;
+    // Without a quota, growth must be recorded while it is still allowed.
+    const bool isUrgent = used + written > allowed(space) || (!quota.bytes && written > GROWTH_BYTES);
+    const Nanoseconds pause = isUrgent ? took * FILLING_PAUSE_FACTOR : std::max<Nanoseconds>(MEASURE_INTERVAL, took * IDLE_PAUSE_FACTOR);
     if (now < measuredAt + pause) return std::nullopt;
     used = *diskUsage(quota.folder, quota.excluded);
-    freeThen = free;
+    freeThen = space.free;
     measuredAt = Clock::now();
     took = measuredAt - now;
-    if (used <= allowed(free)) return std::nullopt;
-    const std::string limit = quota.bytes ? "quota (" + inMegabytes(*quota.bytes) : "the space left on the slave (" + inMegabytes(free);
-    return "Disk usage (" + inMegabytes(used) + ") exceeds " + limit + ")" + (quota.volume.empty() ? "" : " of volume " + quota.volume);
+    if (used <= std::max(accepted, shareOf(space))) accepted = used;
+    if (used <= allowed(space)) return std::nullopt;
+    const std::string usage = "Disk usage (" + inMegabytes(used) + ")";
+    const std::string volume = quota.volume.empty() ? "" : " of volume " + quota.volume;
+    if (quota.bytes)
+      return usage + " exceeds quota (" + inMegabytes(*quota.bytes) + ")" + volume + (quota.isPersistent ? fullVolumeAdvice(quota.folder) : "");
+    return usage + (used > space.free ? " exceeds" : " exceeds its share of") + " the space left on the slave (" + inMegabytes(space.free) + ")" + volume;
   }
 
  private:
-  int64_t allowed(int64_t free) const { return quota.bytes.value_or(std::max(free, MIN_SANDBOX_BYTES)); }
+  /** The size up to which a folder without a quota may grow freely. */
+  static int64_t shareOf(DiskSpace space) {
+    return space.free < space.total / FREE_FLOOR_DIVISOR ? 0 : std::max(space.free, MIN_SANDBOX_BYTES);
+  }
+
+  /** A folder keeps the size that was once accepted, so that another's writes do not kill its task. */
+  int64_t allowed(DiskSpace space) const { return quota.bytes.value_or(std::max(shareOf(space), accepted + GROWTH_BYTES)); }
 
   DiskQuota quota;
-  int64_t used = 0, freeThen;
+  int64_t used = 0, accepted = 0, freeThen;
   Clock::time_point measuredAt = Clock::now();
   Nanoseconds took{0};
 };
@@ -76,7 +108,7 @@ std::vector<DiskQuota> diskQuotasOf(const mesos::Task& task, const std::string& 
     quotas[0].excluded.push_back(sandbox + "/" + path);
     // A whole file system enforces its own size.
     if (resource.disk().source().type() != mesos::Resource::Disk::Source::MOUNT)
-      quotas.push_back({sandbox + "/" + path, diskBytesOf(resource.scalar().value()), path});
+      quotas.push_back({sandbox + "/" + path, diskBytesOf(resource.scalar().value()), path, {}, true});
   }
   return quotas;
 }

@@ -9,12 +9,14 @@
 
 struct DiskQuota {
   std::string folder;
-  /** Empty: the folder may take as much as it leaves free. */
+  /** Empty: the folder may grow as long as it leaves as much free. */
   std::optional<int64_t> bytes;
   /** The volume's path in the task; empty for a sandbox. */
   std::string volume = {};
   /** Folders below it that have their own quotas. */
   Strings excluded = {};
+  /** Its files outlive the task. */
+  bool isPersistent = false;
 };
 
 /** The disk space that a task declares for its sandbox. */
