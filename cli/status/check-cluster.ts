@@ -40,7 +40,7 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     environment.backup && backupFinding(core, timeoutMs),
     // Containers have no kernel of their own.
     cloudFacts(environment).isSingleHost ? [] : checkOtherMachines(cluster, timeoutMs),
-    limitsFinding(cluster, timeoutMs),
+    limitsFinding(cluster, environment.taskLimits.processes, timeoutMs),
   ]);
   const slaves = outputs.machines.filter(({ role }) => role === "slave").map(({ hostname }) => hostname);
   const behind = slavesBehind(machines.map(({ configurations }) => configurations ?? "").join("\n"), slaves);

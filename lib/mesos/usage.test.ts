@@ -100,3 +100,23 @@ it("lists the tasks of an agent that is down, and leaves out a replaced slave", 
     { name: "slave-b", error: "connection refused", memoryMb: { used: undefined }, tasks: [{ id: web }] },
   ]);
 });
+
+it("keeps a disk that was not measured", async () => {
+  const [usage] = await readUsage(
+    source([slave("a")], [task(web, { disk: 10 })], () => ({ [web]: {} })),
+    { intervalMs: 0 },
+  );
+  expect(usage?.tasks[0]?.disks).toEqual([{ usedMb: undefined, limitMb: 10 }]);
+});
+
+it("shows no limits for a custom executor, and tells which tasks started before the limits", async () => {
+  const tasks = [pod, "own"].map((executor_id) => task(`in-${executor_id}`, { mem: 64, disk: 10 }, { executor_id }));
+  const executors = [{ executor_id: pod, type: "DEFAULT" }, { executor_id: "own" }];
+  const statistics = () => ({ [pod]: { mem_anon_bytes: MB }, own: { mem_anon_bytes: MB, mem_file_bytes: 0 } });
+  const master = async <T>() => ({ slaves: [slave("a")], frameworks: [{ tasks, executors }] }) as T;
+  const [usage] = await readUsage({ ...source([], [], statistics), master }, { intervalMs: 0 });
+  expect(usage?.tasks).toMatchObject([
+    { memoryMb: { limit: 64 }, disks: [{ limitMb: 10 }], isLimited: false },
+    { memoryMb: { requested: 64, limit: undefined }, disks: [], isLimited: true },
+  ]);
+});

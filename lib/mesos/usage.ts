@@ -25,6 +25,7 @@ export interface Amount {
 export interface DiskUsage {
   /** The volume's path in the task. Undefined for the sandbox. */
   volume?: string;
+  /** Undefined if the folder takes too long to measure, or the agent measures no disks. */
   usedMb?: number;
   limitMb: number;
 }
@@ -42,6 +43,9 @@ export interface TaskUsage extends TaskOwner {
   memoryMb: Amount;
   disks: DiskUsage[];
   processes?: number;
+  threads?: number;
+  /** Whether it runs under the slave's task limits; one that started before they were on does not. Undefined if unknown. */
+  isLimited?: boolean;
 }
 
 export interface Capacity {
@@ -75,6 +79,11 @@ interface MasterTask {
   limits?: Partial<Record<"cpus" | "mem", number | "Infinity">>;
 }
 
+interface RunningTask extends MasterTask {
+  /** A framework's own executor has no memory or disk limit. */
+  hasCustomExecutor: boolean;
+}
+
 interface MasterSlave extends AgentAddress {
   active: boolean;
   deactivated?: boolean;
@@ -86,7 +95,7 @@ interface MasterSlave extends AgentAddress {
 
 interface MasterState {
   slaves: MasterSlave[];
-  frameworks: { tasks: MasterTask[] }[];
+  frameworks: { tasks: MasterTask[]; executors?: { executor_id: string; type?: string }[] }[];
 }
 
 interface Statistics {
@@ -95,7 +104,10 @@ interface Statistics {
   cpus_system_time_secs?: number;
   mem_anon_bytes?: number;
   mem_rss_bytes?: number;
+  /** Agents report it only for tasks under their limits. */
+  mem_file_bytes?: number;
   processes?: number;
+  threads?: number;
   disk_used_bytes?: number;
   disk_statistics?: { persistence?: { id: string }; used_bytes?: number }[];
 }
@@ -121,7 +133,10 @@ const sumOfScalars = (amounts: readonly number[]): number => Math.round(sum(amou
 export async function readUsage(source: UsageSource, { intervalMs = 1_000 } = {}): Promise<SlaveUsage[]> {
   const { slaves, frameworks } = await source.master<MasterState>("/state");
   const running = frameworks
-    .flatMap(({ tasks }) => tasks)
+    .flatMap(({ tasks, executors = [] }): RunningTask[] => {
+      const custom = new Set(executors.filter(({ type }) => type !== "DEFAULT").map(({ executor_id }) => executor_id));
+      return tasks.map((task) => ({ ...task, hasCustomExecutor: custom.has(task.executor_id ?? "") }));
+    })
     .filter(({ state }) => /^TASK_(RUNNING|KILLING)$/.test(state));
   const tasksBySlave = groupBy(running, ({ slave_id }) => slave_id);
   // A slave that was replaced stays listed until its timeout.
@@ -153,23 +168,31 @@ async function sample(source: UsageSource, slave: MasterSlave, intervalMs: numbe
   return [await take(), first];
 }
 
-function slaveUsage(slave: MasterSlave, running: readonly MasterTask[], [now, before]: readonly Sample[]): SlaveUsage {
+function slaveUsage(slave: MasterSlave, running: readonly RunningTask[], [now, before]: readonly Sample[]): SlaveUsage {
   const name = String(slave.attributes.drover_machine ?? slave.attributes.machine ?? slave.hostname);
   const byExecutor = groupBy(running, (task) => executorKey(task.framework_id, task.executor_id || task.id));
   const tasks = [...byExecutor].map(([key, members]): TaskUsage => {
     const id = key.slice(key.indexOf("/") + 1);
     const owner = taskOwner(id);
     const statistics = now?.get(key);
+    const isCustom = members.some(({ hasCustomExecutor }) => hasCustomExecutor);
+    const noLimit = isCustom && { limit: undefined };
     return {
       id,
       taskIds: members.map((task) => task.id),
       ...owner,
       name: owner.app?.slice(1) ?? owner.job ?? members[0]?.name ?? id,
       slave: name,
-      cpus: { used: cpusBetween(before?.get(key), statistics), ...declared(members, "cpus") },
-      memoryMb: { used: inMb(statistics?.mem_anon_bytes ?? statistics?.mem_rss_bytes), ...declared(members, "mem") },
-      disks: disksOf(members, statistics, slave.used_resources_full ?? []),
+      cpus: { used: cpusBetween(before?.get(key), statistics), ...declared(members, "cpus"), ...noLimit },
+      memoryMb: {
+        used: inMb(statistics?.mem_anon_bytes ?? statistics?.mem_rss_bytes),
+        ...declared(members, "mem"),
+        ...noLimit,
+      },
+      disks: isCustom ? [] : disksOf(members, statistics, slave.used_resources_full ?? []),
       processes: statistics?.processes,
+      threads: statistics?.threads,
+      isLimited: statistics?.mem_anon_bytes === undefined ? undefined : statistics.mem_file_bytes !== undefined,
     };
   });
   const capacity = (field: "cpus" | "memoryMb", resource: "cpus" | "mem"): Capacity => {
@@ -208,8 +231,7 @@ function disksOf(
   statistics: Statistics | undefined,
   allocated: readonly Resource[],
 ): DiskUsage[] {
-  if (statistics?.disk_used_bytes === undefined && !statistics?.disk_statistics) return [];
-  const volumes = (statistics.disk_statistics ?? []).flatMap(({ persistence, used_bytes }): DiskUsage[] => {
+  const volumes = (statistics?.disk_statistics ?? []).flatMap(({ persistence, used_bytes }): DiskUsage[] => {
     const { disk, scalar } =
       allocated.find((each) => persistence && each.disk?.persistence?.id === persistence.id) ?? {};
     return disk?.volume && scalar
@@ -220,7 +242,7 @@ function disksOf(
   const declared = tasks.map(({ resources }) => resources.disk ?? 0);
   const limitMb = sumOfScalars([...declared, ...volumes.map((volume) => -volume.limitMb)]);
   const isLimited = limitMb > 0 && !declared.includes(0);
-  return [...(isLimited ? [{ usedMb: inMb(statistics.disk_used_bytes), limitMb }] : []), ...volumes];
+  return [...(isLimited ? [{ usedMb: inMb(statistics?.disk_used_bytes), limitMb }] : []), ...volumes];
 }
 
 /** Node.js 20 lacks Map.groupBy. */

@@ -170,6 +170,11 @@ std::string containerStatistics(const std::string& id, const std::string& runtim
   const std::string sandbox = std::filesystem::exists(runtimeFolder) ? measureExecutor(totals, runtimeFolder, engine)
                                                                      : measureDockerTask(totals, id, engine);
   if (totals.empty()) return "";
+  // Only tasks in the tree have this field, which tells clients that the limits apply (lib/mesos/usage.ts).
+  if (const auto cgroups = ExecutorCgroups::find(sandbox)) {
+    const auto usage = cgroups->top.usage();
+    totals["mem_file_bytes"] = double(std::max<int64_t>(0, usage.cacheBytes - usage.sharedBytes));
+  }
   totals["timestamp"] = std::chrono::duration<double>(std::chrono::system_clock::now().time_since_epoch()).count();
   std::ostringstream text;
   // Enough digits to print every integer without an exponent.
