@@ -88,6 +88,14 @@ describe("an invalid configuration", () => {
       { "drover:volumes": '{"graceSeconds":41}' },
       "drover:volumes.graceSeconds: 41 is invalid; it must be at most 40, the longest session that ZooKeeper grants",
     ],
+    [
+      "a reserve that the detected offer ignores",
+      {
+        "drover:cloud": "machines",
+        "drover:taskLimits": '{"reservedMemoryMb":3072}',
+      },
+      "drover:taskLimits.reservedMemoryMb: 3072 is invalid; it must be at most 1024, unless you set drover:slave.memoryMb",
+    ],
     ["the same port twice", { "drover:frontDoor": '{"httpPort":80,"httpsPort":80}' }, "it must be two different ports"],
   ])("%s", (_what, config, message) => {
     expect(problem(config)).toContain(message);

@@ -17,6 +17,7 @@ import {
 } from "./pools";
 import { type Configuration, configuration } from "./schema";
 import { backupProblems } from "./settings/backup";
+import { reserveProblems } from "./settings/machines";
 import { alertProblems, alertWarnings } from "./settings/monitoring";
 import { registryLoginProblems } from "./settings/services";
 import { convertSpellings, valueAt } from "./spellings";
@@ -187,6 +188,7 @@ export function environmentOf(
     ...appRegistryProblems(rest),
     ...registryLoginProblems(rest.registryLogins),
     ...dhcpProblems(rest),
+    ...reserveProblems(rest.taskLimits, rest.slave.memoryMb ?? cloud.slaveOffers.memoryMb),
     ...backupProblems(rest.backup, cloud),
     ...alertProblems(rest.alerts),
     ...(cloud.zones && rest.zones.length > 0

@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { maxCoreId } from "../addresses";
+import { invalidSetting } from "../invalid-setting";
 import { label, plainWord } from "../patterns";
 import { port, wholeSeconds } from "./values";
 
@@ -28,6 +29,22 @@ const offered = {
   /** Host ports that apps may request by number, in addition to 31000 to 32000. */
   ports: z.array(port).default([]),
 };
+
+/** The memory that an agent leaves out of the offer that it detects. */
+const agentReserveMb = 1024;
+
+/**
+ * A larger reserve would make the detected offer more than all tasks may use. Drover cannot lower the offer itself,
+ * because it does not know the machines' memory.
+ */
+export function reserveProblems(
+  { enabled, reservedMemoryMb }: { enabled?: boolean; reservedMemoryMb: number },
+  offeredMb: number | undefined,
+): string[] {
+  if (enabled === false || reservedMemoryMb <= agentReserveMb || offeredMb !== undefined) return [];
+  const allowed = `it must be at most ${agentReserveMb}, unless you set drover:slave.memoryMb to a slave's memory minus this reserve`;
+  return [invalidSetting("taskLimits.reservedMemoryMb", reservedMemoryMb, allowed)];
+}
 
 const pool = z.strictObject({
   /** Number of slaves. The pool `slave` uses `slaves` instead. */
@@ -68,12 +85,12 @@ export const machineSettings = {
       enabled: z.boolean("true or false").optional(),
       /** Processes and threads that one task may have. */
       processes: z.int("a whole number").min(16, "at least 16").max(4_194_304, "at most 4194304").default(4096),
-      /** Memory that all tasks together must leave to a slave's own services, up to half of the slave's. */
+      /** Memory that all tasks together must leave to a slave's own services, up to half of the slave's. Above 1024, it needs `slave.memoryMb`. */
       reservedMemoryMb: z
         .int("a whole number of MB")
         .min(256, "at least 256 MB")
         .max(1_048_576, "at most 1048576 MB")
-        .default(1024),
+        .default(agentReserveMb),
     })
     .prefault({}),
 

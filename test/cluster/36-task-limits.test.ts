@@ -4,7 +4,7 @@ import { run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";
 import { onMachine } from "./support/machine";
-import { LimitsTrial, limitScenarios, survivesAgentRestart } from "./support/task-limits";
+import { LimitsTrial, limitScenarios, protectsServices, survivesAgentRestart } from "./support/task-limits";
 
 let trial: LimitsTrial;
 beforeAll(async () => {
@@ -17,6 +17,8 @@ beforeAll(async () => {
 afterAll(() => trial?.close());
 
 it.concurrent.each(Object.entries(limitScenarios))("%s", (_title, scenario) => scenario(trial));
+
+it("a task without a memory limit is stopped by that of all tasks together", () => protectsServices(trial));
 
 it("meanwhile a neighbouring app loses no request, and the agent does not restart", () => trial.expectUndisturbed());
 

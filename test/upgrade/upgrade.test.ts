@@ -110,6 +110,11 @@ describe.each(releases)("a cluster created by $commit", (release) => {
       expect(await runs()).toBe(earlier + 1);
     });
 
+    it("leaves task limits off", async () => {
+      expect(cluster.outputs.taskLimits).toBe(false);
+      expect(await status()).toMatch(/task limits +off; /);
+    });
+
     it("prints all outputs and JSON fields of the release", async () => {
       await status();
       const present = await fieldsOfCluster(cluster, patientStatus);

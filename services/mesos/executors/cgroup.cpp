@@ -230,6 +230,13 @@ bool Cgroup::ranOutOfMemory() const {
   return numberAfter(fileContent(file(isCgroupV2() ? "memory.events" : "memory.oom_control")), "oom_kill") > 0;
 }
 
+bool Cgroup::reachedMemoryLimit(int64_t bytes) const {
+  if (isCgroupV2()) return numberAfter(fileContent(file("memory.events")), "oom") > 0;
+  // v1 has no such counter. A refused allocation of several pages leaves the peak just below the limit.
+  auto peak = [this](const char* name) { return std::atoll(fileContent(file(name)).c_str()); };
+  return std::max(peak("memory.max_usage_in_bytes"), peak("memory.memsw.max_usage_in_bytes")) >= bytes - (4 << 20);
+}
+
 bool Cgroup::ranOutOfProcesses() const { return numberAfter(fileContent(file("pids.events")), "max") > 0; }
 
 std::vector<pid_t> Cgroup::processes() const {

@@ -9,7 +9,7 @@
 /** Methods that change a cgroup throw std::runtime_error, unless they return a result. */
 class Cgroup {
  public:
-  /** @param path below the hierarchy's root, such as "/mesos"; empty for the root. On v1, it is the same in each hierarchy. */
+  /** @param path below the hierarchy's root, such as "/drover-tasks"; empty for the root. On v1, it is the same in each hierarchy. */
   explicit Cgroup(std::string path) : path(std::move(path)) {}
 
   /** A process's cgroup; none if it has exited. */
@@ -49,6 +49,8 @@ class Cgroup {
   std::optional<int64_t> memoryLimit() const;
   std::optional<int64_t> processLimit() const;
   bool ranOutOfMemory() const;
+  /** Whether it or a descendant has run into a memory limit of its own, of this size, and not only into an ancestor's. */
+  bool reachedMemoryLimit(int64_t bytes) const;
   bool ranOutOfProcesses() const;
 
   /** Includes those of its descendants, and no zombies. */

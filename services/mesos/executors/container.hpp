@@ -33,6 +33,9 @@ inline std::string memoryLimitNote(int64_t bytes) {
   return bytes > 0 ? " (memory limit: " + std::to_string(bytes >> 20) + " MB)" : "";
 }
 
+/** The diagnosis of a task that was killed for lack of memory before it reached a limit of its own. */
+constexpr char SLAVE_OUT_OF_MEMORY[] = ": out of memory (the slave's memory limit for all tasks together, not the task's own)";
+
 /** A Docker container or a process. Its methods block, so they are called on background threads. */
 class Runnable {
  public:

@@ -127,9 +127,15 @@ void DockerContainer::copy(http::Connection& stream) {
 }
 
 /** Explains an exit that the memory limit caused or may have caused; empty otherwise. */
-static std::string memoryDiagnosis(const Json& container, int status) {
-  const std::string limit = memoryLimitNote(container.number("/HostConfig/Memory"));
-  if (container.flag("/State/OOMKilled")) return ": out of memory" + limit;
+static std::string memoryDiagnosis(const Json& container, int status, const std::optional<ExecutorCgroups>& cgroups) {
+  const int64_t bytes = container.number("/HostConfig/Memory");
+  const std::string limit = memoryLimitNote(bytes);
+  if (container.flag("/State/OOMKilled")) {
+    // The container's cgroup is gone, but its parent has counted for it.
+    const bool isInTree = cgroups && container.text("/HostConfig/CgroupParent") == cgroups->top.path;
+    if (isInTree && (bytes == 0 || !cgroups->top.reachedMemoryLimit(bytes))) return SLAVE_OUT_OF_MEMORY;
+    return ": out of memory" + limit;
+  }
   // Docker can miss the kernel's event when the container exits right after one of its processes was killed.
   if (status == 128 + SIGKILL && !limit.empty()) return ": killed by SIGKILL, probably out of memory" + limit;
   return "";
@@ -144,7 +150,7 @@ ExitResult DockerContainer::wait() {
       copying.wait_for(DOCKER_OUTPUT_TIMEOUT);
       const Json container(engine.inspect(id).value_or(""));
       return {status == 0, settings.subject + " exited with status " + std::to_string(status),
-              container.flag("/State/OOMKilled"), memoryDiagnosis(container, status)};
+              container.flag("/State/OOMKilled"), memoryDiagnosis(container, status, settings.cgroups)};
     }
     // Docker is restarting, and the container may survive that.
     std::this_thread::sleep_for(1s);

@@ -36,10 +36,18 @@ void protectServices(const Cgroup& machine, const Cgroup& root) {
   // As in the agent's default offer, a small machine keeps half of its memory.
   const int64_t memory = std::min(machineMemoryBytes(), machine.memoryLimit().value_or(INT64_MAX));
   const int64_t reserved = std::min(numberSetting("DROVER_RESERVED_MEMORY_MB", 1024) << 20, memory / 2);
+  // Below what the running tasks hold, cgroup v2 would accept the limit and kill some of them.
+  const auto usage = root.usage();
+  const int64_t held = usage.totalBytes - (usage.cacheBytes - usage.sharedBytes);
+  if (const auto previous = root.memoryLimit(); previous && memory - reserved < std::min(*previous, held + held / 10)) {
+    std::cerr << "The running tasks hold " << (held >> 20) << " MB, so their memory limit stays at " << (*previous >> 20)
+              << " MB. Stop some, and restart the agent." << std::endl;
+    return;
+  }
   try {
     root.setMemoryLimit(memory - reserved);
   } catch (const std::exception& error) {
-    // cgroup v1 refuses a limit below what the running tasks use. The previous limit stays.
+    // cgroup v1 refuses the limit if it cannot free enough of the file cache. The previous limit stays.
     if (!root.memoryLimit()) throw;
     std::cerr << error.what() << std::endl;
   }

@@ -9,6 +9,8 @@
 #include "child.hpp"
 #include "docker-engine.hpp"
 #include "json.hpp"
+#include "limits.hpp"
+#include "text.hpp"
 
 using namespace std::chrono_literals;
 
@@ -20,7 +22,7 @@ static Strings rootCgroups() {
   Strings result;
   std::ifstream own("/proc/self/cgroup");
   for (std::string line; std::getline(own, line);) {
-    // "4:cpu,cpuacct:/mesos/…", "1:name=systemd:/…"; version 2: "0::/…"
+    // "4:cpu,cpuacct:/path", "1:name=systemd:/…"; version 2: "0::/…"
     size_t from = line.find(':') + 1, end = line.find(':', from);
     std::string name = line.substr(from, end - from);
     if (name.empty()) continue;
@@ -53,6 +55,10 @@ void guard(const std::string& pod) {
   char ignored;
   while (read(0, &ignored, 1) > 0) {
   }
+  // The guard may be unable to leave the executor's cgroup, and the sweep spares the pod for as long as it is there.
+  if (const auto cgroups = ExecutorCgroups::find(variable("MESOS_DIRECTORY", ".")))
+    for (auto& group : cgroups->top.children())
+      if (startsWith(group.path, cgroups->top.child(TASK_CGROUP).path)) group.kill();
   const DockerEngine engine(DOCKER_SOCKET);
   // Docker may be down, or still creating a container when the executor exits.
   for (int emptyPolls = 0, tries = 0; emptyPolls < 2 && tries < 600; tries++) {

@@ -30,6 +30,9 @@ Child ProcessContainer::childFor(const mesos::Command& command) const {
   }
   for (auto& [name, value] : variablesOf(command)) child.environment[name] = value;
   if (cgroup) {
+    // Files left in a /tmp that is a tmpfs would count as the tasks' memory for ever. The sandbox's path is too long for
+    // the Unix sockets that programs create there.
+    child.environment.emplace("TMPDIR", "/var/tmp");
     child.cgroups = cgroup->joinFiles();
     child.oomScoreAdjustment = TaskLimits(task).oomScoreAdjustment();
   }
@@ -96,7 +99,8 @@ bool ProcessContainer::isRunning() const { return cgroup ? !cgroup->processes().
 void ProcessContainer::explainFailure(ExitResult& result) const {
   if (cgroup->ranOutOfMemory()) {
     result.outOfMemory = true;
-    result.diagnosis = ": out of memory" + memoryLimitNote(cgroup->memoryLimit().value_or(0));
+    const auto limit = cgroup->memoryLimit();
+    result.diagnosis = limit && cgroup->reachedMemoryLimit(*limit) ? ": out of memory" + memoryLimitNote(*limit) : SLAVE_OUT_OF_MEMORY;
   } else if (cgroup->ranOutOfProcesses()) {
     result.diagnosis =
         ": could not start a process (limit: " + std::to_string(cgroup->processLimit().value_or(0)) + " processes and threads)";

@@ -261,7 +261,9 @@ export const limitScenarios: Record<string, (trial: LimitsTrial) => Promise<void
       expect(await trial.failureMessage(name)).toMatch(/^Disk usage \(\d+ MB\) exceeds quota \(10 MB\)$/);
       expect(await trial.failureReason(name)).toBe("REASON_CONTAINER_LIMITATION_DISK");
     }
-    expect(await trial.failureMessage("volume")).toMatch(/exceeds quota \(12 MB\) of volume data$/);
+    expect(await trial.failureMessage("volume")).toMatch(
+      /exceeds quota \(12 MB\) of volume data\. Restarts fail too, until you delete files under \/\S+\/volumes on the slave$/,
+    );
   },
 
   async "every kind of task reports its usage, and may use its `resourceLimits`"(trial) {
@@ -293,6 +295,39 @@ export async function survivesAgentRestart(trial: LimitsTrial): Promise<void> {
   expect(await trial.failureReason("survivor")).toBe("REASON_CONTAINER_LIMITATION_MEMORY");
 }
 
+/** Checks the limits of all tasks together. It lowers one for a while, so it must not run beside a scenario. */
+export async function protectsServices(trial: LimitsTrial): Promise<void> {
+  const gate = uniqueSleep();
+  const path = await trial.app("probe", { cmd: `exec ${gate}` });
+  const root = (await trial.cgroupOf((await trial.processes(gate, 1))[0])).replace(/(\/[^/]+){2}$/, "");
+  await trial.remove(path);
+  expect(root).toMatch(/\/drover-tasks$/);
+  const isV1 = root.startsWith("/sys/fs/cgroup/pids/");
+  const file = (name: string) => `${isV1 ? root.replace("/pids/", `/${name.split(".")[0]}/`) : root}/${name}`;
+  const read = async (path: string) => Number(await trial.onSlave(`cat ${path}`));
+  const limitFile = file(isV1 ? "memory.limit_in_bytes" : "memory.max");
+  const limit = await read(limitFile);
+  const machine = Number(await trial.onSlave("awk '/^MemTotal:/ { print $2 }' /proc/meminfo")) * 1024;
+  expect(limit).toBeLessThanOrEqual(Math.max(machine - 2 ** 30, machine / 2));
+  expect(await read(file("pids.max"))).toBeLessThanOrEqual((await read("/proc/sys/kernel/pid_max")) * 0.75);
+  expect(await read(file(isV1 ? "cpu.shares" : "cpu.weight"))).toBe(isV1 ? 204 : 20);
+
+  // The real limit is too much memory for a test host. On v1, the limit with swap must never be the lower one.
+  const setLimit = (bytes: number) => {
+    const withSwap = (value: number) =>
+      `[ ! -e ${file("memory.memsw.limit_in_bytes")} ] || echo ${value} >${file("memory.memsw.limit_in_bytes")}`;
+    return trial.onSlave(`set -e; ${withSwap(-1)}; echo ${bytes} >${limitFile}; ${withSwap(bytes)}`);
+  };
+  const loweredMb = Math.ceil((await read(file(isV1 ? "memory.usage_in_bytes" : "memory.current"))) / 2 ** 20) + 128;
+  try {
+    await setLimit(loweredMb * 2 ** 20);
+    await trial.app("unlimited", { cmd: holding(loweredMb + 64), resourceLimits: { mem: "unlimited" } });
+    expect(await trial.failureMessage("unlimited")).toMatch(/: out of memory \(the slave's memory limit for all tasks/);
+  } finally {
+    await setLimit(limit);
+  }
+}
+
 /** Runs all scenarios, one after another. */
 export async function showTaskLimits(target: LimitsTarget): Promise<void> {
   const trial = await LimitsTrial.open(target);
@@ -301,6 +336,7 @@ export async function showTaskLimits(target: LimitsTarget): Promise<void> {
     for (const [title, scenario] of Object.entries(limitScenarios)) {
       await scenario(trial).catch((cause: Error) => Promise.reject(new Error(`${title}: ${cause.message}`, { cause })));
     }
+    await protectsServices(trial);
     await trial.expectUndisturbed();
     await survivesAgentRestart(trial);
   } finally {
