@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Machines } from "../../plugins/drover/test/machines";
 import { run, succeeded } from "../cluster/support/cli";
 import type { Task } from "../cluster/support/local";
 import { ExistingServersCluster } from "../cluster/support/own-cluster";
+import { LimitsTrial, limitScenarios, survivesAgentRestart } from "../cluster/support/task-limits";
 import { ensure, until } from "../cluster/support/until";
 import { Guest } from "./support/guest";
 
@@ -102,6 +103,24 @@ it("an agent restart keeps all tasks", async () => {
   expect(await runningTasks()).toEqual(before);
   expect(await guest.run(processes)).toBe(running);
   await succeeded(drover("status", "--timeout", "60"));
+});
+
+describe("task limits", () => {
+  let trial: LimitsTrial;
+  beforeAll(async () => {
+    await succeeded(drover("remove", ...kinds, "--yes"));
+    trial = await LimitsTrial.open({
+      stack: cluster.stack,
+      onSlave: (script) => guest.run(script),
+      timeoutSeconds: 180,
+    });
+    await trial.startNeighbour();
+  });
+  afterAll(() => trial?.close());
+
+  it.each(Object.entries(limitScenarios))("%s", (_title, scenario) => scenario(trial));
+  it("meanwhile a neighbouring app loses no request, and the agent does not restart", () => trial.expectUndisturbed());
+  it("a task and its limit survive the agent's restart", () => survivesAgentRestart(trial));
 });
 
 it("AppArmor has denied nothing", async () => {
