@@ -108,7 +108,7 @@ it("an agent restart keeps all tasks", async () => {
 describe("task limits", () => {
   let trial: LimitsTrial;
   beforeAll(async () => {
-    await succeeded(drover("remove", ...kinds, "--yes"));
+    for (const kind of kinds) await succeeded(drover("remove", kind, "--yes"));
     trial = await LimitsTrial.open({
       stack: cluster.stack,
       onSlave: (script) => guest.run(script),
