@@ -70,6 +70,29 @@ it("follows an app through past lines, new lines, a new instance and a brief one
   ]);
 }, 30_000);
 
+it("--since includes a task that failed in that period, and says that replaced ones are missing", async () => {
+  const [old = "", id = ""] = ["a", "b"].map((letter) => `web.instance-${uuid(letter)}._app.1`);
+  const timestamp = new Date(Date.now() - 600_000).toISOString();
+  const lastTaskFailure = { taskId: old, host: "slave", timestamp, message: "status 1", version: "" };
+  const app = anApp({ tasks: [{ id, host: "slave", stagedAt: timestamp }], lastTaskFailure } as never);
+  const { cluster } = await mockCluster({
+    "GET /v2/info": [{ body: { frameworkId: "f" } }],
+    "GET /v2/apps/web": [{ body: { app } }],
+  });
+  const sandboxes = new Map([old, id].map((taskId) => [taskId, sandboxWith(["stdout", "hello\n"])]));
+  Object.assign(cluster.link, { dial: await modelAgent(sandboxes) });
+  const printed: string[] = [];
+  await readAppLog(cluster, "/web", { lines: Infinity, follow: false, sinceMs: 0 }, (entries) => {
+    printed.push(...entries.map((entry) => formatEntry(entry).trim()));
+  });
+  expect(printed).toEqual([
+    expect.stringMatching(/^instances that were stopped or replaced in this period are not included/),
+    "slave/aaaa | hello",
+    "slave/bbbb | hello",
+    `slave/aaaa exited at ${timestamp}: status 1`,
+  ]);
+});
+
 it("merges tasks by time, and reports those that it leaves out or cannot read", async () => {
   const [first, second] = [sandboxWith(["stdout", "1\n"]), sandboxWith()];
   second.nowMs += 10;

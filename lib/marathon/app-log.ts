@@ -46,7 +46,11 @@ export async function readAppLog(
     // A task may start and exit between two polls.
     const exited = earlier
       ? exits.filter(({ taskId }) => !earlier?.has(taskId)).reverse()
-      : [running.length === 0 ? exits[0] : relevantFailure(service)].filter((exit) => exit !== undefined);
+      : pastExits(exits, running.length === 0 ? exits[0] : relevantFailure(service), options);
+    if (!earlier && mayOmitInstances(service, options)) {
+      const notice = `instances that were stopped or replaced in this period are not included, except the last that failed. The console lists them as ended tasks`;
+      await output([{ notice }]);
+    }
     if (!earlier && options.follow && !options.previous && running.length === 0 && instances > 0) {
       await output([{ notice: `waiting for an instance of ${id.slice(1)} to start` }]);
     }
@@ -74,6 +78,19 @@ function wantedContainers({ id, pod }: Service, wanted: string | undefined): str
   if (names === undefined) throw new Error(`${id.slice(1)} is an app, and only pods have named containers`);
   if (!names.includes(wanted)) throw new Error(`${id.slice(1)} has no container ${wanted}. It has ${names.join(", ")}`);
   return [wanted];
+}
+
+/** The exits to show at first, oldest first: the last relevant one, and all that Marathon remembers since `sinceMs`. */
+function pastExits(exits: TaskFailure[], last: TaskFailure | undefined, options: LogOptions): TaskFailure[] {
+  const { sinceMs = Infinity, previous } = options;
+  const since = previous ? [] : exits.filter(({ timestamp }) => Date.parse(timestamp) >= sinceMs).reverse();
+  return last ? [...since, last] : since;
+}
+
+/** Marathon forgets the instances that it stops. A change or a start within the period suggests that there were some. */
+function mayOmitInstances({ version, tasks = [] }: Service, { sinceMs, previous, resume }: LogOptions): boolean {
+  if (sinceMs === undefined || previous || resume) return false;
+  return [version, ...tasks.map(({ stagedAt }) => stagedAt)].some((time) => Date.parse(time) >= sinceMs);
 }
 
 /** The last failure, if it is recent or the workload has not recovered. */

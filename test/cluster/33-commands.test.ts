@@ -108,7 +108,14 @@ it("`run` starts a job immediately, and `jobs` reports the result", async () => 
     ensure(found?.state === "idle" && (found.lastSuccess ?? found.lastError) !== null, stdout);
     return found;
   });
-  expect(job).toEqual({ name, runs: schedule, state: "idle", lastSuccess: expect.any(String), lastError: null });
+  expect(job).toEqual({
+    name,
+    runs: schedule,
+    state: "idle",
+    lastSuccess: expect.any(String),
+    lastError: null,
+    verdict: expect.objectContaining({ state: "healthy" }),
+  });
 });
 
 it("a failed job shows its exit code and output, and can be removed", async () => {
