@@ -1,3 +1,4 @@
+import type { RouteProblem } from "@drover/lib/marathon/route-problem";
 import type { RouteReport } from "@drover/lib/marathon/routes";
 import type { Service } from "@drover/lib/marathon/services";
 import type { TaskStatus } from "@drover/lib/mesos/types";
@@ -13,7 +14,9 @@ import { chronosOf } from "../cli/jobs/jobs";
 import { overallState } from "../cli/status/report";
 import { serviceFindings } from "../cli/status/services";
 import { SimulatedCluster } from "../cli/test/simulated-cluster";
-import { never } from "../services/chronos/test/simulated-chronos";
+import { marathonApp } from "../plugins/drover/resources/marathon-workload";
+import { serve } from "../services/chronos/test/served-chronos";
+import { never, SimulatedChronos } from "../services/chronos/test/simulated-chronos";
 import type { AppRow, JobRow } from "../services/console/live/rows";
 import { appRow, jobRow } from "../services/console/live/workload-rows";
 import { appStatus } from "../services/console/page/apps/app-status";
@@ -32,6 +35,9 @@ vi.mock("../cli/cluster/cluster", () => {
   const open = (_: string, work: (api: unknown) => unknown) => work(cluster.api);
   return { withCluster: open, withClusterApi: open };
 });
+vi.mock("../operations/workloads/marathon", () => ({
+  withMarathon: (_: unknown, work: (api: unknown) => unknown) => work(cluster.api),
+}));
 // Each poll advances the simulation instead of waiting.
 vi.mock("node:timers/promises", () => ({ setTimeout: () => tick().then(tick).then(tick) }));
 
@@ -49,11 +55,13 @@ let behaviour: Behaviour;
 let routeReport: RouteReport | undefined;
 /** The tasks of jobs, with their ages. */
 let runs: Map<SimulatedTask, number>;
+let afterTick: (() => Promise<void>) | undefined;
 let ages: Map<SimulatedTask, number>;
 
 beforeEach(async () => {
   cluster = await SimulatedCluster.start();
   [behaviour, ages, runs, routeReport] = [works, new Map(), new Map(), undefined];
+  afterTick = undefined;
   const { marathon } = cluster.api;
   const tryGet = marathon.tryGet.bind(marathon);
   vi.spyOn(marathon, "tryGet").mockImplementation(async (path) => (path === "/v2/routes" ? routeReport : tryGet(path)));
@@ -72,12 +80,14 @@ async function tick(): Promise<void> {
     if (state) mesos.update(task, state, more);
     // As the default executor does, and its status arrives last.
     const side = mesos.live.find(({ id }) => id === task.id.replace(".main.", ".side.") && id !== task.id);
-    if (side && state && state !== "TASK_RUNNING") mesos.update(side, state === "TASK_FAILED" ? "TASK_KILLED" : state);
+    if (side && state && state !== "TASK_RUNNING" && !("message" in more && more.message === "alone"))
+      mesos.update(side, state === "TASK_FAILED" ? "TASK_KILLED" : state);
   }
   await runJobs();
   await vi.advanceTimersByTimeAsync(500);
   mesos.offer();
   await vi.advanceTimersByTimeAsync(500);
+  await afterTick?.();
 }
 
 /** Launches the runs that are due, and applies the behaviour to their tasks. */
@@ -158,6 +168,11 @@ const parameters = Object.entries({ "volume-driver": "drover", volume: "db:/data
 const withVolume = { container: { docker: { image, parameters } } };
 
 const ways: Way[] = [
+  {
+    way: "loses its checked container while the sidecar runs",
+    slave: (_, age) => ({ state: age < 1 ? "TASK_RUNNING" : "TASK_FINISHED", message: "alone" }),
+    ...{ wish: { isChecked: true }, cause: "crash", says: /container main has exited/, only: ["pod"] },
+  },
   { way: "crashes at once", slave: endsWith(exit3), cause: "crash", says: /exited with status 3/ },
   { way: "exits with 0", slave: endsWith({ state: "TASK_FINISHED" }), cause: "crash", says: /restarts.*TASK_FINISHED/ },
   { way: "runs out of memory", slave: endsWith(outOfMemory), cause: "out-of-memory", says: /memory limit: 32 MB/ },
@@ -357,6 +372,42 @@ describe.each(Object.keys(kinds) as Kind[])("a %s", (kind) => {
     }
   });
 
+  it("whose deployment was cancelled is a problem while it runs the old version", async () => {
+    await deploy(subject(kind));
+    const next = subject(kind, { cpus: 1e6 });
+    await deploy(next, 3);
+    const [deployment] = await cluster.api.marathon.deployments();
+    await cluster.marathon.ok("DELETE", `/v2/deployments/${deployment?.id}?force=true`);
+    const says = /1 of its instances still run an earlier version. .*drover restart subject\/web/;
+    expect(await deploy(next)).toMatchObject({ code: 1, stderr: expect.stringMatching(says) });
+    await expectProblem({ cause: "outdated", says });
+  });
+
+  it("whose deployment is rolled back during the wait fails it", async () => {
+    await deploy(subject(kind));
+    const deploying = deploy(subject(kind, { cpus: 1e6 }), 300);
+    afterTick = async () => {
+      const [id] = cluster.marathon.leader.state.deployments.keys();
+      afterTick = undefined;
+      await cluster.marathon.ok("DELETE", `/v2/deployments/${id}`);
+    };
+    expect(await deploying).toMatchObject({ code: 1, stderr: expect.stringContaining("was rolled back or changed") });
+  });
+
+  it("whose host name is released a moment later is served", async () => {
+    const workloads = (problems: RouteProblem[]) => ({
+      [subjectId]: { version: "9", hosts: [], ports: [], tasks: 1, problems },
+    });
+    routeReport = {
+      workloads: workloads([{ appId: subjectId, message: "host name a already belongs to /a", isServed: false }]),
+    };
+    const releasedAtMs = Date.now() + 10_000;
+    afterTick = async () => {
+      if (Date.now() > releasedAtMs) routeReport = { workloads: workloads([]) };
+    };
+    expect(await deploy(subject(kind))).toMatchObject({ code: 0 });
+  });
+
   it("whose slave is unreachable is a problem", async () => {
     const strategy = { unreachableStrategy: "disabled" };
     await deploy({ ...subject(kind), ...(kind === "pod" ? { scheduling: strategy } : strategy) });
@@ -370,6 +421,23 @@ describe.each(Object.keys(kinds) as Kind[])("a %s", (kind) => {
     expect(stderr).toContain(`${name} is up, 1 of 1 running`);
     expect(stderr).not.toContain(`drover remove ${name}`);
     expect([code, (await listed()).state]).toEqual([1, "healthy"]);
+  });
+});
+
+describe("a declared app", () => {
+  const cases = ways.filter(({ cause, only }) => cause !== "dependency" && (only?.includes("Docker app") ?? true));
+
+  it.each(cases)("that $way fails the update", async ({ given, slave = works, wish, says }) => {
+    await given?.();
+    behaviour = slave;
+    const inputs = {
+      core: [],
+      definition: subject("Docker app", wish),
+      secrets: {},
+      timeoutSeconds: 35,
+      rollBack: false,
+    };
+    await expect(marathonApp.create(inputs, () => {})).rejects.toThrow(says);
   });
 });
 
@@ -449,6 +517,16 @@ describe("a job", () => {
       expect(jobStatus(row).label).toContain(verdict.state);
     },
   );
+
+  it("that Chronos disables for its failures keeps failing until it is disabled by hand", async () => {
+    const first = await SimulatedChronos.start(undefined, { disableAfter: 1 });
+    await first.post(job);
+    await first.update(await first.run("subject"), "TASK_FAILED");
+    const { client } = await serve(await first.failOver());
+    expect(jobRow(await client.status("subject"))).toMatchObject({ isDisabled: true, verdict: "failing" });
+    await client.setDisabled("subject", true);
+    expect(jobRow(await client.status("subject"))).toMatchObject({ verdict: "stopped" });
+  });
 
   it("that succeeds is healthy everywhere", async () => {
     behaviour = endsWith({ state: "TASK_FINISHED" });

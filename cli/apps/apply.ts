@@ -50,8 +50,13 @@ async function report(cluster: ClusterApi, outcome: Outcome, advice = ""): Promi
   const name = nameOf(outcome);
   if (problem) {
     const isOnly = (wanted: string): boolean => verdict?.reasons.length === 1 && verdict.reasons[0]?.cause === wanted;
+    const isRejected = verdict?.reasons.some(({ cause }) => cause === "route");
     // The advice is for a definition that is at fault, and retrying does not repair a route.
-    const lastLine = outcome.isFinal ? advice : `Marathon keeps trying. ${isOnly("dependency") ? "" : advice}`;
+    const lastLine = outcome.isFinal
+      ? isRejected
+        ? advice
+        : ""
+      : `Marathon keeps trying. ${isOnly("dependency") ? "" : advice}`;
     throw new Error(`${problem}\n${lastLine}`.trim());
   }
   if (!service || !verdict) throw new Error(`${name} was removed while it was being deployed`);

@@ -43,6 +43,8 @@ export interface RunStatus {
 export interface JobStatus {
   name: string;
   disabled: boolean;
+  /** Chronos disabled the job after too many failures, and nobody has acknowledged that. */
+  isDisabledByFailures?: true;
   /** Empty for a job with parents. */
   schedule: string;
   parents: string[];

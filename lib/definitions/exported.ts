@@ -5,7 +5,7 @@ export type Kind = "app" | "group" | "pod" | "job";
 /** What Marathon reports with a definition. */
 const marathonState = new Set([
   ...["version", "versionInfo", "tasks", "tasksStaged", "tasksRunning", "tasksHealthy", "tasksUnhealthy"],
-  ...["deployments", "lastTaskFailure", "failureHistory", "readinessCheckResults", "taskStats"],
+  ...["deployments", "lastTaskFailure", "failureHistory", "tasksOutdated", "readinessCheckResults", "taskStats"],
 ]);
 
 /** What Chronos counts for a job. */

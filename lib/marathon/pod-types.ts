@@ -109,6 +109,7 @@ export interface PodStatus {
   versionInfo?: AppDefinition["versionInfo"];
   lastTaskFailure?: TaskFailure;
   failureHistory?: FailureHistory;
+  tasksOutdated?: number;
 }
 
 export interface TerminatedInstance {

@@ -81,11 +81,12 @@ export function podAsService(pod: PodStatus, deployments: readonly Deployment[])
   const tasks = pod.instances.map((instance) => instanceAsTask(id, instance));
   const running = pod.instances.filter((_, index) => tasks[index]?.state === "TASK_RUNNING");
   const healthChecks = containers.flatMap(healthCheckOf);
-  const { versionInfo, lastTaskFailure, failureHistory } = pod;
+  const { versionInfo, lastTaskFailure, failureHistory, tasksOutdated } = pod;
   return {
     ...{ id, version, versionInfo, role, labels, networks, acceptedResourceRoles, healthChecks, tasks, pod },
     ...{ cpus: sum("cpus"), mem: sum("mem"), disk: sum("disk"), gpus: sum("gpus"), instances: scaling.instances },
     ...{ executor: "", dependencies: [], readinessChecks: [], requirePorts: false, lastTaskFailure, failureHistory },
+    tasksOutdated,
     env: spec.environment ?? {},
     fetch: containers.flatMap(({ artifacts = [] }) => artifacts),
     constraints: constraints.map(

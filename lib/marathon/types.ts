@@ -132,6 +132,8 @@ export interface App extends AppDefinition {
   tasks?: Task[];
   lastTaskFailure?: TaskFailure;
   failureHistory?: FailureHistory;
+  /** Instances with another configuration, if there are any. A Drover extension that comes with the history. */
+  tasksOutdated?: number;
   readinessCheckResults?: ReadinessCheckResult[];
   taskStats?: Record<string, unknown>;
 }

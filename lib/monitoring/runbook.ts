@@ -51,6 +51,10 @@ export const runbook = {
       "Otherwise, add slaves or relax its constraints.",
     ],
   },
+  JobStuck: {
+    meaning: "A run does not start or stop, or blocks the next one.",
+    steps: ["`drover jobs` gives the reason."],
+  },
   DiskFilling: {
     meaning: "A disk or block volume is running out of space or inodes.",
     steps: ["Find the cause with `drover ssh <machine>` and `du`.", "Delete data, or enlarge the disk."],

@@ -3,7 +3,8 @@ import { causeOfExit, exitMessage, type Reason, shortMessage, type Verdict, verd
 
 /** A job works unless its last run failed, a run is stuck, or a run keeps the next one from starting. */
 export function jobVerdict(job: JobStatus, nowMs: number): Verdict {
-  const { disabled, lastSuccess, lastError, current, ended, blocked } = job;
+  const disabled = job.disabled && !job.isDisabledByFailures;
+  const { lastSuccess, lastError, current, ended, blocked } = job;
   // Disabling a job is how an operator acknowledges its failure.
   if (disabled && current.length === 0) return verdictFrom("disabled", [], "stopped");
   const hasFailed =
@@ -19,7 +20,7 @@ export function jobVerdict(job: JobStatus, nowMs: number): Verdict {
     blocking,
     hasFailed && failure("the last run failed", failed ?? {}, lastError),
   ];
-  return verdictFrom(stateOf(job), reasons, "healthy");
+  return verdictFrom(job.isDisabledByFailures ? "disabled after too many failures" : stateOf(job), reasons, "healthy");
 }
 
 /** The verdict on one attempt of a run. One that is running is healthy. */

@@ -23,6 +23,7 @@ export type Cause =
   | "volume"
   | "backoff"
   | "rollout"
+  | "outdated"
   | "route"
   | "blocking-run";
 

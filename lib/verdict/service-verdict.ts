@@ -1,3 +1,4 @@
+import type { Pod } from "../marathon/pod-types";
 import type { RejectReason } from "../marathon/reject-reasons";
 import { currentFailure, currentHistory, imagesOf, isOutdated, isUp, type Service, upOf } from "../marathon/services";
 import type { Deployment, DeploymentAction, FailureHistory, QueueEntry, Task } from "../marathon/types";
@@ -35,10 +36,16 @@ export function serviceVerdict(service: Service, context: VerdictContext, nowMs:
       text: `its route is rejected: ${error.replace(/^not served: /, "")}`,
     }),
   );
+  const lasting = [...finishedContainers(service), outdatedInstances(service), ...rejected];
   const history = currentHistory(service, nowMs);
   const isLooping = instances > 0 && isCrashLooping(service, history, nowMs);
   const isServing = isUp(service) && unreadyTasks(service).length === 0;
-  if (isServing && !isDeploying && !isLooping) return verdictFrom(counts, rejected, "healthy");
+  if (isServing && !isDeploying && !isLooping) {
+    const summary = lasting.some((each) => each && each.cause !== "route")
+      ? `${service.tasksRunning} of ${instances} running`
+      : counts;
+    return verdictFrom(summary, lasting, "healthy");
+  }
 
   const entry = context.queue?.find(({ app, pod }) => (app ?? pod)?.id === service.id);
   const deployment = context.deployments?.find(({ id }) => id === service.deployments[0]?.id);
@@ -53,8 +60,27 @@ export function serviceVerdict(service: Service, context: VerdictContext, nowMs:
   const summary = isUp(service) ? summaryWhileUp(service, counts, isLooping && !isDeploying) : counts;
   // Outside a deployment, a missing instance was lost.
   const least = isDeploying || isUp(service) ? "starting" : "waiting";
-  const verdict = verdictFrom(summary, [...reasons, ...rejected], least);
+  const verdict = verdictFrom(summary, [...reasons, ...lasting], least);
   return history && failures.length > 0 ? { ...verdict, restarts: history.count } : verdict;
+}
+
+/** A pod keeps running when a container exits with 0. That is meant for set-up tasks, which serve nothing. */
+function finishedContainers({ pod }: Service): Reason[] {
+  if (!pod) return [];
+  const running = pod.instances.filter(({ status }) => status === "STABLE" || status === "DEGRADED");
+  const statuses = running.flatMap(({ containers }) => containers).filter(({ status }) => status === "TASK_FINISHED");
+  return (pod.spec as Pod).containers.flatMap(({ name, healthCheck, endpoints = [] }) => {
+    const since = statuses.find((each) => each.name === name)?.statusSince;
+    if (since === undefined || (!healthCheck && endpoints.length === 0)) return [];
+    return { cause: "crash", state: "failing", text: `container ${name} has exited, and is not restarted`, since };
+  });
+}
+
+/** Only a deployment replaces instances, so those that a cancelled one left behind stay. */
+function outdatedInstances({ id, tasksOutdated, deployments, versionInfo }: Service): Found {
+  if (!tasksOutdated || deployments.length > 0) return false;
+  const text = `${tasksOutdated} of its instances still run an earlier version. To update them, run: drover restart ${id.slice(1)}`;
+  return { cause: "outdated", state: "waiting", text, since: versionInfo?.lastConfigChangeAt };
 }
 
 /** Enough instances run, and yet the service does not work as defined. */

@@ -1,6 +1,9 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import { withoutState } from "@drover/lib/definitions/exported";
 import type { ClusterAccess } from "@drover/lib/marathon/client";
 import { isTransient } from "@drover/lib/marathon/error";
+import type { Pod } from "@drover/lib/marathon/pod-types";
 import { findServices } from "@drover/lib/marathon/read-services";
 import { containersOf, currentFailure, isUp, type Service } from "@drover/lib/marathon/services";
 import { lastLines } from "@drover/lib/mesos/logs/task-log";
@@ -65,6 +68,21 @@ export interface Outcome {
   isFinal?: true;
 }
 
+function hasUncheckedTask({ pod, healthChecks }: Service): boolean {
+  return healthChecks.length < (pod ? (pod.spec as Pod).containers.length : 1);
+}
+
+/** Whether another configuration has replaced the awaited one. Scaling and restarts do not. */
+function isSuperseded(awaited: Service, current: Service): boolean {
+  const configOf = ({ pod, ...app }: Service): object => ({
+    ...withoutState(pod ? "pod" : "app", { ...(pod?.spec ?? app) }),
+    instances: undefined,
+    scaling: undefined,
+  });
+  if (current.version === awaited.version) return false;
+  return current.version < awaited.version || !isDeepStrictEqual(configOf(awaited), configOf(current));
+}
+
 /** The wait for one app or pod. */
 class Watch {
   outcome: Outcome | undefined;
@@ -72,6 +90,9 @@ class Watch {
   private reportedAtMs = 0;
   private hasShownLog = false;
   private isOvertime = false;
+  private finalSinceMs: number | undefined;
+  /** As it was first read. */
+  private awaited: Service | undefined;
   private up: { tasks: string; sinceMs: number } | undefined;
 
   constructor(
@@ -94,20 +115,31 @@ class Watch {
     const verdict = verdictOf(service, { ...context, machineName: (address) => cluster.machineName(address) }, nowMs);
     const routes = context.routes(service);
     const found = { id, service, verdict };
-    const isRejected = verdict.reasons.length > 0 && verdict.reasons.every(({ cause }) => cause === "route");
-    if (isRejected && isUp(service)) {
+    const causes = verdict.reasons.map(({ cause }) => cause);
+    const isFinal =
+      isUp(service) && causes.length > 0 && causes.every((each) => each === "route" || each === "outdated");
+    this.finalSinceMs = isFinal ? (this.finalSinceMs ?? nowMs) : undefined;
+    this.awaited ??= service;
+    if (isSuperseded(this.awaited, service)) {
       this.outcome = {
         ...found,
-        problem: `${name} is not served: ${verdict.reasons.map(({ text }) => text).join("; ")}`,
+        problem: `${name} was rolled back or changed while it was being deployed`,
         isFinal: true,
       };
+    } else if (this.finalSinceMs !== undefined) {
+      const text = verdict.reasons.map((reason) => reason.text).join("; ");
+      // Another change of the same update may be about to release the name, or to resume the rollout.
+      const mayPass = causes.includes("outdated") || text.includes("already belongs to");
+      if (mayPass && !isLate && nowMs - this.finalSinceMs < routesMs) return;
+      const problem = `${name} is not ${causes.includes("route") ? "served" : "updated"}: ${text}`;
+      this.outcome = { ...found, problem, isFinal: true };
     } else if (isSettled(verdict)) {
       const tasks = String(service.tasks?.map((task) => task.id).sort());
       const isReplaced = this.up?.tasks !== tasks;
       if (isReplaced || !this.up) this.up = { tasks, sinceMs: nowMs };
       const upMs = nowMs - this.up.sinceMs;
       // This may outlast the timeout, but only once: the next crash ends the wait.
-      if (service.instances > 0 && service.healthChecks.length === 0 && upMs < stableMs) {
+      if (service.instances > 0 && hasUncheckedTask(service) && upMs < stableMs) {
         if (isReplaced && this.isOvertime)
           this.outcome = { ...found, problem: `${late}: its tasks keep being replaced.` };
         this.isOvertime = isLate;

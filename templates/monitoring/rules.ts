@@ -151,6 +151,14 @@ function workloadRules({ deploymentMinutes, jobMinutes }: RuleOptions): Rule[] {
       summary: `The job ${label("job_name")} has not started`,
       description: `Its run is {{ $value | humanizeDuration }} late.${jobCause}`,
     },
+    {
+      ...common,
+      alert: "JobStuck",
+      expr: `max by (job_name) (drover_chronos_job_problem{job="chronos"}) unless on (job_name) drover_chronos_job_failed{job="chronos"} == 1 unless on (job_name) drover_chronos_job_overdue_seconds{job="chronos"} > 0`,
+      for: `${jobMinutes}m`,
+      summary: `The job ${label("job_name")} is stuck`,
+      description: `A run has been waiting for ${jobMinutes} minutes.${jobCause}`,
+    },
   ];
 }
 

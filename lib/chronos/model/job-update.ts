@@ -16,7 +16,7 @@ export function afterPost(before: JobRecord | undefined, posted: Job, nowMs: num
   const rounds = haveSameParents(before.job, job) ? before.activity.rounds : {};
   return {
     job: isScheduled(job) ? rescheduled(before.job, job, nowMs) : job,
-    activity: { ...before.activity, rounds },
+    activity: { ...before.activity, rounds, isDisabledByFailures: undefined },
   };
 }
 

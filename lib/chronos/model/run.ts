@@ -85,6 +85,8 @@ export interface Activity {
   rounds: Rounds;
   /** Newest first. */
   history: RunReport[];
+  /** Chronos disabled the job, because of `--disable_after_failures`. */
+  isDisabledByFailures?: true;
 }
 
 export interface JobRecord {

@@ -32,7 +32,10 @@ function jobMetrics({ registry, launcher }: JobSource, nowMs: number): Metric[] 
     gauge(
       "drover_chronos_job_failed",
       "Whether an enabled job's last run failed, after its retries.",
-      byJob(enabled, (record) => verdict(record).state === "failing"),
+      byJob(
+        all.filter(({ job, activity }) => !job.disabled || activity.isDisabledByFailures),
+        (record) => verdict(record).state === "failing",
+      ),
     ),
     gauge("drover_chronos_job_problem", "Present while a job is failing or stuck.", problems),
     gauge(

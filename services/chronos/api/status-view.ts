@@ -53,6 +53,7 @@ export function jobStatus(
   return {
     name: job.name,
     disabled: job.disabled,
+    ...(job.disabled && activity.isDisabledByFailures && { isDisabledByFailures: true }),
     schedule: isScheduled(job) ? job.schedule : "",
     parents: [...parentsOf(job)],
     ...(dueMs !== undefined && { nextRun: iso(dueMs) }),

@@ -143,8 +143,10 @@ export function jobActions(leader: Leader, historyLimit: number): JobActions {
 
     setDisabled: (name, disabled) =>
       registry.change((draft) => {
-        const { job, activity } = recordOf(draft, name);
-        if (job.disabled === disabled) return;
+        const { job, activity: before } = recordOf(draft, name);
+        // Disabling the job by hand acknowledges the failures.
+        const { isDisabledByFailures, ...activity } = before;
+        if (job.disabled === disabled) return isDisabledByFailures && draft.put({ job, activity });
         if (!disabled) return draft.put({ job: withoutMissedStarts({ ...job, disabled }, Date.now()), activity });
         // A scheduled run that has not started keeps its repetition.
         const record = { job: { ...job, disabled }, activity: withoutScheduledRun(activity) };

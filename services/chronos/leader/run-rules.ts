@@ -134,7 +134,8 @@ export function failed(
     lastError: instant(nowMs),
     disabled: job.disabled || exceedsLimit,
   };
-  return { record: { job: failedJob, activity }, isFinal: true };
+  const marked = exceedsLimit && !job.disabled ? { ...activity, isDisabledByFailures: true as const } : activity;
+  return { record: { job: failedJob, activity: marked }, isFinal: true };
 }
 
 /** Killed on request: neither a success nor an error. */

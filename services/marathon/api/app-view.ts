@@ -1,6 +1,6 @@
 import type { App, AppDefinition, PortDefinition } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
-import { taskCounts } from "./task-counts";
+import { outdatedCount, taskCounts } from "./task-counts";
 import { taskStats } from "./task-stats";
 import { readinessResults, taskViews } from "./task-view";
 
@@ -49,6 +49,7 @@ export function appView(leader: Leader, app: AppDefinition, embeds: AppEmbeds): 
     ...(embeds.tasks ? { tasks: taskViews(leader, app.id) } : {}),
     ...(embeds.lastTaskFailure && failure ? { lastTaskFailure: failure } : {}),
     ...(embeds.failureHistory && failureHistory ? { failureHistory } : {}),
+    ...(embeds.failureHistory ? outdatedCount(leader, app) : {}),
     ...(embeds.readiness ? { readinessCheckResults: readinessResults(leader, app.id) } : {}),
     ...(embeds.taskStats ? { taskStats: taskStats(leader, app) } : {}),
   };

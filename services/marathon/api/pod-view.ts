@@ -12,6 +12,7 @@ import type {
 import type { FailureHistory } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
 import { ownerOf } from "../placement/task-id";
+import { outdatedCount } from "./task-counts";
 
 /** A pod's definition without the empty fields that upstream omits. */
 export function podView(spec: PodSpec): object {
@@ -80,6 +81,7 @@ export function podStatus(leader: Leader, spec: PodSpec): PodStatus {
     versionInfo: spec.versionInfo,
     lastTaskFailure: leader.tracker.failures.get(spec.id),
     failureHistory,
+    ...outdatedCount(leader, spec),
   };
 }
 

@@ -1,4 +1,6 @@
+import { configVersion } from "@drover/lib/marathon/model/app-change";
 import type { Instance } from "@drover/lib/marathon/model/instance";
+import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { App } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
 
@@ -15,4 +17,12 @@ export function taskCounts(
     tasksHealthy: withHealth(true),
     tasksUnhealthy: withHealth(false),
   };
+}
+
+/** The field `tasksOutdated`, unless it is 0. */
+export function outdatedCount(leader: Leader, spec: RunSpec): Pick<App, "tasksOutdated"> {
+  const isOutdated = (each: Instance): boolean =>
+    each.goal === "run" && each.state !== "RESERVED" && each.configVersion !== configVersion(spec);
+  const tasksOutdated = leader.instances.ofApp(spec.id).filter(isOutdated).length;
+  return tasksOutdated > 0 ? { tasksOutdated } : {};
 }

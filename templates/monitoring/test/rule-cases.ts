@@ -189,6 +189,17 @@ export const faults: Fault[] = [
     summary: "The job report has not started",
     description: "Its run is 35m 0s late. Cause: blocking-run.",
   },
+  {
+    what: "a hung run drops the triggers of the job's parents",
+    series: {
+      [series.overdue]: "0x89",
+      'drover_chronos_job_problem{job="chronos", job_name="report", cause="blocking-run"}': "_x10 1x39 stale",
+    },
+    alert: "JobStuck",
+    labels: { job_name: "report" },
+    summary: "The job report is stuck",
+    description: "A run has been waiting for 10 minutes. Cause: blocking-run.",
+  },
   filling("space", { [disk("free_bytes")]: phases(550, 150), [disk("avail_bytes")]: phases(500, 100) }),
   filling("inodes", { [disk("files_free")]: phases(50, 10) }),
   notHealing("offline", { [series.connected]: phases(1, 0) }, "The replica on 10.0.0.11 is offline."),
