@@ -115,7 +115,7 @@ it("a pod is served at its name and its virtual host", async () => {
     endpoints: [{ name: "http", containerPort: 80, hostPort: 0 }],
     healthCheck: { http: { endpoint: "http", path: "/" }, intervalSeconds: 10, timeoutSeconds: 9 },
   };
-  const labels = { HAPROXY_0_VHOST: cluster.frontDoor.host("pod-alias") };
+  const labels = { HAPROXY_GROUP: "external", HAPROXY_0_VHOST: cluster.frontDoor.host("pod-alias") };
   const pod = { id: "routed-pod", labels, networks: [{ mode: "container/bridge" }], containers: [container] };
   await expectServed(pod, "routed-pod");
   await servedByAllProxies("pod-alias");

@@ -1,5 +1,5 @@
 import { appHostName } from "@drover/lib/marathon/app-host-name";
-import { checkOf, checksOf } from "@drover/lib/marathon/model/health-check";
+import { checkOf, checksOf, isUnusedCheck } from "@drover/lib/marathon/model/health-check";
 import type { HealthCheck } from "@drover/lib/marathon/types";
 import { parseHostName } from "@drover/lib/routing/host-name";
 import type { AppLabels } from "@drover/lib/routing/labels";
@@ -169,11 +169,15 @@ function serverOf(
  * @param wasUsable whether a task was usable at the previous read
  */
 export function usableTasks(app: Workload, wasUsable: (taskId: string) => boolean): WorkloadTask[] {
+  const usedChecks = app.healthChecks.filter((_, index) => !isUnusedCheck(app.healthChecks, index)).length;
+  const changedAt = app.versionInfo?.lastConfigChangeAt ?? app.version;
   return (app.tasks ?? []).filter((task) => {
     if (task.state !== "TASK_RUNNING") return false;
     if (task.ready === false && !wasUsable(task.id)) return false;
     if (app.healthChecks.length === 0) return true;
     const results = task.healthCheckResults ?? [];
-    return results.length === 0 ? wasUsable(task.id) : results.every((result) => result.alive);
+    // Marathon omits a check without a result. A task of an earlier definition may have fewer checks.
+    const expected = task.version !== undefined && task.version >= changedAt ? usedChecks : 1;
+    return results.every(({ alive }) => alive) && (results.length >= expected || wasUsable(task.id));
   });
 }

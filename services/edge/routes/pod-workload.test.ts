@@ -49,7 +49,7 @@ function read(labels?: Record<string, string>, instances = [instance("up", true)
 const external = { HAPROXY_GROUP: "external" };
 
 it("serves a pod's first reachable endpoint by name, with labels that count the endpoints of all containers", () => {
-  expect(read({ HAPROXY_1_VHOST: "shop.test", HAPROXY_1_PORT: "10005" }).routes).toMatchObject({
+  expect(read({ ...external, HAPROXY_1_VHOST: "shop.test", HAPROXY_1_PORT: "10005" }).routes).toMatchObject({
     hosts: [{ host: "pod.shop.c.test" }, { host: "shop.test" }],
     ports: [{ port: 10_005, mode: "http" }],
     backends: [{ servers: [{ name: "up", address: "10.0.0.1", port: 31_000 }] }],
@@ -58,9 +58,15 @@ it("serves a pod's first reachable endpoint by name, with labels that count the 
   expect(backend?.servers).toMatchObject([{ address: "172.17.0.9", port: 80 }]);
 });
 
-it("serves a pod without routing labels only inside the cluster", () => {
-  expect(read()).toMatchObject({ routes: { hosts: [] }, inside: { routes: { hosts: [{ host: "pod.shop.c.test" }] } } });
-});
+it.each<Record<string, string> | undefined>([undefined, { HAPROXY_1_PORT: "10005" }, { HAPROXY_GRUOP: "internal" }])(
+  "serves a pod with the labels %o only inside the cluster",
+  (labels) => {
+    expect(read(labels)).toMatchObject({
+      routes: { hosts: [] },
+      inside: { routes: { hosts: [{ host: "pod.shop.c.test" }] } },
+    });
+  },
+);
 
 it("routes only to instances whose containers all run and pass their health checks", () => {
   const instances = [
@@ -74,5 +80,7 @@ it.each([
   [{ HAPROXY_0_VHOST: "shop.test" }, "no tcp port with that index"],
   [{ HAPROXY_1_MODE: "tcp" }, "add the label HAPROXY_1_PORT"],
 ])("rejects the labels %o", (labels, message) => {
-  expect(read(labels).problems).toMatchObject([{ isServed: false, message: expect.stringContaining(message) }]);
+  expect(read({ ...external, ...labels }).problems).toMatchObject([
+    { isServed: false, message: expect.stringContaining(message) },
+  ]);
 });

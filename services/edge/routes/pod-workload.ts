@@ -9,7 +9,7 @@ type PodView = Pick<Pod, "version" | "networks"> &
 
 /**
  * A pod in the shape of an app. Its ports are the endpoints of all containers in order, without service ports, and each
- * instance is one task. A pod without routing labels is internal, because earlier releases exposed no pod at all.
+ * instance is one task. A pod is internal unless it names a group, because earlier releases exposed no pod at all.
  */
 export function podWorkload({ id, spec, instances }: PodStatus): Workload {
   const { version, labels = {}, networks, containers } = spec as PodView;
@@ -22,10 +22,9 @@ export function podWorkload({ id, spec, instances }: PodStatus): Workload {
     containerPort,
     hostPort,
   }));
-  const isLabelled = Object.keys(labels).some((label) => label.startsWith("HAPROXY_"));
   return {
     ...{ id, version, requirePorts: false, container: { portMappings } },
-    labels: isLabelled ? labels : { HAPROXY_GROUP: "internal" },
+    labels: { HAPROXY_GROUP: "internal", ...labels },
     networks: [{ mode: hasOwnAddress ? "container" : "container/bridge" }],
     healthChecks: containers.flatMap((container) => healthChecksOf(container, endpoints)),
     tasks: instances.map((instance) => taskOf(instance, endpoints)),

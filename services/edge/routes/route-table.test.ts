@@ -64,6 +64,23 @@ it("routes only to running tasks that pass their health checks", () => {
   expect(names([])).toEqual(["alive", "unhealthy", "half", "fresh", "known"]);
 });
 
+it("routes to a task only once each of its health checks has a result", () => {
+  const passed = { alive: true, consecutiveFailures: 0 };
+  const tasks = [
+    testTask("/a", "10.0.0.1:31001", { id: "all", healthCheckResults: [passed, passed] }),
+    testTask("/a", "10.0.0.1:31002", { id: "one", healthCheckResults: [passed] }),
+    testTask("/a", "10.0.0.1:31003", { id: "known", healthCheckResults: [passed] }),
+    testTask("/a", "10.0.0.1:31004", { id: "known-failing", healthCheckResults: [{ ...passed, alive: false }] }),
+    testTask("/a", "10.0.0.1:31005", { id: "earlier-version", version: "2023", healthCheckResults: [passed] }),
+  ];
+  // Only the first Mesos check runs.
+  const healthChecks = [httpCheck, { protocol: "COMMAND" }, { protocol: "MESOS_TCP" }] as HealthCheck[];
+  const routes = only(testApp("/a", 10_001, [], { tasks, healthChecks }), {
+    wasUsable: (id) => id.startsWith("known"),
+  });
+  expect(routes?.backends[0]?.servers.map(({ name }) => name)).toEqual(["all", "known", "earlier-version"]);
+});
+
 it("routes to a task only once it is ready, and keeps it while a new leader checks it again", () => {
   const tasks = [
     testTask("/a", "10.0.0.1:31001", { id: "ready", ready: true }),

@@ -8,11 +8,14 @@ export type { Mode, Problem };
 export interface WorkloadTask extends Pick<Task, "id" | "host" | "state" | "ipAddresses" | "ready"> {
   /** Host ports, by port index. */
   ports: readonly (number | undefined)[];
+  /** Undefined for a pod's instance, whose results are complete or empty. */
+  version?: string;
   healthCheckResults?: readonly { alive: boolean }[];
 }
 
 /** What routing needs to know about an app, or about a pod in the same shape. */
-export interface Workload extends Pick<App, "id" | "version" | "labels" | "portDefinitions" | "requirePorts"> {
+export interface Workload
+  extends Pick<App, "id" | "version" | "labels" | "portDefinitions" | "requirePorts" | "versionInfo"> {
   networks: readonly Pick<Network, "mode">[];
   container?: {
     portMappings?: readonly { servicePort: number; protocol: string; containerPort?: number; hostPort?: number }[];
