@@ -58,12 +58,26 @@ it("fails if the proxy keeps returning its own 404", async () => {
   await expect(run([{}], { status: 404, body: NO_SUCH_HOST })).rejects.toThrow(`${url} returns 404 from the proxy`);
 });
 
-it("returns the service port of a task that does not speak HTTP", async () => {
-  const body = "<h1>502 Bad Gateway</h1>\nThe server returned an invalid or incomplete response.\n";
-  expect(await run([{}], { status: 502, body })).toEqual({
-    address: "port 10001 of every slave",
-    warnings: [expect.stringContaining("HAPROXY_0_MODE=tcp")],
+it.each([
+  [502, "The server returned an invalid or incomplete response.", "try port 10001 of every slave"],
+  [503, "No server is available to handle this request.", "accepts connections"],
+  [504, "The server didn't respond in time.", "does not respond"],
+])("warns and returns no address while the proxy returns its own %i", async (status, body, advice) => {
+  const { address, warnings } = await run([{}], { status, body });
+  expect([address, warnings]).toEqual([undefined, [expect.stringContaining(advice)]]);
+  expect(warnings[0]).toContain(url);
+});
+
+it("warns and returns no address if a cluster that does not report its routes does not serve the expected one", async () => {
+  expect(await run([undefined], { status: 404, body: NO_SUCH_HOST })).toEqual({
+    address: undefined,
+    warnings: [expect.stringContaining("https://web.cluster.test:8443 returns 404")],
   });
+});
+
+it("returns no address at which a request times out", async () => {
+  const timeout = Object.assign(new Error("no response"), { code: "ETIMEDOUT" });
+  expect(await run([{}], timeout)).toEqual({ address: undefined, warnings: [expect.stringContaining(url)] });
 });
 
 it("warns about a host name that the certificate does not cover", async () => {

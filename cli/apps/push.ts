@@ -43,7 +43,10 @@ async function registryAddress(cluster: Cluster): Promise<string> {
     );
   }
   const wait = { timeoutSeconds: registryLimitSeconds };
-  return (await awaitAddress(cluster, await awaitApp(cluster, found.id, wait, say))) ?? "";
+  const address = await awaitAddress(cluster, await awaitApp(cluster, found.id, wait, say), say);
+  if (!address)
+    throw new Error(`the registry of ${cluster.name} does not respond. For its log, run: drover logs docker`);
+  return address;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Pod } from "@drover/lib/marathon/pod-types";
 import { readRoutes } from "@drover/lib/marathon/routes";
 import type { Command } from "commander";
 import { LOGIN_PATH } from "../../templates/haproxy/access";
-import { assertServed } from "../apps/await-address";
+import { assertServed, proxyErrorAt } from "../apps/await-address";
 import { findApp } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
 import { Cluster, withClusterApi } from "../cluster/cluster";
@@ -45,6 +45,9 @@ async function find(api: ClusterApi, name: string): Promise<{ address: string; l
   const { address, errors, warnings } = routes;
   if (address) {
     for (const error of errors) process.stderr.write(`warning: ${name}: ${error}\n`);
+    if (address.startsWith("https://") && (await proxyErrorAt(api, address).catch(() => undefined))) {
+      process.stderr.write(`warning: no task of ${name} responds to HTTP at ${address}\n`);
+    }
     return { address };
   }
   assertServed(name, routes);
