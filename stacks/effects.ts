@@ -100,7 +100,7 @@ const imageEffects: Record<ImageName, Effect> = {
   "config-server": image(["config-server"]),
   bind: image(["bind", "kea"]),
   haproxy: image(["haproxy"], ["haproxy"]),
-  edge: image(["edge"], ["edge"]),
+  edge: image(["edge", "marathon"], ["edge"]),
   volumes: image([], ["volumes"]),
   registry: { core: startOrStop("drover-clean-registry.timer"), slave: [files], note: "Deploys the registry." },
   backup: image(["backup"]),

@@ -60,7 +60,7 @@ function additions({ env }: ServiceSpec, environment: Environment): Partial<Reco
         MARATHON_ZK: loginSetting("zk"),
         MARATHON_HTTP_CREDENTIALS: loginSetting("core"),
         MARATHON_HTTP_SLAVE_CREDENTIALS: loginSetting("slave"),
-        MARATHON_EDGE_CREDENTIALS: loginSetting("visitor"),
+        ...(env.MARATHON_EDGE_URLS && { MARATHON_EDGE_CREDENTIALS: loginSetting("visitor") }),
         MARATHON_MESOS_AUTHENTICATION: "true",
         MARATHON_MESOS_AUTHENTICATION_PRINCIPAL: principalOf("marathon"),
         MARATHON_MESOS_AUTHENTICATION_SECRET_FILE: `${loginsFolder}/framework`,

@@ -38,7 +38,8 @@ export function console(machine: PlannedCore, { environment }: CoreContext): Ser
         CONSOLE_ALERTMANAGER_URLS: urls(alertmanagerPort, ownFirst),
       }),
       CONSOLE_CLUSTER: environment.name,
-      CONSOLE_DRAIN_TIMEOUT_SECONDS: String(environment.drainTimeoutSeconds),
+      // The image of an earlier release would reject the variable.
+      ...(!environment.images.console && { CONSOLE_DRAIN_TIMEOUT_SECONDS: String(environment.drainTimeoutSeconds) }),
       CONSOLE_FRONT_DOOR: publicUrl(environment),
       CONSOLE_MACHINES: core.map(({ hostname, address }) => `${hostname}=${address}`).join(","),
     },

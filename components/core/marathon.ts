@@ -14,7 +14,11 @@ export function marathon(
   machine: PlannedCore,
   { environment, secretsKeys: { marathon: key } }: CoreContext,
 ): ServiceSpec {
-  const { core, limits } = environment;
+  const { core, limits, images } = environment;
+  // Its own machine's first: another one may be down.
+  const edgeUrls = [machine, ...core.filter(({ id }) => id !== machine.id)].map(
+    ({ address }) => `http://${address}:${edgePort}`,
+  );
   const memoryMb = limits.marathon?.memoryMb ?? 1024;
   return {
     name: "marathon",
@@ -28,10 +32,8 @@ export function marathon(
       MARATHON_HTTP_ADDRESS: machine.address,
       MARATHON_HTTP_PORT: String(marathonPort),
       MARATHON_WEBUI_URL: publicUrl(environment, "marathon"),
-      // Its own machine's first: another one may be down.
-      MARATHON_EDGE_URLS: [machine, ...core.filter(({ id }) => id !== machine.id)]
-        .map(({ address }) => `http://${address}:${edgePort}`)
-        .join(","),
+      // An earlier release's Marathon would reject the variable, and its route controller reports no routes.
+      ...(!images.marathon && !images.edge && { MARATHON_EDGE_URLS: edgeUrls.join(",") }),
       MARATHON_MESOS_USER: "root",
       MARATHON_ENABLE_FEATURES: `task_killing,external_volumes${key ? ",secrets" : ""}`,
       ...(key && { MARATHON_SECRETS_KEY: secretsKeySetting }),

@@ -63,6 +63,7 @@ export function edge(
   { environment, proxyConfig, certificates, authApi }: CoreContext,
 ): ServiceSpec {
   const { env, files } = authApi(machine);
+  const clusterHosts = aliases(environment).flatMap((alias) => aliasHosts(alias, environment.domain));
   return {
     name: "edge",
     image: "edge",
@@ -70,9 +71,8 @@ export function edge(
     cpus: 0.5,
     env: {
       ...edgeEnv(machine.address, "front", environment),
-      EDGE_CLUSTER_HOSTS: aliases(environment)
-        .flatMap((alias) => aliasHosts(alias, environment.domain))
-        .join(","),
+      // The image of an earlier release would reject the variable.
+      ...(!environment.images.edge && { EDGE_CLUSTER_HOSTS: clusterHosts.join(",") }),
       EDGE_CERTIFICATES: `file://${certificates.path}`,
       ...env,
     },

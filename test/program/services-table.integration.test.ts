@@ -71,3 +71,21 @@ describe("settings that upstream's images need", async () => {
     expect(variables).toContain("MESOS_HOSTNAME=10.77.0.21");
   });
 });
+
+describe("an image in drover:images, which may be of an earlier release and reject unknown variables", () => {
+  const variablesWith = async (...names: string[]): Promise<string> => {
+    const images = Object.fromEntries(names.map((name) => [name, `registry.test/${name}:0.2.0`]));
+    const built = await build("local", { ...shipped("local"), "drover:images": images });
+    return [...containers(built).values()].flatMap(({ envs = [] }) => envs).join("\n");
+  };
+
+  it("gets none that its release may lack", async () => {
+    const variables = await variablesWith("marathon", "console");
+    expect(variables).toContain("EDGE_CLUSTER_HOSTS=");
+    expect(variables.match(/MARATHON_EDGE_\w+|CONSOLE_DRAIN_\w+/g)).toBeNull();
+  });
+
+  it("is not asked for its routes", async () => {
+    expect((await variablesWith("edge")).match(/MARATHON_EDGE_URLS|EDGE_CLUSTER_HOSTS/g)).toBeNull();
+  });
+});
