@@ -30,7 +30,10 @@ const confinement = { confine_tasks: true, unconfined: [], volume_users: [] };
 
 test.each<[string, Record<string, unknown>]>([
   ...files.map((file): [string, Record<string, unknown>] => [file, parse(readFileSync(file, "utf8"), { merge: true })]),
-  ["the app of `drover verify`", { id: testName, ...testApp("a", true) }],
+  [
+    "the app of `drover verify`",
+    { id: testName, ...testApp("a", "haproxy", "verify.example.org", ["block", "shared"]) },
+  ],
 ])("%s uses only its own volumes and needs no host access", (_, definition) => {
   if (definition.name) {
     const read = definition.parents ? readDependentJob : readScheduledJob;

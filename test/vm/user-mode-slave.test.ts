@@ -6,14 +6,13 @@ import { Machines } from "../../plugins/drover/test/machines";
 import { run, succeeded } from "../cluster/support/cli";
 import type { Task } from "../cluster/support/local";
 import { ExistingServersCluster } from "../cluster/support/own-cluster";
-import { LimitsTrial, limitScenarios, survivesAgentRestart } from "../cluster/support/task-limits";
+import { LimitsTrial, limitScenarios, protectsServices, survivesAgentRestart } from "../cluster/support/task-limits";
 import { ensure, until } from "../cluster/support/until";
 import { Guest } from "./support/guest";
 
 const folder = mkdtempSync(join(tmpdir(), "drover-guest-"));
 const image = "nginx:latest";
 const small = { cpus: 0.1, mem: 32 };
-const idle = "while sleep 1; do :; done";
 const kinds = ["docker", "command", "pod"] as const;
 
 let cluster: ExistingServersCluster;
@@ -22,9 +21,21 @@ let guest: Guest;
 const drover = (command: string, ...words: string[]) =>
   run("./drover", [command, "-e", cluster.stack, ...words], { timeoutSeconds: 1200 });
 
-/** Runs a script in a workload's task. */
-const inTask = async (name: string, script: string) =>
-  (await succeeded(drover("exec", name, "--", "bash", "-c", script))).stdout.trim();
+const lookUp = "getent ahostsv4 leader.mesos outside.example.test | awk '/STREAM/ { print $1 }'";
+
+/** A task's script. It reports what it sees itself, because `drover exec` enters only containers. */
+const probe = (core: string) => `echo names: $(${lookUp})
+echo ports: $(for port in 22 443 2181 5050; do timeout 10 bash -c "</dev/tcp/${core}/$port" 2>/dev/null && echo $port & done; wait)
+echo profile: $(cat /proc/self/attr/current)
+exec sleep 7777`;
+
+/** The rest of the line in a workload's log that starts with `label`. */
+function reported(name: string, label: string): Promise<string> {
+  return until(`${name} to report its ${label}`, 120, async () => {
+    const { stdout } = await succeeded(drover("logs", name));
+    return new RegExp(`${label}:(.*)$`, "m").exec(stdout)?.[1]?.trim();
+  });
+}
 
 function definition(name: string, fields: object): string {
   const file = join(folder, `${name}.json`);
@@ -57,41 +68,41 @@ it("the slave has only cgroup v2, AppArmor, and no route out", async () => {
 });
 
 it("runs a Docker task, a command task and a pod", async () => {
-  const exec = { command: { shell: idle } };
+  const cmd = probe(cluster.machines.address(0));
+  const exec = { command: { shell: cmd } };
   await succeeded(
     drover(
       "deploy",
       definition("docker", {
         ...small,
-        cmd: idle,
+        cmd,
         container: { docker: { image } },
         networks: [{ mode: "container/bridge" }],
       }),
-      definition("command", { ...small, cmd: idle }),
+      definition("command", { ...small, cmd }),
       definition("pod", {
         containers: [{ name: "main", resources: small, exec, image: { kind: "DOCKER", id: image } }],
       }),
     ),
   );
-  expect(await inTask("docker", "cat /proc/self/attr/current")).toBe("docker-default (enforce)");
+  expect(await reported("docker", "profile")).toBe("docker-default (enforce)");
 });
 
 it("the slave and its tasks resolve cluster names and outside names", async () => {
-  const lookUp = "getent ahostsv4 leader.mesos outside.example.test | awk '/STREAM/ { print $1 }'";
-  const expected = `${cluster.machines.address(0)}\n${guest.resolver}`;
-  expect(await guest.run(lookUp)).toBe(expected);
-  for (const kind of kinds) expect(await inTask(kind, lookUp), kind).toBe(expected);
+  const expected = [cluster.machines.address(0), guest.resolver];
+  expect((await guest.run(lookUp)).split("\n")).toEqual(expected);
+  for (const kind of kinds) expect((await reported(kind, "names")).split(" "), kind).toEqual(expected);
 });
 
 it.each(kinds)("a %s task reaches the core's public port, but not SSH, ZooKeeper or the master", async (kind) => {
-  const connect = `timeout 5 bash -c "</dev/tcp/${cluster.machines.address(0)}/$port" 2>/dev/null`;
-  expect(await inTask(kind, `for port in 22 443 2181 5050; do if ${connect}; then echo $port; fi; done`)).toBe("443");
+  expect(await reported(kind, "ports")).toBe("443");
 });
 
 it("an agent restart keeps all tasks", async () => {
   const before = await runningTasks();
-  const processes = `pgrep --oldest --full '^(/bin/)?sh -c ${idle}'; docker ps --quiet --no-trunc`;
+  const processes = "pgrep --exact --full 'sleep 7777'";
   const running = await guest.run(processes);
+  expect(running.split("\n")).toHaveLength(kinds.length);
   await guest.run("systemctl restart mesos-agent");
   await until("the agent to register again", 180, async () => {
     const { slaves } = await (await cluster.frontDoor()).mesos<{
@@ -119,6 +130,7 @@ describe("task limits", () => {
   afterAll(() => trial?.close());
 
   it.each(Object.entries(limitScenarios))("%s", (_title, scenario) => scenario(trial));
+  it("a task without a memory limit is stopped by that of all tasks together", () => protectsServices(trial));
   it("meanwhile a neighbouring app loses no request, and the agent does not restart", () => trial.expectUndisturbed());
   it("a task and its limit survive the agent's restart", () => survivesAgentRestart(trial));
 });

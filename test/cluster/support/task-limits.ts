@@ -211,7 +211,7 @@ export const limitScenarios: Record<string, (trial: LimitsTrial) => Promise<void
     const [pid] = await trial.processes(gate, 1);
     // The real limit is too many processes for a test host.
     const limit = `${await trial.cgroupOf(pid)}/pids.max`;
-    expect(await trial.onSlave(`cat ${limit} && echo 50 >${limit} && kill ${pid}`)).toBe("4096\n");
+    expect(Number(await trial.onSlave(`cat ${limit} && echo 50 >${limit} && kill ${pid}`))).toBe(4096);
     expect(await trial.failureMessage("flood")).toBe(
       "Command exited with status 9: could not start a process (limit: 50 processes and threads)",
     );

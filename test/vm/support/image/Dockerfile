@@ -23,6 +23,8 @@ RUN useradd --create-home --shell /bin/bash admin && install -d -o admin -m 0700
  && mkdir -p /etc/systemd/resolved.conf.d /var/lib/docker \
  && printf '[Resolve]\nFallbackDNS=\nLLMNR=no\nMulticastDNS=no\n' >/etc/systemd/resolved.conf.d/closed.conf \
  && echo '/dev/ubdb /var/lib/docker ext4 noatime 0 0' >/etc/fstab \
+# Each SSH login would otherwise wait seconds for a user manager.
+ && systemctl mask user@.service \
 # User-mode Linux has no nftables for IPv4.
  && update-alternatives --set iptables /usr/sbin/iptables-legacy && update-alternatives --set ip6tables /usr/sbin/ip6tables-legacy \
  && rm -f /usr/sbin/policy-rc.d && truncate -s 0 /etc/machine-id
