@@ -314,6 +314,9 @@ async function expectProblem({ cause, says }: Pick<Way, "cause" | "says">): Prom
   const { state, reasons } = await listed();
   expect(state).toMatch(/waiting|failing/);
   expect(reasons.map((reason) => reason.cause)).toContain(cause);
+  // Mesos does not report when a health check began to fail.
+  if (cause !== "health-check")
+    expect(reasons).toContainEqual(expect.objectContaining({ cause, since: expect.any(String) }));
   const row = await consoleRow();
   expect([row.verdict, home({ apps: [row] })]).toEqual([state, [expect.objectContaining({ subject: name })]]);
   expect(row.trouble).toMatch(withoutDuration(says));
@@ -412,8 +415,15 @@ describe.each(Object.keys(kinds) as Kind[])("a %s", (kind) => {
     const strategy = { unreachableStrategy: "disabled" };
     await deploy({ ...subject(kind), ...(kind === "pod" ? { scheduling: strategy } : strategy) });
     behaviour = () => ({ state: "TASK_UNREACHABLE" });
-    await tick();
-    await expectProblem({ cause: "unreachable", says: /slave-000 cannot be reached/ });
+    for (let second = 0; second < 5; second++) await tick();
+    await expectProblem({ cause: "unreachable", says: /slave-000 cannot be reached, for 5 s/ });
+  });
+
+  it("that backs off has waited since its last failure", async () => {
+    const backoff = kind === "pod" ? { scheduling: { backoff: { backoff: 60 } } } : { backoffSeconds: 60 };
+    behaviour = endsWith(exit3);
+    await deploy({ ...subject(kind), ...backoff }, 20);
+    await expectProblem({ cause: "backoff", says: /the next try is in \d+ s, for [12]\d s/ });
   });
 
   it("that works is up, although another app of its deployment is stuck", async () => {
@@ -440,6 +450,21 @@ describe("a declared app", () => {
     await expect(marathonApp.create(inputs, () => {})).rejects.toThrow(says);
   });
 });
+
+async function expectJobProblem({ cause, says }: Pick<Way, "cause" | "says">): Promise<void> {
+  expect(await status("jobs")).toMatchObject({
+    isWarning: true,
+    text: expect.stringMatching(says),
+    overall: "up, with warnings about jobs",
+  });
+  const rows = JSON.parse((await cluster.run(addJobs, "--json")).stdout);
+  const { verdict } = rows.find((row: { name: string }) => row.name === "subject");
+  expect(verdict).toMatchObject({ state: expect.stringMatching(/waiting|failing/), reasons: [{ cause }] });
+  const row = jobRow(await chronosOf(cluster.api).status("subject"));
+  expect(home({ jobs: [row] })).toMatchObject([{ subject: "subject" }]);
+  expect(row.trouble).toMatch(withoutDuration(says));
+  expect(jobStatus(row).label).toContain(verdict.state);
+}
 
 describe("a job", () => {
   beforeEach(() => {
@@ -493,6 +518,12 @@ describe("a job", () => {
       cause: "blocking-run",
       says: /blocks the next run, for/,
     },
+    {
+      way: "is concurrent, and hangs in every run",
+      fields: { schedule: "* * * * * *", concurrent: true },
+      cause: "piled-up-runs",
+      says: /its runs pile up: \d+ have started and not ended, for/,
+    },
   ])(
     "that $way fails `run --wait`, and is a problem everywhere",
     async ({ slave = works, fields, beside, cause, says }) => {
@@ -502,21 +533,61 @@ describe("a job", () => {
       await cluster.chronos.post({ ...job, ...fields });
       const { code, stderr } = await cluster.run(addRun, "subject", "--timeout", "35");
       expect(code).not.toBe(0);
-      expect(stderr).toMatch(cause === "blocking-run" ? /stopped waiting.*is running/ : withoutDuration(says));
-      expect(await status("jobs")).toMatchObject({
-        isWarning: true,
-        text: expect.stringMatching(says),
-        overall: "up, with warnings about jobs",
-      });
-      const rows = JSON.parse((await cluster.run(addJobs, "--json")).stdout);
-      const { verdict } = rows.find((row: { name: string }) => row.name === "subject");
-      expect(verdict).toMatchObject({ state: expect.stringMatching(/waiting|failing/), reasons: [{ cause }] });
-      const row = jobRow(await chronosOf(cluster.api).status("subject"));
-      expect(home({ jobs: [row] })).toMatchObject([{ subject: "subject" }]);
-      expect(row.trouble).toMatch(withoutDuration(says));
-      expect(jobStatus(row).label).toContain(verdict.state);
+      expect(stderr).toMatch(fields && "schedule" in fields ? /stopped waiting.*is running/ : withoutDuration(says));
+      await expectJobProblem({ cause, says });
     },
   );
+
+  const childOf = (parent: string, name = "subject") => ({ name, command: "work", parents: [parent] });
+  const runParent = async (state: "TASK_FINISHED" | "TASK_FAILED") =>
+    cluster.chronos.update(await cluster.chronos.run("parent"), state);
+  const pass = async (seconds: number) => {
+    for (let second = 0; second < seconds; second++) await tick();
+  };
+  const verdict = async () => jobRow(await chronosOf(cluster.api).status("subject")).verdict;
+
+  it("that hangs is healthy until it misses its parent's trigger", async () => {
+    await cluster.chronos.post({ ...job, name: "parent" }, childOf("parent"));
+    await runParent("TASK_FINISHED");
+    await pass(60);
+    expect(await verdict()).toBe("healthy");
+    await runParent("TASK_FINISHED");
+    await pass(35);
+    await expectJobProblem({ cause: "blocking-run", says: /blocks the next run, for 35 s/ });
+  });
+
+  it.each([
+    { ancestor: "parent", jobs: [childOf("parent")] },
+    { ancestor: "grandparent", jobs: [childOf("parent", "middle"), childOf("middle")] },
+  ])("whose $ancestor failed waits until that succeeds or is disabled", async ({ jobs }) => {
+    await cluster.chronos.post({ ...job, name: "parent" }, ...jobs);
+    await runParent("TASK_FAILED");
+    await pass(5);
+    await expectJobProblem({ cause: "dependency", says: /it depends on parent, whose last run failed, for 5 s/ });
+    await chronosOf(cluster.api).setDisabled("parent", true);
+    expect(await verdict()).toBe("healthy");
+    await chronosOf(cluster.api).setDisabled("parent", false);
+    expect(await verdict()).toBe("waiting");
+    await runParent("TASK_FINISHED");
+    await pass(3);
+    expect(await verdict()).toBe("healthy");
+  });
+
+  it.each([
+    { way: "merely runs long", fields: { schedule: "R1//P1D" }, slave: works },
+    {
+      way: "has overlapping runs that succeed",
+      fields: { schedule: "*/5 * * * * *", concurrent: true },
+      slave: endsWith({ state: "TASK_FINISHED" }, 50),
+    },
+  ])("that $way is healthy", async ({ fields, slave }) => {
+    behaviour = slave;
+    await cluster.chronos.post({ ...job, ...fields });
+    await pass(120);
+    const row = jobRow(await chronosOf(cluster.api).status("subject"));
+    expect(row.state).toMatch(/running/);
+    expect(home({ jobs: [row] })).toEqual([]);
+  });
 
   it("that Chronos disables for its failures keeps failing until it is disabled by hand", async () => {
     const first = await SimulatedChronos.start(undefined, { disableAfter: 1 });

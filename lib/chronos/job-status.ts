@@ -60,6 +60,8 @@ export interface JobStatus {
   ended: RunStatus[];
   /** A run is due, but cannot start because the run `by` has not ended. */
   blocked?: { by: string; since: string };
+  /** The job is not triggered, because the last run of this parent, or of a job further up, failed. */
+  failedAncestor?: { name: string; since: string };
 }
 
 export function hasEnded({ state }: RunStatus): boolean {

@@ -130,12 +130,14 @@ function healthResultsOf({ containers }: PodInstanceStatus): NonNullable<Task["h
 function instanceAsTask(appId: string, instance: PodInstanceStatus): Task {
   const { id, status, statusSince, containers, role, agentRegion: region, agentZone: zone } = instance;
   const state = instanceState(instance);
+  const unreachable = containers.find((each) => each.status === "TASK_UNREACHABLE");
   return {
     ...{ id, appId, state, role, region, zone, host: instance.agentHostname, slaveId: instance.agentId },
     ports: containers.flatMap(({ endpoints }) => endpoints.flatMap(({ allocatedHostPort }) => allocatedHostPort ?? [])),
     servicePorts: [],
     stagedAt: containers.map((each) => each.statusSince).sort()[0] ?? statusSince,
     ...(status !== "PENDING" && status !== "STAGING" && { startedAt: statusSince }),
+    ...(unreachable && { unreachableSince: unreachable.statusSince }),
     version: instance.specReference.replace(/^.*::versions\//, ""),
     ipAddresses: instance.networks.flatMap(({ addresses }) =>
       addresses.map((ipAddress) => ({ ipAddress, protocol: ipAddress.includes(":") ? "IPv6" : "IPv4" }) as const),

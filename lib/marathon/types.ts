@@ -40,6 +40,8 @@ export interface Task {
   healthCheckResults?: HealthCheckResult[];
   /** Whether it has passed its readiness check; absent without one. Drover only. */
   ready?: boolean;
+  /** When Mesos reported the task as unreachable; absent while it is not. Drover only. */
+  unreachableSince?: string;
   localVolumes: LocalVolume[];
   region?: string;
   zone?: string;

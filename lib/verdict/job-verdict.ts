@@ -1,10 +1,10 @@
 import { type JobStatus, type ResourceName, type RunStatus, type RunWait, stateOf } from "../chronos/job-status";
 import { causeOfExit, exitMessage, type Reason, shortMessage, type Verdict, verdictFrom, wait } from "./reasons";
 
-/** A job works unless its last run failed, a run is stuck, or a run keeps the next one from starting. */
+/** A job works unless its last run failed, its runs are stuck, or a run or a failed parent keeps the next from starting. */
 export function jobVerdict(job: JobStatus, nowMs: number): Verdict {
   const disabled = job.disabled && !job.isDisabledByFailures;
-  const { lastSuccess, lastError, current, ended, blocked } = job;
+  const { lastSuccess, lastError, current, ended, blocked, failedAncestor } = job;
   // Disabling a job is how an operator acknowledges its failure.
   if (disabled && current.length === 0) return verdictFrom("disabled", [], "stopped");
   const hasFailed =
@@ -18,9 +18,36 @@ export function jobVerdict(job: JobStatus, nowMs: number): Verdict {
     // The queued runs of a concurrent job all wait for the same thing.
     ...waits.filter(({ text }, index) => waits.findIndex((other) => other.text === text) === index),
     blocking,
+    pileUp(job, nowMs),
+    failedAncestor && {
+      cause: "dependency" as const,
+      state: "waiting" as const,
+      text: `it depends on ${failedAncestor.name}, whose last run failed`,
+      since: failedAncestor.since,
+    },
     hasFailed && failure("the last run failed", failed ?? {}, lastError),
   ];
   return verdictFrom(job.isDisabledByFailures ? "disabled after too many failures" : stateOf(job), reasons, "healthy");
+}
+
+/** The runs of a concurrent job may overlap, but this many do not normally start without one of them succeeding. */
+const piledUpRuns = 3;
+
+/** Nothing limits the runs of a concurrent job that hangs, unless it has a timeout. */
+function pileUp({ current, ended: [last], lastSuccess, timeoutSeconds }: JobStatus, nowMs: number): Reason | undefined {
+  if (timeoutSeconds !== undefined) return undefined;
+  const starts = current
+    .flatMap(({ state, startedAt }) => (state === "running" && startedAt ? startedAt : []))
+    .filter((startedAt) => Date.parse(startedAt) >= (Date.parse(lastSuccess ?? "") || 0))
+    .sort();
+  const [oldest, since] = [starts[0], starts[piledUpRuns - 1]];
+  if (oldest === undefined || since === undefined) return undefined;
+  const usualMs =
+    last?.state === "succeeded" && last.startedAt ? Date.parse(last.since) - Date.parse(last.startedAt) : 0;
+  if (nowMs - Date.parse(oldest) <= 2 * usualMs) return undefined;
+  const reason = wait("piled-up-runs", `its runs pile up: ${starts.length} have started and not ended`, since, nowMs);
+  // A short burst of runs is normal.
+  return reason.state === "waiting" ? reason : undefined;
 }
 
 /** The verdict on one attempt of a run. One that is running is healthy. */

@@ -25,7 +25,8 @@ export type Cause =
   | "rollout"
   | "outdated"
   | "route"
-  | "blocking-run";
+  | "blocking-run"
+  | "piled-up-runs";
 
 /** One thing that keeps a workload from working. */
 export interface Reason {

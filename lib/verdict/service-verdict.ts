@@ -34,6 +34,7 @@ export function serviceVerdict(service: Service, context: VerdictContext, nowMs:
       cause: "route",
       state: "failing",
       text: `its route is rejected: ${error.replace(/^not served: /, "")}`,
+      since: service.versionInfo?.lastConfigChangeAt ?? service.version,
     }),
   );
   const lasting = [...finishedContainers(service), outdatedInstances(service), ...rejected];
@@ -131,7 +132,8 @@ function failureReasons(
   const isBackingOff = entry !== undefined && !entry.delay.overdue;
   // An earlier release does not report a pod's failures.
   const text = `${failure ? "" : "a task has exited, and "}the next try is in ${entry?.delay.timeLeftSeconds} s`;
-  const backoff: Reason[] = isBackingOff ? [{ cause: "backoff", state: "waiting", text }] : [];
+  const since = failure?.timestamp ?? entry?.since;
+  const backoff: Reason[] = isBackingOff ? [{ cause: "backoff", state: "waiting", text, since }] : [];
   if (!failure) return backoff;
   const isRecent = history !== undefined || nowMs - Date.parse(failure.timestamp) < recentFailureMs;
   if (!isLooping && !isBackingOff && !(isDeploying ? failure.version === service.version : isRecent)) return [];
@@ -266,6 +268,7 @@ function taskWaits(service: Service, { machineName = (address) => address }: Ver
       cause: "unreachable",
       state: "waiting",
       text: `${slaves(unreachable)} cannot be reached`,
+      since: unreachable.flatMap(({ unreachableSince }) => unreachableSince ?? []).sort()[0],
     },
     tasksStaged > 0 && launchWait(service, slaves(staged), oldest(staged), nowMs),
     tasksUnhealthy > 0 && {

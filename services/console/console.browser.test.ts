@@ -456,6 +456,19 @@ it(
     await page.getByRole("button", { name: "Undrain" }).click();
     await page.getByText("The slave accepts tasks again.").waitFor();
 
+    const tasksUrl = /\/api\/slaves\/[^/]+\/tasks$/;
+    const failed = { name: "crash", agentId: "agent", state: "TASK_FAILED", cpus: 0.1, memMb: 32, outputPath: "" };
+    const json = Array.from({ length: 20 }, (_, index) => ({ ...failed, id: `crash.${index}` }));
+    await page.route(tasksUrl, (route) => route.fulfill({ json }));
+    const ended = page.getByRole("table", { name: "ended tasks" }).getByRole("rowheader");
+    const more = page.getByRole("button", { name: "Show more (15 of 20)" });
+    await more.waitFor();
+    expect(await ended.count()).toBe(15);
+    await more.click();
+    await more.waitFor({ state: "detached" });
+    expect(await ended.count()).toBe(20);
+    await page.unroute(tasksUrl);
+
     await visit(page, `${proxy.url}/#/apps/greeter`);
     await confirm(`Stop 127.0.0.1/${shortTaskId(moved[0]?.id ?? "")}`, "Stop and replace");
     await page

@@ -62,10 +62,10 @@ export function addJobRoutes(router: Router, base: string, isLegacy: boolean, op
     .on("GET", `${base}/jobs/status`, () => {
       const { registry, launcher } = leaderOf();
       const inUse = registry.volumesInUse();
-      return json({ jobs: registry.all().map((record) => briefly(jobStatus(record, inUse, launcher))) });
+      return json({ jobs: registry.all().map((record) => briefly(jobStatus(record, inUse, { registry, launcher }))) });
     })
     .on("GET", `${base}/job/status/:name`, (context) =>
-      json(jobStatus(findJob(context), leaderOf().registry.volumesInUse(), leaderOf().launcher)),
+      json(jobStatus(findJob(context), leaderOf().registry.volumesInUse(), leaderOf())),
     )
     .on("POST", `${base}/job/run/:name`, async (context) =>
       json({ id: await actions().start(findJob(context).job.name, argumentsOf(context)) }),

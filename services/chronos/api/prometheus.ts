@@ -20,7 +20,7 @@ export function prometheusMetrics(leader: (JobSource & Partial<Pick<Leader, "not
 
 function jobMetrics({ registry, launcher }: JobSource, nowMs: number): Metric[] {
   const [all, inUse] = [registry.all(), registry.volumesInUse()];
-  const verdict = (record: JobRecord) => verdictOf(jobStatus(record, inUse, launcher, nowMs), {}, nowMs);
+  const verdict = (record: JobRecord) => verdictOf(jobStatus(record, inUse, { registry, launcher }, nowMs), {}, nowMs);
   const problems = all.flatMap((record): Sample[] => {
     const found = verdict(record);
     return isProblem(found) ? [[{ job_name: record.job.name, cause: mainCause(found) }, 1]] : [];

@@ -12,6 +12,7 @@ import {
 } from "@drover/lib/chronos/model/run";
 import { parseTaskId } from "@drover/lib/chronos/model/task-id";
 import { nextRunMs } from "@drover/lib/chronos/model/timetable";
+import type { JobRegistry } from "../leader/job-registry";
 import type { Launcher } from "../leader/launcher";
 
 const iso = (ms: number): string => new Date(ms).toISOString();
@@ -20,7 +21,7 @@ const iso = (ms: number): string => new Date(ms).toISOString();
 export function jobStatus(
   record: JobRecord,
   volumesInUse: ReadonlySet<string>,
-  launcher: Pick<Launcher, "whyUnplaced">,
+  { launcher, registry }: { launcher: Pick<Launcher, "whyUnplaced">; registry: Pick<JobRegistry, "get"> },
   nowMs = Date.now(),
 ): JobStatus {
   const { job, activity } = record;
@@ -50,6 +51,7 @@ export function jobStatus(
     blocker?.blocksSinceMs ?? Infinity,
     ...activity.delayed.map(({ notBeforeMs }) => notBeforeMs),
   );
+  const failedAncestor = failedAncestorOf(record, registry);
   return {
     name: job.name,
     disabled: job.disabled,
@@ -62,12 +64,32 @@ export function jobStatus(
     ...(job.lastError !== "" && { lastError: job.lastError }),
     current: current.sort((a, b) => Number(a.id) - Number(b.id)),
     ended: activity.history.filter(({ status }) => status !== "Running").map(endedStatus),
+    ...(failedAncestor && { failedAncestor }),
     // A posted schedule may start years ago.
     ...(blocker &&
       firstDueMs <= nowMs && {
         blocked: { by: runIdOf(blocker), since: iso(Math.max(firstDueMs, blocker.launchedAtMs)) },
       }),
   };
+}
+
+/** The nearest job whose failure keeps this one from being triggered. Disabling that job acknowledges the failure. */
+function failedAncestorOf(child: JobRecord, registry: Pick<JobRegistry, "get">): JobStatus["failedAncestor"] {
+  const timeOf = (instant: string): number => Date.parse(instant) || 0;
+  const awaited = new Set([child]);
+  for (const { job, activity } of awaited) {
+    // A run by hand makes up for the missed trigger.
+    const succeededMs = Math.max(timeOf(job.lastSuccess), timeOf(child.job.lastSuccess));
+    if (job.disabled && !activity.isDisabledByFailures) continue;
+    if (job !== child.job && timeOf(job.lastError) > succeededMs) return { name: job.name, since: job.lastError };
+    if (activity.queued || activity.active.length > 0) continue;
+    for (const name of parentsOf(job)) {
+      const parent = registry.get(name);
+      // A parent that has succeeded in this round is no longer awaited.
+      if (parent && !Object.hasOwn(activity.rounds, name)) awaited.add(parent);
+    }
+  }
+  return undefined;
 }
 
 /** An entry of `GET jobs/status`: without the ended attempts that say nothing about the job's present state. */

@@ -24,6 +24,7 @@ export function taskView(leader: Leader, instance: Instance): Task {
     ipAddresses: instance.ipAddresses,
     healthCheckResults: results,
     ...(ready === undefined ? {} : { ready }),
+    ...(instance.unreachableSince ? { unreachableSince: instance.unreachableSince } : {}),
     localVolumes: (instance.volumes ?? []).map((volume) => ({ runSpecId: instance.appId, ...volume })),
     ...(instance.region ? { region: instance.region } : {}),
     ...(instance.zone ? { zone: instance.zone } : {}),
