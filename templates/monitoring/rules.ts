@@ -157,7 +157,7 @@ function workloadRules({ deploymentMinutes, jobMinutes }: RuleOptions): Rule[] {
       expr: `max by (job_name) (drover_chronos_job_problem{job="chronos"}) unless on (job_name) drover_chronos_job_failed{job="chronos"} == 1 unless on (job_name) drover_chronos_job_overdue_seconds{job="chronos"} > 0`,
       for: `${jobMinutes}m`,
       summary: `The job ${label("job_name")} is stuck`,
-      description: `A run has been waiting for ${jobMinutes} minutes.${jobCause}`,
+      description: `The job has been waiting for ${jobMinutes} minutes.${jobCause}`,
     },
   ];
 }

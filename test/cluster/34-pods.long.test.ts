@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { type CommandResult, run, succeeded } from "./support/cli";
+import { LocalCluster } from "./support/local";
 
 const name = "of-pods";
 const folder = mkdtempSync(join(tmpdir(), "drover-pods-"));
@@ -27,6 +28,7 @@ async function listed(): Promise<object> {
   return rows.find(({ id }) => id === `/${name}`) ?? {};
 }
 
+beforeAll(async () => void (await LocalCluster.running()));
 afterAll(async () => {
   rmSync(folder, { recursive: true });
   await drover("remove", name, "--yes");

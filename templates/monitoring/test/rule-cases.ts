@@ -198,7 +198,7 @@ export const faults: Fault[] = [
     alert: "JobStuck",
     labels: { job_name: "report" },
     summary: "The job report is stuck",
-    description: "A run has been waiting for 10 minutes. Cause: blocking-run.",
+    description: "The job has been waiting for 10 minutes. Cause: blocking-run.",
   },
   filling("space", { [disk("free_bytes")]: phases(550, 150), [disk("avail_bytes")]: phases(500, 100) }),
   filling("inodes", { [disk("files_free")]: phases(50, 10) }),
