@@ -366,6 +366,8 @@ roll_back() {
     systemctl enable --quiet --now --no-block "$unit" || status=1
   done
   while read -r method unit; do
+    # Before 0.3.0 this unit could not be reloaded, and a restart takes the mount from every task. Either client will do.
+    if [ "$method $unit" = "reload drover-shared-volume.service" ] && systemctl is-active --quiet "$unit"; then continue; fi
     if [ "$method" = reload ]; then timeout "$timeout" systemctl reload-or-restart "$unit" || status=1
     elif ! restart "$unit"; then status=1
     elif has_line $undo/watched "$unit"; then await_unit "$unit" || status=1

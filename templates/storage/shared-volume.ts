@@ -28,8 +28,8 @@ const uncached = [
 
 /**
  * run: runs the client.
- * replace: starts a new client if the running one has other options, and gives it the mount point. Tasks keep the old
- * mount, whose client exits after the last of them.
+ * replace: starts a new client if the running one has other options, and mounts it over the old one. Running tasks keep
+ * the old mount. Detaching it would leave the path empty for a moment, and take their working directory.
  * guard: mounts an empty read-only file system under the mount point, so that nothing, not even root or Docker, can
  * write to the bare directory while the volume is unmounted.
  * watch: kills a client that has waited 30 s for its volume file, so that systemd restarts it. GlusterFS itself waits
@@ -50,6 +50,8 @@ fuse=65735546
 mounted() { grep -qF " $1 fuse.glusterfs " /proc/mounts; }
 detach() { while mounted "$1"; do umount -lc "$1"; done; }
 responds() { [ "$(timeout 10 stat -f -c %t "$1" 2>/dev/null)" = $fuse ]; }
+# A mount counts only if no later client's mount covers it.
+is_cached() { awk -v at="$at" -v folder="$at$1" '$2 == at { found = 0 } $2 == folder { found = 1 } END { exit !found }' /proc/mounts; }
 client() { exec /usr/sbin/glusterfs --no-daemon --process-name=fuse --log-level=WARNING --log-file=- --fuse-mountopts=nodev,nosuid "$@"; }
 # A task can replace a folder with a link, so both sides are opened first and checked then.
 bind() (
@@ -78,7 +80,6 @@ replace)
     sleep 0.2
   done
   systemd-notify --pid=$!
-  detach "$at"
   mount --bind "$next" "$at"
   ;;
 detach)
@@ -119,7 +120,7 @@ cache)
   "$0" watch $!
   while kill -0 $!; do
     for folder in $folders; do
-      if ! mounted "$at$folder" && responds "$at" && responds "$cached"; then
+      if ! is_cached "$folder" && responds "$at" && responds "$cached"; then
         bind "$folder" || echo "$at$folder is not cached: it must be a folder, and no link"
       fi
     done

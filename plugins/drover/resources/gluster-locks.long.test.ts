@@ -1,10 +1,11 @@
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { MachineConfigurator } from "../../../operations/machine-config/machine";
 import type { ConfigPart } from "../../../templates/machine/config";
 import { cachedFolders, sharedVolumeClient } from "../../../templates/storage/shared-volume";
 import { additions, countOnBoth } from "../../../test/cluster/support/counter";
 import { until } from "../../../test/cluster/support/until";
 import { bootServersAndClient, client, servers } from "../test/gluster-machines";
-import { Machines } from "../test/machines";
+import { baseParts, Machines } from "../test/machines";
 import { glusterVolume } from "./gluster-volume";
 
 /** The client that starts as an earlier release configured it. */
@@ -44,9 +45,10 @@ systemd-run --unit=task --collect unshare --mount sh -c 'mount --bind ${folder} 
   return (script) => onUpgraded(`nsenter --mount -t $(systemctl show --value -p MainPID task) sh -c '${script}'`);
 }
 
+/** The clients of the earlier and the current release remain. */
 async function stopTask(): Promise<void> {
   await onUpgraded("systemctl stop task");
-  await expect.poll(clients, { timeout: 60_000, interval: 500 }).toBe(1);
+  await expect.poll(clients, { timeout: 60_000, interval: 500 }).toBe(2);
 }
 
 beforeAll(async () => {
@@ -60,17 +62,31 @@ beforeAll(async () => {
 
 afterAll(() => machines.remove());
 
-it("an upgrade replaces the client, and a running task keeps its mount and its lock", async () => {
+it("an upgrade adds a client, and running tasks keep their mounts and locks, also through a rollback", async () => {
   const inTask = await startTask("/mnt/gv0/old");
+  const uncontained =
+    "cd /mnt/gv0/old; touch /run/entered; until [ -e /run/go ]; do sleep 0.2; done; /bin/pwd -P >/run/cwd";
+  await onUpgraded(`systemd-run --collect sh -c '${uncontained}'; until [ -e /run/entered ]; do sleep 0.1; done`);
+
+  const machine = new MachineConfigurator(machines.target(upgraded), 180, () => {});
+  onTestFinished(() => machine.close());
+  await machine.prepare({ parts: [...baseParts, current], serial: Date.now(), neighbour: addresses[0] ?? "" }, []);
+  await machine.apply();
+  await machine.rollBack();
+  await inTask("echo rolled-back >/srv/file");
+
   await machines.reconfigure(upgraded, [current]);
   expect(await clients()).toBe(2);
+  expect(
+    await onUpgraded("touch /run/go; timeout 30 sh -c 'until [ -s /run/cwd ]; do sleep 0.1; done'; cat /run/cwd"),
+  ).toBe("/mnt/gv0/old");
   await inTask("echo still >/srv/file");
   expect(await onUpgraded("cat /mnt/gv0/old/file")).toBe("still");
   await expect(onUpgraded("flock -n /mnt/gv0/old/held true")).rejects.toThrow();
 
   await stopTask();
   await onUpgraded("systemctl reload drover-shared-volume");
-  expect(await clients()).toBe(1);
+  expect(await clients()).toBe(2);
   expect(await onUpgraded("cat /mnt/gv0/old/file; ls /mnt")).toBe("still\ngv0");
 });
 
@@ -90,7 +106,7 @@ it("files can still be mapped into memory", async () => {
 it("a cached folder has its own client, which serves a running task after the setting is removed", async () => {
   await onNew("ln -s /etc /mnt/gv0/link");
   await machines.reconfigure(upgraded, [current, cachedFolders(addresses, false, ["/link", "/a/b", "/a/b/c"])]);
-  const mounts = () => onUpgraded("findmnt -rn -t fuse.glusterfs -o TARGET | sort | xargs");
+  const mounts = () => onUpgraded("findmnt -rn -t fuse.glusterfs -o TARGET | sort -u | xargs");
   const withFolder = "/mnt/gv0 /mnt/gv0-cached /mnt/gv0/a/b";
   await expect.poll(mounts, { timeout: 60_000, interval: 500 }).toBe(withFolder);
   await onUpgraded("umount /mnt/gv0/a/b");
@@ -98,7 +114,7 @@ it("a cached folder has its own client, which serves a running task after the se
 
   const inTask = await startTask("/mnt/gv0/a/b");
   await machines.reconfigure(upgraded, [current]);
-  expect([await mounts(), await clients()]).toEqual(["/mnt/gv0", 2]);
+  expect([await mounts(), await clients()]).toEqual(["/mnt/gv0", 3]);
   await inTask("echo still >/srv/file && sync /srv/file");
   expect(await onNew("cat /mnt/gv0/a/b/file")).toBe("still");
   await stopTask();
