@@ -109,8 +109,9 @@ function mainPortOf(
   const port = given.servicePort ?? servicePort;
   const isCheckedByTcp = hasCheck(app.healthChecks, "TCP") && !hasCheck(checksOf(app.healthChecks, index), "HTTPS");
   const isPlainTcp = modeOf(app, index, given) === "tcp" && (given.mode === "tcp" || isCheckedByTcp);
-  const hasUrl = isPublic(given.groups ?? groups) && !isPlainTcp && (hasOwnName || given.hosts.length > 0);
-  return hasUrl || port === 0 ? undefined : { index, port };
+  const hasHost = isPublic(given.groups ?? groups) && (hasOwnName || given.hosts.length > 0);
+  if ((hasHost && !isPlainTcp) || port === 0) return undefined;
+  return { index, port, mayBeHttp: hasHost && given.mode !== "tcp" };
 }
 
 function ownName(name: string, { deployment }: AppLabels, domain: string): string {

@@ -43,6 +43,12 @@ it.each<[string, [App, ...App[]], string | undefined, RegExp?]>([
   ["an app with a port label", [app({ ...tcp, HAPROXY_0_PORT: "10002" })], "port 10002 of every slave"],
   ["an app with a disabled port", [app({ HAPROXY_0_ENABLED: "false" })], undefined],
   ["an HTTP app whose service port is out of range", [app({}, 80)], own, /not within/],
+  [
+    "an app with a TCP check and a port out of range, whose name may serve HTTP",
+    [checked("TCP", 8080)],
+    undefined,
+    /not within/,
+  ],
   ["an app that binds its service port", [{ ...checked("TCP", 0), ...ownPort(9092) }], undefined, /as a host port/],
   [
     "an app named like a service, with a virtual host",
@@ -64,7 +70,6 @@ it.each<[string, [App, ...App[]], string | undefined, RegExp?]>([
 
 it.each<[string, [App, ...App[]], RegExp]>([
   ["a TCP port out of range", [app(tcp, 28_080)], /28080 is not within/],
-  ["a port with a TCP check out of range", [checked("TCP", 6379)], /6379 is not within/],
   ["an internal port out of range", [app(internal, 80)], /80 is not within/],
   ["the port of an internal app", [app({ ...tcp, HAPROXY_0_PORT: "10002" }), app(internal, 10_002, "/db")], /to \/db/],
   ["a TCP port that asks for TLS", [app({ ...tcp, HAPROXY_0_SSL_CERT: "/a.pem" })], /stays closed/],

@@ -53,7 +53,8 @@ export function routeTable(
     const { port } = route;
     const [owner, taker] = [ports.get(port), hostPorts.get(port)];
     // An app that binds the port itself is reached there, on its own slaves.
-    const isServed = port !== app.main?.port || (taker !== undefined && membersOf(app).includes(taker));
+    const isBound = taker !== undefined && membersOf(app).includes(taker);
+    const isServed = port !== app.main?.port || app.main.mayBeHttp || isBound;
     const loss = (reason: string) => ({ message: `service port ${port} ${reason}`, isServed });
     if (owner?.route !== route) return loss(`already belongs to ${owner?.appId}`);
     if (taker !== undefined) return loss(`is not proxied: ${taker} takes it as a host port`);

@@ -76,7 +76,12 @@ export interface AppRoutes {
   /** Service ports. */
   ports: readonly PortRoute[];
   /** The service port at which clients connect, if the app's first port is internal or does not speak HTTP. */
-  main?: { index: number; port: number };
+  main?: {
+    index: number;
+    port: number;
+    /** Only a TCP health check suggests that the port does not speak HTTP, and the app has a public host name too. */
+    mayBeHttp: boolean;
+  };
   /** For a deployment group: the ids of its apps, oldest first. */
   members?: readonly string[];
   /** For a deployment group of several apps: its routes without the newest app. */
