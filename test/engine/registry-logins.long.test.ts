@@ -11,7 +11,7 @@ it("a registry login that is set as a secret reaches the slaves, and is in no fi
   onTestFinished(() => project.remove());
   const set = (field: string, ...rest: string[]) =>
     project.run("config", "set", "--path", `drover:registryLogins.github.${field}`, ...rest);
-  await set("server", "ghcr.io");
+  await set("server", "registry.example.org");
   await set("username", "ada");
   await set("password", password, "--plaintext");
   expect((await project.run("preview")).output).toContain("drover:registryLogins.github.password is in clear text");
