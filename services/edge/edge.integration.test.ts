@@ -123,7 +123,9 @@ it("skips a service port that another program is using", async () => {
 
 it("keeps its servers when it restarts while a new leader has no health results", async () => {
   const [known, fresh] = [await startTask("known"), await startTask("fresh")];
-  const app = testApp("/checked", servicePort, [known, fresh], { healthChecks: [{}] as App["healthChecks"] });
+  const app = testApp("/checked", servicePort, [known, fresh], {
+    healthChecks: [{ protocol: "HTTP" }] as App["healthChecks"],
+  });
   const healthy = { ...testTask(app.id, known), healthCheckResults: [{ alive: true }] };
   marathons[0].change([{ ...app, tasks: [healthy] } as App]);
   await waitForBody("checked", "known");

@@ -77,8 +77,11 @@ export class Status {
 
   /** Fails while the proxy is out of sync, so that the caller asks another route controller. */
   private routes(): Reply {
-    if (this.report && this.lastError === undefined) return json(this.report());
-    return json({ message: this.lastError ?? "the routes have not been read yet" }, 503);
+    if (this.lastError !== undefined || this.lastSyncMs === undefined) {
+      return json({ message: this.lastError ?? "the routes have not been read yet" }, 503);
+    }
+    if (!this.report) return json({ message: "only the route controllers on core machines report routes" }, 404);
+    return json(this.report());
   }
 
   private metrics(): Metric[] {
