@@ -106,9 +106,9 @@ export class LaunchQueue {
     entry.lastRejects.push(reason);
   }
 
-  /** The hosts whose offers did not fit an app. */
-  unfitHostsOf(appId: string): string[] {
-    return [...(this.entries.get(appId)?.unusedOffers.values() ?? [])].map(({ offer }) => offer.hostname);
+  /** Each agent's last offer that did not fit an app. */
+  unfitOffersOf(appId: string): Offer[] {
+    return [...(this.entries.get(appId)?.unusedOffers.values() ?? [])].map(({ offer }) => offer);
   }
 
   /** Records that the app is waiting for a better offer. @returns how long it has waited, in milliseconds */

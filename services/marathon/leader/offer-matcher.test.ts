@@ -39,6 +39,14 @@ test("instance counts differ by at most one between agents with free capacity", 
   );
 });
 
+test("an agent that is first offered to another of Marathon's roles still gets its share", async () => {
+  const offers = largeCluster(3);
+  offers.enqueue(service(6));
+  await offers.round([0, 1, 2], { 2: "other" });
+  await offers.round([0, 1]);
+  expect(await offers.settle()).toEqual([2, 2, 2]);
+});
+
 test("instances are spread evenly over agents and zones when capacity allows", async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 30 }), async (perZone, wanted) => {

@@ -131,12 +131,15 @@ export class OfferMatcher {
   /** Whether to keep waiting for an offer from an agent or zone with fewer instances. */
   private waitsForOthers(
     best: Candidate,
-    offers: readonly Candidate[],
-    { id }: RunSpec,
+    offers: readonly OpenOffer[],
+    { id, role }: RunSpec,
     alike: readonly Instance[],
   ): boolean {
     const { queue } = this.context;
-    const seen = new Set([...offers.map(({ agent }) => agent.host), ...queue.unfitHostsOf(id)]);
+    // An agent that was offered to another of Marathon's roles is offered to this one next.
+    const received = [...offers.map(({ offer }) => offer), ...queue.unfitOffersOf(id)];
+    const forRole = received.filter(({ allocation_info }) => (allocation_info?.role ?? role) === role);
+    const seen = new Set(forRole.map(({ hostname }) => hostname));
     const awaited = lessLoadedThan(best, this.agents.zones, alike).filter((host) => !seen.has(host));
     if (awaited.length === 0) return false;
     if (queue.defer(id, Date.now()) < spreadWaitMs) return true;

@@ -40,9 +40,17 @@ export class SimulatedOffers {
     this.queue.setPending(app, app.instances);
   }
 
-  /** Sends one batch of offers from these agents. @returns the instance count of each agent */
-  async round(indexes: readonly number[]): Promise<number[]> {
-    this.matcher.onOffers(this.agents.flatMap((agent, at) => (indexes.includes(at) ? this.offerOf(agent, at) : [])));
+  /**
+   * Sends one batch of offers from these agents.
+   * @param roles by agent, the role that its offer is allocated to
+   * @returns the instance count of each agent
+   */
+  async round(indexes: readonly number[], roles: Record<number, string> = {}): Promise<number[]> {
+    const offerOf = (agent: Agent, at: number) => ({
+      ...this.offerOf(agent, at),
+      allocation_info: { role: roles[at] },
+    });
+    this.matcher.onOffers(this.agents.flatMap((agent, at) => (indexes.includes(at) ? offerOf(agent, at) : [])));
     await Promise.all(this.answers.splice(0));
     return this.agents.map((_, index) => this.countOn(index));
   }
