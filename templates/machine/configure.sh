@@ -370,7 +370,9 @@ roll_back() {
     if [ "$method $unit" = "reload drover-shared-volume.service" ] && systemctl is-active --quiet "$unit"; then continue; fi
     if [ "$method" = reload ]; then timeout "$timeout" systemctl reload-or-restart "$unit" || status=1
     elif ! restart "$unit"; then status=1
-    elif has_line $undo/watched "$unit"; then await_unit "$unit" || status=1
+    elif has_line $undo/watched "$unit"; then
+      # Docker may still create a container for the failing unit, whose name then makes the first start fail.
+      await_unit "$unit" >/dev/null 2>&1 || { restart "$unit" && await_unit "$unit"; } || status=1
     fi
   done < <(lines $undo/taken | tac | awk '!seen[$2]++')
   # A unit that stopped because one that it requires had failed does not start by itself.
