@@ -14,6 +14,9 @@ export const volumesPort = 8093;
 /** Slaves fetch their configuration here, on core machines. */
 export const slaveConfigPort = 8094;
 
+/** The service ports of apps that the proxies listen on by default. */
+export const servicePorts = { first: 10_000, last: 20_000 } as const;
+
 // Not the usual ports of Prometheus and its exporters, which an existing server or a task may already use.
 export const prometheusPort = 8095;
 export const alertmanagerPort = 8096;

@@ -11,6 +11,7 @@ import {
   textFlag,
 } from "@drover/lib/flags";
 import type { IngressCertificates } from "@drover/lib/ingress-certificates";
+import { servicePorts } from "@drover/lib/ports";
 import { parseHostName } from "@drover/lib/routing/host-name";
 import type { PortRange } from "./routes/route-table";
 
@@ -54,7 +55,7 @@ const FLAGS = {
   haproxy_config: textFlag("/usr/local/etc/haproxy/haproxy.cfg"),
   master_socket: textFlag("/run/haproxy/master.sock"),
   poll_seconds: integerFlag(30, 1, 3600),
-  service_ports: { parse: parseRange, initial: "10000-20000" },
+  service_ports: { parse: parseRange, initial: `${servicePorts.first}-${servicePorts.last}` },
   certificates: optionalFlag((text) => JSON.parse(text) as IngressCertificates),
   door: optionalFlag((text) => JSON.parse(text) as AuthApiSettings),
   listen: { parse: parseListen, initial: "127.0.0.1:9091" },

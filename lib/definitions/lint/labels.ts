@@ -1,11 +1,9 @@
 import { nearest } from "../../nearest";
+import { servicePorts as served } from "../../ports";
 import { type AppLabels, type Labelled, readLabels } from "../../routing/labels";
 import { deploymentLabels } from "../../routing/other-labels";
 import { portLabels } from "../../routing/port-labels";
 import { type Note, noteIf, type Path } from "../problem";
-
-/** The service ports that the slaves' proxies listen on. */
-const served = { first: 10_000, last: 20_000 };
 
 /** Why a service port stays closed; undefined if it is served or assigned by Marathon. */
 export function whyClosed(port: number): string | undefined {
