@@ -50,7 +50,7 @@ export async function commandStartSeconds(cluster: Cluster, instances: number): 
     return !frameworks.some(({ tasks }) => tasks.some(({ id, state }) => id.startsWith(name) && !isTerminal(state)));
   };
   const times: number[] = [];
-  for (let round = 0; round < (instances === 1 ? 15 : 5); round++) {
+  for (let round = 0; round < (instances < 100 ? 15 : 5); round++) {
     times.push(await startMs(cluster, { id: `/${name}-${round}`, instances }));
     if (!(await poll(areGone, { timeoutMs, intervalMs: 500 }))) {
       throw new Error(`the benchmark's tasks still run after ${timeoutMs / 1000} s`);

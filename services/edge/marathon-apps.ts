@@ -47,6 +47,11 @@ export class MarathonApps {
     return [...this.apps.values()];
   }
 
+  /** How many of an app's tasks did not run yet when it was last read. */
+  startingTasks(id: string): number {
+    return this.apps.get(id)?.starting ?? 0;
+  }
+
   private async findPod(id: string): Promise<Workload | undefined> {
     const status = await this.marathon.tryGet<PodStatus>(`${resourcePath("pods", id)}::status`);
     return status && podWorkload(status);

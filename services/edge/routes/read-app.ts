@@ -14,6 +14,8 @@ export interface ReadApp {
   tasks: readonly string[];
   /** The ids of the tasks that Marathon is stopping. */
   stopping: readonly string[];
+  /** The number of tasks that do not run yet. */
+  starting: number;
   /** Its pending canary, and the version that each task runs. */
   canary?: { version: string; sides: ReadonlyMap<string, "canary" | "old"> };
   /** Undefined if the app is not served at all. */
@@ -35,7 +37,8 @@ export function readApp(app: Workload, options: AppRoutesOptions): ReadApp {
   const stopping = (app.tasks ?? []).flatMap((task) =>
     ["TASK_KILLING", "TERMINAL"].includes(task.state) ? task.id : [],
   );
-  const facts = { id, version, tasks, stopping, hostPorts: fixedHostPorts(app), ...canaryOf(app) };
+  const starting = (app.tasks ?? []).filter(({ state }) => ["TASK_STAGING", "TASK_STARTING"].includes(state)).length;
+  const facts = { id, version, tasks, stopping, starting, hostPorts: fixedHostPorts(app), ...canaryOf(app) };
   try {
     const labels = readLabels(app);
     const { problems, ...claimant } = servedClaims(app, options.network);
