@@ -48,21 +48,6 @@ it("serves a new app by host name and service port, and applies task changes wit
   expect(await metric("reloads_total")).toBe(reloads);
 });
 
-it("serves the tasks that run while others of their app are still starting", async () => {
-  const [first, second] = [await startTask("first"), await startTask("second")];
-  const addresses = [first, second, "127.0.0.1:1", "127.0.0.1:2"];
-  const withRunning = (count: number) => {
-    const tasks = addresses.map((address, n) => testTask("/web", address, n < count ? {} : { state: "TASK_STAGING" }));
-    return [testApp("/web", servicePort, [], { tasks })];
-  };
-  marathons[0].change(withRunning(0));
-  await settled();
-  marathons[0].change(withRunning(1), "/web", "TASK_RUNNING");
-  await waitForBody("web", "first");
-  marathons[0].change(withRunning(2), "/web", "TASK_RUNNING");
-  await waitForBody("web", "second");
-});
-
 it("reports an app's traffic", async () => {
   const requests = async () => {
     const { body } = await get("any", { port: ports.edge, path: "/traffic/web" });

@@ -2,13 +2,13 @@ import { dirname } from "node:path";
 import type { Logger } from "@drover/lib/log";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { EventStream } from "@drover/lib/marathon/event-stream";
-import type { MarathonEvent } from "@drover/lib/marathon/types";
+import { EventBatcher } from "./event-batcher";
 import type { Haproxy } from "./haproxy/haproxy";
 import type { OldWorkers } from "./haproxy/old-workers";
 import type { RouteCache } from "./haproxy/route-cache";
 import { writeVipList } from "./haproxy/vip-list";
 import { ownAddresses } from "./host-addresses";
-import { appsOf, MarathonApps } from "./marathon-apps";
+import { MarathonApps } from "./marathon-apps";
 import type { Reporter } from "./reporter";
 import { isPublic } from "./routes/app-routes";
 import type { ReadApp } from "./routes/read-app";
@@ -28,8 +28,6 @@ const EVENT_TYPES = [
 const IDLE_TIMEOUT_MS = 25_000;
 const RETRY_MS = 1_000;
 const REPLACEMENT_POLL_MS = 500;
-/** How long new tasks wait for each other while many of an app start. */
-const START_BATCH_MS = 1_000;
 
 /** Keeps the proxy in sync with Marathon. Rereads an app after each event about it, and all apps on every poll. */
 export class Edge {
@@ -38,8 +36,10 @@ export class Edge {
   private poll: NodeJS.Timeout | undefined;
   private replacementPoll: NodeJS.Timeout | undefined;
   private retry: NodeJS.Timeout | undefined;
-  /** The pending sync of each app whose new tasks are being batched. */
-  private readonly batches = new Map<string, NodeJS.Timeout>();
+  private readonly events = new EventBatcher(
+    (id) => this.apps.isScalingUp(id),
+    (ids) => this.requestSync(ids),
+  );
   private running: Promise<void> | undefined;
   /** The app ids to read next, "all", or undefined if no sync is pending. */
   private due: Set<string> | "all" | undefined;
@@ -86,7 +86,7 @@ export class Edge {
           this.status.stream(true);
           this.requestSync();
         },
-        onEvent: (event) => this.handle(event),
+        onEvent: (event) => this.events.handle(event),
         onDisconnected: (error) => {
           this.log.warn({ reason: error.message }, "Marathon's event stream closed; trying the next instance");
           this.status.stream(false);
@@ -107,28 +107,9 @@ export class Edge {
     this.reporter.stop();
     clearInterval(this.poll);
     clearInterval(this.replacementPoll);
-    for (const timer of this.batches.values()) clearTimeout(timer);
+    this.events.stop();
     await this.running;
     clearTimeout(this.retry);
-  }
-
-  /**
-   * Rereading an app for each task that starts would cost every proxy quadratic time, so those events are batched.
-   * Any other event, such as a task's end or its deployment's success, also applies the batch at once.
-   */
-  private handle(event: MarathonEvent): void {
-    const { taskStatus, appId } = event;
-    // A task has no route until it runs.
-    if (taskStatus === "TASK_STARTING") return;
-    if (taskStatus !== "TASK_RUNNING" || typeof appId !== "string" || this.apps.startingTasks(appId) < 2) {
-      this.requestSync(appsOf(event));
-    } else if (!this.batches.has(appId)) {
-      const sync = () => {
-        this.batches.delete(appId);
-        this.requestSync([appId]);
-      };
-      this.batches.set(appId, setTimeout(sync, START_BATCH_MS));
-    }
   }
 
   /** Schedules a sync of these apps, or of all. Requests that arrive during a sync are batched into the next one. */

@@ -1,6 +1,5 @@
 import { type MarathonClient, resourcePath } from "@drover/lib/marathon/client";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
-import type { App, MarathonEvent } from "@drover/lib/marathon/types";
 import { HostAddresses } from "./host-addresses";
 import type { AppRoutesOptions } from "./routes/app-routes";
 import { podWorkload } from "./routes/pod-workload";
@@ -47,9 +46,10 @@ export class MarathonApps {
     return [...this.apps.values()];
   }
 
-  /** How many of an app's tasks did not run yet when it was last read. */
-  startingTasks(id: string): number {
-    return this.apps.get(id)?.starting ?? 0;
+  /** Whether an app was already served at its last read, and had several more tasks starting. */
+  isScalingUp(id: string): boolean {
+    const app = this.apps.get(id);
+    return app !== undefined && app.tasks.length > 0 && app.starting > 1;
   }
 
   private async findPod(id: string): Promise<Workload | undefined> {
@@ -70,14 +70,4 @@ export class MarathonApps {
       wasUsable: (taskId) => usable.has(taskId),
     });
   }
-}
-
-/** The ids of the apps and pods that an event affects; undefined if it could affect any. */
-export function appsOf(event: MarathonEvent): string[] | undefined {
-  const { appId, appDefinition, plan } = event;
-  if (typeof appId === "string") return [appId];
-  const posted = (appDefinition as Partial<App> | undefined)?.id;
-  if (posted !== undefined) return [posted];
-  const steps = (plan as { steps?: { actions?: { app?: string; pod?: string }[] }[] } | undefined)?.steps;
-  return steps?.flatMap(({ actions = [] }) => actions.flatMap(({ app, pod }) => app ?? pod ?? []));
 }

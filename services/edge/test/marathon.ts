@@ -52,9 +52,9 @@ export class TestMarathon {
   }
 
   /** Replaces the apps and emits an event. @param appId the app that changed, if only one did */
-  change(apps: App[], appId?: string, taskStatus?: string): void {
+  change(apps: App[], appId?: string): void {
     this.apps = apps;
-    const event = { eventType: "status_update_event", timestamp: new Date().toISOString(), appId, taskStatus };
+    const event = { eventType: "status_update_event", timestamp: new Date().toISOString(), appId };
     for (const stream of this.streams)
       stream.write(`event: ${event.eventType}\r\ndata: ${JSON.stringify(event)}\r\n\r\n`);
   }
