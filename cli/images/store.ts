@@ -1,6 +1,7 @@
 import { poll } from "@drover/lib/poll";
 import { seedScript } from "../../components/clouds/docker/seed-script";
 import { shellWord } from "../../operations/ssh/shell";
+import { machineTimeout } from "../../operations/ssh/timeouts";
 import { exec, tryExec } from "../host/exec";
 import { exclusively } from "../host/mutex";
 import { digestOf } from "./digest";
@@ -33,8 +34,8 @@ export interface StoredImage {
   tag?: string | undefined;
 }
 
-const docker = (...args: string[]) => exec("docker", args, { timeoutMs: 120_000 });
-const tryDocker = (...args: string[]) => tryExec("docker", args, 120_000);
+const docker = (...args: string[]) => exec("docker", args, { timeoutMs: machineTimeout(120_000) });
+const tryDocker = (...args: string[]) => tryExec("docker", args, machineTimeout(120_000));
 const words = (text = "") => text.split(/\s+/).filter(Boolean);
 
 /** The volume's name for a list of images. */
@@ -86,15 +87,16 @@ async function startDaemon(container: string, volume: string, machineImage: stri
     ...["dockerd", "--iptables=false", "--bridge=none", "--ip-masq=false"],
   );
   const answers = () => tryDocker("exec", container, "docker", "version");
-  if (await poll(answers, { timeoutMs: daemonTimeoutSeconds * 1000, intervalMs: 200 })) return;
+  const seconds = machineTimeout(daemonTimeoutSeconds);
+  if (await poll(answers, { timeoutMs: seconds * 1000, intervalMs: 200 })) return;
   const log = await tryExec("sh", ["-c", `docker logs --tail 10 ${container} 2>&1`]);
-  throw new Error(`the dockerd that fills the image store did not start within ${daemonTimeoutSeconds} s:\n${log}`);
+  throw new Error(`the dockerd that fills the image store did not start within ${seconds} s:\n${log}`);
 }
 
 async function load(container: string, references: readonly string[]): Promise<void> {
   if (references.length === 0) return;
   const command = `docker save ${references.map(shellWord).join(" ")} | docker exec -i ${container} docker load -q`;
-  await exec("bash", ["-o", "pipefail", "-c", command], { timeoutMs: 600_000 });
+  await exec("bash", ["-o", "pipefail", "-c", command], { timeoutMs: machineTimeout(600_000) });
 }
 
 /** Loads the missing images into the container's engine, and removes all others. */

@@ -3,6 +3,7 @@ import { imageFolders } from "../../components/apps/app-images";
 import { declaredApps } from "../../components/apps/declared-apps";
 import { type LocalSetUp, projectPatchLevel } from "../../components/local-setup";
 import { dockerContext, dockerInfo, isDefaultEndpoint } from "../../operations/docker/host-engine";
+import { machineTimeout, useReadyTimeout } from "../../operations/ssh/timeouts";
 import { version } from "../../package.json";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
@@ -135,6 +136,8 @@ export async function recordImages(environment: Environment, requested?: readonl
  * @param requested on-demand examples to add to the project
  */
 export async function imagesStep(environment?: Environment, requested?: readonly ImageSpec[]): Promise<Step> {
+  // A host that is slow enough to need longer waits for its machines is as slow to fill their store.
+  if (environment) useReadyTimeout(environment.readyTimeoutSeconds);
   const specs = projectImages(environment, requested);
   const setUp = await describe(environment, specs);
   if (environment && cloudFacts(environment).plugin) setUp.engine = await contextEndpoint();
@@ -147,7 +150,7 @@ export async function imagesStep(environment?: Environment, requested?: readonly
   const hasStore = async () => !runsMachines(environment) || readIfExists(storeStamp) === (await storeIdentity());
   return {
     name: "images",
-    limitMinutes: 15,
+    limitMinutes: machineTimeout(15),
     async check() {
       await claimImages(setUp);
       const isReady = (await Promise.all([hasImages(references), hasStore()])).every(Boolean);

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { configFile } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "../cluster/support/cli";
 import { runningContainers } from "../cluster/support/engine";
@@ -19,6 +19,12 @@ afterAll(async () => {
 
 const set = (path: string, value: string) =>
   succeeded(pulumi(["config", "set", "--path", `drover:${path}`, value, "-s", stack]));
+
+// Three tests wait for a health gate to time out, which takes longer with the test cluster's own setting.
+beforeAll(async () => {
+  await set("readyTimeoutSeconds", "300");
+  await succeeded(up());
+});
 
 /** The attribute `changed` of each active agent. */
 async function changedAttributes({ frontDoor }: Cluster): Promise<unknown[]> {

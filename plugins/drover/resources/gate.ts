@@ -39,6 +39,7 @@ const checkTimeoutMs = 15_000;
  */
 async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void> {
   const { machine, container } = inputs;
+  const timeoutSeconds = machineTimeout(inputs.timeoutSeconds);
   const check = shellCommand(["docker", "exec", container, ...inputs.health]);
   const link = new ClusterLink([machine]);
   let connection: SshConnection | undefined;
@@ -53,10 +54,10 @@ async function waitHealthy(inputs: GateInputs, progress: Progress): Promise<void
     return true;
   };
   try {
-    await retry(probe, { timeoutMs: inputs.timeoutSeconds * 1000, intervalMs: pollMs, retryIf });
+    await retry(probe, { timeoutMs: timeoutSeconds * 1000, intervalMs: pollMs, retryIf });
   } catch (error) {
     throw new Error(
-      `${container} on ${machine.hostname} is not healthy (${(error as Error).message}) ${inputs.timeoutSeconds} s after its change, so it was not changed on the other machines. To roll back, restore the previous value and run \`drover up ${machine.stack}\`. Its log: ${coreLogCommand(machine, container)}`,
+      `${container} on ${machine.hostname} is not healthy (${(error as Error).message}) ${timeoutSeconds} s after its change, so it was not changed on the other machines. To roll back, restore the previous value and run \`drover up ${machine.stack}\`. Its log: ${coreLogCommand(machine, container)}`,
     );
   } finally {
     connection?.close();
@@ -71,7 +72,8 @@ async function waitForOthers(
   routes: readonly SshTarget[],
   progress: Progress,
 ): Promise<void> {
-  const { machine, container, timeoutSeconds } = inputs;
+  const { machine, container } = inputs;
+  const timeoutSeconds = machineTimeout(inputs.timeoutSeconds);
   const { hostname, stack } = machine;
   await waitUntilStable(
     () => peerProblems({ container, hostname }, members, routes),
