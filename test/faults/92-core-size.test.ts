@@ -22,6 +22,7 @@ function configure(ids: number[], more: object = {}): void {
   const file = configFile(stack);
   const config = {
     "drover:cloud": "docker",
+    "drover:internalAuth": "true",
     "drover:slaves": "2",
     "drover:domain": `${stack}.drover.localhost`,
     "drover:network": { subnet: "10.83.0.0/24" },
@@ -128,6 +129,15 @@ it("rejects removing the first machine", async () => {
   expect(code).toBe(1);
   expect(output).toContain("would replace ops100");
   expect((await frontDoor.request("demo-nginx", "/")).status).toBe(200);
+});
+
+it("recreates two core machines that are lost at once, from their data disks", async () => {
+  await writeMarker();
+  configure([1, 2, 3]);
+  await docker("rm", "--force", ...[1, 3].map((id) => `drover-${stack}-${nameOf(id)}`));
+  await succeeded(up());
+  await expectIntact(3);
+  await until("a healthy cluster", 120, () => succeeded(npm("status", [stack])));
 });
 
 it("grows from three to five", () => resize([1, 2, 3, 4, 5]));
