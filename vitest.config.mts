@@ -131,7 +131,7 @@ export default defineConfig({
         setupFiles: newClusterAfterFailure,
       }),
       // Guests with a kernel of their own. They need the host alone.
-      serial("vm", 1800, { include: ["test/vm/**/*.test.ts"] }),
+      serial("vm", 7200, { include: ["test/vm/**/*.test.ts"] }),
       serial("openstack", 300, {
         include: ["test/openstack/**/*.test.ts"],
         globalSetup: "test/openstack/support/control-plane.ts",

@@ -51,7 +51,7 @@ async function runningTasks(): Promise<string[]> {
 beforeAll(async () => {
   const machines = await Machines.make("guest", true);
   cluster = new ExistingServersCluster(machines, ["ops100", "slave-000"], []);
-  [guest] = await Promise.all([Guest.boot(machines, 1), machines.bootOwned(0).then(() => cluster.seedImages(0))]);
+  [guest] = await Promise.all([Guest.bootUserMode(machines, 1), machines.bootOwned(0).then(() => cluster.seedImages(0))]);
   cluster.configure({ dns: { forwarders: [guest.resolver] }, readyTimeoutSeconds: "900" });
   await succeeded(drover("up"));
 });

@@ -95,8 +95,17 @@ export class Machines {
 
   /** The options of `docker run` that put a container on the network, and remove it with the machines. */
   membership(number: number): string[] {
-    const labels = ["--label", suiteLabel, "--label", this.label];
-    return ["--name", this.name(number), ...labels, "--network", this.network, "--ip", this.address(number)];
+    return ["--name", this.name(number), ...this.labels, "--network", this.network, "--ip", this.address(number)];
+  }
+
+  /** The options that have a container or a volume removed with the machines. */
+  get labels(): string[] {
+    return ["--label", suiteLabel, "--label", this.label];
+  }
+
+  /** The host's address on the network. */
+  get gateway(): string {
+    return `10.79.${this.third}.1`;
   }
 
   get publicKey(): string {

@@ -16,6 +16,8 @@ export interface RunOptions {
   timeoutSeconds?: number;
   env?: Record<string, string>;
   input?: string;
+  /** Also prints the output, as the progress of a command that takes many minutes. */
+  echo?: boolean;
 }
 
 /** Runs a command in the checkout with the toolchain on PATH. Rejects only on timeout. */
@@ -45,7 +47,8 @@ export class RunningCommand {
   readonly ended: Promise<CommandResult>;
   private readonly child: ChildProcess;
 
-  constructor(command: string, args: readonly string[], { timeoutSeconds = 240, env, input }: RunOptions = {}) {
+  constructor(command: string, args: readonly string[], options: RunOptions = {}) {
+    const { timeoutSeconds = 240, env, input, echo } = options;
     const started = Date.now();
     const child = spawn(command, args, {
       cwd: root,
@@ -59,6 +62,7 @@ export class RunningCommand {
     let output = "";
     const collect = (text: string) => {
       output += text;
+      if (echo) process.stderr.write(text);
     };
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       stdout += text;

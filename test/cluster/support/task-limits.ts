@@ -327,19 +327,3 @@ export async function protectsServices(trial: LimitsTrial): Promise<void> {
     await setLimit(limit);
   }
 }
-
-/** Runs all scenarios, one after another. */
-export async function showTaskLimits(target: LimitsTarget): Promise<void> {
-  const trial = await LimitsTrial.open(target);
-  try {
-    await trial.startNeighbour();
-    for (const [title, scenario] of Object.entries(limitScenarios)) {
-      await scenario(trial).catch((cause: Error) => Promise.reject(new Error(`${title}: ${cause.message}`, { cause })));
-    }
-    await protectsServices(trial);
-    await trial.expectUndisturbed();
-    await survivesAgentRestart(trial);
-  } finally {
-    await trial.close();
-  }
-}

@@ -1,77 +1,117 @@
-import { join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
 import { docker } from "@drover/lib/test/image";
-import { exec } from "../../../cli/host/exec";
 import { readLocalSetUp } from "../../../components/local-setup";
-import { execOn, type SshTarget } from "../../../operations/ssh/connection";
+import { execOn } from "../../../operations/ssh/connection";
 import { shellCommand } from "../../../operations/ssh/shell";
 import { type Machines, owner } from "../../../plugins/drover/test/machines";
 import { until } from "../../cluster/support/until";
+import { buildStage, rootDisk, type System } from "./disks";
 
-const diskLabel = "drover.cache=guest-disk";
+const hasKvm = () => existsSync("/dev/kvm") && /\b(vmx|svm)\b/.test(readFileSync("/proc/cpuinfo", "utf8"));
 
-async function build(target: "hypervisor" | "server"): Promise<string> {
-  const tag = `drover-test/${target}`;
-  await docker("build", "--quiet", "--network=host", `--target=${target}`, `--tag=${tag}`, join(__dirname, "image"));
-  return tag;
+/** Westmere has no AVX, which is slow to emulate. */
+const processor = () => (hasKvm() ? "-accel kvm -cpu host" : "-accel tcg,thread=multi,tb-size=1024 -cpu Westmere");
+
+const relayPort = 3142;
+
+export interface QemuOptions {
+  system: Exclude<System, "server">;
+  cpus?: number;
+  memoryGb?: number;
+  /** Further disks by mount point. Each starts as a copy of the named volume, or empty. */
+  disks?: Record<string, string | undefined>;
+  /** False if the network has a DHCP server of its own. */
+  offersAddress?: boolean;
 }
 
-/** The volume with the root disk of the image `server`. It is built once, and replaces the disks of earlier images. */
-async function rootDisk(hypervisor: string): Promise<string> {
-  const server = await build("server");
-  const id = await docker("image", "inspect", "--format={{.Id}}", server);
-  const volume = `drover-test-guest-${id.slice(-12)}`;
-  const existing = (await docker("volume", "ls", "--quiet", `--filter=label=${diskLabel}`)).split("\n");
-  for (const old of existing.filter((name) => name && name !== volume)) await docker("volume", "rm", old);
-  await docker("volume", "create", `--label=${diskLabel}`, volume);
-  const withDisk = ["run", "--rm", "--interactive", "--network=none", `--volume=${volume}:/disk`, hypervisor];
-  if (
-    (
-      await exec("sh", ["-c", `${shellCommand(["docker", ...withDisk])} ls /disk </dev/null`], { timeoutMs: 60_000 })
-    ).includes("root")
-  )
-    return volume;
-  const container = await docker("create", server);
-  try {
-    const copy = `docker export ${container} | ${shellCommand(["docker", ...withDisk, "make-disk"])}`;
-    await exec("bash", ["-o", "pipefail", "-c", copy], { timeoutMs: 600_000 });
-  } finally {
-    await docker("rm", container);
-  }
-  return volume;
+export const hardwareAddressOf = (number: number) => `52:54:00:00:00:${String(number).padStart(2, "0")}`;
+
+/** Lets the guests of a network use Debian's package mirror. It is their only way out. */
+export async function relayMirror(machines: Machines): Promise<void> {
+  await docker(
+    ...["run", "--detach", "--network=host", ...machines.labels, await buildStage("qemu")],
+    ...["socat", `TCP-LISTEN:${relayPort},bind=${machines.gateway},fork,reuseaddr`, "TCP:deb.debian.org:80"],
+  );
 }
 
-/** A server with Debian 13's user-mode Linux kernel, cgroup v2 and AppArmor. It already has Drover's images. */
+/** A server with a Debian 13 kernel, cgroup v2 and AppArmor. It runs in a container that is removed with the machines. */
 export class Guest {
-  private constructor(
-    private readonly login: SshTarget,
-    /** The address of the network's resolver, which knows only outside.example.test. */
-    readonly resolver: string,
-  ) {}
+  private readonly container: string;
+  private readonly login;
+  /** The address of a resolver that knows only outside.example.test. */
+  readonly resolver: string;
 
-  /** Boots a guest as machine `number`, and waits for SSH. It is removed with the machines. */
-  static async boot(machines: Machines, number: number): Promise<Guest> {
-    const hypervisor = await build("hypervisor");
-    const disk = await rootDisk(hypervisor);
-    const outer = number + 100;
-    await docker(
-      ...["run", "--detach", ...machines.membership(outer), "--device=/dev/net/tun", "--tmpfs=/memory:exec,size=3g"],
-      // SYS_ADMIN lets mkfs read the overlay attributes in the image store.
-      ...["NET_ADMIN", "SYS_ADMIN", "SYS_PTRACE"].map((capability) => `--cap-add=${capability}`),
-      ...["seccomp", "apparmor"].map((profile) => `--security-opt=${profile}=unconfined`),
+  private constructor(
+    private readonly machines: Machines,
+    private readonly number: number,
+  ) {
+    this.container = machines.name(number + 100);
+    this.resolver = machines.address(number + 100);
+    this.login = machines.target(number, owner);
+  }
+
+  /** Boots user-mode Linux as machine `number`. It already has Drover's packages and images. */
+  static async bootUserMode(machines: Machines, number: number): Promise<Guest> {
+    const hypervisor = await buildStage("hypervisor");
+    const disk = await rootDisk("server", hypervisor);
+    return new Guest(machines, number).start([
+      ...["--tmpfs=/memory:exec,size=3g", "--cap-add=SYS_PTRACE"],
       ...[`--volume=${disk}:/disk:ro`, `--volume=${readLocalSetUp().store}:/store:ro`],
       ...[hypervisor, "boot-guest", machines.address(number), "2G", machines.publicKey],
+    ]);
+  }
+
+  /** Boots QEMU as machine `number`, with KVM if the processor offers it. */
+  static async bootQemu(machines: Machines, number: number, options: QemuOptions): Promise<Guest> {
+    const { system, cpus = 1, memoryGb = 4, offersAddress = true } = options;
+    const qemu = await buildStage("qemu");
+    const root = await rootDisk(system, qemu);
+    const disks = Object.entries(options.disks ?? {}).map(([path, volume], n) => ({ path, volume, label: `data${n}` }));
+    const credentials = {
+      "fstab.extra": disks.map(({ label, path }) => `LABEL=${label} ${path} ext4 noatime 0 0\n`).join(""),
+      "tmpfiles.extra": `f /home/${owner}/.ssh/authorized_keys 0600 ${owner} ${owner} - ${machines.publicKey}
+f /etc/apt/apt.conf.d/90relay - - - - Acquire::http::Proxy "http://${machines.gateway}:${relayPort}";\n`,
+    };
+    return new Guest(machines, number).start([
+      ...(hasKvm() ? ["--device=/dev/kvm"] : []),
+      `--volume=${root}:/disk:ro`,
+      ...disks.map(({ volume, label }) => (volume ? `--volume=${volume}:/disks/${label}:ro` : `--tmpfs=/disks/${label}:mode=755`)),
+      ...[qemu, "boot-qemu", hardwareAddressOf(number), offersAddress ? machines.address(number) : ""],
+      ...`${processor()} -smp ${cpus} -m ${memoryGb}G`.split(" "),
+      ...Object.entries(credentials)
+        .filter(([, text]) => text !== "")
+        .flatMap(([name, text]) => ["-smbios", `type=11,value=io.systemd.credential.binary:${name}=${btoa(text)}`]),
+    ]);
+  }
+
+  private async start(args: readonly string[]): Promise<this> {
+    await docker(
+      ...["run", "--detach", ...this.machines.membership(this.number + 100), "--device=/dev/net/tun"],
+      // SYS_ADMIN lets mkfs read the overlay attributes in an image store.
+      ...["NET_ADMIN", "SYS_ADMIN"].map((capability) => `--cap-add=${capability}`),
+      ...["seccomp", "apparmor"].map((profile) => `--security-opt=${profile}=unconfined`),
+      ...args,
     );
-    const guest = new Guest(machines.target(number, owner), machines.address(outer));
-    await until("the guest to boot", 400, () => guest.run("systemctl is-system-running --wait || true")).catch(
-      async (error: Error) => {
-        throw new Error(`${error.message}\n${await docker("logs", "--tail=60", machines.name(outer))}`);
-      },
-    );
-    return guest;
+    await this.waitForSsh();
+    await this.run("systemctl is-system-running --wait || true");
+    return this;
+  }
+
+  private async waitForSsh(): Promise<void> {
+    await until("the guest to boot", 900, () => this.run("true")).catch(async (error: Error) => {
+      throw new Error(`${error.message}\n${await docker("logs", "--tail=60", this.container)}`);
+    });
+  }
+
+  /** Loses everything that the guest has not written to its disks, and boots it again. */
+  async cutPower(): Promise<void> {
+    await docker("kill", this.container);
+    await docker("start", this.container);
+    await this.waitForSsh();
   }
 
   /** Runs a script as root. */
   async run(script: string): Promise<string> {
-    return (await execOn(this.login, shellCommand(["sudo", "bash", "-ec", script]), 180_000)).trim();
+    return (await execOn(this.login, shellCommand(["sudo", "bash", "-ec", script]), 600_000)).trim();
   }
 }

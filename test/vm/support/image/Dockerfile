@@ -1,30 +1,77 @@
-# `hypervisor` runs one guest, so that the host needs nothing but Docker. `server` is the guest's root file system.
+# `hypervisor` and `qemu` run one guest each, so that the host needs nothing but Docker. The other stages are guests' root
+# file systems. None has cloud-init, so nothing asks a metadata service.
 
 FROM debian:trixie-slim AS hypervisor
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends dnsmasq-base e2fsprogs iproute2 user-mode-linux \
  && apt-get clean && rm -rf /var/lib/apt/lists/*
-COPY boot-guest make-disk /usr/local/bin/
+COPY boot-guest bridge-guest make-disk /usr/local/bin/
 
-# A Debian 13 server with the packages that Drover would install. It has no cloud-init, so nothing asks a metadata service.
-FROM debian:trixie-slim AS server
+FROM debian:trixie-slim AS qemu
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      apparmor curl dbus docker-cli docker.io e2fsprogs fuse3 glusterfs-server iproute2 iptables kmod libnss-resolve libpam-systemd \
-      openssh-server procps sudo systemd-resolved systemd-sysv udev \
+      dnsmasq-base e2fsprogs fdisk iproute2 qemu-system-x86 qemu-utils socat \
  && apt-get clean && rm -rf /var/lib/apt/lists/*
-COPY --from=hypervisor /usr/lib/uml/modules/ /usr/lib/modules/
+COPY boot-qemu bridge-guest make-disk /usr/local/bin/
+
+# Debian 13 with systemd, AppArmor, systemd-resolved and an account with sudo.
+FROM debian:trixie-slim AS debian
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+      apparmor ca-certificates curl dbus e2fsprogs iproute2 kmod libnss-resolve libpam-systemd openssh-server procps sudo \
+      systemd-resolved systemd-sysv udev \
+ && apt-get clean && rm -rf /var/lib/apt/lists/*
 RUN useradd --create-home --shell /bin/bash admin && install -d -o admin -m 0700 /home/admin/.ssh \
  && echo 'admin ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/admin \
  && systemctl enable systemd-networkd systemd-network-generator \
-# Set-up refuses a server whose running Docker has images.
- && systemctl disable docker.service docker.socket containerd.service glusterd.service \
  && systemctl mask apt-daily.timer apt-daily-upgrade.timer e2scrub_reap.service fstrim.timer getty.target \
- && mkdir -p /etc/systemd/resolved.conf.d /var/lib/docker \
+ && mkdir -p /etc/systemd/resolved.conf.d \
  && printf '[Resolve]\nFallbackDNS=\nLLMNR=no\nMulticastDNS=no\n' >/etc/systemd/resolved.conf.d/closed.conf \
- && echo '/dev/ubdb /var/lib/docker ext4 noatime 0 0' >/etc/fstab \
 # Each SSH login would otherwise wait seconds for a user manager.
- && systemctl mask user@.service \
+ && systemctl mask user@.service
+
+# For user-mode Linux, with the packages that Drover would install.
+FROM debian AS server
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends docker-cli docker.io fuse3 glusterfs-server iptables \
+ && apt-get clean && rm -rf /var/lib/apt/lists/*
+COPY --from=hypervisor /usr/lib/uml/modules/ /usr/lib/modules/
+# Set-up refuses a server whose running Docker has images.
+RUN systemctl disable docker.service docker.socket containerd.service glusterd.service \
+ && mkdir -p /var/lib/docker && echo '/dev/ubdb /var/lib/docker ext4 noatime 0 0' >/etc/fstab \
 # User-mode Linux has no nftables for IPv4.
- && update-alternatives --set iptables /usr/sbin/iptables-legacy && update-alternatives --set ip6tables /usr/sbin/ip6tables-legacy \
- && rm -f /usr/sbin/policy-rc.d && truncate -s 0 /etc/machine-id
+ && update-alternatives --set iptables /usr/sbin/iptables-legacy && update-alternatives --set ip6tables /usr/sbin/ip6tables-legacy
+
+# A new server for QEMU, with GRUB and DHCP. It has the archive's oldest kernel, so that `drover patch` finds a new one.
+FROM debian AS stock
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends grub-pc-bin grub2-common initramfs-tools zstd \
+# A small initrd is built and unpacked much faster under emulation.
+ && echo MODULES=list >/etc/initramfs-tools/conf.d/small && printf '%s\n' virtio_pci virtio_blk ext4 >>/etc/initramfs-tools/modules \
+ && kernel=$(apt-cache pkgnames linux-image- | grep -- '+deb13-cloud-amd64$' | sort -V | head -n 1) \
+ && mkdir -p /tmp/old/DEBIAN \
+ && printf 'Package: linux-image-cloud-amd64\nVersion: 0\nArchitecture: amd64\nMaintainer: none\nDescription: old kernel\nDepends: %s\n' \
+      "$kernel" >/tmp/old/DEBIAN/control \
+ && dpkg-deb --build /tmp/old && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /tmp/old.deb \
+ && apt-get clean && rm -rf /tmp/old* /var/lib/apt/lists/*
+# Page-table isolation is very slow under emulation.
+RUN line='console=ttyS0 mitigations=off init_on_alloc=0' && mkdir -p /boot/grub && cp -r /usr/lib/grub/i386-pc /boot/grub/ \
+ && printf 'GRUB_TIMEOUT=0\nGRUB_TERMINAL=console\nGRUB_CMDLINE_LINUX="%s"\n' "$line" >/etc/default/grub \
+ && printf 'linux %s root=LABEL=root ro %s\ninitrd %s\nboot\n' /boot/vmlinuz-* "$line" /boot/initrd.img-* >/boot/grub/grub.cfg \
+ && grub-mkimage -O i386-pc -p '(hd0,msdos1)/boot/grub' -o /boot/grub/i386-pc/core.img biosdisk part_msdos ext2 \
+ && echo 'LABEL=root / ext4 errors=remount-ro 0 1' >/etc/fstab \
+ && printf '[Match]\nName=en*\n[Network]\nDHCP=ipv4\n' >/etc/systemd/network/50-dhcp.network
+
+FROM stock AS ready
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends docker-cli docker.io fuse3 glusterfs-server iptables \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* \
+ && systemctl disable docker.service docker.socket containerd.service glusterd.service
+
+# A developer's computer, with Debian sid's Docker and AppArmor. A mirror's copy of sid's index expires within a week.
+FROM stock AS workstation
+RUN echo 'deb [check-valid-until=no] http://deb.debian.org/debian sid main' >/etc/apt/sources.list.d/sid.list && apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends apparmor docker-buildx docker-cli docker.io git \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/apt/sources.list.d/sid.list \
+ && mkdir -p /etc/docker && echo '{ "features": { "containerd-snapshotter": true } }' >/etc/docker/daemon.json \
+ && usermod --append --groups docker admin

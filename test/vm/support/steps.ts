@@ -1,0 +1,24 @@
+import { afterAll, beforeEach } from "vitest";
+import { type CommandResult, run, succeeded } from "../../cluster/support/cli";
+
+/** The largest `drover:readyTimeoutSeconds`. Emulation needs it. */
+export const readyTimeoutSeconds = "3600";
+
+/** Runs a command that must succeed, and prints its progress. */
+export const shown = (command: string, args: readonly string[], input?: string): Promise<CommandResult> =>
+  succeeded(run(command, args, { timeoutSeconds: 5400, echo: true, input }));
+
+/**
+ * Makes a file's tests the steps of one story: after a failure, the others are skipped.
+ * @param cleanUp runs at the end, unless DROVER_TEST_KEEP keeps the guests for debugging
+ */
+export function inSteps(cleanUp: () => Promise<void> | undefined): void {
+  let hasFailed = false;
+  beforeEach(({ skip, onTestFailed }) => {
+    skip(hasFailed, "an earlier step has failed");
+    onTestFailed(() => {
+      hasFailed = true;
+    });
+  });
+  afterAll(() => (process.env.DROVER_TEST_KEEP ? undefined : cleanUp()));
+}
