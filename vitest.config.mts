@@ -24,7 +24,7 @@ const longEngine = `test/engine/${long}`;
 
 /** Long files with servers, networks and names of their own, which mostly wait for machines to boot. */
 const selfContained = [
-  `{apps,components,operations,plugins,templates}/${long}`,
+  `{apps,cli/patch,components,lib/backup,operations,plugins,templates}/${long}`,
   `services/{chronos,marathon,mesos/executors,registry}/${long}`,
   `test/{clients,program}/${long}`,
 ];

@@ -1,7 +1,7 @@
 import { mesosMasterPort } from "@drover/lib/ports";
+import { SshConnection } from "@drover/lib/ssh/connection";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { coreTargets } from "../cli/cluster/ssh-targets";
-import { SshConnection } from "../operations/ssh/connection";
 import { ELECTED_MASTER } from "../templates/haproxy/alias";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";

@@ -1,7 +1,7 @@
 import { mesosMasterPort } from "@drover/lib/ports";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
 import { type Cluster, withCluster } from "../cli/cluster/cluster";
 import { coreTargets } from "../cli/cluster/ssh-targets";
-import { SshConnection, type SshTarget } from "../operations/ssh/connection";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
 import { until } from "./until";

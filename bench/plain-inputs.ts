@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Outputs } from "../cli/pulumi/stack";
-import { archiveOf } from "../operations/machine-config/archive";
+import type { Outputs } from "../cli/pulumi/state";
+import { archiveOf } from "../plugins/drover/machine-config/archive";
 import type { GlusterVolumeInputs } from "../plugins/drover/resources/gluster-volume";
 import type { MachineConfigInputs } from "../plugins/drover/resources/machine-config";
 

@@ -1,5 +1,5 @@
+import { shellWord } from "@drover/lib/ssh/shell";
 import type { Command } from "commander";
-import { shellWord } from "../operations/ssh/shell";
 
 /** The words that may follow a command: subcommands, options, argument choices and `$environments`. */
 function wordsAfter(command: Command): string {

@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SshConnection } from "@drover/lib/ssh/connection";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { keyFile, sshFolder } from "../components/machines/ssh-options";
-import { SshConnection } from "../operations/ssh/connection";
 import { main } from "./main";
 
 /** A load balancer that drops every connection. */

@@ -89,7 +89,7 @@ export interface Workers extends Slaves {
 
 /** Publishes the images, and creates the cluster's keys and certificates. */
 export function createFoundation(
-  { environment, planned, local: built, limitsByDefault }: Declaration,
+  { environment, prefixes, local: built, limitsByDefault }: Declaration,
   cloud: Cloud,
   parent: pulumi.Resource,
 ): Foundation {
@@ -106,7 +106,7 @@ export function createFoundation(
   const logins = internalAuth ? identity.seeds.apply((seeds) => new Logins(seeds)) : undefined;
   return {
     environment,
-    prefixes: planned.settings.prefixes,
+    prefixes,
     cloud,
     local,
     size,

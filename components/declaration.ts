@@ -33,6 +33,8 @@ type PlannedCluster = Omit<CheckedCluster, "urn"> & { urn?: pulumi.Output<string
 export interface Declaration {
   /** Starts the names of its resources: `shop/`, or nothing for the default cluster. */
   prefix: string;
+  /** `prefix`, and those whose resources the cluster adopts. */
+  prefixes: readonly string[];
   environment: Environment;
   apps: DeclaredApps;
   local: LocalSetUp;
@@ -197,5 +199,15 @@ export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.Com
   const aliases = adopts ? [{ name: defaultClusterName(stack), parent: pulumi.rootStackResource }] : [];
   const observers = checkRulesInPreview({ environment, prefixes, qualifiedStack: qualifiedStack() });
   const own = pulumi.mergeOptions(opts, { aliases, transformations: [formerNames(prefixes), ...observers] });
-  return { prefix, environment, ...inputs, planned, checked, imageDisks, limitsByDefault, opts: { ...own, dependsOn } };
+  return {
+    prefix,
+    prefixes,
+    environment,
+    ...inputs,
+    planned,
+    checked,
+    imageDisks,
+    limitsByDefault,
+    opts: { ...own, dependsOn },
+  };
 }

@@ -1,6 +1,6 @@
 import { allowsDeleting, type DataName } from "../stacks/delete-data";
 import type { Environment } from "../stacks/environment";
-import type { Declared } from "./workloads/declared";
+import { Declared } from "./workloads/declared";
 
 /** The Pulumi run that a handler is called for. */
 export type Operation =
@@ -12,4 +12,9 @@ export type Operation =
 /** Whether the current update permits deleting the named data. A permission left in the state never counts. */
 export function mayDelete(operation: Operation | undefined, name: DataName): boolean {
   return operation?.kind === "update" && allowsDeleting(operation.environment.policy, name);
+}
+
+/** Empty for `pulumi destroy`, which declares nothing. */
+export function declaredIn(operation: Operation | undefined): Declared {
+  return (operation?.kind === "update" ? operation.declared : undefined) ?? new Declared();
 }

@@ -4,7 +4,7 @@ import { createLogger } from "@drover/lib/log";
 import { freePort } from "@drover/lib/test/port";
 import { checkMetrics, scrape, scrapeCollector } from "@drover/lib/test/promtool";
 import { expect, onTestFinished, test } from "vitest";
-import { createCertificateAuthority, issueServerCertificate } from "../operations/pki/certificates";
+import { createCertificateAuthority, issueServerCertificate } from "../plugins/drover/pki/certificates";
 import { backupMetrics } from "../services/backup/metrics";
 import { statusOf } from "../services/backup/record";
 import { Certificates } from "../services/edge/certificates/certificates";

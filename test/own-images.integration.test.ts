@@ -10,7 +10,7 @@ import { freePort } from "@drover/lib/test/port";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { hashSync } from "bcryptjs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { archiveOf } from "../operations/machine-config/archive";
+import { archiveOf } from "../plugins/drover/machine-config/archive";
 import { TestExecutors } from "../services/mesos/executors/test/test-executors";
 import { registryLogin } from "../templates/azure/registry-login";
 import type { MachineFile } from "../templates/machine/config";

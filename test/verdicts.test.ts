@@ -35,7 +35,7 @@ vi.mock("../cli/cluster/cluster", () => {
   const open = (_: string, work: (api: unknown) => unknown) => work(cluster.api);
   return { withCluster: open, withClusterApi: open };
 });
-vi.mock("../operations/workloads/marathon", () => ({
+vi.mock("@drover/lib/remote/marathon", () => ({
   withMarathon: (_: unknown, work: (api: unknown) => unknown) => work(cluster.api),
 }));
 // Each poll advances the simulation instead of waiting.

@@ -1,10 +1,10 @@
 import { plainMessage } from "@drover/lib/definitions/explain";
 import { describeDetails, nameOf, type Workload } from "@drover/lib/definitions/workloads";
 import { MarathonError } from "@drover/lib/marathon/error";
-import { hasParents } from "../../operations/workloads/complete";
 import type { Submission } from "../../operations/workloads/deployer";
 import type { ClusterApi } from "../cluster/api";
 import { deployerFor, reportWhenUp } from "./apply";
+import { hasParents } from "./complete";
 import type { Plan, Step } from "./plan";
 import { isInstanceCount } from "./versions";
 

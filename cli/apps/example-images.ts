@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { execOn, type SshTarget, withSsh } from "../../operations/ssh/connection";
+import { execOn, type SshTarget, withSsh } from "@drover/lib/ssh/connection";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { copyImages } from "../../operations/ssh/copy-images";
-import { shellCommand } from "../../operations/ssh/shell";
 import { cloudFacts } from "../../stacks/clouds";
 import { runningOutputs } from "../cluster/outputs";
 import { sshTarget } from "../cluster/ssh-targets";

@@ -8,11 +8,11 @@ import { ancestorsOf, isWithin } from "@drover/lib/marathon/model/path-id";
 import { appsOf, type GroupInfo, newGroup, type Root } from "@drover/lib/marathon/model/root";
 import { rootProblems } from "@drover/lib/marathon/model/root-validation";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
-import { hasParents, type MarathonRules, predict } from "../../operations/workloads/complete";
 import { volumeWarning } from "../../operations/workloads/volume-changes";
 import type { ClusterApi } from "../cluster/api";
 import { withCurrentSeals } from "../secrets/reseal";
 import { clusterNotes, type Slave } from "./cluster-fit";
+import { hasParents, type MarathonRules, predict } from "./complete";
 import { jobSummaries, tryGet } from "./find";
 
 /** What deploying one workload does. */

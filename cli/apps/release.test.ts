@@ -23,7 +23,7 @@ vi.mock("@drover/lib/mesos/scheduler", () => import("../../services/marathon/tes
 vi.mock("../cluster/cluster", () => ({
   withClusterApi: (_: string, work: (api: unknown) => unknown) => work(cluster.api),
 }));
-vi.mock("../../operations/workloads/marathon", () => ({
+vi.mock("@drover/lib/remote/marathon", () => ({
   withMarathon: (_: unknown, work: (api: unknown) => unknown) => work(cluster.api),
 }));
 vi.mock("node:timers/promises", () => ({ setTimeout: () => tick() }));

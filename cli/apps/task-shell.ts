@@ -1,6 +1,6 @@
 import { anyShell, findContainer } from "@drover/lib/mesos/task-shell";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { agentFolder } from "../../components/core/ports";
-import { shellCommand } from "../../operations/ssh/shell";
 
 const executors = `${agentFolder}/slaves/*/frameworks/*/executors`;
 

@@ -1,4 +1,4 @@
-import type { Member } from "../../operations/ready/checks";
+import type { Member } from "@drover/lib/http/tunnel";
 import { firstPool } from "../../stacks/pools";
 import { type Cluster, withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";

@@ -1,5 +1,5 @@
+import type { Member } from "@drover/lib/http/tunnel";
 import { MesosOperator } from "@drover/lib/mesos/operator";
-import type { Member } from "../../operations/ready/checks";
 import type { Cluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
 import { say } from "../terminal/progress";

@@ -1,8 +1,9 @@
 import { moveApps, tasksOn } from "@drover/lib/drain/tasks";
+import type { Member } from "@drover/lib/http/tunnel";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import { MesosOperator } from "@drover/lib/mesos/operator";
 import { poll } from "@drover/lib/poll";
-import { describeVolume, readVolumeInventory, volumesOnSlave } from "../../operations/drain/volume-inventory";
+import { describeVolume, readVolumeInventory, volumesOnSlave } from "@drover/lib/volumes/persistent-inventory";
 import {
   type AgentEntry,
   describeReasons,
@@ -11,7 +12,6 @@ import {
   type Workload,
   workloadsOf,
 } from "../../operations/placement/relocation";
-import type { Member } from "../../operations/ready/checks";
 import { evacuateVolumes, obstacleToMoving } from "../../operations/volumes/evacuate";
 import type { Cluster } from "../cluster/cluster";
 import { moveContext } from "../cluster/move-volumes";

@@ -4,9 +4,9 @@ import { parseUrn, settingsType } from "../../stacks/cluster-resources";
 import { editSettings, environmentText, withSetting } from "../config/edit";
 import { ExecError } from "../host/exec";
 import { withTemporaryFolder } from "../host/files";
-import { nameOf } from "../pulumi/deployment";
 import { previewSteps } from "../pulumi/preview";
 import { summarize } from "../pulumi/recovery";
+import { nameOf } from "../pulumi/state";
 
 /** One change of `pulumi preview --json`. */
 export interface Step {

@@ -1,9 +1,10 @@
 import { withCluster } from "../cluster/cluster";
 import { up } from "../commands/up";
-import { exportState, nameOf } from "../pulumi/deployment";
+import { exportState } from "../pulumi/deployment";
 import { machineToReplace } from "../pulumi/replacement";
 import { syncRecords } from "../pulumi/shared-records";
 import { stackEnvironment } from "../pulumi/stack";
+import { nameOf } from "../pulumi/state";
 import { say } from "../terminal/progress";
 import { Evacuation } from "./evacuation";
 import { assertNoSteps, pendingChanges, previewWith, setSlaves, unplanned } from "./plan";

@@ -1,4 +1,4 @@
-import type { Member } from "../../operations/ready/checks";
+import type { Member } from "@drover/lib/http/tunnel";
 import { readIfExists, replaceFile } from "../host/files";
 import { operationFiles } from "../pulumi/shared-records";
 import type { Step } from "./plan";

@@ -1,7 +1,7 @@
-import type { ClusterAccess } from "../../operations/backup/access";
-import { memberInstance } from "../../operations/ssh/known-hosts";
+import type { ClusterAccess } from "@drover/lib/backup/machine-access";
+import { memberInstance } from "@drover/lib/ssh/known-hosts";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 
 /** SSH access to all machines of a cluster, from the host. */
 export function clusterAccess(stack: string, outputs: Outputs): ClusterAccess {

@@ -1,12 +1,12 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
+import type { SavedProject } from "@drover/lib/backup/contents";
 import { formatBytes } from "@drover/lib/backup/format-bytes";
 import { imageFolders } from "../../components/apps/app-images";
 import { declaredApps } from "../../components/apps/declared-apps";
 import { composeInputs } from "../../components/apps/declared-compose";
 import { installFileName } from "../../components/apps/install-file";
-import type { SavedProject } from "../../operations/backup/contents";
 import { dockerInfo } from "../../operations/docker/host-engine";
 import { version } from "../../package.json";
 import { cloudFacts } from "../../stacks/clouds";

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import type { Backup } from "@drover/lib/backup/contents";
+import { openFolder } from "@drover/lib/backup/folder";
+import { isRepositoryFolder, newestBackup, Repository } from "@drover/lib/backup/repository";
+import { displayLocation } from "@drover/lib/backup/restic";
 import { isRemoteLocation } from "@drover/lib/backup/service";
 import type { Command } from "commander";
-import type { Backup } from "../../operations/backup/contents";
-import { openFolder } from "../../operations/backup/folder";
-import { isRepositoryFolder, newestBackup, Repository } from "../../operations/backup/repository";
-import { displayLocation } from "../../operations/backup/restic";
 import type { BackupSettings } from "../../stacks/settings/backup";
 import { environmentText, isEncrypted, readSetting, writtenSetting } from "../config/edit";
 import { runStep } from "../steps/step";

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
+import { readStateCopy } from "@drover/lib/backup/state-copy";
 import { afterEach, expect, test, vi } from "vitest";
-import { readStateCopy } from "../../operations/backup/state-copy";
 import { replaceFile } from "../host/files";
 import { root } from "../host/paths";
 import { exportState } from "../pulumi/deployment";
@@ -11,7 +11,7 @@ vi.mock("@drover/lib/roots", async (original) => {
   const { tmpdir } = await import("node:os");
   return { ...(await original<object>()), projectRoot: `${tmpdir()}/drover-state-${crypto.randomUUID()}` };
 });
-vi.mock("../../operations/backup/state-copy");
+vi.mock("@drover/lib/backup/state-copy");
 vi.mock("../pulumi/deployment", async (original) => ({ ...(await original<object>()), exportState: vi.fn() }));
 afterEach(() => rmSync(root, { recursive: true }));
 

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { createCertificateAuthority, issueServerCertificate } from "../../operations/pki/certificates";
-import type { Outputs } from "../pulumi/stack";
+import { createCertificateAuthority, issueServerCertificate } from "../../plugins/drover/pki/certificates";
+import type { Outputs } from "../pulumi/state";
 import { Cluster } from "./cluster";
 
 it("connects with the cluster's address, CA and password, without DNS or the system's trust store", async () => {

@@ -1,7 +1,7 @@
 import { isTransient } from "@drover/lib/marathon/error";
-import { ClusterLink } from "../../operations/ready/link";
+import { ClusterLink } from "@drover/lib/remote/link";
 import { connectionTo, savedLogin } from "../login/saved-login";
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 import { ClusterApi, ServiceUnavailableError } from "./api";
 import { runningOutputs } from "./outputs";
 import { coreTargets } from "./ssh-targets";

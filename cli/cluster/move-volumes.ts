@@ -1,7 +1,7 @@
 import type { InstanceVolumes } from "@drover/lib/marathon/types";
 import { MesosOperator } from "@drover/lib/mesos/operator";
-import { readVolumeInventory } from "../../operations/drain/volume-inventory";
-import { overSsh } from "../../operations/volumes/copy";
+import { overSsh } from "@drover/lib/volumes/copy";
+import { readVolumeInventory } from "@drover/lib/volumes/persistent-inventory";
 import { isMovable, obstacleToMoving } from "../../operations/volumes/evacuate";
 import {
   defaultTargetTimeoutSeconds,

@@ -4,9 +4,10 @@ import { binDir } from "../host/paths";
 import { savedLogin } from "../login/saved-login";
 import { isBackendShared } from "../pulumi/backend";
 import { missingStateHint } from "../pulumi/conflicts";
-import { outputsIn, resourcesIn, tryExportState } from "../pulumi/deployment";
+import { tryExportState } from "../pulumi/deployment";
 import { trySyncRecords } from "../pulumi/shared-records";
-import { type Outputs, useSettings } from "../pulumi/stack";
+import { useSettings } from "../pulumi/stack";
+import { type Outputs, outputsIn, resourcesIn } from "../pulumi/state";
 import { setUpPulumi } from "../setup";
 
 /** The outputs of a running cluster. @throws Error that says what to run when there is none */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Environment } from "../../stacks/environment";
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 import { obstacleInUpdate, type PreviewStep, type VolumeFacts, volumesLostBy } from "./slave-volumes";
 
 const machines = [1, 2].map((n) => ({ hostname: `slave-00${n}`, role: "slave", address: `10.0.0.${n}` }));

@@ -1,23 +1,22 @@
+import type { Member } from "@drover/lib/http/tunnel";
 import type { App } from "@drover/lib/marathon/types";
 import { MesosOperator } from "@drover/lib/mesos/operator";
-import { deletesMembers, poolOf } from "../../operations/drain/scale-set-change";
-import { howToLeavePool } from "../../operations/drain/volume-guard";
+import { withMarathon } from "@drover/lib/remote/marathon";
 import {
   type PersistentVolume,
   readVolumeInventory,
   type VolumeInventory,
   volumesInPool,
   volumesOnSlave,
-} from "../../operations/drain/volume-inventory";
+} from "@drover/lib/volumes/persistent-inventory";
+import { deletesMembers, poolOf } from "../../operations/drain/scale-set-change";
+import { howToLeavePool } from "../../operations/drain/volume-guard";
 import { type AgentEntry, residentWorkloads, strandedWorkloads } from "../../operations/placement/relocation";
-import type { Member } from "../../operations/ready/checks";
 import { obstacleToMoving } from "../../operations/volumes/evacuate";
 import { noRoom } from "../../operations/volumes/move";
-import { withMarathon } from "../../operations/workloads/marathon";
 import type { DataName } from "../../stacks/delete-data";
 import type { Environment } from "../../stacks/environment";
-import { nameOf } from "../pulumi/deployment";
-import type { Outputs } from "../pulumi/stack";
+import { nameOf, type Outputs } from "../pulumi/state";
 import { coreTargets } from "./ssh-targets";
 
 /** A step of `pulumi preview --json`. */

@@ -1,5 +1,5 @@
+import { hostKeyAlias } from "@drover/lib/ssh/known-hosts";
 import { expect, it } from "vitest";
-import { hostKeyAlias } from "../../operations/ssh/known-hosts";
 import { mockCluster } from "../test/cluster";
 import { slaveLogins } from "./slave";
 

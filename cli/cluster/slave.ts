@@ -1,6 +1,6 @@
-import type { SshTarget } from "../../operations/ssh/connection";
-import { memberInstance } from "../../operations/ssh/known-hosts";
-import type { Outputs } from "../pulumi/stack";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import { memberInstance } from "@drover/lib/ssh/known-hosts";
+import type { Outputs } from "../pulumi/state";
 import type { Cluster } from "./cluster";
 import { type Login, sshTarget } from "./ssh-targets";
 

@@ -1,10 +1,11 @@
 import { join } from "node:path";
 import { readyTimeout } from "@drover/lib/ready-timeout";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
 import { hostKeyAlias, knownHosts } from "../../components/machines/ssh-options";
-import type { SshTarget } from "../../operations/ssh/connection";
-import { useReadyTimeout } from "../../operations/ssh/timeouts";
 import { root } from "../host/paths";
-import { type Outputs, stackEnvironment } from "../pulumi/stack";
+import { stackEnvironment } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 
 /** What SSH needs to identify a machine. */
 export interface Login {

@@ -1,7 +1,7 @@
 import { sshArgs } from "../../components/machines/ssh-options";
 import { root } from "../host/paths";
 import { writeSshKey } from "../pulumi/load-stack";
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 import { runInTerminal } from "../terminal/run";
 import type { Login } from "./ssh-targets";
 

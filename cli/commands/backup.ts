@@ -1,9 +1,8 @@
+import { FolderDestination } from "@drover/lib/backup/folder";
+import { isSkipName, skipForms } from "@drover/lib/backup/skips";
+import { describeResult } from "@drover/lib/backup/summary";
+import { takeBackup } from "@drover/lib/backup/take-backup";
 import { type Command, InvalidArgumentError } from "commander";
-import { FolderDestination } from "../../operations/backup/folder";
-import { backUpInCluster } from "../../operations/backup/service";
-import { isSkipName, skipForms } from "../../operations/backup/skips";
-import { describeResult } from "../../operations/backup/summary";
-import { takeBackup } from "../../operations/backup/take-backup";
 import { clusterAccess } from "../backup/access";
 import { givenPassword } from "../backup/password";
 import {
@@ -13,6 +12,7 @@ import {
   type RepositoryOptions,
   resolveLocation,
 } from "../backup/repository";
+import { backUpInCluster } from "../backup/service";
 import { collectState, handOverState } from "../backup/state";
 import { runningOutputs } from "../cluster/outputs";
 import { coreTargets } from "../cluster/ssh-targets";

@@ -1,10 +1,9 @@
 import { once } from "node:events";
+import type { Backup } from "@drover/lib/backup/contents";
 import { formatBytes } from "@drover/lib/backup/format-bytes";
+import type { ListedBackup } from "@drover/lib/backup/repository";
+import { describeContents } from "@drover/lib/backup/summary";
 import { type Command, Option } from "commander";
-import type { Backup } from "../../operations/backup/contents";
-import type { ListedBackup } from "../../operations/backup/repository";
-import { copySavedPath, findSavedPath, listSavedFiles, namedVolumes } from "../../operations/backup/saved-files";
-import { describeContents } from "../../operations/backup/summary";
 import {
   addRepositoryOptions,
   connectRepository,
@@ -13,6 +12,7 @@ import {
   type RepositoryOptions,
   resolveLocation,
 } from "../backup/repository";
+import { copySavedPath, findSavedPath, listSavedFiles, namedVolumes } from "../backup/saved-files";
 import { environmentOption, examples, exitsWith, needsNoEnvironmentIf } from "../command-line";
 import { renderTable } from "../terminal/format";
 import { say } from "../terminal/progress";

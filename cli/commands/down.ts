@@ -10,7 +10,6 @@ import { removalList } from "../down/removal-list";
 import { findVolumes, volumeList } from "../down/volume-list";
 import { root } from "../host/paths";
 import { missingStateHint } from "../pulumi/conflicts";
-import { outputsIn, protectedIn, resourcesIn, type State } from "../pulumi/deployment";
 import { type DockerObject, usesHostEngine } from "../pulumi/engines";
 import { removeStaleLocks } from "../pulumi/file-backend";
 import { loadStack } from "../pulumi/load-stack";
@@ -25,6 +24,7 @@ import {
 } from "../pulumi/recovery";
 import { deleteRecords } from "../pulumi/shared-records";
 import { dropEncryptionSalt, pulumi, stackEnvironment, stackExists } from "../pulumi/stack";
+import { outputsIn, protectedIn, resourcesIn, type State } from "../pulumi/state";
 import { runUpdate } from "../pulumi/update";
 import { keepKeysOfProjectFiles } from "../secrets/sealing-keys";
 import { setUpDocker, setUpPulumi } from "../setup";

@@ -1,5 +1,5 @@
+import { shellWord } from "@drover/lib/ssh/shell";
 import type { Command } from "commander";
-import { shellWord } from "../../operations/ssh/shell";
 import { binDir, shellDir } from "../host/paths";
 import { exportedVariable } from "../pulumi/backend";
 import { pulumiEnv } from "../pulumi/pulumi-env";

@@ -1,11 +1,12 @@
 import { rmSync } from "node:fs";
+import { SshConnection } from "@drover/lib/ssh/connection";
 import { Command } from "commander";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
-import { SshConnection } from "../../operations/ssh/connection";
 import { persistentVolumesOn } from "../cluster/slave-volumes";
 import { stateDir } from "../host/paths";
-import { exportState, type State, type StateResource } from "../pulumi/deployment";
+import { exportState } from "../pulumi/deployment";
 import { forgetReplacement, machineToReplace } from "../pulumi/replacement";
+import type { State, StateResource } from "../pulumi/state";
 import { addReplace } from "./replace";
 import { up } from "./up";
 

@@ -1,5 +1,5 @@
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { type Command, InvalidArgumentError } from "commander";
-import { shellCommand } from "../../operations/ssh/shell";
 import { runningOutputs } from "../cluster/outputs";
 import { findMachine } from "../cluster/slave";
 import { sshInTerminal } from "../cluster/ssh-terminal";

@@ -1,8 +1,8 @@
 import { nameOf } from "@drover/lib/definitions/workloads";
 import { resourcePath } from "@drover/lib/marathon/client";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import type { Command } from "commander";
 import { blockVolumesOf } from "../../components/apps/app-settings";
-import { shellCommand } from "../../operations/ssh/shell";
 import { removeAndWait } from "../../operations/workloads/deployer";
 import { persistentPaths } from "../../operations/workloads/members";
 import { type Found, jobPath, tryGet } from "../apps/find";

@@ -1,8 +1,8 @@
+import { runScript } from "@drover/lib/backup/machine-access";
 import type { ReportedVolume } from "@drover/lib/volume-report";
+import { type Inventory, OutdatedDriver, readInventory } from "@drover/lib/volumes/block-inventory";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { runScript } from "../../operations/backup/access";
-import { type Inventory, OutdatedDriver, readInventory } from "../../operations/volumes/holder";
 import { runningOutputs } from "../cluster/outputs";
 import { exitCodes } from "../command-line";
 import { exportState } from "../pulumi/deployment";
@@ -13,8 +13,8 @@ vi.mock("../cluster/outputs");
 vi.mock("../login/saved-login", async (original) => ({ ...(await original()), savedLogin: () => undefined }));
 vi.mock("../terminal/ask", () => ({ isConfirmed: async () => false }));
 vi.mock("../pulumi/deployment", { spy: true });
-vi.mock("../../operations/backup/access", { spy: true });
-vi.mock("../../operations/volumes/holder", { spy: true });
+vi.mock("@drover/lib/backup/machine-access", { spy: true });
+vi.mock("@drover/lib/volumes/block-inventory", { spy: true });
 
 const slaves = [0, 1].map((n) => ({ hostname: `slave-00${n}`, address: `10.0.0.2${n}`, agentId: `a${n}` }));
 

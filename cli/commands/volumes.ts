@@ -1,14 +1,15 @@
 import { maxSizeGb, maxVolumeName, volumeNamePattern } from "@drover/lib/block-volume";
+import { withZooKeeper } from "@drover/lib/remote/zookeeper";
 import { type Command, InvalidArgumentError } from "commander";
-import { zookeeperJournal } from "../../operations/restore/journal";
-import { withZooKeeper } from "../../operations/zookeeper/access";
 import { notFound } from "../apps/find";
 import { clusterAccess } from "../backup/access";
 import { type Cluster, withCluster, withClusterApi } from "../cluster/cluster";
 import { type MoveRequest, moveRequested } from "../cluster/move-volumes";
 import { environmentOption, examples, exitCodes, exitsWith, timeoutOption } from "../command-line";
-import { exportState, resourcesIn } from "../pulumi/deployment";
+import { exportState } from "../pulumi/deployment";
 import { withStackLock } from "../pulumi/lock";
+import { resourcesIn } from "../pulumi/state";
+import { zookeeperJournal } from "../restore/journal";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
 import { BlockStorage } from "../volumes/block-storage";

@@ -12,7 +12,7 @@ import { assertVolumesKept, storageOf } from "@drover/lib/compose/volumes";
 import type { Fields } from "@drover/lib/definitions/problem";
 import { packageRoot } from "@drover/lib/roots";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { predict } from "../../operations/workloads/complete";
+import { predict } from "../apps/complete";
 import { defaultRules } from "../import/convert";
 import { composeLoader } from "../steps/compose-loader";
 import { runStep } from "../steps/step";

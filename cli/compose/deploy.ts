@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { runScript } from "@drover/lib/backup/machine-access";
 import { type ComposeApp, withEnv } from "@drover/lib/compose/convert";
 import type { Loaded } from "@drover/lib/compose/load";
 import { isCompose } from "@drover/lib/compose/sources";
@@ -8,8 +9,7 @@ import { nameOfPath, readFileBytes } from "@drover/lib/definitions/read-file";
 import type { Workload } from "@drover/lib/definitions/workloads";
 import { isWithin } from "@drover/lib/marathon/model/path-id";
 import { sharedVolume } from "@drover/lib/shared-volume";
-import { runScript } from "../../operations/backup/access";
-import { readInventory } from "../../operations/volumes/holder";
+import { readInventory } from "@drover/lib/volumes/block-inventory";
 import { cloudFacts } from "../../stacks/clouds";
 import { warn, workloadsOf } from "../apps/plan";
 import { pushToRegistry } from "../apps/push";

@@ -4,9 +4,9 @@ import { serviceLabel } from "@drover/lib/compose/labels";
 import type { Loaded } from "@drover/lib/compose/load";
 import type { Fields } from "@drover/lib/definitions/problem";
 import { nameOf } from "@drover/lib/definitions/workloads";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { inRegistry } from "../../components/apps/app-folder";
-import { shellCommand } from "../../operations/ssh/shell";
-import { predict } from "../../operations/workloads/complete";
+import { predict } from "../apps/complete";
 import { type Converted, defaultRules } from "../import/convert";
 import { buildOptions, resolveImages } from "./images";
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import type { State } from "../pulumi/deployment";
+import type { State } from "../pulumi/state";
 import { Diagnostics } from "./diagnostics";
 import { secretsIn, withoutPrivateFields, withoutSecrets } from "./secrets";
 

@@ -1,6 +1,6 @@
 import { zooKeeperPort } from "@drover/lib/ports";
-import { type SshConnection, type SshTarget, withSsh } from "../../operations/ssh/connection";
-import { shellCommand, shellWord } from "../../operations/ssh/shell";
+import { type SshConnection, type SshTarget, withSsh } from "@drover/lib/ssh/connection";
+import { shellCommand, shellWord } from "@drover/lib/ssh/shell";
 import { machineLog } from "../logs/machine-log";
 import type { Diagnostics } from "./diagnostics";
 

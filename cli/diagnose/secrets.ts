@@ -1,4 +1,4 @@
-import { resourcesIn, type State } from "../pulumi/deployment";
+import { resourcesIn, type State } from "../pulumi/state";
 
 /** Shorter secrets cannot be distinguished from ordinary words. */
 const minLength = 6;

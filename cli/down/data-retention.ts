@@ -2,7 +2,7 @@ import { blockStore, dataDisk } from "../../components/clouds/docker/names";
 import { keepsBlockVolumes, plannedVolumes } from "../../components/storage/declared-volumes";
 import type { Environment } from "../../stacks/environment";
 import { accountOf } from "../init/clouds";
-import { nameOf, type StateResource } from "../pulumi/deployment";
+import { nameOf, type StateResource } from "../pulumi/state";
 
 /** What happens to a cluster's data when the cluster is destroyed. */
 export interface DataRetention {

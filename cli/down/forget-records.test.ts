@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { nameOf, type StateResource } from "../pulumi/deployment";
+import { nameOf, type StateResource } from "../pulumi/state";
 import { needingNoDeletion } from "./forget-records";
 
 const resource = (type: string, name: string, more: Partial<StateResource> = {}): StateResource => ({

@@ -1,5 +1,6 @@
 import { isBackendShared } from "../pulumi/backend";
-import { exportState, importState, resourcesIn, type StateResource, withoutResources } from "../pulumi/deployment";
+import { exportState, importState } from "../pulumi/deployment";
+import { resourcesIn, type StateResource, withoutResources } from "../pulumi/state";
 
 /** Resources of the provider `drover` that only order an update, so that a full destroy does nothing for them. */
 const orderingTypes: readonly string[] = [

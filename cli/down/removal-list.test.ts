@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { StateResource } from "../pulumi/deployment";
+import type { StateResource } from "../pulumi/state";
 import { removalList } from "./removal-list";
 
 const resource = (type: string, name: string, more: Partial<StateResource> = {}): StateResource => ({

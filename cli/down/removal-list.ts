@@ -1,6 +1,6 @@
-import { nameOf, type StateResource } from "../pulumi/deployment";
 import type { DockerObject } from "../pulumi/engines";
 import { summarize } from "../pulumi/recovery";
+import { nameOf, type StateResource } from "../pulumi/state";
 
 /** Resources that exist only in the state, such as providers and health gates. */
 const onlyInState = /^(pulumi:|drover:)/;

@@ -1,9 +1,9 @@
+import { readVolumeInventory } from "@drover/lib/volumes/persistent-inventory";
 import { expect, it, vi } from "vitest";
-import { readVolumeInventory } from "../../operations/drain/volume-inventory";
 import { mockCluster } from "../test/cluster";
 import { findVolumes, volumeList } from "./volume-list";
 
-vi.mock("../../operations/drain/volume-inventory", async (original) => ({
+vi.mock("@drover/lib/volumes/persistent-inventory", async (original) => ({
   ...(await original<object>()),
   readVolumeInventory: vi.fn(),
 }));

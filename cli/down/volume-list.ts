@@ -1,11 +1,11 @@
 import { MesosOperator } from "@drover/lib/mesos/operator";
 import { withDeadline } from "@drover/lib/poll";
+import { withMarathon } from "@drover/lib/remote/marathon";
 import type { ReportedVolume, VolumeReport } from "@drover/lib/volume-report";
-import { describeVolume, readVolumeInventory, type VolumeInventory } from "../../operations/drain/volume-inventory";
-import { withMarathon } from "../../operations/workloads/marathon";
+import { describeVolume, readVolumeInventory, type VolumeInventory } from "@drover/lib/volumes/persistent-inventory";
 import { Cluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 
 /** The volumes that a running cluster reports, or why it does not. */
 export interface FoundVolumes {

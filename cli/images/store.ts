@@ -1,6 +1,6 @@
 import { poll } from "@drover/lib/poll";
+import { shellWord } from "@drover/lib/ssh/shell";
 import { seedScript } from "../../components/clouds/docker/seed-script";
-import { shellWord } from "../../operations/ssh/shell";
 import { exec, tryExec } from "../host/exec";
 import { exclusively } from "../host/mutex";
 import { digestOf } from "./digest";

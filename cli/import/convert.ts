@@ -6,7 +6,7 @@ import { type Fields, fieldName, type Note, type Problem } from "@drover/lib/def
 import { type DefinitionFile, inspectDefinitions } from "@drover/lib/definitions/read";
 import { nameOf, type Workload, workloadsIn } from "@drover/lib/definitions/workloads";
 import { newGroup } from "@drover/lib/marathon/model/root";
-import { type MarathonRules, predict } from "../../operations/workloads/complete";
+import { type MarathonRules, predict } from "../apps/complete";
 import { rewrite } from "./rewrite";
 
 /** An entry of `drover import --json`. */

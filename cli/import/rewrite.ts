@@ -1,7 +1,7 @@
 import { type Fields, isFields, type Note, type Path } from "@drover/lib/definitions/problem";
 import type { Workload } from "@drover/lib/definitions/workloads";
 import { rolesFor } from "@drover/lib/marathon/model/roles";
-import type { MarathonRules } from "../../operations/workloads/complete";
+import type { MarathonRules } from "../apps/complete";
 
 const objectsIn = (list: unknown): Fields[] => (Array.isArray(list) ? list.filter(isFields) : []);
 const objectIn = (value: unknown): Fields => (isFields(value) ? value : {});

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { binDir } from "../host/paths";
 import { isBackendShared } from "../pulumi/backend";
-import { outputsIn, tryExportState } from "../pulumi/deployment";
+import { tryExportState } from "../pulumi/deployment";
+import { outputsIn } from "../pulumi/state";
 import { setUpPulumi } from "../setup";
 
 /** Whether `up` has created an environment's cluster. */

@@ -52,7 +52,7 @@ vi.mock("../apps/example-images", () => ({ provideExamples: async () => {} }));
 vi.mock("./has-cluster", () => ({ hasCluster: async () => true }));
 vi.mock("node:crypto", async (original) => (await import("../test/fast-keys")).withFastKeys(await original()));
 vi.mock("../../operations/rotation/sealing-key", () => ({ sealingKeyOf: ({ caKey }: { caKey: string }) => caKey }));
-vi.mock("../../operations/restore/used-volumes", () => ({
+vi.mock("../restore/used-volumes", () => ({
   usedBlockVolumes: async (_: unknown, names: string[]) => names.filter((name) => !emptyVolumes.includes(name)),
 }));
 vi.mock("../terminal/ask", () => ({ isConfirmed: async () => true, readValue: async () => "typed" }));

@@ -3,7 +3,7 @@ import { describeRun } from "@drover/lib/chronos/job-log";
 import type { RunStatus } from "@drover/lib/chronos/job-status";
 import type { LogOutput } from "@drover/lib/mesos/logs/entry";
 import { poll } from "@drover/lib/poll";
-import { shellCommand } from "../../operations/ssh/shell";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import type { ClusterApi } from "../cluster/api";
 import { exitCodes } from "../command-line";
 import { jobLog } from "../logs/workload-log";

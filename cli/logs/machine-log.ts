@@ -1,7 +1,7 @@
 import type { LogOptions } from "@drover/lib/mesos/logs/entry";
 import { NamedLines } from "@drover/lib/named-lines";
-import { execOn, type SshTarget } from "../../operations/ssh/connection";
-import { shellCommand } from "../../operations/ssh/shell";
+import { execOn, type SshTarget } from "@drover/lib/ssh/connection";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import type { Environment } from "../../stacks/environment";
 import { serviceNames } from "../../stacks/settings/services";
 

@@ -4,10 +4,10 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { passphraseFile, root } from "../host/paths";
 import { currentBackend, displayUrl, isBackendShared, localBackendUrl } from "./backend";
 import { holdersIn } from "./backend-lock";
-import { outputsIn } from "./deployment";
 import { passesOnlyConfig } from "./preview";
 import { pulumiEnv } from "./pulumi-env";
 import { mergeRecords } from "./shared-records";
+import { outputsIn } from "./state";
 
 vi.mock("../host/paths", async (original) => {
   const root = (await import("node:fs")).mkdtempSync(`${(await import("node:os")).tmpdir()}/drover-backend-`);

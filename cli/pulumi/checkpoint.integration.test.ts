@@ -5,8 +5,9 @@ import { gzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { backendDir, passphraseFile, root, stateDir } from "../host/paths";
 import { hasCheckpoint, readCheckpoint } from "./checkpoint";
-import { exportState, importState, type State, tryExportState } from "./deployment";
+import { exportState, importState, tryExportState } from "./deployment";
 import { outputs, pulumi, stackExists } from "./stack";
+import type { State } from "./state";
 
 // The real Pulumi CLI writes the state, in an empty project.
 vi.mock("../host/paths", async (original) => {

@@ -1,8 +1,8 @@
 import { exportFromFileBackend, isInFileBackend } from "../../stacks/checkpoint";
 import type { PulumiContext } from "../../stacks/state-key";
 import { root } from "../host/paths";
-import type { State } from "./deployment";
 import { pulumiEnv } from "./pulumi-env";
+import type { State } from "./state";
 
 export interface ExportOptions {
   /** Leave secrets encrypted, which needs no passphrase. */

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { shellCommand } from "../../operations/ssh/shell";
 import { bundle } from "../images/bundle";
 
 // Compiled once, because tsx would take a second for each process.

@@ -1,7 +1,7 @@
 import type { Environment } from "../../stacks/environment";
-import type { State } from "./deployment";
 import type { DockerObject } from "./engines";
 import { compareWithHost, type Differences, summarize } from "./recovery";
+import type { State } from "./state";
 
 /** For a cluster that runs although the backend has no state of it. Destroying it is never the advice. */
 export const missingStateHint =

@@ -1,6 +1,6 @@
+import { withMarathon } from "@drover/lib/remote/marathon";
 import { beforeEach, expect, it, vi } from "vitest";
 import { declaredApps } from "../../components/apps/declared-apps";
-import { withMarathon } from "../../operations/workloads/marathon";
 import type { DataName } from "../../stacks/delete-data";
 import { environmentOf } from "../../stacks/environment";
 import { persistentVolumesAtRisk } from "../cluster/slave-volumes";
@@ -8,7 +8,7 @@ import { dataAtRisk } from "./data-at-risk";
 import { previewSteps } from "./preview";
 
 vi.mock("../../components/apps/declared-apps");
-vi.mock("../../operations/workloads/marathon");
+vi.mock("@drover/lib/remote/marathon");
 vi.mock("../cluster/slave-volumes");
 vi.mock("../terminal/progress");
 vi.mock("./preview");

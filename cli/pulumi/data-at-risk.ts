@@ -1,9 +1,9 @@
+import { withMarathon } from "@drover/lib/remote/marathon";
+import { describeVolume } from "@drover/lib/volumes/persistent-inventory";
 import { type DeclaredApps, declaredApps } from "../../components/apps/declared-apps";
 import { dataPlan } from "../../components/data-plan";
 import { appLoss, type DataLoss, deletedData, distinct, recordedWorkloads } from "../../operations/data/losses";
-import { describeVolume } from "../../operations/drain/volume-inventory";
 import { Declared } from "../../operations/workloads/declared";
-import { withMarathon } from "../../operations/workloads/marathon";
 import { type Member, persistentPaths, type Tree } from "../../operations/workloads/members";
 import { lostByDeploying, lostByRemoving } from "../../operations/workloads/stateful-apps";
 import { mainResources } from "../../stacks/cluster-resources";
@@ -13,11 +13,11 @@ import { type PreviewStep, persistentVolumesAtRisk, type SlaveVolumes } from "..
 import { coreTargets } from "../cluster/ssh-targets";
 import { say } from "../terminal/progress";
 import { withDeleteData } from "./delete-data";
-import { nameOf, outputsIn, resourcesIn, type State } from "./deployment";
 import { machineSteps } from "./machine-steps";
 import { previewSteps } from "./preview";
 import { isProvisioned } from "./recovery";
-import { configFile, type Outputs } from "./stack";
+import { configFile } from "./stack";
+import { nameOf, type Outputs, outputsIn, resourcesIn, type State } from "./state";
 
 /** Empty when Marathon does not answer: the update may be what repairs it, and the provider checks again. */
 async function runningApps(stack: string, values: Outputs): Promise<Member[]> {

@@ -1,10 +1,10 @@
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { quickKeyExchange } from "../../operations/docker/ssh-connection";
-import { shellCommand } from "../../operations/ssh/shell";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { exec } from "../host/exec";
 import { root } from "../host/paths";
-import { nameOf, resourcesIn, type State } from "./deployment";
+import { nameOf, resourcesIn, type State } from "./state";
 
 /** A Docker engine that a stack uses: the host's, or a core machine's. */
 export interface Engine {

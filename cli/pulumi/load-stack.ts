@@ -6,10 +6,11 @@ import { replaceFile } from "../host/files";
 import { passphraseFile, root } from "../host/paths";
 import { say } from "../terminal/progress";
 import { currentBackend, displayUrl, isBackendShared, writeProjectSetting } from "./backend";
-import { outputsIn, resourcesIn, type State, tryExportState } from "./deployment";
+import { tryExportState } from "./deployment";
 import { pulumiEnv } from "./pulumi-env";
 import { syncRecords } from "./shared-records";
 import { dropEncryptionSalt, pulumi, useSettings } from "./stack";
+import { outputsIn, resourcesIn, type State } from "./state";
 
 /** Writes the cluster's SSH key to the file that OpenSSH reads. @returns its path */
 export function writeSshKey(stack: string, privateKey: string): string {

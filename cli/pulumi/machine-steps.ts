@@ -6,7 +6,7 @@ import type { Environment } from "../../stacks/environment";
 import type { PreviewStep } from "../cluster/slave-volumes";
 import { imagesFile, isCheckout, root, stateDir } from "../host/paths";
 import { digestOf, filesBelow } from "../images/digest";
-import { resourcesIn, type State } from "./deployment";
+import { resourcesIn, type State } from "./state";
 
 // A preview takes as long as a small update, and most updates change only apps. So a preview that changed no machine is
 // remembered. A wrong shortcut loses nothing: the provider still refuses to delete a slave with persistent volumes.

@@ -3,8 +3,8 @@ import { type ClusterSettings, internalPreviewVariable, settingsFileVariable } f
 import type { PreviewStep } from "../cluster/slave-volumes";
 import { readIfExists, withTemporaryFolder } from "../host/files";
 import { isCheckout, root } from "../host/paths";
-import type { State } from "./deployment";
 import { dropEncryptionSalt, pulumi, useSettings } from "./stack";
+import type { State } from "./state";
 
 const timeoutMs = 15 * 60_000;
 

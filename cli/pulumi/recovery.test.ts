@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { conflict } from "./conflicts";
-import { nameOf, resourcesIn, type State, type StateResource, withoutResources } from "./deployment";
 import { type DockerObject, enginesIn } from "./engines";
 import { describeInterrupted, differences, withoutMachine, withUnfinishedConfigs } from "./recovery";
+import { nameOf, resourcesIn, type State, type StateResource, withoutResources } from "./state";
 
 const here = "/home/ann/drover/.drover";
 const object = (kind: DockerObject["kind"], name: string, project = here, stack = "local"): DockerObject => ({

@@ -4,19 +4,11 @@ import { mainResources } from "../../stacks/cluster-resources";
 import { stateDir } from "../host/paths";
 import { say } from "../terminal/progress";
 import { withBackendLock } from "./backend-lock";
-import {
-  exportState,
-  importState,
-  nameOf,
-  type PendingOperation,
-  resourcesIn,
-  type State,
-  type StateResource,
-  withoutResources,
-} from "./deployment";
+import { exportState, importState } from "./deployment";
 import { type DockerObject, type Engine, enginesIn, type Kind, kinds, listObjects, removeObjects } from "./engines";
 import { partialStateFiles } from "./file-backend";
 import { findOrphans, stopOrphans } from "./orphans";
+import { nameOf, type PendingOperation, resourcesIn, type State, type StateResource, withoutResources } from "./state";
 
 /** How a Docker engine differs from a stack's state. */
 export interface Differences {

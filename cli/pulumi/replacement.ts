@@ -1,7 +1,7 @@
 import { readIfExists, replaceFile } from "../host/files";
-import { nameOf, resourcesIn, type State, type StateResource } from "./deployment";
 import { machineIn } from "./recovery";
 import { operationFiles } from "./shared-records";
+import { nameOf, resourcesIn, type State, type StateResource } from "./state";
 
 // A machine is stopped, and a core machine erased, before it is deleted. If `replace` is killed in between, the state
 // does not show it, so the request is recorded separately.

@@ -15,8 +15,9 @@ import {
   projectIdKey,
   projectName,
 } from "./backend";
-import { createEmptyStack, importState, resourcesIn, tryExportState } from "./deployment";
+import { createEmptyStack, importState, tryExportState } from "./deployment";
 import { pulumi } from "./stack";
+import { resourcesIn } from "./state";
 
 // Everyone who operates a cluster needs its pinned host keys and its unfinished operations. Pulumi deletes whatever the
 // program does not declare, and only Pulumi Cloud has stack tags. So on a shared backend these records are the outputs

@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Login } from "@drover/lib/access";
 import { announceArgs } from "@drover/lib/pulumi/command";
 import {
   type ClusterSettings,
@@ -15,7 +14,7 @@ import { root } from "../host/paths";
 import { environmentIn, readEnvironmentFile } from "../host/preflight";
 import { hasCheckpoint, readCheckpoint } from "./checkpoint";
 import { pulumiEnv, toolPath } from "./pulumi-env";
-import { outputsIn } from "./state-outputs";
+import { type Outputs, outputsIn } from "./state";
 
 const minuteMs = 60_000;
 
@@ -112,23 +111,4 @@ export async function initStack(stack: string): Promise<void> {
 export async function outputs(stack: string): Promise<Outputs> {
   const args = ["stack", "export", "--show-secrets", "-s", stack];
   return outputsIn((await readCheckpoint(stack)) ?? JSON.parse(await pulumi(args)));
-}
-
-/** The outputs of a cluster, as Pulumi stores them. */
-export interface Outputs {
-  endpoints: Record<string, string>;
-  machines: { hostname: string; role: "core" | "slave"; address: string; zone: string; instance: string }[];
-  /** The configured number. Members of scale sets are not in `machines`. */
-  slaves: number;
-  bastion?: { hostname: string; address: string; instance: string } | null;
-  /** The load balancer's IP address. */
-  frontDoorAddress: string;
-  zookeeper: string;
-  dnsServers: string[];
-  /** Releases up to 0.2.0 omit it, and have no such limits. */
-  taskLimits?: boolean;
-  /** The admin, and the read-only viewer. */
-  credentials: Login & { viewer: Login };
-  caCertificate: string;
-  ssh: { user: string; privateKey: string };
 }

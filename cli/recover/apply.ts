@@ -1,7 +1,5 @@
-import { declaredDefinitions } from "../../operations/restore/declared";
-import { selectsApp, selectsJob } from "../../operations/restore/selection";
+import { withMarathon } from "@drover/lib/remote/marathon";
 import { Deployer } from "../../operations/workloads/deployer";
-import { withMarathon } from "../../operations/workloads/marathon";
 import { heldWorkloadsVariable } from "../../stacks/cluster-resources";
 import { recordExamplesOf } from "../apps/example-images";
 import { runningOutputs } from "../cluster/outputs";
@@ -12,15 +10,7 @@ import { verify } from "../commands/verify";
 import { examplesUsedIn } from "../images/catalogue";
 import { currentBackend, displayUrl, projectSetting } from "../pulumi/backend";
 import { lockHolders } from "../pulumi/backend-lock";
-import {
-  exportState,
-  importState,
-  nameOf,
-  resourcesIn,
-  revealSecrets,
-  type StateResource,
-  withoutResources,
-} from "../pulumi/deployment";
+import { exportState, importState } from "../pulumi/deployment";
 import { describeHolder, isHolderRunning } from "../pulumi/file-backend";
 import { loadStack } from "../pulumi/load-stack";
 import { withStackLock } from "../pulumi/lock";
@@ -28,8 +18,11 @@ import { forgetMachineSteps } from "../pulumi/machine-steps";
 import { isProvisioned, removeUnrecorded } from "../pulumi/recovery";
 import { companionSuffix, deleteRecords } from "../pulumi/shared-records";
 import { pulumi, stackEnvironment, stackExists } from "../pulumi/stack";
+import { nameOf, resourcesIn, revealSecrets, type StateResource, withoutResources } from "../pulumi/state";
 import { runUpdate } from "../pulumi/update";
+import { declaredDefinitions } from "../restore/declared";
 import { restoreBackup } from "../restore/restore-backup";
+import { selectsApp, selectsJob } from "../restore/selection";
 import { keepSealingKeys, sealingKeysIn } from "../secrets/sealing-keys";
 import { setUpDocker } from "../setup";
 import { recordImages } from "../steps/images";

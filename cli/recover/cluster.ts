@@ -1,15 +1,15 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readClusterId } from "@drover/lib/backup/definitions";
+import { reachableFirst } from "@drover/lib/backup/machine-access";
 import { retry } from "@drover/lib/poll";
 import { blockStore } from "../../components/clouds/docker/names";
-import { reachableFirst } from "../../operations/backup/access";
-import { readClusterId } from "../../operations/backup/definitions";
 import { dockerInfo } from "../../operations/docker/host-engine";
 import { coreTargets } from "../cluster/ssh-targets";
 import { withTemporaryFolder } from "../host/files";
-import { outputsIn, type State } from "../pulumi/deployment";
 import { type DockerObject, enginesIn, kinds, listObjects } from "../pulumi/engines";
 import { summarize } from "../pulumi/recovery";
+import { outputsIn, type State } from "../pulumi/state";
 
 /** What has become of the cluster that a state describes. */
 export type Presence =

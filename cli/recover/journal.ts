@@ -2,8 +2,8 @@ import { heldWorkloadsVariable, mainSettings, resourcesOf } from "../../stacks/c
 import { readIfExists, replaceFile } from "../host/files";
 import { backendDir } from "../host/paths";
 import { currentBackend, displayUrl } from "../pulumi/backend";
-import { resourcesIn, type State, type StateResource } from "../pulumi/deployment";
 import { operationFiles, syncRecords } from "../pulumi/shared-records";
+import { resourcesIn, type State, type StateResource } from "../pulumi/state";
 
 export const steps = ["rebuild", "restore", "verify", "done"] as const;
 export type RecoveryStep = (typeof steps)[number];

@@ -1,14 +1,14 @@
 import { join } from "node:path";
+import type { Backup, Contents, SavedState } from "@drover/lib/backup/contents";
+import { describeContents } from "@drover/lib/backup/summary";
 import { knownHosts } from "../../components/machines/ssh-options";
-import type { Backup, Contents, SavedState } from "../../operations/backup/contents";
-import { describeContents } from "../../operations/backup/summary";
 import { version } from "../../package.json";
 import { isInProject, pathOnHost } from "../backup/project-files";
 import { readIfExists } from "../host/files";
 import { root } from "../host/paths";
 import { currentBackend, displayUrl } from "../pulumi/backend";
-import type { State } from "../pulumi/deployment";
 import { summarize } from "../pulumi/recovery";
+import type { State } from "../pulumi/state";
 import { findCluster, type Presence } from "./cluster";
 import { describesCluster, identityOf, type Journal, parseJournal, readJournal, steps } from "./journal";
 import { type FileStep, planFiles, withinProject } from "./project";

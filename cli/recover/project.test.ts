@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import type { SavedState } from "@drover/lib/backup/contents";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { SavedState } from "../../operations/backup/contents";
 import { collectProject } from "../backup/project-files";
 import { root } from "../host/paths";
 import { createProject, stockProgram } from "../init/project";

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import type { SavedProject, SavedState } from "@drover/lib/backup/contents";
 import { parseDocument } from "yaml";
-import type { SavedProject, SavedState } from "../../operations/backup/contents";
 import { isCheckoutProject, isInProject, pathOnHost } from "../backup/project-files";
 import { exec } from "../host/exec";
 import { readIfExists } from "../host/files";

@@ -1,14 +1,15 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import type { SavedState } from "@drover/lib/backup/contents";
 import { knownHosts } from "../../components/machines/ssh-options";
-import type { SavedState } from "../../operations/backup/contents";
 import { ExecError } from "../host/exec";
 import { readIfExists, replaceFile, withTemporaryFolder } from "../host/files";
 import { backendDir, passphraseFile, root, stateDir } from "../host/paths";
 import { absoluteUrl, backendFolder, currentBackend, projectFile, projectName } from "../pulumi/backend";
-import { createEmptyStack, importState, resourcesIn, type State, withoutResources } from "../pulumi/deployment";
+import { createEmptyStack, importState } from "../pulumi/deployment";
 import { companionSuffix, type Records } from "../pulumi/shared-records";
 import { pulumi, stackExists } from "../pulumi/stack";
+import { resourcesIn, type State, withoutResources } from "../pulumi/state";
 import { say } from "../terminal/progress";
 import { clusterResources, readJournal } from "./journal";
 

@@ -1,8 +1,8 @@
-import type { Manifest } from "../../operations/backup/contents";
-import { isChange } from "../../operations/restore/definitions";
-import { type Plan, stepsOf, wasInterrupted } from "../../operations/restore/plan";
-import { sharedVolumeName } from "../../operations/restore/plan-volumes";
+import type { Manifest } from "@drover/lib/backup/contents";
 import { renderTable } from "../terminal/format";
+import { isChange } from "./definitions";
+import { type Plan, stepsOf, wasInterrupted } from "./plan";
+import { sharedVolumeName } from "./plan-volumes";
 
 /** Notes quote a backup's text, which must not send escape sequences to the terminal. */
 const printable = (text: string): string => text.replace(/[^\P{Cc}\n]/gu, "?");

@@ -1,14 +1,14 @@
-import type { Backup } from "../../operations/backup/contents";
-import { applyPlan } from "../../operations/restore/apply";
-import { isChange } from "../../operations/restore/definitions";
-import { exceeds, lossesOf, type Plan, planRestore } from "../../operations/restore/plan";
-import type { Selection } from "../../operations/restore/selection";
+import type { Backup } from "@drover/lib/backup/contents";
 import { provideExamples } from "../apps/example-images";
 import { exitCodes } from "../command-line";
 import { keepKeysOfBackup } from "../secrets/sealing-keys";
 import { say } from "../terminal/progress";
+import { applyPlan } from "./apply";
 import { confirmRestore } from "./confirm";
+import { isChange } from "./definitions";
+import { exceeds, lossesOf, type Plan, planRestore } from "./plan";
 import { hasWork, renderOverwritten, renderPlan } from "./render-plan";
+import type { Selection } from "./selection";
 import { readSource } from "./source";
 import { withTarget } from "./target";
 

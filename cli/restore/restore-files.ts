@@ -1,11 +1,11 @@
+import type { Backup } from "@drover/lib/backup/contents";
 import { formatBytes } from "@drover/lib/backup/format-bytes";
-import type { Backup } from "../../operations/backup/contents";
-import { displayPath, findSavedPath, listSavedFiles } from "../../operations/backup/saved-files";
-import { presentFolder, restoreSavedPath } from "../../operations/restore/single-files";
 import { clusterAccess } from "../backup/access";
+import { displayPath, findSavedPath, listSavedFiles } from "../backup/saved-files";
 import { runningOutputs } from "../cluster/outputs";
 import { say } from "../terminal/progress";
 import { confirmRestore } from "./confirm";
+import { presentFolder, restoreSavedPath } from "./single-files";
 
 /** Shows what the paths hold, prompts, and writes them back to their volumes. @returns the exit code */
 export async function restoreFiles(

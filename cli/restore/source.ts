@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import type { Backup } from "../../operations/backup/contents";
-import { definitionsInTrees, type SavedNode } from "../../operations/restore/legacy-definitions";
-import { flattenDefinitions } from "../../operations/restore/live-definitions";
-import type { RestoreSource } from "../../operations/restore/target";
+import type { Backup } from "@drover/lib/backup/contents";
+import { definitionsInTrees, type SavedNode } from "./legacy-definitions";
+import { flattenDefinitions } from "./live-definitions";
+import type { RestoreSource } from "./types";
 
 /** The file holds one node in each line. All of it may be longer than a string can be. */
 async function readNodes(file: string): Promise<SavedNode[]> {

@@ -1,20 +1,21 @@
-import type { Backup } from "../../operations/backup/contents";
-import { readClusterId, readSecretsKey } from "../../operations/backup/definitions";
-import { declaredDefinitions } from "../../operations/restore/declared";
-import { zookeeperJournal } from "../../operations/restore/journal";
-import { overwrittenFiles, restoreSharedVolume } from "../../operations/restore/shared-volume";
-import type { RestoreTarget } from "../../operations/restore/target";
-import { blockVolumeProblem, usedBlockVolumes } from "../../operations/restore/used-volumes";
-import { restoreBlockVolume, restorePersistentVolume } from "../../operations/restore/write-volume";
-import { withChronos } from "../../operations/workloads/chronos";
-import { withMarathon } from "../../operations/workloads/marathon";
-import { withZooKeeper } from "../../operations/zookeeper/access";
+import type { Backup } from "@drover/lib/backup/contents";
+import { readClusterId, readSecretsKey } from "@drover/lib/backup/definitions";
+import { withChronos } from "@drover/lib/remote/chronos";
+import { withMarathon } from "@drover/lib/remote/marathon";
+import { withZooKeeper } from "@drover/lib/remote/zookeeper";
 import { environmentOfSettings, mainSettings } from "../../stacks/cluster-resources";
 import { clusterAccess } from "../backup/access";
 import { runningOutputs } from "../cluster/outputs";
-import { exportState, resourcesIn, revealSecrets, type StateResource } from "../pulumi/deployment";
+import { exportState } from "../pulumi/deployment";
 import { stackEnvironment } from "../pulumi/stack";
+import { resourcesIn, revealSecrets, type StateResource } from "../pulumi/state";
 import { say } from "../terminal/progress";
+import { declaredDefinitions } from "./declared";
+import { zookeeperJournal } from "./journal";
+import { overwrittenFiles, restoreSharedVolume } from "./shared-volume";
+import type { RestoreTarget } from "./types";
+import { blockVolumeProblem, usedBlockVolumes } from "./used-volumes";
+import { restoreBlockVolume, restorePersistentVolume } from "./write-volume";
 
 /** Connects to a running cluster for as long as `work` takes. */
 export async function withTarget<T>(

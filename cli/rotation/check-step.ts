@@ -1,7 +1,7 @@
 import { stepProblem, stepsOfRotation } from "../../operations/rotation/steps";
 import { stackFile } from "../../stacks/configuration-error";
 import { withCluster } from "../cluster/cluster";
-import type { State } from "../pulumi/deployment";
+import type { State } from "../pulumi/state";
 import { keepSealingKeys, oldestSealingKey, sealingKeysIn } from "../secrets/sealing-keys";
 import { describeUser, usersOfOldKey } from "./old-key";
 import { rotationIn } from "./progress";

@@ -1,4 +1,4 @@
-import { resourcesIn, type State } from "../pulumi/deployment";
+import { resourcesIn, type State } from "../pulumi/state";
 
 /** The progress of a cluster's secret rotation. */
 export interface RotationProgress {

@@ -7,8 +7,9 @@ import { stackFile } from "../../stacks/configuration-error";
 import { editSettings, readSetting } from "../config/edit";
 import { ExecError, exec } from "../host/exec";
 import { binDir, root } from "../host/paths";
-import { resourcesIn, revealSecrets, type State, tryExportState } from "../pulumi/deployment";
+import { tryExportState } from "../pulumi/deployment";
 import { stackEnvironment } from "../pulumi/stack";
+import { resourcesIn, revealSecrets, type State } from "../pulumi/state";
 import { say } from "../terminal/progress";
 
 // A cluster's sealing key ends with the cluster or with a rotation, but sealed values live on in users' files. So the

@@ -1,6 +1,6 @@
 import { backupWarnings, summarizeBackups } from "@drover/lib/backup/status";
-import { queryBackupService } from "../../operations/backup/service";
-import type { SshTarget } from "../../operations/ssh/connection";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import { queryBackupService } from "../backup/service";
 import type { Finding } from "../terminal/format";
 
 /** The last successful backup. Fails if the next one is overdue or failed, or the service does not respond. */

@@ -1,12 +1,12 @@
 import type { Dial } from "@drover/lib/http/tunnel";
 import { withDeadline } from "@drover/lib/poll";
+import { credentialsAt, readKeyring } from "@drover/lib/remote/keyring";
 import { sharedVolume } from "@drover/lib/shared-volume";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
 import { type BrickHeal, parseHeal } from "../../operations/gluster/parse";
-import { rebootCheck } from "../../operations/patch/reboot-check";
 import { zooKeeperMode } from "../../operations/ready/checks";
-import { credentialsAt, readKeyring } from "../../operations/ready/keyring";
-import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
 import { patchLevelLabel } from "../images/patch-level";
+import { rebootCheck } from "../patch/reboot-check";
 import type { Finding } from "../terminal/format";
 import { configurationsCommand } from "./configurations";
 import { type EdgeState, edgeState } from "./edge";

@@ -3,7 +3,7 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
 import { testCertificate } from "../../templates/haproxy/test/certificate";
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 import { checkLoadBalancer } from "./load-balancer";
 
 it("reaches a .localhost domain at the cluster's address", async () => {

@@ -4,7 +4,7 @@ import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { open } from "@drover/lib/marathon/connection";
 import { dueAt } from "../../operations/pki/renewal";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 import type { Finding } from "../terminal/format";
 
 /** A certificate that expires within this time has missed its renewal. */

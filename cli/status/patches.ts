@@ -1,5 +1,5 @@
-import { rebootCheck, rebootPending } from "../../operations/patch/reboot-check";
-import { SshConnection, type SshTarget } from "../../operations/ssh/connection";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
+import { rebootCheck, rebootPending } from "../patch/reboot-check";
 import type { Finding } from "../terminal/format";
 
 /** How current one machine's software is. */

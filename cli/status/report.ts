@@ -1,4 +1,4 @@
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 import type { Finding } from "../terminal/format";
 import { checkCluster } from "./check-cluster";
 

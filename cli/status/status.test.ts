@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
+import { generateKeyPair } from "@drover/lib/ssh/key-pair";
+import { targetAt } from "@drover/lib/ssh/test/target";
 import { Server as SshServer } from "ssh2";
 import { expect, it, onTestFinished } from "vitest";
-import { generateKeyPair } from "../../operations/ssh/key-pair";
-import { targetAt } from "../../operations/ssh/test/target";
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 import { anApp } from "../test/app";
 import { checkCluster } from "./check-cluster";
 import { checkCoreMachines, coreFindings, failingContainers, serviceLevels, volumeFinding } from "./core-machines";

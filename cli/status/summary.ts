@@ -1,4 +1,4 @@
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 
 /**
  * A cluster's endpoints and common commands, without secrets. `up` and `status` end with it.

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { shellWord } from "../../operations/ssh/shell";
+import { shellWord } from "@drover/lib/ssh/shell";
 import { cloudFacts, cloudNames } from "../../stacks/clouds";
 import { topLevelKeys } from "../../stacks/file/keys";
 import { backendDir, pulumiHome, root } from "../host/paths";

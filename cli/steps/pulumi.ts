@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { cp, mkdir, mkdtemp, rename, rm, symlink } from "node:fs/promises";
 import { delimiter, join } from "node:path";
+import { shellWord } from "@drover/lib/ssh/shell";
 import { buildPulumi } from "../../offline/go";
-import { shellWord } from "../../operations/ssh/shell";
 import { writeAtomically } from "../compile/stamp";
 import { ChecksumError, download } from "../host/download";
 import { exec, tryExec } from "../host/exec";

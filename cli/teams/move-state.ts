@@ -6,18 +6,12 @@ import { replaceFile } from "../host/files";
 import { stateDir } from "../host/paths";
 import { absoluteUrl, backendFolder, currentBackend, displayUrl, writeProjectSetting } from "../pulumi/backend";
 import { lockHolders } from "../pulumi/backend-lock";
-import {
-  createEmptyStack,
-  exportState,
-  importState,
-  resourcesIn,
-  type State,
-  tryExportState,
-} from "../pulumi/deployment";
+import { createEmptyStack, exportState, importState, tryExportState } from "../pulumi/deployment";
 import { describeHolder } from "../pulumi/file-backend";
 import { withStackLock } from "../pulumi/lock";
 import { companionSuffix, syncRecords } from "../pulumi/shared-records";
 import { pulumi } from "../pulumi/stack";
+import { resourcesIn, type State } from "../pulumi/state";
 import { isOfLostCluster } from "../recover/journal";
 import { say } from "../terminal/progress";
 

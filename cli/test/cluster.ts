@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 import { Cluster } from "../cluster/cluster";
-import type { Outputs } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 
 /** Responses by method and path, such as "GET /v2/apps/web". They are used in order, and the last one repeats. */
 export type Answers = Record<string, { status?: number; body: unknown }[]>;

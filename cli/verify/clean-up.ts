@@ -1,9 +1,9 @@
 import { resourcePath } from "@drover/lib/marathon/client";
 import type { MarathonError } from "@drover/lib/marathon/error";
 import { sharedVolume } from "@drover/lib/shared-volume";
-import { execOn } from "../../operations/ssh/connection";
-import { shellCommand } from "../../operations/ssh/shell";
-import { machineTimeout } from "../../operations/ssh/timeouts";
+import { execOn } from "@drover/lib/ssh/connection";
+import { shellCommand } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { removeAndWait } from "../../operations/workloads/deployer";
 import { clusterAccess } from "../backup/access";
 import type { Cluster } from "../cluster/cluster";

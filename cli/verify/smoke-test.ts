@@ -1,8 +1,8 @@
 import { get } from "@drover/lib/http/tunnel";
 import type { App } from "@drover/lib/marathon/types";
 import { retry } from "@drover/lib/poll";
-import { execOn } from "../../operations/ssh/connection";
-import { machineTimeout } from "../../operations/ssh/timeouts";
+import { execOn } from "@drover/lib/ssh/connection";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { awaitApp } from "../../operations/workloads/await-app";
 import type { Cluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";

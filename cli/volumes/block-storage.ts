@@ -1,9 +1,9 @@
+import { newBackupId } from "@drover/lib/backup/backup-id";
+import { type ClusterAccess, copyTimeoutMs, type ListedSlave, runScript } from "@drover/lib/backup/machine-access";
 import { temporaryPrefix } from "@drover/lib/backup/service";
+import { shellCommand, shellWord } from "@drover/lib/ssh/shell";
 import type { ReportedSnapshot, ReportedVolume } from "@drover/lib/volume-report";
-import { type ClusterAccess, copyTimeoutMs, type ListedSlave, runScript } from "../../operations/backup/access";
-import { newBackupId } from "../../operations/backup/backup-id";
-import { shellCommand, shellWord } from "../../operations/ssh/shell";
-import { type Inventory, OutdatedDriver, readInventory, slaveFor } from "../../operations/volumes/holder";
+import { type Inventory, OutdatedDriver, readInventory, slaveFor } from "@drover/lib/volumes/block-inventory";
 import { say } from "../terminal/progress";
 
 /** Clouds can take this long for a snapshot of a large volume. */

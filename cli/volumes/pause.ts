@@ -1,14 +1,14 @@
 import { isTransient } from "@drover/lib/marathon/error";
 import type { App } from "@drover/lib/marathon/types";
 import { poll, retry } from "@drover/lib/poll";
-import type { Journal, JournalStore } from "../../operations/restore/journal";
-import { volumesMountedByJob, withoutOverdueRuns } from "../../operations/restore/plan-jobs";
-import { volumesMountedBy } from "../../operations/restore/plan-services";
 import type { Definition } from "../../operations/workloads/definition";
 import { Deployer } from "../../operations/workloads/deployer";
 import type { JobDefinition } from "../../operations/workloads/job-definition";
 import { ServiceUnavailableError } from "../cluster/api";
 import type { Cluster } from "../cluster/cluster";
+import type { Journal, JournalStore } from "../restore/journal";
+import { volumesMountedByJob, withoutOverdueRuns } from "../restore/plan-jobs";
+import { volumesMountedBy } from "../restore/plan-services";
 import { say } from "../terminal/progress";
 import type { BlockStorage } from "./block-storage";
 

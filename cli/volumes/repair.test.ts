@@ -1,9 +1,9 @@
+import { backupBlocker } from "@drover/lib/backup/blocker";
 import type { ReportedSnapshot } from "@drover/lib/volume-report";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { backupBlocker } from "../../operations/backup/blocker";
-import { backupLockPath, emptyJournal, zookeeperJournal } from "../../operations/restore/journal";
 import { MemoryZookeeper } from "../../services/marathon/test/memory-zookeeper";
 import { ServiceUnavailableError } from "../cluster/api";
+import { backupLockPath, emptyJournal, zookeeperJournal } from "../restore/journal";
 import { SimulatedCluster } from "../test/simulated-cluster";
 import type { VolumeCluster } from "./pause";
 import { planCheck, planRemoval, planRestore } from "./repair";

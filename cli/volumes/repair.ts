@@ -1,6 +1,6 @@
+import { newBackupId } from "@drover/lib/backup/backup-id";
 import { maxVolumeName } from "@drover/lib/block-volume";
 import type { ReportedSnapshot, ReportedVolume } from "@drover/lib/volume-report";
-import { newBackupId } from "../../operations/backup/backup-id";
 import { notFound } from "../apps/find";
 import { say } from "../terminal/progress";
 import { describeUsers, markIncomplete, ownersOf, type Users, usersOf, type VolumeCluster, whilePaused } from "./pause";

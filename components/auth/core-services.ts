@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Environment } from "../../stacks/environment";
 import type { ServiceName } from "../../stacks/settings/services";
-import type { ServiceSpec } from "../core/core-service";
+import type { ServiceSpec } from "../core/service-spec";
 import { type Logins, loginLines, loginSetting, loginsFolder, principalOf } from "./logins";
 import { masterAcls, masterAuthEnv, masterCredentials } from "./mesos-acls";
 import { deriveMutualTlsCredentials } from "./mutual-tls";

@@ -1,4 +1,4 @@
-import { type Keyring, keyringFile } from "../../operations/ready/keyring";
+import { type Keyring, keyringFile } from "@drover/lib/remote/keyring";
 import type { Environment } from "../../stacks/environment";
 import { appRegistryFolder } from "../../templates/cloud-init/app-registry";
 import { type ConfigPart, restart, secretFiles } from "../../templates/machine/config";

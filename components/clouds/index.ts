@@ -1,22 +1,22 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Environment } from "../../stacks/environment";
 import type { Cloud } from "../cloud";
-import type { Declaration } from "../declaration";
 import type { LocalSetUp } from "../local-setup";
 import { checkBlockVolumes } from "../storage/declared-volumes";
 import { DockerCloud } from "./docker/docker";
 import { MachinesCloud } from "./machines/machines";
 import { checkPlugin } from "./plugin";
 
+interface CloudArgs {
+  environment: Environment;
+  local: LocalSetUp;
+  prefixes: readonly string[];
+  /** The names in the state of image disks that earlier releases named after their images. */
+  imageDisks: Promise<readonly string[]>;
+}
+
 interface CloudClass {
-  new (
-    name: string,
-    args: { environment: Environment; local: LocalSetUp; prefixes: readonly string[] } & Pick<
-      Declaration,
-      "imageDisks"
-    >,
-    opts: pulumi.ComponentResourceOptions,
-  ): Cloud;
+  new (name: string, args: CloudArgs, opts: pulumi.ComponentResourceOptions): Cloud;
   /** @throws ConfigurationError that lists the settings which this cloud cannot work with */
   check(environment: Environment): void;
 }
@@ -38,9 +38,10 @@ export function checkCloud(environment: Environment): void {
 
 /** Creates the component that provides a cluster's machines, network and volumes. */
 export function createCloud(
-  { environment, local, imageDisks, prefix, planned, opts }: Declaration,
+  { environment, local, imageDisks, prefixes, opts }: CloudArgs & { opts: pulumi.ComponentResourceOptions },
   cluster: pulumi.Resource,
 ): Cloud {
+  const [prefix = ""] = prefixes;
   // In the default cluster it is the cluster's sibling, because users pass the URNs below it to --target.
   const placed =
     prefix === ""
@@ -49,7 +50,7 @@ export function createCloud(
   const ChosenCloud = clouds[environment.cloud]();
   return new ChosenCloud(
     `${prefix}${environment.name}-${environment.cloud}`,
-    { environment, local, imageDisks, prefixes: planned.settings.prefixes },
+    { environment, local, imageDisks, prefixes },
     placed,
   );
 }

@@ -7,9 +7,9 @@ import { cloudFacts } from "../../stacks/clouds";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { type BackupSettings, repositoryFolder } from "../../stacks/settings/backup";
 import { adminUser } from "../../templates/machine/ssh";
-import type { ServiceFile, ServiceSpec } from "./core-service";
 import { httpHealth } from "./health";
 import { zooKeeperUrl } from "./ports";
+import type { ServiceFile, ServiceSpec } from "./service-spec";
 
 const settingsFile = "/backup.json";
 

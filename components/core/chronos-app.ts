@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "@drover/lib/roots";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import * as pulumi from "@pulumi/pulumi";
-import { shellCommand } from "../../operations/ssh/shell";
 import type { Definition } from "../../operations/workloads/definition";
 import { MarathonApp } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";

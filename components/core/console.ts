@@ -10,9 +10,10 @@ import {
 } from "@drover/lib/ports";
 import type { PlannedCore } from "../../stacks/environment";
 import { loadBalancerPolicy } from "../../templates/haproxy/settings";
-import type { CoreContext, ServiceSpec } from "./core-service";
+import type { CoreContext } from "./core-service";
 import { httpHealth } from "./health";
 import { publicUrl, zooKeeperServers } from "./ports";
+import type { ServiceSpec } from "./service-spec";
 
 /** The web console, on each core machine. */
 export function console(machine: PlannedCore, { environment }: CoreContext): ServiceSpec {

@@ -1,10 +1,11 @@
 import { edgePort, marathonPort } from "@drover/lib/ports";
 import type { PlannedCore } from "../../stacks/environment";
 import { volumeUsersFlag } from "../confinement";
-import type { CoreContext, ServiceSpec } from "./core-service";
+import type { CoreContext } from "./core-service";
 import { httpHealth } from "./health";
 import { publicUrl, zooKeeperUrl } from "./ports";
 import { keyFile, secretsKeySetting } from "./secrets-key";
+import type { ServiceSpec } from "./service-spec";
 
 /** The share of the container's memory for the Java heap, if upstream's image is used. */
 const heapShare = 0.6;

@@ -1,9 +1,9 @@
 import { mesosMasterPort } from "@drover/lib/ports";
-import type { PlannedCore } from "../../stacks/environment";
-import { quorum } from "../../stacks/environment";
-import type { CoreContext, ServiceSpec } from "./core-service";
+import { type PlannedCore, quorum } from "../../stacks/environment";
+import type { CoreContext } from "./core-service";
 import { httpHealth } from "./health";
 import { dataFolder, mesosSession, zooKeeperUrl } from "./ports";
+import type { ServiceSpec } from "./service-spec";
 
 /** Missed pings before an agent is unreachable. This is upstream's default. */
 const agentPings = 5;

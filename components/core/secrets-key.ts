@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { sealingKeyOf } from "../../operations/rotation/sealing-key";
 import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
-import type { ServiceFile } from "./core-service";
+import type { ServiceFile } from "./service-spec";
 
 /** The keys that seal secrets, by service. An upstream image has none, because it cannot open sealed secrets. */
 export type SecretsKeys = Partial<Record<"marathon" | "chronos", pulumi.Output<string>>>;

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
+import { shellWord } from "@drover/lib/ssh/shell";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { shellWord } from "../../operations/ssh/shell";
 import type { Environment } from "../../stacks/environment";
 import { type ConfigPart, mountedFolder } from "../../templates/machine/config";
 import { users } from "../confinement";
-import type { ServiceSpec } from "./core-service";
+import type { ServiceSpec } from "./service-spec";
 
 /** What a service's container needs to see its files and folders. Docker cannot upload into a read-only container. */
 export interface ServiceMounts {

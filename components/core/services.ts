@@ -16,11 +16,12 @@ import { haproxy } from "../proxy/haproxy";
 import { backup } from "./backup";
 import { chronos } from "./chronos";
 import { console } from "./console";
-import { type CoreContext, CoreService, type ServiceMember, type ServiceSpec } from "./core-service";
+import { type CoreContext, CoreService, type ServiceMember } from "./core-service";
 import { marathon } from "./marathon";
 import { mesosMaster } from "./mesos-master";
 import type { Resize } from "./resize";
 import { serviceMounts } from "./service-mounts";
+import type { ServiceSpec } from "./service-spec";
 import { zooKeeper } from "./zookeeper";
 
 /** The services of every core machine, in order of creation. */

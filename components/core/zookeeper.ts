@@ -1,7 +1,8 @@
 import type { PlannedCore } from "../../stacks/environment";
-import type { CoreContext, ServiceSpec } from "./core-service";
+import type { CoreContext } from "./core-service";
 import { zooKeeperHealth } from "./health";
 import { dataFolder } from "./ports";
+import type { ServiceSpec } from "./service-spec";
 
 /** The share of the container's memory for the Java heap. Threads and buffers use the rest. */
 const heapShare = 0.5;

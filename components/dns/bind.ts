@@ -1,7 +1,8 @@
 import { configServerPort } from "@drover/lib/ports";
 import type { Environment, PlannedCore } from "../../stacks/environment";
-import type { CoreContext, ServiceSpec } from "../core/core-service";
+import type { CoreContext } from "../core/core-service";
 import { dataFolder } from "../core/ports";
+import type { ServiceSpec } from "../core/service-spec";
 
 /** The configuration servers, starting with the local one. */
 export function configSources(machine: PlannedCore, { core }: Environment): Record<string, string> {

@@ -5,8 +5,9 @@ import type { Environment, PlannedCore } from "../../stacks/environment";
 import { proxyVariables } from "../../templates/cloud-init/mirrors";
 import { renderNamedConf } from "../../templates/named/named-conf";
 import { renderZone, zoneFileName } from "../../templates/named/zone";
-import type { CoreContext, ServiceFile, ServiceSpec } from "../core/core-service";
+import type { CoreContext } from "../core/core-service";
 import { httpHealth } from "../core/health";
+import type { ServiceFile, ServiceSpec } from "../core/service-spec";
 import { mirrorsOf } from "../mirrors";
 import { aliases } from "../proxy/aliases";
 

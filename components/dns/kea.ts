@@ -1,6 +1,7 @@
 import type { PlannedCore } from "../../stacks/environment";
-import type { CoreContext, ServiceSpec } from "../core/core-service";
+import type { CoreContext } from "../core/core-service";
 import { dataFolder } from "../core/ports";
+import type { ServiceSpec } from "../core/service-spec";
 import { configSources } from "./bind";
 
 /** The DHCP server for physical machines. It uses BIND's image and the same configuration servers. */

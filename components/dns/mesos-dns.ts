@@ -1,9 +1,10 @@
 import { marathonPort, mesosDnsPort, mesosMasterPort } from "@drover/lib/ports";
 import type { PlannedCore } from "../../stacks/environment";
 import { mesosCredential } from "../auth/mesos-acls";
-import type { CoreContext, ServiceSpec } from "../core/core-service";
+import type { CoreContext } from "../core/core-service";
 import { tcpHealth } from "../core/health";
 import { zooKeeperUrl } from "../core/ports";
+import type { ServiceSpec } from "../core/service-spec";
 
 /** mesos-dns, to which BIND forwards the zone `mesos.` and that of DC/OS's VIPs. */
 export function mesosDns(machine: PlannedCore, { environment, forwarders, logins }: CoreContext): ServiceSpec {

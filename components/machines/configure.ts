@@ -1,11 +1,10 @@
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import type * as pulumi from "@pulumi/pulumi";
-import type { SshTarget } from "../../operations/ssh/connection";
 import { type Identity, MachineConfig } from "../../plugins/drover/sdk/resources";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { replicatedVolume } from "../storage/gluster-options";
-import type { Bastion, Machine } from "./machine";
-import type { Parts } from "./parts";
+import type { Bastion, Machine, Parts } from "./machine";
 import { sshTarget } from "./ssh-target";
 
 /** What is needed to connect to any machine. */

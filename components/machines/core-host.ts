@@ -3,8 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../plugins/drover/sdk/names";
 import { adminUser } from "../../templates/machine/ssh";
 import { type Access, type Configured, configureMachine } from "./configure";
-import type { CoreMachine } from "./machine";
-import type { Parts } from "./parts";
+import type { CoreMachine, Parts } from "./machine";
 import { sshOptions } from "./ssh-target";
 
 /** A core machine, with its SSH and Docker connections. */

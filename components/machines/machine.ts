@@ -36,3 +36,6 @@ export interface Bastion {
   address: pulumi.Output<string>;
   instance: pulumi.Output<string>;
 }
+
+/** A machine's configuration. Units are restarted in its order. */
+export type Parts = pulumi.Input<ConfigPart>[];

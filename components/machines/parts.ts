@@ -40,12 +40,9 @@ import { brickFolder, replicasOn, replicatedVolume } from "../storage/gluster-op
 import { storageCertificate } from "../storage/shared-volume";
 import { mountFolder } from "../storage/volume-driver";
 import { agentPart } from "./agent";
-import type { CloudParts, CoreMachine } from "./machine";
+import type { CloudParts, CoreMachine, Parts } from "./machine";
 import { registryLoginsParts } from "./registry-logins";
 import { edgePart, proxyPart, volumeDriverPart } from "./slave-services";
-
-/** A machine's configuration. Units are restarted in its order. */
-export type Parts = pulumi.Input<ConfigPart>[];
 
 type Role = PlannedMachine["role"];
 

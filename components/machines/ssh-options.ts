@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { scaledTimeout } from "@drover/lib/ready-timeout";
-import { hostKeyAlias } from "../../operations/ssh/known-hosts";
+import { hostKeyAlias } from "@drover/lib/ssh/known-hosts";
 import { adminUser } from "../../templates/machine/ssh";
 import { stateFolder } from "../local-setup";
 

@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import * as pulumi from "@pulumi/pulumi";
-import type { SshTarget } from "../../operations/ssh/connection";
 import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import { adminUser } from "../../templates/machine/ssh";

@@ -3,8 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import type { PlannedCore } from "../../stacks/environment";
 import { proxyVariables } from "../../templates/cloud-init/mirrors";
 import { renderAlertmanagerConfig } from "../../templates/monitoring/alertmanager";
-import type { CoreContext, ServiceSpec } from "../core/core-service";
+import type { CoreContext } from "../core/core-service";
 import { dataFolder, publicUrl } from "../core/ports";
+import type { ServiceSpec } from "../core/service-spec";
 import { mirrorsOf } from "../mirrors";
 import { webServer } from "./web-server";
 

@@ -3,8 +3,9 @@ import type { PlannedCore } from "../../stacks/environment";
 import { renderPrometheusConfig } from "../../templates/monitoring/prometheus";
 import { renderRules } from "../../templates/monitoring/rules";
 import type { Logins } from "../auth/logins";
-import type { CoreContext, ServiceSpec } from "../core/core-service";
+import type { CoreContext } from "../core/core-service";
 import { dataFolder, publicUrl } from "../core/ports";
+import type { ServiceSpec } from "../core/service-spec";
 import { webServer } from "./web-server";
 
 const configFile = "/etc/prometheus/prometheus.yml";

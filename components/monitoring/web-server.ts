@@ -2,8 +2,8 @@ import { basicHeader } from "@drover/lib/credentials";
 import type * as pulumi from "@pulumi/pulumi";
 import { hashSync } from "bcryptjs";
 import { type Logins, loginsFolder } from "../auth/logins";
-import type { ServiceFile } from "../core/core-service";
 import { httpHealth } from "../core/health";
+import type { ServiceFile } from "../core/service-spec";
 
 const configFile = `${loginsFolder}/web.yml`;
 const headerFile = `${loginsFolder}/authorization`;

@@ -2,9 +2,10 @@ import { edgePort, marathonPort } from "@drover/lib/ports";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { aliasHosts } from "../../templates/haproxy/alias";
 import { auditScript } from "../../templates/haproxy/audit";
-import type { CoreContext, ServiceFile, ServiceSpec } from "../core/core-service";
+import type { CoreContext } from "../core/core-service";
 import { httpHealth } from "../core/health";
 import { dataFolder } from "../core/ports";
+import type { ServiceFile, ServiceSpec } from "../core/service-spec";
 import { aliases } from "./aliases";
 
 /** The paths that HAProxy and the route controller share, the same in both containers. */

@@ -14,8 +14,9 @@ import {
   proxyMemoryMb,
 } from "../../templates/haproxy/settings";
 import type { Logins } from "../auth/logins";
-import type { CoreContext, ServiceFile, ServiceSpec } from "../core/core-service";
+import type { CoreContext } from "../core/core-service";
 import { httpHealth } from "../core/health";
+import type { ServiceFile, ServiceSpec } from "../core/service-spec";
 import { acmeIdentity } from "./acme-account";
 import { aliases } from "./aliases";
 import { auditScriptFile, proxyCapabilities, proxyCommand, proxyConfigFile, proxyFolders, proxyPaths } from "./edge";

@@ -1,8 +1,8 @@
+import { execOn, SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
+import { agentFolder } from "@drover/lib/volumes/copy";
 import { releaseTimeoutSeconds, releaseVolumesCommand } from "../../templates/storage/release-volumes";
 import type { Progress } from "../progress";
-import { execOn, SshConnection, type SshTarget } from "../ssh/connection";
-import { machineTimeout } from "../ssh/timeouts";
-import { agentFolder } from "../volumes/copy";
 
 const commandTimeoutMs = 30_000;
 const eraseTimeoutMs = 30 * 60_000;

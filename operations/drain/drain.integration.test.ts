@@ -6,10 +6,10 @@ import { MesosOperator } from "@drover/lib/mesos/operator";
 import { mesosMasterPort } from "@drover/lib/ports";
 import { TestFramework, task } from "@drover/lib/test/test-framework";
 import { waitFor } from "@drover/lib/test/wait";
+import { readVolumeInventory, volumesOnSlave } from "@drover/lib/volumes/persistent-inventory";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import type { MarathonProcess } from "../../services/marathon/test/marathon-process";
 import { TestCluster, webServer } from "../../services/marathon/test/test-cluster";
-import { readVolumeInventory, volumesOnSlave } from "./volume-inventory";
 
 const core = [{ hostname: "ops100", address: "127.0.0.10" }];
 const one = { hostname: "slave-001", address: "127.0.0.1" };

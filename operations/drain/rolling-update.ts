@@ -1,7 +1,7 @@
+import type { Member } from "@drover/lib/http/tunnel";
 import { poll } from "@drover/lib/poll";
 import type { Environment } from "../../stacks/environment";
 import type { Progress } from "../progress";
-import type { Member } from "../ready/checks";
 
 /** How an update replaces slaves. */
 export interface RollingPlan {

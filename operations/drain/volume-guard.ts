@@ -1,11 +1,7 @@
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import type { MesosOperator } from "@drover/lib/mesos/operator";
 import { retry } from "@drover/lib/poll";
-import { type DataName, howToAllow } from "../../stacks/delete-data";
-import { mayDelete, type Operation } from "../operation";
-import type { Progress } from "../progress";
-import type { SshTarget } from "../ssh/connection";
-import { obstacleToMoving } from "../volumes/evacuate";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import {
   describeVolume,
   type PersistentVolume,
@@ -13,7 +9,11 @@ import {
   type VolumeInventory,
   volumesInPool,
   volumesOnSlave,
-} from "./volume-inventory";
+} from "@drover/lib/volumes/persistent-inventory";
+import { type DataName, howToAllow } from "../../stacks/delete-data";
+import { mayDelete, type Operation } from "../operation";
+import type { Progress } from "../progress";
+import { obstacleToMoving } from "../volumes/evacuate";
 
 /** The services that know about persistent volumes. */
 export interface VolumeSources {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { missingLinks, planPool } from "../../plugins/drover/gluster/pool";
 import { parseHeal, parsePool, parseQuotas, parseVolumeInfo } from "./parse";
-import { missingLinks, planPool } from "./pool";
 
 const uuids = ["a", "b", "c"].map((letter) => `${letter.repeat(8)}-1111-2222-3333-444444444444`);
 const peer = (i: number, address = `10.0.0.${i}`) => ({ uuid: uuids[i - 1] ?? "", address, connected: true });

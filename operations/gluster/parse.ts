@@ -73,3 +73,14 @@ export function parseQuotas(xml: string): Record<string, number> {
   const limits = xml.matchAll(/<path>([^<]*)<\/path>\s*<hard_limit>(\d+)<\/hard_limit>/g);
   return Object.fromEntries([...limits].map(([, path = "", bytes]) => [path, Number(bytes)]));
 }
+
+/** A volume's desired state. */
+export interface WantedVolume {
+  name: string;
+  /** The brick's folder on each server. It must not be on the root disk. */
+  brickFolder: string;
+  /** Volume options, under gluster's names. */
+  options: Record<string, string>;
+  /** Limits of folders in GB, by path from the volume's root; "/" limits the whole volume. */
+  quotasGb: Record<string, number>;
+}

@@ -1,8 +1,7 @@
 import { dirname } from "node:path/posix";
-import { shellWord } from "../ssh/shell";
-import type { VolumeInfo } from "./parse";
+import { shellWord } from "@drover/lib/ssh/shell";
+import type { VolumeInfo, WantedVolume } from "./parse";
 import type { GlusterServer } from "./server";
-import type { WantedVolume } from "./volume";
 
 /** Disk space that the volume leaves to the services which share its bricks' disks. */
 export interface Reserve {

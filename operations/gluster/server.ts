@@ -1,6 +1,6 @@
 import { poll, retry } from "@drover/lib/poll";
-import { SshConnection, type SshTarget } from "../ssh/connection";
-import { shellCommand } from "../ssh/shell";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { type Peer, parsePool, parseVolumeInfo, type VolumeInfo } from "./parse";
 
 /** Slightly longer than the gluster CLI's own 120 s timeout, so that its error message is reported. */

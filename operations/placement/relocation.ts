@@ -1,14 +1,14 @@
 import { readPod } from "@drover/lib/marathon/model/pod-request";
 import { persistentVolumes } from "@drover/lib/marathon/model/residency";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
+import { demandOf } from "@drover/lib/marathon/placement/demand";
+import { agentOf, matchOffer } from "@drover/lib/marathon/placement/resource-matcher";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { App, InstanceVolumes, Task } from "@drover/lib/marathon/types";
 import type { AgentEntry } from "@drover/lib/mesos/operator";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
-import { demandOf } from "../../services/marathon/placement/demand";
-import { agentOf, matchOffer } from "../../services/marathon/placement/resource-matcher";
 
 export type { AgentEntry };
 

@@ -1,10 +1,10 @@
-import { type Dial, get } from "@drover/lib/http/tunnel";
+import { type Dial, get, type Member } from "@drover/lib/http/tunnel";
 import { mesosMasterPort } from "@drover/lib/ports";
+import { ClusterLink } from "@drover/lib/remote/link";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import { type BrickHeal, parseHeal } from "../gluster/parse";
 import { GlusterServer } from "../gluster/server";
-import { type Member, zooKeeperMode } from "../ready/checks";
-import { ClusterLink } from "../ready/link";
-import type { SshTarget } from "../ssh/connection";
+import { zooKeeperMode } from "../ready/checks";
 
 const probeTimeoutMs = 3_000;
 

@@ -1,9 +1,9 @@
 import { PassThrough } from "node:stream";
-import type { Dial } from "@drover/lib/http/tunnel";
+import type { Dial, Member } from "@drover/lib/http/tunnel";
 import { MesosOperator } from "@drover/lib/mesos/operator";
-import { electedMaster, type Member, zooKeeperMode } from "../ready/checks";
-import { SshConnection, type SshTarget } from "../ssh/connection";
-import { shellCommand } from "../ssh/shell";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
+import { shellCommand } from "@drover/lib/ssh/shell";
+import { electedMaster, zooKeeperMode } from "../ready/checks";
 
 /** A quorum-based service whose members each keep a copy of its data. */
 export interface Store {

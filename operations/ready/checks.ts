@@ -8,8 +8,6 @@ import { chronosPort, marathonPort, mesosMasterPort, zooKeeperPort } from "@drov
 import * as dns from "dns-packet";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
 
-export type { Member };
-
 /** A failed readiness check, which the caller retries. */
 export class NotReadyError extends Error {
   constructor(

@@ -2,11 +2,11 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { withSsh } from "@drover/lib/ssh/connection";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { Machines } from "../../plugins/drover/test/machines";
-import { withSsh } from "./connection";
 import { copyImages } from "./copy-images";
 import { loadableArchive, missingLayers, readSavedImages } from "./saved-images";
 

@@ -1,10 +1,10 @@
 import { execFile, spawn } from "node:child_process";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
+import type { SshConnection } from "@drover/lib/ssh/connection";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Progress } from "../progress";
-import type { SshConnection } from "./connection";
 import { loadableArchive, missingLayers, readSavedImages, type SavedImage } from "./saved-images";
-import { machineTimeout } from "./timeouts";
 
 const copyTimeoutMs = 10 * 60_000;
 const queryTimeoutMs = 30_000;

@@ -1,14 +1,14 @@
+import type { Member } from "@drover/lib/http/tunnel";
 import type { MarathonClient } from "@drover/lib/marathon/client";
 import type { InstanceVolumes } from "@drover/lib/marathon/types";
+import { CannotMove } from "@drover/lib/volumes/copy";
 import {
   describeVolume,
   type PersistentVolume,
   readVolumeInventory,
   type VolumeInventory,
   volumesOnSlave,
-} from "../drain/volume-inventory";
-import type { Member } from "../ready/checks";
-import { CannotMove } from "./copy";
+} from "@drover/lib/volumes/persistent-inventory";
 import { type MoveContext, moveVolumes, noMoveSupport, persistently } from "./move";
 
 /**

@@ -8,11 +8,11 @@ import { MesosOperator } from "@drover/lib/mesos/operator";
 import { mesosMasterPort } from "@drover/lib/ports";
 import type { MesosAgent } from "@drover/lib/test/mesos-process";
 import { waitFor } from "@drover/lib/test/wait";
+import { localSlave } from "@drover/lib/volumes/test/local-slave";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { TestCluster } from "../../services/marathon/test/test-cluster";
 import { evacuateVolumes } from "./evacuate";
 import { type MoveContext, moveVolumes } from "./move";
-import { localSlave } from "./test/local-slave";
 
 const core = [{ hostname: "ops100", address: "127.0.0.10" }];
 const slaves = [1, 2].map((number) => ({ hostname: `slave-00${number}`, address: `127.0.0.${number}` }));

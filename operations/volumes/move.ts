@@ -5,9 +5,9 @@ import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { InstanceVolumes, VolumeMove } from "@drover/lib/marathon/types";
 import type { MesosOperator } from "@drover/lib/mesos/operator";
 import { poll, retry, untilAborted } from "@drover/lib/poll";
+import { CannotMove, folderOf, type VolumeHost, withVolumeCopy } from "@drover/lib/volumes/copy";
 import { describeReasons } from "../placement/relocation";
 import type { Progress } from "../progress";
-import { CannotMove, folderOf, type VolumeHost, withVolumeCopy } from "./copy";
 
 export interface MoveContext {
   cluster: Pick<ClusterAccess, "marathon" | "link">;

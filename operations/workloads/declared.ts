@@ -1,5 +1,4 @@
 import type { DataPlan } from "../data/plan";
-import type { Operation } from "../operation";
 import { appsIn, groupsIn, type Tree } from "./members";
 
 /**
@@ -21,9 +20,4 @@ export class Declared {
     for (const { id } of groupsIn(definition)) this.groups.add(id);
     return this;
   }
-}
-
-/** Empty for `pulumi destroy`, which declares nothing. */
-export function declaredIn(operation: Operation | undefined): Declared {
-  return (operation?.kind === "update" ? operation.declared : undefined) ?? new Declared();
 }

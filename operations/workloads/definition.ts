@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { seal } from "@drover/lib/sealed-secret";
-import type { SshTarget } from "../ssh/connection";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 
 /** The JSON definition of a Marathon app or group. */
 export type Definition = Readonly<Record<string, unknown>> & { readonly id: string };

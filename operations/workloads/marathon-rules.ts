@@ -1,10 +1,10 @@
 import { completeApp } from "@drover/lib/marathon/model/app-definition";
 import { readNewApp, requiredId } from "@drover/lib/marathon/model/app-request";
+import { prepareChange } from "@drover/lib/marathon/model/change-preparation";
 import { readGroup, withPutGroup } from "@drover/lib/marathon/model/group-request";
 import { absoluteId } from "@drover/lib/marathon/model/path-id";
 import { emptyRoot, type Root } from "@drover/lib/marathon/model/root";
 import type { RunSpec, Unversioned } from "@drover/lib/marathon/model/run-spec";
-import { prepareChange } from "../../services/marathon/leader/change-preparation";
 
 /** Must match the flags in components/core/marathon.ts. */
 export const rules = { role: "*", features: new Set(["task_killing", "external_volumes", "secrets"]) };

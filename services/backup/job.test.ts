@@ -1,5 +1,5 @@
+import type { Manifest } from "@drover/lib/backup/contents";
 import { expect, it, vi } from "vitest";
-import type { Manifest } from "../../operations/backup/contents";
 import { expireBackups } from "./job";
 
 const manifest = { cluster: "c1" } as Manifest;

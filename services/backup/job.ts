@@ -1,12 +1,12 @@
 import { mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { ClusterAccess } from "@drover/lib/backup/machine-access";
+import { Repository, type Retention } from "@drover/lib/backup/repository";
 import { type BackupServiceSettings, isRemoteLocation } from "@drover/lib/backup/service";
-import type { ClusterAccess } from "../../operations/backup/access";
-import { Repository, type Retention } from "../../operations/backup/repository";
-import { readStateCopy } from "../../operations/backup/state-copy";
-import { describeResult } from "../../operations/backup/summary";
-import { type BackupResult, takeBackup } from "../../operations/backup/take-backup";
+import { readStateCopy } from "@drover/lib/backup/state-copy";
+import { describeResult } from "@drover/lib/backup/summary";
+import { type BackupResult, takeBackup } from "@drover/lib/backup/take-backup";
 import type { Job } from "./scheduler";
 
 /** Host keys are pinned for one backup only: the service is not told when a machine is replaced. */

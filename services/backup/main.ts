@@ -1,4 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { backupTimeoutMs } from "@drover/lib/backup/backup-id";
+import { displayLocation } from "@drover/lib/backup/restic";
 import { backupAddress } from "@drover/lib/backup/status";
 import { metricsHandler } from "@drover/lib/http/metrics";
 import { HttpError, json } from "@drover/lib/http/reply";
@@ -6,8 +8,6 @@ import { Router } from "@drover/lib/http/router";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { poll } from "@drover/lib/poll";
-import { backupTimeoutMs } from "../../operations/backup/backup-id";
-import { displayLocation } from "../../operations/backup/restic";
 import { backupJob } from "./job";
 import { backupMetrics } from "./metrics";
 import { Scheduler } from "./scheduler";

@@ -1,8 +1,8 @@
+import { backupBlocker } from "@drover/lib/backup/blocker";
 import { retry } from "@drover/lib/poll";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
 import type { ZookeeperUrl } from "@drover/lib/zookeeper/url";
-import { backupBlocker } from "../../operations/backup/blocker";
 import type { BackupRecord } from "./record";
 
 const recordFormat = 1;

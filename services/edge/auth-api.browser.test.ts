@@ -20,7 +20,7 @@ import { addLogs } from "../../cli/commands/logs";
 import { addRemove } from "../../cli/commands/remove";
 import { bundle } from "../../cli/images/bundle";
 import { anApp } from "../../cli/test/app";
-import { createCertificateAuthority, issueServerCertificate } from "../../operations/pki/certificates";
+import { createCertificateAuthority, issueServerCertificate } from "../../plugins/drover/pki/certificates";
 import { oidc } from "../../stacks/oidc-schema";
 import { PING } from "../../templates/haproxy/alias";
 import { startBrowser, visit } from "../console/test/browser";

@@ -1,6 +1,7 @@
 import type { Leadership } from "@drover/lib/framework/leadership";
 import { listen } from "@drover/lib/http/server";
 import type { Logger } from "@drover/lib/log";
+import { dataFormat } from "@drover/lib/marathon/stored-data";
 import { createMasterDetector } from "@drover/lib/mesos/master-detector";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { assertSupportedFormat } from "@drover/lib/zookeeper/format-version";
@@ -9,7 +10,7 @@ import { apiListener } from "./api/api-server";
 import { EventBus } from "./events/event-bus";
 import { Leader } from "./leader/leader";
 import type { Settings } from "./settings";
-import { dataFormat, Store } from "./state/store";
+import { Store } from "./state/store";
 
 export interface MarathonOptions {
   settings: Settings;

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { summarize, unitChanges } from "../../operations/machine-config/summary";
+import { summarize, unitChanges } from "../../plugins/drover/machine-config/summary";
 import { agentOfferScript, mesosAgent } from "./mesos-agent";
 
 const offerScript = (args: string[], env = {}) =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { archiveOf } from "../../operations/machine-config/archive";
+import { archiveOf } from "../../plugins/drover/machine-config/archive";
 import { type Built, build, machineFiles, machineParts, shipped } from "../../test/program/program";
 import { filesOf as filesOfPart, type MachineFile, mountedFolder } from "../machine/config";
 import { filesOf, inMachine, placeFiles } from "./test/in-machine";

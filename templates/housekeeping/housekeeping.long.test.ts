@@ -1,7 +1,7 @@
 import { freePort } from "@drover/lib/test/port";
 import { waitFor } from "@drover/lib/test/wait";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { createCertificateAuthority, issueServerCertificate } from "../../operations/pki/certificates";
+import { createCertificateAuthority, issueServerCertificate } from "../../plugins/drover/pki/certificates";
 import { Machines } from "../../plugins/drover/test/machines";
 import { appRegistry } from "../cloud-init/app-registry";
 import type { ConfigPart } from "../machine/config";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { archiveOf } from "../../operations/machine-config/archive";
+import { archiveOf } from "../../plugins/drover/machine-config/archive";
 import { bootPart } from "../cloud-init/boot";
 import { inMachine, placeFiles } from "../cloud-init/test/in-machine";
 

@@ -1,5 +1,5 @@
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { shellCommand } from "../../operations/ssh/shell";
 import { run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 import { LocalCluster } from "./support/local";

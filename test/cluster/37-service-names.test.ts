@@ -1,6 +1,6 @@
 import { searchDomainOf } from "@drover/lib/routing/virtual-addresses";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { afterAll, beforeAll, it } from "vitest";
-import { shellCommand } from "../../operations/ssh/shell";
 import { stack } from "./support/environment";
 import { demoNginx, LocalCluster, type Task } from "./support/local";
 import { onMachine } from "./support/machine";

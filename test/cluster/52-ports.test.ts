@@ -1,8 +1,8 @@
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { beforeAll, expect, it } from "vitest";
 import { readLocalSetUp } from "../../components/local-setup";
 import { relayPort } from "../../lib/ports";
 import { testNetwork } from "../../lib/test/image";
-import { shellCommand } from "../../operations/ssh/shell";
 import { openPorts, rowOf } from "../../templates/firewall/open-ports";
 import { docker } from "./support/engine";
 import { stack } from "./support/environment";

@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { runScript } from "@drover/lib/backup/machine-access";
 import type { ReportedSnapshot, ReportedVolume } from "@drover/lib/volume-report";
 import { afterAll, expect, it } from "vitest";
 import { clusterAccess } from "../../cli/backup/access";
 import { runningOutputs } from "../../cli/cluster/outputs";
 import { BlockStorage } from "../../cli/volumes/block-storage";
-import { runScript } from "../../operations/backup/access";
 import { run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
+import { agentFolder } from "@drover/lib/volumes/copy";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { readLocalSetUp } from "../../components/local-setup";
-import { agentFolder } from "../../operations/volumes/copy";
 import { npm, pulumi, run, succeeded } from "./support/cli";
 import { demoNginxFile, type Task } from "./support/local";
 import { ExistingServersCluster } from "./support/own-cluster";

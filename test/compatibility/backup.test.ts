@@ -1,8 +1,8 @@
 import { buffer } from "node:stream/consumers";
+import { openFolder } from "@drover/lib/backup/folder";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { readSource } from "../../cli/restore/source";
-import { openFolder } from "../../operations/backup/folder";
-import { changesIn, SimulatedCluster } from "../../operations/restore/test/simulated-cluster";
+import { changesIn, SimulatedCluster } from "../../cli/restore/test/simulated-cluster";
 import { releases } from "../upgrade/support/releases";
 import { expectedToday, type Get, readDefinitions, restorable, unsealed } from "../upgrade/support/snapshot";
 import { databasePassword, sharedFile } from "../upgrade/support/workloads";

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { parse } from "yaml";
 import { runningOutputs } from "../../cli/cluster/outputs";
 import { main } from "../../cli/main";
-import type { Outputs } from "../../cli/pulumi/stack";
+import type { Outputs } from "../../cli/pulumi/state";
 import { type Answers, mockCluster } from "../../cli/test/cluster";
 import { AuditFiles } from "../../services/edge/audit/audit-files";
 import { lastEntries } from "../../services/edge/audit/entries";

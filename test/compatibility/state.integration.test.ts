@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { providerTarget } from "../../cli/compile/targets";
 import { root } from "../../cli/host/paths";
-import { nameOf, resourcesIn, type State } from "../../cli/pulumi/deployment";
+import { nameOf, resourcesIn, type State } from "../../cli/pulumi/state";
 import { buildPlugin } from "../../cli/steps/docker-plugin";
 import { writePluginScript } from "../../cli/steps/plugin-script";
 import { plain } from "../../plugins/drover/server/values";

@@ -1,7 +1,7 @@
+import { openFolder } from "@drover/lib/backup/folder";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { SavedNode } from "../../cli/restore/legacy-definitions";
 import { readSource } from "../../cli/restore/source";
-import { openFolder } from "../../operations/backup/folder";
-import type { SavedNode } from "../../operations/restore/legacy-definitions";
 import { releases } from "../upgrade/support/releases";
 import { expectedToday, readDefinitions, unsealed } from "../upgrade/support/snapshot";
 import { databasePassword } from "../upgrade/support/workloads";

@@ -7,9 +7,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vites
 import { addDown } from "../../cli/commands/down";
 import { up } from "../../cli/commands/up";
 import { backendDir, packageRoot, root, stateDir } from "../../cli/host/paths";
-import { exportState, nameOf, resourcesIn } from "../../cli/pulumi/deployment";
+import { exportState } from "../../cli/pulumi/deployment";
 import { backendUrl } from "../../cli/pulumi/pulumi-env";
 import { initStack, stackExists } from "../../cli/pulumi/stack";
+import { nameOf, resourcesIn } from "../../cli/pulumi/state";
 import { runUpdate } from "../../cli/pulumi/update";
 import { serveBucket } from "./support/s3-mock";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { protectedIn } from "../../cli/pulumi/deployment";
+import { protectedIn } from "../../cli/pulumi/state";
 import { updateArgs } from "../../cli/pulumi/update-args";
 import { environmentFrom, shipped, withPolicy } from "./support/environment";
 import { testProject } from "./support/test-project";

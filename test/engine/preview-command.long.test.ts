@@ -85,7 +85,7 @@ it("finds the outputs and settings of a program that exports nothing, and report
   expect(stackEnvironment(stack).slaves).toHaveLength(1);
 
   // The mock machines have addresses that are not this test's to connect to.
-  const { SshConnection } = await import("../../operations/ssh/connection");
+  const { SshConnection } = await import("@drover/lib/ssh/connection");
   vi.spyOn(SshConnection, "connect").mockRejectedValue(new Error("unreachable"));
   declare({ ...small, blockVolumes: {} });
   expect(await preview(), printed).toBe(1);

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { docker } from "@drover/lib/test/image";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { publish } from "../../operations/machine-config/publish";
+import { publish } from "../../plugins/drover/machine-config/publish";
 import { baseParts, Machines } from "../../plugins/drover/test/machines";
 import { placeholders } from "../../templates/cloud-init/placeholders";
 import { filesOf } from "../../templates/cloud-init/test/in-machine";

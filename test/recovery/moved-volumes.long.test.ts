@@ -1,11 +1,11 @@
 import { rmSync, writeFileSync } from "node:fs";
+import { execOn } from "@drover/lib/ssh/connection";
+import { agentFolder } from "@drover/lib/volumes/copy";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { withCluster } from "../../cli/cluster/cluster";
 import { findMachine } from "../../cli/cluster/slave";
 import { sshTarget } from "../../cli/cluster/ssh-targets";
 import { configFile, outputs } from "../../cli/pulumi/stack";
-import { execOn } from "../../operations/ssh/connection";
-import { agentFolder } from "../../operations/volumes/copy";
 import { pulumi, RunningCommand, run, succeeded } from "../cluster/support/cli";
 import { ensure, until } from "../cluster/support/until";
 import { killAt } from "../faults/support/kill-at";

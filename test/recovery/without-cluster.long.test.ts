@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
+import { backupFormat, type Manifest, type SavedProject, type SavedState } from "@drover/lib/backup/contents";
+import { FolderDestination } from "@drover/lib/backup/folder";
 import { startS3, type TestS3 } from "@drover/lib/test/s3";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { packageRoot } from "../../cli/host/paths";
-import { backupFormat, type Manifest, type SavedProject, type SavedState } from "../../operations/backup/contents";
-import { FolderDestination } from "../../operations/backup/folder";
 import { dockerInfo } from "../../operations/docker/host-engine";
 import { version } from "../../package.json";
 import { docker } from "../cluster/support/engine";

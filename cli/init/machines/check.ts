@@ -1,6 +1,6 @@
+import { SshConnection } from "@drover/lib/ssh/connection";
+import { machineTimeout, useReadyTimeout } from "@drover/lib/ssh/timeouts";
 import { ownLogin } from "../../../components/clouds/machines/login";
-import { SshConnection } from "../../../operations/ssh/connection";
-import { machineTimeout, useReadyTimeout } from "../../../operations/ssh/timeouts";
 import type { Environment, PlannedMachine } from "../../../stacks/environment";
 import type { Finding } from "../../terminal/format";
 

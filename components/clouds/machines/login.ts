@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import type { SshTarget } from "../../../operations/ssh/connection";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import { ConfigurationError, type Environment, type PlannedMachine } from "../../../stacks/environment";
 import { invalidSetting } from "../../../stacks/invalid-setting";
 import { knownHosts } from "../../machines/ssh-options";

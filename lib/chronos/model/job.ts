@@ -1,3 +1,5 @@
+import type { DataFormat } from "../../zookeeper/format-version";
+
 export interface EnvironmentVariable {
   name: string;
   value: string;
@@ -126,3 +128,9 @@ export function lastState({ lastSuccess, lastError }: Job): LastState {
     ? "success"
     : "failure";
 }
+
+/**
+ * The format of jobs in ZooKeeper. Raise the version when an earlier release would misread the data.
+ * Optional fields that it ignores need no new one.
+ */
+export const dataFormat: DataFormat = { service: "Chronos", version: 1 };

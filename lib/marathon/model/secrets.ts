@@ -1,13 +1,12 @@
 import { isSealed, unseal } from "../../sealed-secret";
 import type { ErrorDetail, Secrets, Variables } from "../types";
 import { featureDisabled } from "./api-error";
-import type { AppRequestRules } from "./app-request";
 
 /** Validates the secrets of a request. @param environments keyed by their paths in the request */
 export function secretProblems(
   secrets: Secrets = {},
   environments: Readonly<Record<string, Variables | undefined>>,
-  { features, secretsKey }: AppRequestRules,
+  { features, secretsKey }: { features: ReadonlySet<string>; secretsKey?: string },
 ): ErrorDetail[] {
   const inEnvironments = Object.entries(environments).map(([path, env = {}]) => ({
     path,

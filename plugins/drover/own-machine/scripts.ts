@@ -1,9 +1,9 @@
 import { dirname } from "node:path";
 import { sharedVolume } from "@drover/lib/shared-volume";
+import { shellCommand, shellWord } from "@drover/lib/ssh/shell";
+import { agentFolder } from "@drover/lib/volumes/copy";
 import { parse } from "yaml";
 import * as z from "zod";
-import { shellCommand, shellWord } from "../../../operations/ssh/shell";
-import { agentFolder } from "../../../operations/volumes/copy";
 import { bootPart, bootUnitName } from "../../../templates/cloud-init/boot";
 import { tasksCgroup } from "../../../templates/cloud-init/mesos-agent";
 import { type ConfigPart, configFolder, filesOf } from "../../../templates/machine/config";

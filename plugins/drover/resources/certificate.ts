@@ -1,5 +1,5 @@
-import { issueMemberCertificate } from "../../../operations/pki/certificates";
 import { isDue } from "../../../operations/pki/renewal";
+import { issueMemberCertificate } from "../pki/certificates";
 import type { ResourceHandler } from "../server/resource";
 
 export interface CertificateInputs {

@@ -1,11 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
 import { HttpError } from "@drover/lib/http/reply";
+import { type AskChronos, type ChronosPlacement, withChronos } from "@drover/lib/remote/chronos";
 import { resealed } from "@drover/lib/sealed-secret";
-import type { Operation } from "../../../operations/operation";
-import type { SshTarget } from "../../../operations/ssh/connection";
-import { type AskChronos, type ChronosPlacement, withChronos } from "../../../operations/workloads/chronos";
-import { declaredIn } from "../../../operations/workloads/declared";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import { declaredIn, type Operation } from "../../../operations/operation";
 import { areAllReplaced, notRemoved, sealed } from "../../../operations/workloads/definition";
 import { type JobDefinition, type Variable, withJobVariables } from "../../../operations/workloads/job-definition";
 import type { Failure, ResourceHandler } from "../server/resource";

@@ -1,4 +1,7 @@
+import type { Member } from "@drover/lib/http/tunnel";
 import { retry } from "@drover/lib/poll";
+import { ClusterLink } from "@drover/lib/remote/link";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import type { Progress } from "../../../operations/progress";
 import { quorumProblems } from "../../../operations/quorum/health";
 import { waitUntilStable } from "../../../operations/quorum/stability";
@@ -8,18 +11,15 @@ import {
   checkSlaveProxies,
   chronosLeader,
   electedMaster,
-  type Member,
   marathonLeader,
   NotReadyError,
   type PublicEndpoint,
   slavesRegistered,
   zooKeeperQuorum,
 } from "../../../operations/ready/checks";
-import { ClusterLink } from "../../../operations/ready/link";
-import type { SshTarget } from "../../../operations/ssh/connection";
-import { coreLogCommand, slaveLogCommand } from "../../../operations/ssh/log-command";
-import { logHintAfterMs } from "../../../operations/ssh/wait-for-ssh";
 import type { ResourceHandler } from "../server/resource";
+import { coreLogCommand, slaveLogCommand } from "../ssh/log-command";
+import { logHintAfterMs } from "../ssh/wait-for-ssh";
 
 export interface ClusterReadyInputs {
   core: SshTarget[];

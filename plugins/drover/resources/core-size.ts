@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { type CoreMember, membershipProblem } from "../../../operations/quorum/allowed-changes";
-import { type Ensemble, handOver, startEnsemble } from "../../../operations/quorum/hand-over";
 import { configuredSize, stores } from "../../../operations/quorum/stores";
+import { type CoreMember, membershipProblem } from "../quorum/allowed-changes";
+import { type Ensemble, handOver, startEnsemble } from "../quorum/hand-over";
 import type { ResourceHandler } from "../server/resource";
 
 export interface CoreSizeInputs {

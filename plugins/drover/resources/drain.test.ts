@@ -1,8 +1,8 @@
 import { marathonPort } from "@drover/lib/ports";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import type { Operation } from "../../../operations/operation";
-import { CoreRoutes } from "../../../operations/quorum/core-routes";
-import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
+import { CoreRoutes } from "../quorum/core-routes";
 import { type MockSlave, type MockState, mockConnection } from "../test/mock-cluster";
 import { updateOf } from "../test/operation";
 import { drainBeforeRemoval } from "./drain";

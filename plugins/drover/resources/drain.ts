@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import { RollingUpdate, rollingPlan } from "../../../operations/drain/rolling-update";
-import { removeSlave, type UpdateState } from "../../../operations/drain/slave-removal";
 import { SlaveVolumeGuard } from "../../../operations/drain/volume-guard";
-import type { CoreRoutes } from "../../../operations/quorum/core-routes";
-import type { SshTarget } from "../../../operations/ssh/connection";
-import { SlaveTargets } from "../../../operations/volumes/slave-targets";
+import { removeSlave, type UpdateState } from "../drain/slave-removal";
+import { SlaveTargets } from "../drain/slave-targets";
+import type { CoreRoutes } from "../quorum/core-routes";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 

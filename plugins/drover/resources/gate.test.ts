@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
-import { CoreRoutes } from "../../../operations/quorum/core-routes";
-import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
+import { CoreRoutes } from "../quorum/core-routes";
 import { unknown } from "../server/values";
 import { updateOf } from "../test/operation";
 import { gate as createGate, type GateInputs } from "./gate";

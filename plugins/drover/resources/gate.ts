@@ -1,19 +1,19 @@
 import { isDeepStrictEqual } from "node:util";
+import type { Member } from "@drover/lib/http/tunnel";
 import { retry } from "@drover/lib/poll";
+import { ClusterLink } from "@drover/lib/remote/link";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
+import { shellCommand } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
-import type { CoreRoutes } from "../../../operations/quorum/core-routes";
-import { isInQuorum, peerProblems, peersAreListening } from "../../../operations/quorum/peers";
 import { waitUntilStable } from "../../../operations/quorum/stability";
-import type { Member } from "../../../operations/ready/checks";
-import { inSync } from "../../../operations/ready/in-sync";
-import { ClusterLink } from "../../../operations/ready/link";
-import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
-import { coreLogCommand } from "../../../operations/ssh/log-command";
-import { shellCommand } from "../../../operations/ssh/shell";
-import { machineTimeout } from "../../../operations/ssh/timeouts";
+import type { CoreRoutes } from "../quorum/core-routes";
+import { inSync } from "../quorum/in-sync";
+import { isInQuorum, peerProblems, peersAreListening } from "../quorum/peers";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
+import { coreLogCommand } from "../ssh/log-command";
 
 export interface GateInputs {
   machine: SshTarget;

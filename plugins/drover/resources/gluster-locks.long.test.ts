@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { MachineConfigurator } from "../../../operations/machine-config/machine";
 import type { ConfigPart } from "../../../templates/machine/config";
 import { cachedFolders, sharedVolumeClient } from "../../../templates/storage/shared-volume";
 import { additions, countOnBoth } from "../../../test/cluster/support/counter";
 import { until } from "../../../test/cluster/support/until";
+import { MachineConfigurator } from "../machine-config/machine";
 import { bootServersAndClient, client, servers } from "../test/gluster-machines";
 import { baseParts, Machines } from "../test/machines";
 import { glusterVolume } from "./gluster-volume";

@@ -3,15 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { readSharedVolume } from "@drover/lib/backup/shared-volume";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { restoreSharedVolume } from "../../../cli/restore/shared-volume";
 import { brickFolder, storageNames, volumeOptions } from "../../../components/storage/gluster-options";
-import { readSharedVolume } from "../../../operations/backup/shared-volume";
-import { createCertificateAuthority, issueMemberCertificate } from "../../../operations/pki/certificates";
-import { restoreChangedFiles } from "../../../operations/restore/shared-volume";
 import { environmentOf } from "../../../stacks/environment";
 import { glusterServer, storageTls } from "../../../templates/storage/glusterd";
 import { sharedVolumeClient } from "../../../templates/storage/shared-volume";
 import { ensure, until } from "../../../test/cluster/support/until";
+import { createCertificateAuthority, issueMemberCertificate } from "../pki/certificates";
 import { Machines } from "../test/machines";
 import { type GlusterVolumeInputs, glusterVolume } from "./gluster-volume";
 
@@ -82,7 +82,9 @@ it("its files can be saved and restored over SSH", async () => {
   await machines.run(client, "mkdir /mnt/gv0/a && seq 100000 > /mnt/gv0/a/numbers && chown 33:44 /mnt/gv0/a/numbers");
   const archive = await buffer(await readSharedVolume([machines.target(server)]));
   await machines.run(client, "rm -r /mnt/gv0/a && echo changed > /mnt/gv0/file");
-  await restoreChangedFiles([machines.target(server)], () => Readable.from([archive]));
+  const access = { core: [machines.target(server)], slave: () => machines.target(client) };
+  const context = { access, backup: { read: () => Readable.from([archive]) }, progress() {} };
+  await restoreSharedVolume(context, { file: "shared-volume.tar", bytes: archive.length }, true);
   // The client's kernel caches the old file for a second.
   await until("the client to see what was put back", 60, async () => {
     const show = "cat /mnt/gv0/file; wc -l < /mnt/gv0/a/numbers; stat -c %u:%g /mnt/gv0/a/numbers";

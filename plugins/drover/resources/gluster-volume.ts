@@ -1,19 +1,14 @@
-import { replaceLostBricks, startAndHeal } from "../../../operations/gluster/heal";
-import { formPool } from "../../../operations/gluster/pool";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import type { WantedVolume } from "../../../operations/gluster/parse";
 import { type Reserve, reserveBlocks, reserveSpace } from "../../../operations/gluster/reserve";
-import { detachOthers, setBricks } from "../../../operations/gluster/resize";
 import { GlusterServer } from "../../../operations/gluster/server";
-import {
-  createVolume,
-  healWholeFolders,
-  setOptions,
-  setQuotas,
-  type WantedVolume,
-} from "../../../operations/gluster/volume";
 import { mayDelete } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
-import type { SshTarget } from "../../../operations/ssh/connection";
 import { howToAllow } from "../../../stacks/delete-data";
+import { replaceLostBricks, startAndHeal } from "../gluster/heal";
+import { formPool } from "../gluster/pool";
+import { detachOthers, setBricks } from "../gluster/resize";
+import { createVolume, healWholeFolders, setOptions, setQuotas } from "../gluster/volume";
 import type { Failure, ResourceHandler } from "../server/resource";
 
 export interface GlusterVolumeInputs extends WantedVolume {

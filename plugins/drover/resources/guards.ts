@@ -1,4 +1,4 @@
-import { CoreRoutes } from "../../../operations/quorum/core-routes";
+import { CoreRoutes } from "../quorum/core-routes";
 import type { Implementation } from "../server/serve";
 import { drainBeforeRemoval } from "./drain";
 import { gate } from "./gate";

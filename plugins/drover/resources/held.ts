@@ -1,6 +1,5 @@
-import type { Operation } from "../../../operations/operation";
-import type { SshTarget } from "../../../operations/ssh/connection";
-import { declaredIn } from "../../../operations/workloads/declared";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import { declaredIn, type Operation } from "../../../operations/operation";
 import type { Definition } from "../../../operations/workloads/definition";
 import type { JobDefinition } from "../../../operations/workloads/job-definition";
 import { appsIn } from "../../../operations/workloads/members";

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { afterEach, expect, it, vi } from "vitest";
-import { keysOf } from "../../../operations/rotation/generation";
+import { keysOf } from "../pki/generation";
 import { certificate } from "./certificate";
 import { identity } from "./identity";
 

@@ -1,15 +1,9 @@
-import { issueServerCertificate, type ServerCertificate } from "../../../operations/pki/certificates";
 import { isDue } from "../../../operations/pki/renewal";
-import { authChangeProblem } from "../../../operations/quorum/allowed-changes";
-import {
-  createGeneration,
-  type Generation,
-  generateSeed,
-  type Keys,
-  keysOf,
-} from "../../../operations/rotation/generation";
 import { generationsAt, stepProblem } from "../../../operations/rotation/steps";
 import { clusterNameIn } from "../../../stacks/state-format";
+import { issueServerCertificate, type ServerCertificate } from "../pki/certificates";
+import { createGeneration, type Generation, generateSeed, type Keys, keysOf } from "../pki/generation";
+import { authChangeProblem } from "../quorum/allowed-changes";
 import type { ResourceHandler } from "../server/resource";
 
 export interface IdentityInputs {

@@ -1,23 +1,23 @@
 import { MesosOperator } from "@drover/lib/mesos/operator";
-import type { Configuration } from "../../../operations/machine-config/archive";
-import { bastionGate, coreGate, slaveGate } from "../../../operations/machine-config/health-gates";
-import { booted, MachineConfigurator } from "../../../operations/machine-config/machine";
-import { publish, withdraw } from "../../../operations/machine-config/publish";
-import { type HealthGate, Rollout } from "../../../operations/machine-config/rollout";
-import { changedParts, type Summary, summarize } from "../../../operations/machine-config/summary";
+import { ClusterLink } from "@drover/lib/remote/link";
+import type { SshConnection, SshTarget } from "@drover/lib/ssh/connection";
+import { hostKeyAlias, memberInstance } from "@drover/lib/ssh/known-hosts";
 import type { Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
-import type { CoreRoutes } from "../../../operations/quorum/core-routes";
-import { ClusterLink } from "../../../operations/ready/link";
-import type { SshConnection, SshTarget } from "../../../operations/ssh/connection";
-import { hostKeyAlias, memberInstance } from "../../../operations/ssh/known-hosts";
-import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import type { Environment } from "../../../stacks/environment";
 import { fetchUnit, poolConfigName } from "../../../templates/machine/catch-up";
 import type { ConfigPart } from "../../../templates/machine/config";
 import { accessPart } from "../../../templates/machine/ssh";
+import type { Configuration } from "../machine-config/archive";
+import { bastionGate, coreGate, slaveGate } from "../machine-config/health-gates";
+import { booted, MachineConfigurator } from "../machine-config/machine";
+import { publish, withdraw } from "../machine-config/publish";
+import { type HealthGate, Rollout } from "../machine-config/rollout";
+import { changedParts, type Summary, summarize } from "../machine-config/summary";
+import type { CoreRoutes } from "../quorum/core-routes";
 import type { ResourceHandler } from "../server/resource";
 import { hasUnknown } from "../server/values";
+import { waitForSsh } from "../ssh/wait-for-ssh";
 
 export interface MachineConfigInputs {
   role: "core" | "slave" | "bastion";

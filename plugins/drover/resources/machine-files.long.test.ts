@@ -1,6 +1,6 @@
+import { SshConnection } from "@drover/lib/ssh/connection";
+import { generateKeyPair } from "@drover/lib/ssh/key-pair";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { SshConnection } from "../../../operations/ssh/connection";
-import { generateKeyPair } from "../../../operations/ssh/key-pair";
 import { type ConfigPart, mountedFolder, secretFiles } from "../../../templates/machine/config";
 import { authorizedKeys } from "../../../templates/machine/ssh";
 import { Machines } from "../test/machines";

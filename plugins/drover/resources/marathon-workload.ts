@@ -8,11 +8,12 @@ import { absoluteId } from "@drover/lib/marathon/model/path-id";
 import type { Root } from "@drover/lib/marathon/model/root";
 import { isPod } from "@drover/lib/marathon/model/run-spec";
 import { findServices } from "@drover/lib/marathon/read-services";
+import { withMarathon } from "@drover/lib/remote/marathon";
 import { resealed } from "@drover/lib/sealed-secret";
-import type { Operation } from "../../../operations/operation";
-import type { SshTarget } from "../../../operations/ssh/connection";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import { declaredIn, type Operation } from "../../../operations/operation";
 import { canaryAdvice } from "../../../operations/workloads/canary";
-import { type Declared, declaredIn } from "../../../operations/workloads/declared";
+import type { Declared } from "../../../operations/workloads/declared";
 import {
   areAllReplaced,
   type Definition,
@@ -23,7 +24,6 @@ import {
 } from "../../../operations/workloads/definition";
 import { Deployer } from "../../../operations/workloads/deployer";
 import { groupRequests } from "../../../operations/workloads/group-requests";
-import { withMarathon } from "../../../operations/workloads/marathon";
 import { empty, isSame, type Put, putApp, putGroup } from "../../../operations/workloads/marathon-rules";
 import { appsIn, dropsApp } from "../../../operations/workloads/members";
 import { type CanaryOptions, hasFailed, problemOf, Release } from "../../../operations/workloads/release";

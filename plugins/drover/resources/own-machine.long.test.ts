@@ -1,8 +1,8 @@
 import { connect } from "node:net";
+import { hostKeyAlias, pinnedKeys } from "@drover/lib/ssh/known-hosts";
+import { agentFolder } from "@drover/lib/volumes/copy";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { catchUpKeys } from "../../../components/auth/catch-up-keys";
-import { hostKeyAlias, pinnedKeys } from "../../../operations/ssh/known-hosts";
-import { agentFolder } from "../../../operations/volumes/copy";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { firewall } from "../../../templates/firewall/firewall";
 import { diskCleanUp, journalLimit } from "../../../templates/housekeeping/housekeeping";

@@ -1,12 +1,12 @@
 import { Readable } from "node:stream";
 import { isDeepStrictEqual } from "node:util";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
+import { copyPins, hostKeyAlias } from "@drover/lib/ssh/known-hosts";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Progress } from "../../../operations/progress";
-import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
-import { copyPins, hostKeyAlias } from "../../../operations/ssh/known-hosts";
-import { machineTimeout } from "../../../operations/ssh/timeouts";
-import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import { instanceFile, leaveScript, setUpScript } from "../own-machine/scripts";
 import type { ResourceHandler } from "../server/resource";
+import { waitForSsh } from "../ssh/wait-for-ssh";
 
 export interface OwnMachineInputs {
   /** The owner's SSH login. */

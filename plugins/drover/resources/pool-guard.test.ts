@@ -1,6 +1,6 @@
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
 import { beforeEach, expect, it, vi } from "vitest";
 import type { ScaleSetInputs } from "../../../operations/drain/scale-set-change";
-import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
 import { recordedResources } from "../../../stacks/recorded-state";
 import { mockConnection } from "../test/mock-cluster";
 import { updateOf } from "../test/operation";

@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { MesosOperator } from "@drover/lib/mesos/operator";
+import { withMarathon } from "@drover/lib/remote/marathon";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import {
   deletesMembers,
   poolOf,
@@ -10,11 +12,9 @@ import {
 import { assertPoolHasNoVolumes } from "../../../operations/drain/volume-guard";
 import type { Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
-import type { CoreRoutes } from "../../../operations/quorum/core-routes";
-import type { SshTarget } from "../../../operations/ssh/connection";
-import { withMarathon } from "../../../operations/workloads/marathon";
 import { resourcesOf } from "../../../stacks/cluster-resources";
 import { recordedResources } from "../../../stacks/recorded-state";
+import type { CoreRoutes } from "../quorum/core-routes";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 

@@ -1,7 +1,7 @@
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
 import { beforeEach, expect, it, vi } from "vitest";
 import type { Operation } from "../../../operations/operation";
-import { CoreRoutes } from "../../../operations/quorum/core-routes";
-import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
+import { CoreRoutes } from "../quorum/core-routes";
 import { type MockState, mockConnection } from "../test/mock-cluster";
 import { updateOf } from "../test/operation";
 import { coreGuards } from "./quorum-guard";

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
+import { execOn, type SshTarget } from "@drover/lib/ssh/connection";
 import type { Operation } from "../../../operations/operation";
-import type { CoreRoutes } from "../../../operations/quorum/core-routes";
 import { type Quorum, quorumProblems } from "../../../operations/quorum/health";
-import { ReplacementLock } from "../../../operations/quorum/replacement-lock";
 import { configuredSize, eraseMarkerFile, stores } from "../../../operations/quorum/stores";
-import { execOn, type SshTarget } from "../../../operations/ssh/connection";
+import type { CoreRoutes } from "../quorum/core-routes";
+import { ReplacementLock } from "../quorum/replacement-lock";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 

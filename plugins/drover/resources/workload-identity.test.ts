@@ -1,18 +1,18 @@
 import { MarathonClient } from "@drover/lib/marathon/client";
+import { withChronos } from "@drover/lib/remote/chronos";
+import { withMarathon } from "@drover/lib/remote/marathon";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Operation } from "../../../operations/operation";
-import { withChronos } from "../../../operations/workloads/chronos";
 import { Declared } from "../../../operations/workloads/declared";
 import type { Definition } from "../../../operations/workloads/definition";
-import { withMarathon } from "../../../operations/workloads/marathon";
 import { SimulatedMarathon } from "../../../services/marathon/test/simulated-marathon";
 import { environmentOf } from "../../../stacks/environment";
 import { chronosJob } from "./chronos-job";
 import { marathonApp, marathonGroup } from "./marathon-workload";
 
 vi.mock("@drover/lib/mesos/scheduler", () => import("../../../services/marathon/test/simulated-mesos"));
-vi.mock("../../../operations/workloads/marathon");
-vi.mock("../../../operations/workloads/chronos");
+vi.mock("@drover/lib/remote/marathon");
+vi.mock("@drover/lib/remote/chronos");
 vi.mock("../../../operations/workloads/await-app", () => ({ awaitServices: async () => [] }));
 
 const quiet = () => {};

@@ -1,14 +1,14 @@
+import { withChronos } from "@drover/lib/remote/chronos";
+import { withMarathon } from "@drover/lib/remote/marathon";
 import { expect, it, vi } from "vitest";
 import { anApp } from "../../../cli/test/app";
 import { type Answers, mockCluster } from "../../../cli/test/cluster";
-import { withChronos } from "../../../operations/workloads/chronos";
 import type { Definition } from "../../../operations/workloads/definition";
-import { withMarathon } from "../../../operations/workloads/marathon";
 import { chronosJob } from "./chronos-job";
 import { marathonApp, marathonGroup } from "./marathon-workload";
 
-vi.mock("../../../operations/workloads/marathon");
-vi.mock("../../../operations/workloads/chronos");
+vi.mock("@drover/lib/remote/marathon");
+vi.mock("@drover/lib/remote/chronos");
 vi.mock("../../../operations/workloads/await-app", () => ({ awaitServices: async () => [] }));
 
 const quiet = () => {};

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import type { SshTarget } from "../../../operations/ssh/connection";
-import { withZooKeeper } from "../../../operations/zookeeper/access";
-import { type Owners, setAcls } from "../../../operations/zookeeper/acls";
+import { withZooKeeper } from "@drover/lib/remote/zookeeper";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import type { ResourceHandler } from "../server/resource";
+import { type Owners, setAcls } from "../zookeeper/acls";
 
 export interface ZooKeeperRightsInputs {
   /** Changes when a machine is replaced, which may have started without data. */

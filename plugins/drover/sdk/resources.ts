@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { RollingPlan } from "../../../operations/drain/rolling-update";
-import type { Ensemble } from "../../../operations/quorum/hand-over";
 import type { ConfigPart } from "../../../templates/machine/config";
+import type { Ensemble } from "../quorum/hand-over";
 import type { AppImageInputs } from "../resources/app-image";
 import type { BlockVolumeInputs } from "../resources/block-volume";
 import type { CertificateInputs, CertificateOutputs } from "../resources/certificate";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { summarize } from "../../../operations/machine-config/summary";
 import { type ClusterSettings, configOf, settingsType } from "../../../stacks/cluster-resources";
+import { summarize } from "../machine-config/summary";
 import { Explainer } from "./explainer";
 import { unknown } from "./values";
 

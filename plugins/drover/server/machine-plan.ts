@@ -1,4 +1,3 @@
-import { changedParts, type Summary, summarize, unitChanges } from "../../../operations/machine-config/summary";
 import { type ChangedSetting, changedSettings } from "../../../stacks/changed-settings";
 import { cloudFacts } from "../../../stacks/clouds";
 import { type ClusterSettings, environmentOfSettings, parseUrn } from "../../../stacks/cluster-resources";
@@ -6,6 +5,7 @@ import { coreServices, effectOn, type MachineAction, type Role } from "../../../
 import type { Environment, PlannedPool } from "../../../stacks/environment";
 import { firstPool } from "../../../stacks/pools";
 import type { ConfigPart } from "../../../templates/machine/config";
+import { changedParts, type Summary, summarize, unitChanges } from "../machine-config/summary";
 import type { GateInputs } from "../resources/gate";
 import type { ConfigOutputs, MachineConfigInputs, PoolConfigInputs } from "../resources/machine-config";
 import { hasUnknown } from "./values";

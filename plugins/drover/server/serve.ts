@@ -1,11 +1,11 @@
 import { readyTimeout } from "@drover/lib/ready-timeout";
+import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
 import * as rpc from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/struct_pb";
 import type { Operation } from "../../../operations/operation";
 import { EngineLog, servePlugin, unary, withPartialState } from "../../../operations/plugin-server";
 import { type Progress, progressTo } from "../../../operations/progress";
-import { useReadyTimeout } from "../../../operations/ssh/timeouts";
 import { Declared } from "../../../operations/workloads/declared";
 import { environmentOfSettings, parseUrn } from "../../../stacks/cluster-resources";
 import type { CheckedCluster } from "./check-data";

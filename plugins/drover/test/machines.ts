@@ -1,18 +1,18 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import { generateKeyPair } from "@drover/lib/ssh/key-pair";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { stringify } from "yaml";
-import { booted, MachineConfigurator } from "../../../operations/machine-config/machine";
-import type { SshTarget } from "../../../operations/ssh/connection";
-import { generateKeyPair } from "../../../operations/ssh/key-pair";
-import { waitForSsh } from "../../../operations/ssh/wait-for-ssh";
 import { bootPart } from "../../../templates/cloud-init/boot";
 import { renderMetaData, renderUserData } from "../../../templates/cloud-init/user-data";
 import type { ConfigPart } from "../../../templates/machine/config";
 import { dockerPart } from "../../../templates/machine/docker";
 import { resolverPart } from "../../../templates/machine/resolver";
 import { adminUser } from "../../../templates/machine/ssh";
+import { booted, MachineConfigurator } from "../machine-config/machine";
+import { waitForSsh } from "../ssh/wait-for-ssh";
 
 const suiteLabel = "drover.test=gluster";
 

@@ -3,7 +3,7 @@ import { type Duplex, duplexPair } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { InstanceVolumes } from "@drover/lib/marathon/types";
 import { marathonPort, mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
-import type { SshConnection } from "../../../operations/ssh/connection";
+import type { SshConnection } from "@drover/lib/ssh/connection";
 
 /** A slave and its persistent volumes. */
 export interface MockSlave {

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
-import type { Job } from "@drover/lib/chronos/model/job";
+import { dataFormat, type Job } from "@drover/lib/chronos/model/job";
 import { type Activity, type DetachedTask, type JobRecord, noActivity } from "@drover/lib/chronos/model/run";
 import { inChunks } from "@drover/lib/framework/in-chunks";
 import { HttpError } from "@drover/lib/http/reply";
 import type { MultiOperation, ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
-import { assertSupportedFormat, claimFormat, type DataFormat } from "@drover/lib/zookeeper/format-version";
+import { assertSupportedFormat, claimFormat } from "@drover/lib/zookeeper/format-version";
 
 /** A change to one job. Without `after`, the job is deleted. */
 export interface RecordChange {
@@ -21,9 +21,6 @@ export class FencedError extends Error {
     this.name = "FencedError";
   }
 }
-
-/** Raise the version when an earlier release would misread the data. Optional fields that it ignores need no new one. */
-export const format: DataFormat = { service: "Chronos", version: 1 };
 
 /** ZooKeeper's default packet limit is 1 MiB, and one change may touch several nodes. */
 const maxDefinitionBytes = 256 * 1024;
@@ -53,12 +50,12 @@ export class Store {
 
   /** Writes nothing. @throws UnsupportedFormatError when a newer release wrote the data */
   async assertReadable(): Promise<void> {
-    await assertSupportedFormat(this.client, this.path, format);
+    await assertSupportedFormat(this.client, this.path, dataFormat);
   }
 
   /** Fences any previous leader and loads the jobs. @throws UnsupportedFormatError if a newer release wrote the data */
   async open(): Promise<JobRecord[]> {
-    await claimFormat(this.client, this.path, format);
+    await claimFormat(this.client, this.path, dataFormat);
     for (const node of ["jobs", "runs", "detached", "framework", "revision"]) {
       await this.client.mkdirp(`${this.path}/${node}`);
     }

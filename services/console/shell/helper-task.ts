@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { fixedMaster } from "@drover/lib/mesos/fixed-master";
+import { fixedMaster } from "@drover/lib/mesos/master-detector";
 import { SchedulerDriver } from "@drover/lib/mesos/scheduler";
 import type { Event, Offer, Operation, Resource } from "@drover/lib/mesos/types";
 import { credentialsFor } from "../credentials";

@@ -11,6 +11,8 @@ import {
   requiredId,
   updatedApp,
 } from "@drover/lib/marathon/model/app-request";
+import type { Draft } from "@drover/lib/marathon/model/change-preparation";
+import { definitionView } from "@drover/lib/marathon/model/definition-view";
 import { parseJsonBody } from "@drover/lib/marathon/model/json-shape";
 import { parseLabelSelector } from "@drover/lib/marathon/model/label-selector";
 import { absoluteId } from "@drover/lib/marathon/model/path-id";
@@ -23,9 +25,8 @@ import {
   unversioned,
 } from "@drover/lib/marathon/model/run-spec";
 import type { AppDefinition } from "@drover/lib/marathon/types";
-import type { Draft } from "../leader/change-preparation";
 import type { Leader } from "../leader/leader";
-import { appEmbeds, appView, definitionView } from "./app-view";
+import { appEmbeds, appView } from "./app-view";
 import { deploymentReply, queryFlag } from "./replies";
 
 type LeaderOf = () => Leader;

@@ -1,4 +1,5 @@
-import type { App, AppDefinition, PortDefinition } from "@drover/lib/marathon/types";
+import { definitionView } from "@drover/lib/marathon/model/definition-view";
+import type { App, AppDefinition } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
 import { outdatedCount, taskCounts } from "./task-counts";
 import { taskStats } from "./task-stats";
@@ -58,18 +59,4 @@ export function appView(leader: Leader, app: AppDefinition, embeds: AppEmbeds): 
     ...(embeds.readiness ? { readinessCheckResults: readinessResults(leader, app.id) } : {}),
     ...(embeds.taskStats ? { taskStats: taskStats(leader, app) } : {}),
   };
-}
-
-const omittedWhenEmpty = ["env", "constraints", "fetch", "dependencies", "healthChecks", "readinessChecks"] as const;
-
-/** The definition without the empty fields that upstream omits. */
-export function definitionView(app: AppDefinition): Partial<AppDefinition> {
-  const view: Partial<AppDefinition> = { ...app };
-  for (const field of omittedWhenEmpty) if (Object.keys(app[field]).length === 0) delete view[field];
-  if (app.portDefinitions) view.portDefinitions = app.portDefinitions.map(portDefinitionView);
-  return view;
-}
-
-function portDefinitionView({ labels, ...port }: PortDefinition): PortDefinition {
-  return Object.keys(labels).length > 0 ? { ...port, labels } : (port as PortDefinition);
 }

@@ -3,6 +3,8 @@ import type { Context, Router } from "@drover/lib/http/router";
 import { ApiError, unknown, unknownPod } from "@drover/lib/marathon/model/api-error";
 import { restarted } from "@drover/lib/marathon/model/app-change";
 import type { AppRequestRules } from "@drover/lib/marathon/model/app-request";
+import type { Draft } from "@drover/lib/marathon/model/change-preparation";
+import { podView } from "@drover/lib/marathon/model/definition-view";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { checkShape, parseJsonBody } from "@drover/lib/marathon/model/json-shape";
 import { absoluteId } from "@drover/lib/marathon/model/path-id";
@@ -17,9 +19,8 @@ import {
 } from "@drover/lib/marathon/model/run-spec";
 import type { PodInstanceStatus } from "@drover/lib/marathon/pod-types";
 import * as z from "zod";
-import type { Draft } from "../leader/change-preparation";
 import type { Leader } from "../leader/leader";
-import { instanceStatus, killedInstanceView, podStatus, podView } from "./pod-view";
+import { instanceStatus, killedInstanceView, podStatus } from "./pod-view";
 import { deploymentReply, queryFlag } from "./replies";
 
 const idsSchema = z.array(z.string());

@@ -1,9 +1,9 @@
+import { podView } from "@drover/lib/marathon/model/definition-view";
 import { conditionOf, hasEnded, type Instance, type InstanceContainer } from "@drover/lib/marathon/model/instance";
 import { endpointsOf } from "@drover/lib/marathon/model/pod-request";
 import { isPod, type PodSpec } from "@drover/lib/marathon/model/run-spec";
 import type {
   ContainerStatus,
-  Pod,
   PodInstanceStatus,
   PodStatus,
   Resources,
@@ -13,52 +13,6 @@ import type { FailureHistory } from "@drover/lib/marathon/types";
 import type { Leader } from "../leader/leader";
 import { ownerOf } from "../placement/task-id";
 import { outdatedCount } from "./task-counts";
-
-/** A pod's definition without the empty fields that upstream omits. */
-export function podView(spec: PodSpec): object {
-  const { gpus, ...executor } = spec.pod.executorResources;
-  const executorResources = gpus > 0 ? { ...executor, gpus } : executor;
-  // Networks are stored as they were sent. Without their empty labels, sending the view back would restart the pod.
-  return { ...(withoutEmpty({ ...definitionOf(spec), executorResources }) as object), networks: spec.pod.networks };
-}
-
-const omittedWhenEmpty = [
-  ...["labels", "environment", "endpoints", "volumeMounts", "artifacts", "volumes"],
-  ...["constraints", "acceptedResourceRoles"],
-];
-
-function withoutEmpty(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map(withoutEmpty);
-  const isEmpty = (each: unknown) => typeof each === "object" && Object.keys(each ?? {}).length === 0;
-  const filled = Object.entries(value).filter(([key, each]) => !(omittedWhenEmpty.includes(key) && isEmpty(each)));
-  return Object.fromEntries(filled.map(([key, each]) => [key, withoutEmpty(each)]));
-}
-
-function definitionOf(spec: PodSpec): Pod {
-  const { id, version, role, instances, pod, acceptedResourceRoles = [] } = spec;
-  const constraints = spec.constraints.map(([fieldName, operator, value]) =>
-    value === undefined ? { fieldName, operator } : { fieldName, operator, value },
-  );
-  return {
-    id,
-    ...pod,
-    scaling: { kind: "fixed", instances },
-    scheduling: {
-      backoff: {
-        backoff: spec.backoffSeconds,
-        backoffFactor: spec.backoffFactor,
-        maxLaunchDelay: spec.maxLaunchDelaySeconds,
-      },
-      upgrade: spec.upgradeStrategy,
-      placement: { constraints, acceptedResourceRoles },
-      killSelection: spec.killSelection,
-      unreachableStrategy: spec.unreachableStrategy,
-    },
-    role,
-    version,
-  };
-}
 
 /** `GET /v2/pods/{id}::status` */
 export function podStatus(leader: Leader, spec: PodSpec): PodStatus {

@@ -1,13 +1,12 @@
 import { empty, json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
 import { unknown } from "@drover/lib/marathon/model/api-error";
+import { definitionView, podView } from "@drover/lib/marathon/model/definition-view";
 import { isPod } from "@drover/lib/marathon/model/run-spec";
 import type { VolumeHolder } from "@drover/lib/marathon/types";
 import type { QueueItem } from "../leader/launch-queue";
 import type { Leader } from "../leader/leader";
 import { pathAppId } from "./app-routes";
-import { definitionView } from "./app-view";
-import { podView } from "./pod-view";
 import { unusedOfferView } from "./unused-offer-view";
 
 /** `/v2/queue`: the pending launches, and why they are waiting. */

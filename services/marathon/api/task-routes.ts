@@ -1,12 +1,12 @@
 import { json, type Reply, text } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
 import { ApiError, unknown } from "@drover/lib/marathon/model/api-error";
+import type { Draft } from "@drover/lib/marathon/model/change-preparation";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { checkShape, parseJsonBody } from "@drover/lib/marathon/model/json-shape";
 import { appsOf, type Root } from "@drover/lib/marathon/model/root";
 import { type RunSpec, type Unversioned, unversioned } from "@drover/lib/marathon/model/run-spec";
 import * as z from "zod";
-import type { Draft } from "../leader/change-preparation";
 import type { Leader } from "../leader/leader";
 import { findApp, findApps, pathAppId, pathGroup } from "./app-routes";
 import { deploymentReply, queryFlag } from "./replies";

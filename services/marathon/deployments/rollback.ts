@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { isWithin } from "@drover/lib/marathon/model/path-id";
 import { type GroupInfo, type Root, withAncestors, withoutSpec, withSpec } from "@drover/lib/marathon/model/root";
-import type { HistoryRecord } from "../state/history";
+import type { HistoryRecord } from "@drover/lib/marathon/stored-data";
 import type { AppChange } from "./plan";
 
 /**

@@ -13,8 +13,25 @@ import {
 } from "../deployments/instance-changes";
 import type { Action } from "../deployments/plan";
 import type { RunningDeployment } from "../deployments/running-deployment";
+import type { CanaryManager } from "./canary-manager";
 import type { LeaderContext } from "./context";
+import type { DeploymentManager } from "./deployment-manager";
+import type { InstanceTracker } from "./instance-tracker";
+import type { ReleaseList } from "./release-list";
+import type { SpareVolumeRequests } from "./spare-volumes";
 import { isInactive } from "./timeouts";
+import type { VolumeLocks } from "./volume-locks";
+import type { VolumeMoves } from "./volume-moves";
+
+interface Context extends LeaderContext {
+  readonly canaries: CanaryManager;
+  readonly deployments: DeploymentManager;
+  readonly moves: VolumeMoves;
+  readonly releases: ReleaseList;
+  readonly spares: SpareVolumeRequests;
+  readonly tracker: InstanceTracker;
+  readonly volumeLocks: VolumeLocks;
+}
 
 /** Sorts before every timestamp. */
 const beginningOfTime = "";
@@ -24,7 +41,7 @@ export class AppController {
   private pending: NodeJS.Timeout | undefined;
   private lastPassMs = 0;
 
-  constructor(private readonly context: LeaderContext) {}
+  constructor(private readonly context: Context) {}
 
   /** Coalesces changes into one pass. Waits as long as the last pass took, so that passes use at most half the time. */
   advanceSoon(): void {

@@ -4,6 +4,7 @@ import type { AppCanary, Canary, CanarySettings } from "@drover/lib/marathon/can
 import { ApiError, unknown } from "@drover/lib/marathon/model/api-error";
 import { configVersion, isConfigChange } from "@drover/lib/marathon/model/app-change";
 import { blockVolumesOf, contestedVolume } from "@drover/lib/marathon/model/block-volumes";
+import type { Draft } from "@drover/lib/marathon/model/change-preparation";
 import { dependenciesOf } from "@drover/lib/marathon/model/dependencies";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { appPorts } from "@drover/lib/marathon/model/ports";
@@ -15,9 +16,16 @@ import type { AppDefinition, TaskFailure } from "@drover/lib/marathon/types";
 import { changesBetween } from "../deployments/plan";
 import type { Candidate, StoredCanary } from "../state/store";
 import { RunningCanary } from "./canary";
-import type { Draft } from "./change-preparation";
 import type { LeaderContext } from "./context";
-import type { Change } from "./deployment-manager";
+import type { Change, DeploymentManager } from "./deployment-manager";
+import type { InstanceTracker } from "./instance-tracker";
+import type { Proxies } from "./proxies";
+
+interface Context extends LeaderContext {
+  readonly deployments: DeploymentManager;
+  readonly proxies: Proxies;
+  readonly tracker: InstanceTracker;
+}
 
 /** Ended canaries are kept for the clients that are waiting for them. */
 const keptEnded = 20;
@@ -37,7 +45,7 @@ export class CanaryManager {
   /** The newest canary of each app. */
   private readonly byApp = new Map<string, RunningCanary>();
 
-  constructor(private readonly context: LeaderContext) {}
+  constructor(private readonly context: Context) {}
 
   /** Loads the previous leader's canaries. Call this before their instances are restored. */
   restore(stored: readonly StoredCanary[]): void {
@@ -122,9 +130,9 @@ export class CanaryManager {
       if (canary.state === "promoted") return root;
       if (!isPending(canary)) throw new ApiError(409, `the canary was removed: ${canary.record.reason}`);
       if (canary.state === "starting") throw new ApiError(409, "the canary is not up yet");
-      const { enable_features: features, secrets_key: secretsKey, mesos_role: role } = this.context.settings;
+      const { enable_features: features, secrets_key: secretsKey } = this.context.settings;
       const hasLostSecrets = ({ app }: Candidate): boolean =>
-        secretProblems(app.secrets, { "/env": app.env }, { features, secretsKey, role }).length > 0;
+        secretProblems(app.secrets, { "/env": app.env }, { features, secretsKey }).length > 0;
       if (canary.record.candidates.some(hasLostSecrets))
         throw new ApiError(409, "its secrets were sealed with a key that has been rotated since. Deploy it again");
       canary.isPromoting = true;

@@ -5,6 +5,11 @@ import type { AppDefinition } from "@drover/lib/marathon/types";
 import { noSlaveFits } from "@drover/lib/verdict/service-verdict";
 import type { Candidate, StoredCanary } from "../state/store";
 import type { LeaderContext } from "./context";
+import type { Proxies } from "./proxies";
+
+interface Context extends LeaderContext {
+  readonly proxies: Proxies;
+}
 
 /** The outcome of a check that ends the canary. */
 export type Failure = Required<Pick<Canary, "reason">> & Pick<Canary, "failedTask">;
@@ -23,7 +28,7 @@ export class RunningCanary {
 
   constructor(
     public record: StoredCanary,
-    private readonly context: LeaderContext,
+    private readonly context: Context,
   ) {}
 
   get state(): CanaryState {

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { ApiError, unknown } from "@drover/lib/marathon/model/api-error";
 import { configVersion } from "@drover/lib/marathon/model/app-change";
+import { type ChangeRules, type Draft, prepareChange } from "@drover/lib/marathon/model/change-preparation";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { commonGroup } from "@drover/lib/marathon/model/path-id";
 import type { Root } from "@drover/lib/marathon/model/root";
@@ -9,8 +10,15 @@ import { type AppChange, actionView, changesBetween, planSteps } from "../deploy
 import { rolledBack } from "../deployments/rollback";
 import { RunningDeployment } from "../deployments/running-deployment";
 import type { StoredDeployment } from "../state/store";
-import { type ChangeRules, type Draft, prepareChange } from "./change-preparation";
 import type { LeaderContext } from "./context";
+import type { InstanceTracker } from "./instance-tracker";
+import type { ReleaseList } from "./release-list";
+
+interface Context extends LeaderContext {
+  readonly releases: ReleaseList;
+  readonly tracker: InstanceTracker;
+  readonly canaries: { reconcile(): void };
+}
 
 export interface DeployOptions {
   /** Cancels conflicting deployments instead of failing with 409. */
@@ -28,7 +36,7 @@ export type Change = (root: Root, version: string) => Draft;
 export class DeploymentManager {
   private last: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly context: LeaderContext) {}
+  constructor(private readonly context: Context) {}
 
   private get rules(): ChangeRules {
     const { local_port_min: first, local_port_max: last, mesos_role: defaultRole } = this.context.settings;

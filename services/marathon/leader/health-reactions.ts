@@ -3,11 +3,16 @@ import type { HealthCheck } from "@drover/lib/marathon/types";
 import type { Health } from "../health/health";
 import type { HealthListener } from "../health/health-monitor";
 import type { LeaderContext } from "./context";
+import type { InstanceTracker } from "./instance-tracker";
 import { checkName } from "./task-failure";
+
+interface Context extends LeaderContext {
+  readonly tracker: InstanceTracker;
+}
 
 /** Reacts to health check results: publishes events, advances deployments and replaces unhealthy tasks. */
 export class HealthReactions implements HealthListener {
-  constructor(private readonly context: LeaderContext) {}
+  constructor(private readonly context: Context) {}
 
   onFailed(instance: Instance, healthCheck: HealthCheck): void {
     const { id: instanceId, taskId, appId } = instance;

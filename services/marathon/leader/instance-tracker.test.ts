@@ -10,13 +10,13 @@ import { RunningDeployment } from "../deployments/running-deployment";
 import { EventBus } from "../events/event-bus";
 import { HealthMonitor } from "../health/health-monitor";
 import { ReadinessMonitor } from "../health/readiness-monitor";
-import type { LeaderContext } from "./context";
 import { Definitions } from "./definitions";
 import { DesiredState } from "./desired-state";
 import { InstanceRegistry } from "./instance-registry";
 import { InstanceTracker } from "./instance-tracker";
 import { KillService } from "./kill-service";
 import { LaunchQueue } from "./launch-queue";
+import type { Leader } from "./leader";
 import { ReleaseList } from "./release-list";
 
 const app = appOf({ id: "/prod/db", unreachableStrategy: "disabled" });
@@ -38,7 +38,7 @@ function trackerOf() {
   const kill = async (id: string) => void killed.push(id);
   const ignored = async () => {};
   const store = { saveInstance: ignored, removeInstance: ignored, saveFailure: ignored, saveRelease: ignored };
-  const releases = new ReleaseList({ instances, store } as unknown as LeaderContext);
+  const releases = new ReleaseList({ instances, store } as unknown as Leader);
   const context = {
     ...{ instances, definitions, releases, events, log },
     state: new DesiredState(withSpec(emptyRoot(app.version), app)),
@@ -53,7 +53,7 @@ function trackerOf() {
     controller: { advanceSoon() {} },
     interest: { refresh() {} },
   };
-  const tracker = new InstanceTracker(context as unknown as LeaderContext);
+  const tracker = new InstanceTracker(context as unknown as Leader);
   definitions.add(app);
   tracker.restore([resident], []);
   const update = (state: TaskState, task = taskId, more: Partial<TaskStatus> = {}) =>

@@ -10,16 +10,29 @@ import {
   withStatus,
 } from "@drover/lib/marathon/model/instance";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
-import type { FailureHistory, TaskFailure } from "@drover/lib/marathon/types";
+import type { AppDefinition, FailureHistory, TaskFailure } from "@drover/lib/marathon/types";
 import type { TaskStatus } from "@drover/lib/mesos/types";
 import { namesLabel } from "@drover/lib/routing/virtual-addresses";
 import { launchTimedOut } from "@drover/lib/verdict/reasons";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
 import { type StoredFailure, withFailure } from "./failure-history";
+import type { Proxies } from "./proxies";
+import type { ReleaseList } from "./release-list";
 import { copiesOf, hasEmptyVolumes, reservedAfter } from "./reservations";
 import { exitOf, failureStates } from "./task-failure";
 import { isDueForExpunge } from "./timeouts";
+import type { VolumeLocks } from "./volume-locks";
+
+interface Context extends LeaderContext {
+  readonly proxies: Proxies;
+  readonly releases: ReleaseList;
+  readonly volumeLocks: VolumeLocks;
+  readonly canaries: {
+    targetOf(appId: string): AppDefinition | undefined;
+    taskFailed(instance: Instance, failure: TaskFailure): Promise<void>;
+  };
+}
 
 /** How long a task may finish its requests after the proxies have released it. */
 const drainMs = 1_000;
@@ -31,7 +44,7 @@ export class InstanceTracker {
   /** By app: the unrequested exits since this instance became leader. */
   readonly restarts = new Map<string, number>();
 
-  constructor(private readonly context: LeaderContext) {}
+  constructor(private readonly context: Context) {}
 
   /** Loads the previous leader's instances. */
   restore(instances: readonly Instance[], failures: readonly StoredFailure[]): void {

@@ -2,6 +2,7 @@ import { ApiError } from "@drover/lib/marathon/model/api-error";
 import { completeApp } from "@drover/lib/marathon/model/app-definition";
 import { readNewApp } from "@drover/lib/marathon/model/app-request";
 import { appSchema } from "@drover/lib/marathon/model/app-schema";
+import { prepareChange } from "@drover/lib/marathon/model/change-preparation";
 import { readPod } from "@drover/lib/marathon/model/pod-request";
 import { podSchema } from "@drover/lib/marathon/model/pod-schema";
 import { emptyRoot } from "@drover/lib/marathon/model/root";
@@ -11,7 +12,6 @@ import type { Offer } from "@drover/lib/mesos/types";
 import { almostValid } from "@drover/lib/test/schema-arbitrary";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { prepareChange } from "./change-preparation";
 import { launchOn } from "./launch";
 
 const root = emptyRoot("2024-01-01T00:00:00.000Z");

@@ -2,15 +2,29 @@ import { configVersion } from "@drover/lib/marathon/model/app-change";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { isResident } from "@drover/lib/marathon/model/residency";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
+import { agentOf } from "@drover/lib/marathon/placement/resource-matcher";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { Offer, Operation } from "@drover/lib/mesos/types";
 import { release, reservationsIn, reservedFor } from "../placement/reservation";
-import { agentOf } from "../placement/resource-matcher";
 import { type Candidate, lessLoadedThan, rankCandidates, zoneOf } from "../placement/spreading";
 import type { LeaderContext } from "./context";
+import type { DeploymentManager } from "./deployment-manager";
 import { ExpectedAgents } from "./expected-agents";
+import type { InstanceTracker } from "./instance-tracker";
 import { type Launch, type LaunchRules, launchOn, type Siblings } from "./launch";
-import type { TargetOffer } from "./volume-moves";
+import type { ReleaseList } from "./release-list";
+import type { SpareVolumeRequests } from "./spare-volumes";
+import type { VolumeLocks } from "./volume-locks";
+import type { TargetOffer, VolumeMoves } from "./volume-moves";
+
+interface Context extends LeaderContext {
+  readonly deployments: DeploymentManager;
+  readonly moves: VolumeMoves;
+  readonly releases: ReleaseList;
+  readonly spares: SpareVolumeRequests;
+  readonly tracker: InstanceTracker;
+  readonly volumeLocks: VolumeLocks;
+}
 
 /** How long offers are declined for while deployments are running. */
 const busyRefuseMs = 1_000;
@@ -33,7 +47,7 @@ export class OfferMatcher {
   private readonly agents = new ExpectedAgents();
   private isFirstRound = true;
 
-  constructor(private readonly context: LeaderContext) {}
+  constructor(private readonly context: Context) {}
 
   /** Matches a batch of offers together, so that instances are spread over them. */
   onOffers(offers: readonly Offer[]): void {

@@ -2,15 +2,22 @@ import { ApiError, unknown } from "@drover/lib/marathon/model/api-error";
 import type { Instance, Move, MoveTarget } from "@drover/lib/marathon/model/instance";
 import { persistentVolumes } from "@drover/lib/marathon/model/residency";
 import { isPod } from "@drover/lib/marathon/model/run-spec";
+import { agentOf, matchOffer } from "@drover/lib/marathon/placement/resource-matcher";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { AppDefinition, VolumeMove } from "@drover/lib/marathon/types";
 import type { Offer, Operation } from "@drover/lib/mesos/types";
 import { reservationsIn, reserve } from "../placement/reservation";
-import { agentOf, matchOffer } from "../placement/resource-matcher";
 import { type Candidate, rankCandidates } from "../placement/spreading";
 import { launchOf, newInstanceId, taskIdOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
+import type { InstanceTracker } from "./instance-tracker";
 import type { LaunchRules } from "./launch";
+import type { ReleaseList } from "./release-list";
+
+interface Context extends LeaderContext {
+  readonly releases: ReleaseList;
+  readonly tracker: InstanceTracker;
+}
 
 /** How long a move lasts without a request from its client. */
 const leaseMs = 60_000;
@@ -33,7 +40,7 @@ export class VolumeMoves {
   /** By move id. Not stored: a new leader grants a new lease. */
   private readonly leases = new Map<string, { untilMs: number; declined: Map<string, RejectReason> }>();
 
-  constructor(private readonly context: LeaderContext) {}
+  constructor(private readonly context: Context) {}
 
   /**
    * Starts a move, and cancels the instance's previous one. Each has its own target, so an earlier client that is still

@@ -1,5 +1,16 @@
+import type { CanaryManager } from "./canary-manager";
 import type { LeaderContext } from "./context";
+import type { InstanceTracker } from "./instance-tracker";
+import type { Proxies } from "./proxies";
 import { isDueForExpunge, overdue } from "./timeouts";
+import type { VolumeMoves } from "./volume-moves";
+
+interface Context extends LeaderContext {
+  readonly canaries: CanaryManager;
+  readonly moves: VolumeMoves;
+  readonly proxies: Proxies;
+  readonly tracker: InstanceTracker;
+}
 
 const tickMs = 1_000;
 
@@ -7,7 +18,7 @@ const tickMs = 1_000;
 export class Watchdog {
   private readonly timers: NodeJS.Timeout[];
 
-  constructor(private readonly context: LeaderContext) {
+  constructor(private readonly context: Context) {
     const { controller, settings } = context;
     this.timers = [
       setInterval(() => this.tick(Date.now()), tickMs),

@@ -1,11 +1,11 @@
 import type { AgentProperties } from "@drover/lib/marathon/model/instance";
+import { satisfiesConstraint } from "@drover/lib/marathon/placement/constraints";
+import { matchOffer } from "@drover/lib/marathon/placement/resource-matcher";
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { satisfiesConstraint } from "./constraints";
-import { matchOffer } from "./resource-matcher";
 
 const agent = (host: string, rack?: string): AgentProperties => ({
   host,

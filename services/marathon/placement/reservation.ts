@@ -3,11 +3,11 @@ import { matchesWhole } from "@drover/lib/framework/matches-whole";
 import type { Instance, ReservedVolume } from "@drover/lib/marathon/model/instance";
 import { underscored } from "@drover/lib/marathon/model/path-id";
 import { persistentVolumes } from "@drover/lib/marathon/model/residency";
+import type { Match } from "@drover/lib/marathon/placement/resource-matcher";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { AppDefinition, PersistentVolume } from "@drover/lib/marathon/types";
 import { takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Operation, ReservationInfo, Resource } from "@drover/lib/mesos/types";
-import type { Match } from "./resource-matcher";
 
 /** Upstream's labels for the owner of a reservation. */
 const frameworkLabel = "marathon_framework_id";

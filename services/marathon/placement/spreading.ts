@@ -1,8 +1,8 @@
 import type { AgentProperties } from "@drover/lib/marathon/model/instance";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
+import { fieldText } from "@drover/lib/marathon/placement/attribute-text";
+import { demandOf } from "@drover/lib/marathon/placement/demand";
 import type { Resource } from "@drover/lib/mesos/types";
-import { fieldText } from "./attribute-text";
-import { demandOf } from "./demand";
 
 /** An agent that may take an instance, with its remaining resources. */
 export interface Candidate {

@@ -3,6 +3,7 @@ import { mesosName } from "@drover/lib/marathon/model/path-id";
 import { endpointsOf } from "@drover/lib/marathon/model/pod-request";
 import type { PodSpec } from "@drover/lib/marathon/model/run-spec";
 import { resolveSecretRefs } from "@drover/lib/marathon/model/secrets";
+import { executorDemand } from "@drover/lib/marathon/placement/demand";
 import type { Endpoint, PodCommand, PodContainer, Resources } from "@drover/lib/marathon/pod-types";
 import { takeScalar } from "@drover/lib/mesos/take-resources";
 import { taskVariables } from "@drover/lib/mesos/task-variables";
@@ -17,7 +18,6 @@ import type {
   TaskInfo,
   Volume,
 } from "@drover/lib/mesos/types";
-import { executorDemand } from "./demand";
 import { launchLimits, resourceVariables, variableName } from "./task-environment";
 import type { TaskInfoSettings } from "./task-info";
 

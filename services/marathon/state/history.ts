@@ -1,14 +1,6 @@
 import type { GroupInfo, Root } from "@drover/lib/marathon/model/root";
+import type { HistoryRecord } from "@drover/lib/marathon/stored-data";
 import type { AppChange } from "../deployments/plan";
-
-/** A change to the desired state, with enough data to revert it. Definitions are referenced by version. */
-export interface HistoryRecord {
-  version: string;
-  specs: { id: string; from?: string; to?: string }[];
-  groups: { id: string; from?: GroupInfo; to?: GroupInfo }[];
-  /** Kept only for its running deployment. Later records were dropped, so the state at this version is unknown. */
-  isDetached?: true;
-}
 
 export function recordOf(version: string, changes: readonly AppChange[], before: Root, after: Root): HistoryRecord {
   const ids = new Set([...before.groups.keys(), ...after.groups.keys()]);

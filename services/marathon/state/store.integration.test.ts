@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { newGroup, type Root, withSpec } from "@drover/lib/marathon/model/root";
+import { decode, encode } from "@drover/lib/marathon/stored-data";
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { claimFormat } from "@drover/lib/zookeeper/format-version";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { changesBetween } from "../deployments/plan";
-import { decode, encode } from "./codec";
 import { Store, type StoredDeployment } from "./store";
 
 let zookeeper: TestZookeeper;

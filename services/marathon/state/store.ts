@@ -5,18 +5,15 @@ import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { GroupInfo, Root } from "@drover/lib/marathon/model/root";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import { isVersion } from "@drover/lib/marathon/model/timestamp";
+import { dataFormat, decode, encode, type HistoryRecord, type NodeLimits } from "@drover/lib/marathon/stored-data";
 import type { AppDefinition, TaskFailure } from "@drover/lib/marathon/types";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
-import { claimFormat, type DataFormat } from "@drover/lib/zookeeper/format-version";
+import { claimFormat } from "@drover/lib/zookeeper/format-version";
 import { NodeWriter } from "@drover/lib/zookeeper/node-writer";
 import type { AppChange } from "../deployments/plan";
-import { decode, encode, type NodeLimits } from "./codec";
-import { type HistoryRecord, recordOf, stateAt } from "./history";
+import { recordOf, stateAt } from "./history";
 import { bucketNames, StatePaths } from "./paths";
-
-/** Raise the version only for a change that earlier releases would misread; they ignore new nodes and fields. */
-export const dataFormat: DataFormat = { service: "Marathon", version: 1 };
 
 /** A user's request to destroy the persistent volumes of an instance. */
 export interface ReleaseRequest {

@@ -2,9 +2,9 @@ import { createLogger } from "@drover/lib/log";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import type { Offer } from "@drover/lib/mesos/types";
-import type { LeaderContext } from "../leader/context";
 import { InstanceRegistry } from "../leader/instance-registry";
 import { LaunchQueue } from "../leader/launch-queue";
+import type { Leader } from "../leader/leader";
 import { LeavingAgents } from "../leader/leaving-agents";
 import { OfferMatcher } from "../leader/offer-matcher";
 import { readSettings } from "../settings";
@@ -33,7 +33,7 @@ export class SimulatedOffers {
     tracker: { launch: async (instance: Instance) => this.instances.put(instance) },
     framework: { id: "f", accept: async () => {}, decline: async (_: Offer, ms: number) => (this.declinedMs = ms) },
     watch: (work: Promise<unknown>) => this.answers.push(work),
-  } as unknown as LeaderContext);
+  } as unknown as Leader);
 
   constructor(private readonly agents: readonly Agent[]) {}
 

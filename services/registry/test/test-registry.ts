@@ -3,7 +3,7 @@ import { waitForStatus } from "@drover/lib/test/wait";
 import { hashSync } from "bcryptjs";
 import { buildImages } from "../../../cli/images/build";
 import { catalogue } from "../../../cli/images/catalogue";
-import { createCertificateAuthority, issueMemberCertificate } from "../../../operations/pki/certificates";
+import { createCertificateAuthority, issueMemberCertificate } from "../../../plugins/drover/pki/certificates";
 
 /** Host name of the registry's certificate. */
 export const registryName = "docker.marathon.mesos";

@@ -1,5 +1,5 @@
 import { virtualPort } from "@drover/lib/ports";
-import type { Outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { needsMonitoring, openPorts, rowOf } from "../../../templates/firewall/open-ports";
 import { onMachine } from "./machine";
 import { ensure, until } from "./until";

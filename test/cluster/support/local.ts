@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../../cli/host/paths";
-import { type Outputs, outputs, stackExists } from "../../../cli/pulumi/stack";
+import { outputs, stackExists } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { npm, succeeded } from "./cli";
 import { stack } from "./environment";
 import { PublicEndpoint } from "./public-endpoint";

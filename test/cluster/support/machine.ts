@@ -1,10 +1,10 @@
 import { Resolver } from "node:dns/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { SshConnection } from "@drover/lib/ssh/connection";
 import { root } from "../../../cli/host/paths";
-import type { Outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { hostKeyAlias, knownHosts } from "../../../components/machines/ssh-options";
-import { SshConnection } from "../../../operations/ssh/connection";
 
 interface CommandOptions {
   /** Default 30. */

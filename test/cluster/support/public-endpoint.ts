@@ -1,5 +1,5 @@
 import { type HttpResponse, sendRequest } from "@drover/lib/http/client";
-import type { Outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 
 export interface HttpRequest {
   method?: string;

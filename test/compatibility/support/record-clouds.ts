@@ -1,5 +1,5 @@
 import { parse } from "yaml";
-import type { State } from "../../../cli/pulumi/deployment";
+import type { State } from "../../../cli/pulumi/state";
 import type { Project } from "../../engine/support/project";
 import type { StoredResource } from "../../mocks/store";
 import { fixtureText, portableJson, save } from "./fixture";

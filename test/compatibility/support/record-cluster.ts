@@ -1,7 +1,7 @@
 import { cp, readFile } from "node:fs/promises";
+import { withZooKeeper } from "@drover/lib/remote/zookeeper";
 import { coreTargets } from "../../../cli/cluster/ssh-targets";
 import { knownHosts } from "../../../components/machines/ssh-options";
-import { withZooKeeper } from "../../../operations/zookeeper/access";
 import { stack, type UpgradeCluster } from "../../upgrade/support/cluster";
 import { definitionsOf, fieldsOfCluster } from "../../upgrade/support/snapshot";
 import { fixturePath, portableJson, save } from "./fixture";

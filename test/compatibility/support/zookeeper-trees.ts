@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
-import type { SavedNode } from "../../../operations/restore/legacy-definitions";
+import type { SavedNode } from "../../../cli/restore/legacy-definitions";
 
 export interface SavedTree {
   path: string;

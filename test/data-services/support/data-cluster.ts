@@ -1,6 +1,7 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import type { App } from "@drover/lib/marathon/types";
-import { configFile, type Outputs, outputs } from "../../../cli/pulumi/stack";
+import { configFile, outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { type CommandResult, run, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
-import { SshConnection } from "../../../operations/ssh/connection";
+import { SshConnection } from "@drover/lib/ssh/connection";
 import { createGuards } from "../../../plugins/drover/resources/guards";
 import {
   type AnyHandler,

@@ -1,5 +1,5 @@
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
-import { summarize } from "../../../operations/machine-config/summary";
+import { summarize } from "../../../plugins/drover/machine-config/summary";
 import { certificate } from "../../../plugins/drover/resources/certificate";
 import { identity } from "../../../plugins/drover/resources/identity";
 import { type AnyHandler, type Implementation, serve } from "../../../plugins/drover/server/serve";

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { exec } from "../../../cli/host/exec";
-import { type Outputs, outputs, stackExists } from "../../../cli/pulumi/stack";
+import { outputs, stackExists } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { checkCluster } from "../../../cli/status/check-cluster";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";

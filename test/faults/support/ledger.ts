@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { App } from "@drover/lib/marathon/types";
 import { retry } from "@drover/lib/poll";
 import { root } from "../../../cli/host/paths";
-import type { Outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { ensure, until } from "../../cluster/support/until";
 import type { Cluster } from "./cluster";
 

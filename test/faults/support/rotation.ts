@@ -1,8 +1,9 @@
 import { type Login, registryPushLogin } from "@drover/lib/access";
+import { SshConnection } from "@drover/lib/ssh/connection";
 import { expect } from "vitest";
 import { sshTarget } from "../../../cli/cluster/ssh-targets";
-import { type Outputs, outputs } from "../../../cli/pulumi/stack";
-import { SshConnection } from "../../../operations/ssh/connection";
+import { outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { appRegistry } from "../../../templates/cloud-init/app-registry";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";

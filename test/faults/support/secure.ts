@@ -1,14 +1,15 @@
 import { accessSecrets, registryPushLogin } from "@drover/lib/access";
 import { type Credentials, formatCredentials } from "@drover/lib/credentials";
 import * as ports from "@drover/lib/ports";
+import { withZooKeeper } from "@drover/lib/remote/zookeeper";
 import { isZookeeperError } from "@drover/lib/zookeeper/errors";
 import { coreTargets } from "../../../cli/cluster/ssh-targets";
 import { secretsIn } from "../../../cli/diagnose/secrets";
-import { exportState, resourcesIn } from "../../../cli/pulumi/deployment";
+import { exportState } from "../../../cli/pulumi/deployment";
 import { outputs, stackEnvironment } from "../../../cli/pulumi/stack";
+import { resourcesIn } from "../../../cli/pulumi/state";
 import { Logins, type Role } from "../../../components/auth/logins";
 import { deriveMutualTlsCredentials } from "../../../components/auth/mutual-tls";
-import { withZooKeeper } from "../../../operations/zookeeper/access";
 import { run, succeeded } from "../../cluster/support/cli";
 import { useCopyOf } from "../../cluster/support/environment-copy";
 

@@ -1,10 +1,11 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type Keyring, keyringFile } from "@drover/lib/remote/keyring";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { stringify } from "yaml";
-import { configFile, type Outputs, outputs } from "../../../cli/pulumi/stack";
-import { type Keyring, keyringFile } from "../../../operations/ready/keyring";
-import { shellCommand } from "../../../operations/ssh/shell";
+import { configFile, outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { run, succeeded } from "../../cluster/support/cli";
 import { onMachine } from "../../cluster/support/machine";
 import { type HttpRequest, PublicEndpoint } from "../../cluster/support/public-endpoint";

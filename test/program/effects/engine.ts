@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { disksByCloud } from "../../../operations/data/clouds";
 import { deletedData } from "../../../operations/data/losses";
 import { deletesMembers, unsupportedChange } from "../../../operations/drain/scale-set-change";
-import { type Summary, summarize } from "../../../operations/machine-config/summary";
+import { type Summary, summarize } from "../../../plugins/drover/machine-config/summary";
 import { blockVolume } from "../../../plugins/drover/resources/block-volume";
 import { coreSize } from "../../../plugins/drover/resources/core-size";
 import { glusterVolume } from "../../../plugins/drover/resources/gluster-volume";

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { type ExecError, exec } from "../../../cli/host/exec";
 import { cacheDir } from "../../../cli/host/paths";
-import type { Outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { until } from "../../cluster/support/until";
 import { UserProject } from "../../package/support/project";

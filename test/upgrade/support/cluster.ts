@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import type { Outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { docker, dockerObjectsOf } from "../../cluster/support/engine";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { Checkout, removeDockerObjects } from "./checkout";

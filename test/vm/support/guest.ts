@@ -1,9 +1,9 @@
 import { join } from "node:path";
+import { execOn, type SshTarget } from "@drover/lib/ssh/connection";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { docker } from "@drover/lib/test/image";
 import { exec } from "../../../cli/host/exec";
 import { readLocalSetUp } from "../../../components/local-setup";
-import { execOn, type SshTarget } from "../../../operations/ssh/connection";
-import { shellCommand } from "../../../operations/ssh/shell";
 import { type Machines, owner } from "../../../plugins/drover/test/machines";
 import { until } from "../../cluster/support/until";
 

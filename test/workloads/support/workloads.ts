@@ -1,4 +1,5 @@
-import { initStack, type Outputs, outputs } from "../../../cli/pulumi/stack";
+import { initStack, outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { pulumi, run, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";

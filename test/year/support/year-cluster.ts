@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { stringify } from "yaml";
-import { configFile, type Outputs, outputs } from "../../../cli/pulumi/stack";
+import { configFile, outputs } from "../../../cli/pulumi/stack";
+import type { Outputs } from "../../../cli/pulumi/state";
 import { run, succeeded } from "../../cluster/support/cli";
 import { fourLetterWord, onMachine } from "../../cluster/support/machine";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";
