@@ -1,10 +1,12 @@
+import { pulumiCommand } from "@drover/lib/pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type * as z from "zod";
 import { configOf } from "../stacks/cluster-resources";
+import { stackFile } from "../stacks/configuration-error";
 import { ConfigurationError, environmentOf, settingsOf } from "../stacks/environment";
 import { invalidSetting } from "../stacks/invalid-setting";
+import { argsOfConfig } from "../stacks/reader";
 import type { configuration } from "../stacks/schema";
-import { programEnvironment } from "./program-environment";
 
 type Settings = z.input<typeof configuration>;
 
@@ -39,8 +41,11 @@ export interface ClusterArgs extends Omit<Settings, "apps"> {
  * new Cluster("shop", { ...fromConfig(), slaves: 5 });
  */
 export function fromConfig(): ClusterArgs {
-  programEnvironment();
-  return settingsOf(pulumi.runtime.allConfig());
+  const stack = pulumi.getStack();
+  // Under mocks there is no engine, and the configuration comes from no file. Without /proc the default file is checked,
+  // and its comparison with Pulumi's settings rejects any other.
+  const file = pulumi.runtime.getEngine() && (pulumiCommand()?.paths("--config-file").at(-1) ?? stackFile(stack));
+  return argsOfConfig(stack, pulumi.runtime.allConfig(), file, (warning) => void pulumi.log.warn(warning));
 }
 
 /** Whether a value is known only later. */

@@ -1,33 +1,28 @@
 import { writeFileSync } from "node:fs";
-import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import type { DataPlan } from "../operations/data/plan";
 import { clusterType } from "../plugins/drover/sdk/names";
-import type { CheckDataResult, CheckedCluster } from "../plugins/drover/server/check-data";
 import {
   type ClusterSettings,
-  configOf,
   defaultClusterName,
-  environmentOfSettings,
-  permittedByStack,
-  type StackConfig,
   settingsFileVariable,
   settingsType,
   splitName,
 } from "../stacks/cluster-resources";
-import { ConfigurationError, type Environment, settingsOf } from "../stacks/environment";
+import { ConfigurationError, type Environment } from "../stacks/environment";
 import { labelPattern } from "../stacks/patterns";
+import { environmentOfSettings, permittedByStack, recordedArgs } from "../stacks/reader";
 import { assertComposeResolved, checkImages, imageFolders } from "./apps/app-images";
 import { type DeclaredApps, declaredApps } from "./apps/declared-apps";
 import { checkCloud } from "./clouds";
 import { type ClusterArgs, validatedArgs } from "./cluster-args";
+import { DataCheck, type PlannedCluster } from "./data-check";
 import { dataPlan } from "./data-plan";
 import { assertImagesBuilt } from "./images";
 import { type LocalSetUp, readLocalSetUp } from "./local-setup";
 import { checkRulesInPreview } from "./preview-rules";
 import { type CertificateFiles, readCertificateFiles } from "./proxy/certificate-files";
 import { qualifiedStack } from "./recorded-cluster";
-
-type PlannedCluster = Omit<CheckedCluster, "urn"> & { urn?: pulumi.Output<string> };
 
 /** A cluster as the program declares it, before any of its resources is registered. */
 export interface Declaration {
@@ -39,10 +34,9 @@ export interface Declaration {
   apps: DeclaredApps;
   local: LocalSetUp;
   certificateFiles: CertificateFiles;
-  /** What the data check receives. Apps in code add themselves to its plan. */
-  planned: PlannedCluster;
-  /** Resolves when the data check has passed. By then the program has declared all apps. */
-  checked: Promise<unknown>;
+  /** The data that the update keeps. Apps in code add themselves while the check is open. */
+  plan: DataPlan;
+  check: DataCheck;
   /** The names in the state of image disks that earlier releases named after their images. */
   imageDisks: Promise<readonly string[]>;
   /** False for a cluster that an earlier release created, whose apps may rely on having no limits. */
@@ -57,22 +51,6 @@ class Settings extends pulumi.Resource {
     super(settingsType, name, false, { ...settings, config: pulumi.secret(settings.config) }, opts);
   }
 }
-
-/** The clusters that have been declared and not yet checked. */
-let pending: { clusters: PlannedCluster[]; checked: Promise<CheckDataResult> } | undefined;
-
-/** Once the program has declared its clusters and apps, fails it if the update would delete data that nobody has named. */
-async function checkData(clusters: readonly PlannedCluster[]): Promise<CheckDataResult> {
-  await setImmediate();
-  pending = undefined;
-  const args = { stack: pulumi.getStack(), qualifiedStack: qualifiedStack(), clusters };
-  const result: CheckDataResult = await pulumi.runtime.invoke("drover:index:checkData", args);
-  if (result.refusal) throw new pulumi.RunError(result.refusal);
-  return result;
-}
-
-/** Whether apps can still be added to a cluster's plan. */
-export const isUnchecked = ({ planned }: Declaration): boolean => pending?.clusters.includes(planned) ?? false;
 
 function environmentName(name: string, given: string | undefined, others: readonly PlannedCluster[]): string {
   const stack = pulumi.getStack();
@@ -105,27 +83,6 @@ function formerNames([prefix = "", ...former]: readonly string[]): pulumi.Resour
   };
 }
 
-/** Leaves out the stack's permission to delete data, which counts for one update, and the kept sealing keys, which describe no resource. */
-function recordable(args: Record<string, unknown>, permitted: readonly string[]): StackConfig {
-  const { deleteData = [], ...policy } = (args.policy ?? {}) as { deleteData?: string[] };
-  const remaining = [deleteData].flat().filter((name) => !permitted.includes(name));
-  return configOf({ ...args, sealingKeys: undefined, policy: { ...policy, deleteData: remaining } });
-}
-
-function recordedArgs(
-  args: Record<string, unknown>,
-  permitted: readonly string[],
-): Pick<ClusterSettings, "config" | "overridden"> {
-  const config = recordable(args, permitted);
-  const ofStack = recordable(settingsOf(pulumi.runtime.allConfig()), permitted);
-  return {
-    config,
-    overridden: Object.keys({ ...ofStack, ...config })
-      .filter((key) => config[key] !== ofStack[key])
-      .sort(),
-  };
-}
-
 /**
  * Reads and checks everything that an environment refers to.
  * @param source what messages blame, if not the stack's file
@@ -149,12 +106,24 @@ function readInputs(
 }
 
 /**
+ * A command needs the main cluster's arguments before it builds the images and installs the plugins that the rest of the
+ * program requires. It runs a preview that ends here. The exit code keeps Pulumi from planning to delete everything.
+ */
+function exitIfOnlySettingsAreWanted(settings: ClusterSettings): void {
+  const file = process.env[settingsFileVariable];
+  if (!file || settings.environment !== pulumi.getStack()) return;
+  writeFileSync(file, JSON.stringify(settings), { mode: 0o600 });
+  process.stderr.write(`stopped because ${settingsFileVariable} is set\n`);
+  process.exit(1);
+}
+
+/**
  * Validates a cluster's arguments, includes it in the data check, and records its settings.
  * @throws ConfigurationError
  */
 export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.ComponentResourceOptions): Declaration {
-  const stack = pulumi.getStack();
-  const environmentId = environmentName(name, args.environment, pending?.clusters ?? []);
+  const [stack, stackConfig] = [pulumi.getStack(), pulumi.runtime.allConfig()];
+  const environmentId = environmentName(name, args.environment, DataCheck.open()?.clusters ?? []);
   const prefix = name === defaultClusterName(stack) ? "" : `${name}/`;
   // The main cluster takes over the resources of the default one, so that a program can replace the stock program.
   const adopts = prefix !== "" && environmentId === stack;
@@ -163,34 +132,28 @@ export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.Com
     .filter((former) => typeof former === "string");
   const prefixes = [prefix, ...(prefix ? renamed.map((former) => `${former}/`) : []), ...(adopts ? [""] : [])];
 
-  const deleteData = permittedByStack(stack, pulumi.runtime.allConfig(), environmentId);
+  const deleteData = permittedByStack(stack, stackConfig, environmentId);
   const source = `the arguments of the cluster ${name}`;
   const valid = validatedArgs(environmentId, args, source);
-  const settings = { environment: environmentId, prefixes, ...recordedArgs(valid, deleteData) };
+  const settings = { environment: environmentId, prefixes, ...recordedArgs(valid, stackConfig, deleteData) };
   const environment = environmentOfSettings(settings, deleteData);
-  const settingsFile = process.env[settingsFileVariable];
-  if (settingsFile && environmentId === stack) {
-    writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
-    throw new pulumi.RunError(`stopped because ${settingsFileVariable} is set`);
-  }
+  exitIfOnlySettingsAreWanted(settings);
   const inputs = readInputs(environment, settings.overridden.length > 0 ? source : undefined);
-  const urn = opts.aliases?.length ? undefined : pulumi.createUrn(name, clusterType, opts.parent);
-  const planned: PlannedCluster = { settings, deleteData, plan: dataPlan(environment, inputs.apps), urn };
 
-  const clusters = pending?.clusters ?? [];
-  pending ??= { clusters, checked: checkData(clusters) };
-  clusters.push(planned);
-  const { checked } = pending;
+  const urn = opts.aliases?.length ? undefined : pulumi.createUrn(name, clusterType, opts.parent);
+  const plan = dataPlan(environment, inputs.apps);
+  const check = DataCheck.open() ?? new DataCheck();
+  check.clusters.push({ settings, deleteData, plan, urn });
   const recorded = new Settings(`${prefix}settings`, settings, {
     parent: opts.parent,
-    dependsOn: checked.then<[], never>(() => []),
+    dependsOn: check.passed.then<[], never>(() => []),
   });
   // A refusal is reported once, through the settings.
-  const imageDisks = checked.then(
+  const imageDisks = check.passed.then(
     ({ imageDisks: names = [] }) => names.filter((disk) => prefixes.includes(splitName(disk).prefix)),
     () => [],
   );
-  const limitsByDefault = checked.then(
+  const limitsByDefault = check.passed.then(
     ({ withoutLimits = [] }) => !withoutLimits.some((old) => prefixes.includes(old)),
     () => false,
   );
@@ -204,8 +167,8 @@ export function declareCluster(name: string, args: ClusterArgs, opts: pulumi.Com
     prefixes,
     environment,
     ...inputs,
-    planned,
-    checked,
+    plan,
+    check,
     imageDisks,
     limitsByDefault,
     opts: { ...own, dependsOn },

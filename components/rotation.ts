@@ -7,7 +7,7 @@ import type { Declaration } from "./declaration";
  * @param everything the cluster and its apps; called once the program has declared them all
  */
 export function finishRotationStep(
-  { environment, prefix, checked }: Declaration,
+  { environment, prefix, check }: Declaration,
   everything: () => pulumi.Resource[],
 ): void {
   const { rotation } = environment;
@@ -15,6 +15,6 @@ export function finishRotationStep(
     new RotationDone(
       `${prefix}rotation`,
       { rotation },
-      { dependsOn: checked.then<pulumi.Resource[], never>(everything) },
+      { dependsOn: check.passed.then<pulumi.Resource[], never>(everything) },
     );
 }

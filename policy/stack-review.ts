@@ -1,13 +1,12 @@
 import {
   type ClusterSettings,
-  environmentOfSettings,
   parseUrn,
-  permittedByStack,
   resourcesOf,
   type StackConfig,
   settingsType,
 } from "../stacks/cluster-resources";
 import type { Environment } from "../stacks/environment";
+import { environmentOfSettings, permittedByStack } from "../stacks/reader";
 import type { Resource } from "./resource";
 import { type Facts, levelOf, type ResourceRule, type Rule, type StackRule, type Violation } from "./rule";
 

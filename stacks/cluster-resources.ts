@@ -1,6 +1,3 @@
-import type { Source } from "./configuration-error";
-import { decoded, type Environment, environmentOf } from "./environment";
-
 // How the program, the provider, the policy pack and the command distinguish a stack's clusters, and read their settings.
 
 /** Configuration as Pulumi passes it: `drover:slaves` -> "2". */
@@ -67,28 +64,6 @@ export function configOf(args: Readonly<Record<string, unknown>>): StackConfig {
   return Object.fromEntries(given.map(([key, value]) => [`drover:${key}`, JSON.stringify(value)]));
 }
 
-/**
- * The environment that a cluster's settings describe.
- * @param deleteData more data that this update may delete
- * @throws ConfigurationError
- */
-export function environmentOfSettings(
-  settings: ClusterSettings,
-  deleteData: readonly string[] = [],
-  source?: Source,
-): Environment {
-  const environment = environmentOf(settings.environment, settings.config, { source });
-  const { policy } = environment;
-  return { ...environment, policy: { ...policy, deleteData: [...policy.deleteData, ...deleteData] } };
-}
-
-/** The stack's `drover:policy.deleteData`, where `drover up --delete-data` puts its names. It covers only the main cluster. */
-export function permittedByStack(stack: string, config: StackConfig, environment: string): string[] {
-  if (environment !== stack) return [];
-  const { deleteData } = Object(decoded(config["drover:policy"] ?? "")) as { deleteData?: unknown };
-  return Array.isArray(deleteData) ? deleteData : [];
-}
-
 interface Recorded {
   urn: string;
   type: string;
@@ -112,11 +87,4 @@ export function mainResources<Resource extends Recorded>(resources: readonly Res
   return resourcesOf(resources, settings.prefixes).filter(
     ({ urn, inputs }) => /drover:(index:Cluster|clouds:)/.test(urn) && !inputs?.inCode,
   );
-}
-
-/** A stack's configuration with the arguments that its program overrode at the last update. */
-export function withOverrides(config: StackConfig, settings: ClusterSettings | undefined): StackConfig {
-  const isOverridden = ([key]: [string, string]) => settings?.overridden.includes(key) ?? false;
-  const kept = Object.entries(config).filter((entry) => !isOverridden(entry));
-  return Object.fromEntries([...kept, ...Object.entries(settings?.config ?? {}).filter(isOverridden)]);
 }

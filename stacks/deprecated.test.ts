@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { environmentIn } from "../cli/host/preflight";
+import { environmentIn } from "../cli/config/environment";
 import { resourceGroups } from "./clouds/azure";
 
 function read(setting: string) {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { environmentIn } from "../cli/host/preflight";
+import { environmentIn } from "../cli/config/environment";
 import {
   coreAddress,
   formatAddress,

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { examples, parseEnvironment } from "../command-line";
+import { environmentIn } from "../config/environment";
 import { defaultEnvironment, environments, selectEnvironment } from "../environments";
-import { environmentIn } from "../host/preflight";
 import { configFile } from "../pulumi/stack";
 import { renderTable } from "../terminal/format";
 

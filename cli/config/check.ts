@@ -2,7 +2,8 @@ import { checkDefinitions } from "../../components/apps/check-definitions";
 import { ConfigurationError, stackFile } from "../../stacks/configuration-error";
 import { environmentOf } from "../../stacks/environment";
 import { fullKey } from "../../stacks/file/keys";
-import { readEnvironmentFile } from "../host/preflight";
+import { readEnvironmentFile } from "../../stacks/reader";
+import { decryptSetting } from "./decrypt";
 import type { Key } from "./key";
 
 export interface Edit {
@@ -27,7 +28,7 @@ const topKeyOf = (problem: string): string | undefined => /^drover:\w+/.exec(pro
 export function checkEdit(stack: string, { before, after, changes, placeholders, isForced }: Edit): string[] {
   const changed = changes.map(({ path: [first] }) => fullKey(first));
   const problemsIn = (text: string, ignored: readonly (string | undefined)[] = []): string[] => {
-    const source = readEnvironmentFile(stack, text, placeholders);
+    const source = readEnvironmentFile(stack, text, decryptSetting, placeholders);
     const config = Object.fromEntries(Object.entries(source.config).filter(([key]) => !ignored.includes(key)));
     try {
       // A rejected change has no line in the file.

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { environmentIn } from "../host/preflight";
+import { environmentIn } from "../config/environment";
 import { dataRetention } from "./data-retention";
 
 /** The data retention of a shipped environment with some settings changed. */

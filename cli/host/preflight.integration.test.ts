@@ -2,7 +2,8 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { buildTestImage, docker } from "@drover/lib/test/image";
 import { expect, it, onTestFinished } from "vitest";
-import { checkPorts, environmentIn } from "./preflight";
+import { environmentIn } from "../config/environment";
+import { checkPorts } from "./preflight";
 
 it("reads an environment without decrypting its secrets", () => {
   const yaml = "config: { drover:certificate: { file: a.pem, key: { secure: v1:abc } } }";

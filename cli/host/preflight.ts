@@ -1,12 +1,6 @@
 import { chmodSync, existsSync, statfsSync, statSync } from "node:fs";
 import { createServer } from "node:net";
 import { dockerInfo, isEngineOnHost } from "../../operations/docker/host-engine";
-import { ConfigurationError, located } from "../../stacks/configuration-error";
-import { type Environment, environmentOf } from "../../stacks/environment";
-import { readStackFile, type StackFile } from "../../stacks/file/read";
-import { schemaAt } from "../../stacks/schema";
-import { isSecretSetting } from "../../stacks/secret-settings";
-import { decryptSetting } from "../config/decrypt";
 import { tryExec } from "./exec";
 import { cacheDir, passphraseFile, root, stateDir } from "./paths";
 
@@ -59,49 +53,6 @@ export function checkPrivateFiles(key: string): void {
   throw new Error(
     `files in ${stateDir} cannot be made private, so OpenSSH would reject the cluster's key. Under WSL2, move the project from the Windows drive to your Linux home directory.`,
   );
-}
-
-/** A command may read its environment several times. */
-const printedWarnings = new Set<string>();
-
-function warnOnce(warning: string): void {
-  if (!printedWarnings.has(warning)) process.stderr.write(`warning: ${warning}\n`);
-  printedWarnings.add(warning);
-}
-
-/**
- * Reads an environment file for a command. Credentials stay encrypted, and other secrets are decrypted.
- * @param known values by their ciphertext
- * @throws ConfigurationError
- */
-export function readEnvironmentFile(stack: string, yaml: string, known?: ReadonlyMap<string, string>): StackFile {
-  const problems: string[] = [];
-  const source = readStackFile(stack, yaml, undefined, (path, ciphertext) => {
-    try {
-      return known?.get(ciphertext) ?? (isSecretSetting(path) ? ciphertext : decryptSetting(stack, yaml, ciphertext));
-    } catch (error) {
-      // Where any text will do, a user without the passphrase can go on.
-      if (!schemaAt(path)?.safeParse(ciphertext).success) {
-        problems.push(`drover:${path.join(".")} is encrypted: ${(error as Error).message}`);
-      }
-      return ciphertext;
-    }
-  });
-  if (problems.length === 0) return source;
-  throw new ConfigurationError(
-    stack,
-    problems.map((problem) => located(problem, source)),
-  );
-}
-
-/**
- * The environment that a stack's file describes, read as the program reads it.
- * @param warn receives one line for each deprecated setting
- * @throws ConfigurationError
- */
-export function environmentIn(stack: string, yaml: string, warn: (warning: string) => void = warnOnce): Environment {
-  const source = readEnvironmentFile(stack, yaml);
-  return environmentOf(stack, source.config, { source, warn });
 }
 
 /** Whether a port on the loopback interface is unused. */

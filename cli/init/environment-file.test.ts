@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Environment } from "../../stacks/environment";
-import { environmentIn } from "../host/preflight";
+import { environmentIn } from "../config/environment";
 import { accounts } from "./clouds";
 import { dockerEnvironment } from "./docker-environment";
 import { EnvironmentFile } from "./environment-file";

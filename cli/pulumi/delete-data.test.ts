@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { allowsDeleting } from "../../stacks/delete-data";
-import { environmentIn } from "../host/preflight";
+import { environmentIn } from "../config/environment";
 import { addDeleteData, withDeleteData } from "./delete-data";
 
 const file = (policy: string) => `encryptionsalt: v1:abc\nconfig:\n  drover:slaves: 2\n${policy}`;

@@ -1,17 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { announceArgs } from "@drover/lib/pulumi/command";
-import {
-  type ClusterSettings,
-  environmentOfSettings,
-  permittedByStack,
-  withOverrides,
-} from "../../stacks/cluster-resources";
+import type { ClusterSettings } from "../../stacks/cluster-resources";
 import type { Environment } from "../../stacks/environment";
 import { passphraseAdvice } from "../config/decrypt";
+import { environmentIn } from "../config/environment";
 import { ExecError, type ExecOptions, exec } from "../host/exec";
 import { root } from "../host/paths";
-import { environmentIn, readEnvironmentFile } from "../host/preflight";
 import { hasCheckpoint, readCheckpoint } from "./checkpoint";
 import { pulumiEnv, toolPath } from "./pulumi-env";
 import { type Outputs, outputsIn } from "./state";
@@ -67,12 +62,7 @@ export const isSetInCode = (stack: string, key: string): boolean =>
  * @throws ConfigurationError
  */
 export function stackEnvironment(stack: string): Environment {
-  const text = readFileSync(configFile(stack), "utf8");
-  const settings = programSettings.get(stack);
-  if (!settings?.overridden.length) return environmentIn(stack, text);
-  const source = readEnvironmentFile(stack, text);
-  const permitted = permittedByStack(stack, source.config, stack);
-  return environmentOfSettings({ ...settings, config: withOverrides(source.config, settings) }, permitted, source);
+  return environmentIn(stack, readFileSync(configFile(stack), "utf8"), undefined, programSettings.get(stack));
 }
 
 /** The project's stacks in a backend. */

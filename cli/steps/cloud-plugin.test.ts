@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it, vi } from "vitest";
 import { peerDependencies } from "../../package.json";
-import { environmentIn } from "../host/preflight";
+import { environmentIn } from "../config/environment";
 import { cloudSdkInstallation } from "./cloud-plugin";
 
 vi.mock("node:fs", async (original) => {

@@ -6,7 +6,6 @@ import { labelPattern } from "../../stacks/patterns";
 import type { Cluster } from "../cluster";
 import { isPending, type Variables } from "../cluster-args";
 import { addToPlan } from "../data-plan";
-import { isUnchecked } from "../declaration";
 import { chronosInputs, marathonInputs, openClusters } from "./apps";
 
 interface WorkloadArgs {
@@ -56,7 +55,7 @@ function locate(
   if (!open) throw invalid("`cluster` must be a Cluster");
   const { declaration, target, workloads } = open;
   if (!labelPattern.test(name)) throw invalid("its name must consist of lower-case letters, digits and inner dashes");
-  if (!isUnchecked(declaration))
+  if (!declaration.check.isOpen)
     throw invalid("create it together with its cluster, not after an await or inside apply()");
   if (typeof definition !== "object" || definition === null) throw invalid("`definition` must be an object");
   const [field] = pendingFields(definition);
@@ -69,7 +68,7 @@ function locate(
   return {
     target,
     workloads,
-    plan: declaration.planned.plan,
+    plan: declaration.plan,
     name: declaration.prefix + name,
     opts: pulumi.mergeOptions(own, opts),
   };

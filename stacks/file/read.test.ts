@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { environmentIn } from "../../cli/host/preflight";
+import { environmentIn } from "../../cli/config/environment";
 
 const sound = `# A comment
 config:

@@ -1,9 +1,9 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { environmentIn } from "../../cli/config/environment";
 import { type ExecError, exec } from "../../cli/host/exec";
 import { root } from "../../cli/host/paths";
-import { environmentIn } from "../../cli/host/preflight";
 import { readArgs } from "../../cli/init/questions";
 import { program } from "../../cli/program";
 import { scripts } from "../../package.json";

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { environmentIn } from "../../cli/host/preflight";
+import { environmentIn } from "../../cli/config/environment";
 import { decoded } from "../../stacks/environment";
 import { readStackFile } from "../../stacks/file/read";
 import { Project } from "./support/project";

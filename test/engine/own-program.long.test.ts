@@ -1,7 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { mainSettings, parseUrn, withOverrides } from "../../stacks/cluster-resources";
+import { mainSettings, parseUrn } from "../../stacks/cluster-resources";
+import { withOverrides } from "../../stacks/reader";
 import { fixtureJson } from "../compatibility/support/fixture";
 import type { RecordedCloud } from "../compatibility/support/record-clouds";
 import { shipped } from "./support/environment";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { environmentIn } from "../../cli/host/preflight";
+import { environmentIn } from "../../cli/config/environment";
 import { checkOpenStack } from "../../cli/init/openstack/check";
 import { findOpenStackCredentials } from "../../cli/init/openstack/credentials";
 import { account, asOperator } from "./support/control-plane";

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { environmentIn } from "../../cli/host/preflight";
+import { environmentIn } from "../../cli/config/environment";
 import { declaredApps } from "../../components/apps/declared-apps";
 import { dataPlan } from "../../components/data-plan";
 import { deletedData } from "../../operations/data/losses";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { seal } from "@drover/lib/sealed-secret";
 import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { stringify } from "yaml";
-import { environmentIn } from "../../cli/host/preflight";
+import { environmentIn } from "../../cli/config/environment";
 import { sealingKeyOf } from "../../operations/rotation/sealing-key";
 import { createCertificateAuthority, issueServerCertificate } from "../../plugins/drover/pki/certificates";
 import { type MarathonWorkloadInputs, marathonApp } from "../../plugins/drover/resources/marathon-workload";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { environmentIn } from "../../host/preflight";
+import { environmentIn } from "../../config/environment";
 import { azureAt, login, principal } from "../test/azure";
 import { initApi } from "../test/azure-api";
 import { type Answer, testServer } from "../test/server";

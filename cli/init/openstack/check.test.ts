@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { environmentIn } from "../../host/preflight";
+import { environmentIn } from "../../config/environment";
 import { type Answer, testServer } from "../test/server";
 import { checkOpenStack } from "./check";
 import { findOpenStackCredentials } from "./credentials";

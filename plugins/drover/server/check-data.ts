@@ -1,7 +1,8 @@
 import { dataLossMessage, deletedData, type RecordedResource } from "../../../operations/data/losses";
 import type { DataPlan } from "../../../operations/data/plan";
-import { type ClusterSettings, environmentOfSettings, parseUrn, resourcesOf } from "../../../stacks/cluster-resources";
+import { type ClusterSettings, parseUrn, resourcesOf } from "../../../stacks/cluster-resources";
 import { allowsDeleting } from "../../../stacks/delete-data";
+import { environmentOfSettings } from "../../../stacks/reader";
 import { recordedResources } from "../../../stacks/recorded-state";
 import { clusterNameIn, stateFormat } from "../../../stacks/state-format";
 import type { Explainer } from "./explainer";

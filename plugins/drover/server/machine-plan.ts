@@ -1,9 +1,10 @@
 import { type ChangedSetting, changedSettings } from "../../../stacks/changed-settings";
 import { cloudFacts } from "../../../stacks/clouds";
-import { type ClusterSettings, environmentOfSettings, parseUrn } from "../../../stacks/cluster-resources";
+import { type ClusterSettings, parseUrn } from "../../../stacks/cluster-resources";
 import { coreServices, effectOn, type MachineAction, type Role } from "../../../stacks/effects";
 import type { Environment, PlannedPool } from "../../../stacks/environment";
 import { firstPool } from "../../../stacks/pools";
+import { environmentOfSettings } from "../../../stacks/reader";
 import type { ConfigPart } from "../../../templates/machine/config";
 import { changedParts, type Summary, summarize, unitChanges } from "../machine-config/summary";
 import type { GateInputs } from "../resources/gate";

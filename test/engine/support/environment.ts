@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
+import { environmentIn } from "../../../cli/config/environment";
 import { root } from "../../../cli/host/paths";
-import { environmentIn } from "../../../cli/host/preflight";
 import type { Environment } from "../../../stacks/environment";
 
 export type Config = Readonly<Record<string, unknown>>;

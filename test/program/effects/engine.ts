@@ -15,7 +15,8 @@ import { type MachineChange, MachinePlan } from "../../../plugins/drover/server/
 import type { AnyHandler } from "../../../plugins/drover/server/serve";
 import { plain, unknown } from "../../../plugins/drover/server/values";
 import { isMachineType } from "../../../stacks/clouds";
-import { type ClusterSettings, environmentOfSettings } from "../../../stacks/cluster-resources";
+import type { ClusterSettings } from "../../../stacks/cluster-resources";
+import { environmentOfSettings } from "../../../stacks/reader";
 import type { ConfigPart } from "../../../templates/machine/config";
 import { replacedBy } from "../../mocks/cloud";
 import { build } from "../program";
