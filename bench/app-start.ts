@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isTerminal, type TaskState } from "@drover/lib/mesos/types";
 import { poll } from "@drover/lib/poll";
-import { type Cluster, withCluster } from "../cli/cluster/cluster";
+import { type RunningCluster, withCluster } from "../cli/cluster/cluster";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
 import { median } from "./timing";
@@ -17,7 +17,7 @@ const limits = { command: 0.8, twenty: 5 };
 const small = { cpus: 0.05, mem: 16, cmd: "exec sleep 1000" };
 
 /** Milliseconds from posting an app until all its instances run. Removes the app afterwards. */
-export async function startMs({ marathon }: Cluster, app: { id: string; instances?: number }): Promise<number> {
+export async function startMs({ marathon }: RunningCluster, app: { id: string; instances?: number }): Promise<number> {
   const started = performance.now();
   await marathon.createApp({ ...small, ...app });
   const running = async () => (await marathon.tasks(app.id)).filter(({ state }) => state === "TASK_RUNNING").length;
@@ -31,7 +31,7 @@ export async function startMs({ marathon }: Cluster, app: { id: string; instance
 }
 
 /** The median of several sequential starts. */
-async function medianMs(cluster: Cluster, name: string, more: object): Promise<number> {
+async function medianMs(cluster: RunningCluster, name: string, more: object): Promise<number> {
   const times: number[] = [];
   for (let round = 0; round < rounds; round++) {
     times.push(await startMs(cluster, { id: `/bench-${name}-${round}`, ...more }));
@@ -40,7 +40,7 @@ async function medianMs(cluster: Cluster, name: string, more: object): Promise<n
 }
 
 /** The median seconds until this many command tasks run. Each start waits until the previous one's tasks are gone. */
-export async function commandStartSeconds(cluster: Cluster, instances: number): Promise<number> {
+export async function commandStartSeconds(cluster: RunningCluster, instances: number): Promise<number> {
   const name = `bench-start-${instances}`;
   const areGone = async () => {
     const { frameworks } = await cluster.request<{ frameworks: { tasks: { id: string; state: TaskState }[] }[] }>(

@@ -9,7 +9,7 @@ import { VolumeRepository } from "@drover/lib/backup/volume-repository";
 import type { SshTarget } from "@drover/lib/ssh/connection";
 import { shellWord } from "@drover/lib/ssh/shell";
 import { readInventory, slaveFor } from "@drover/lib/volumes/block-inventory";
-import { clusterAccess } from "../cli/backup/access";
+import { machineAccess } from "../cli/backup/access";
 import { resticStep } from "../cli/backup/programs";
 import { runningOutputs } from "../cli/cluster/outputs";
 import { defaultEnvironment } from "../cli/environments";
@@ -85,7 +85,7 @@ async function withSlavePeak<T>(slave: SshTarget, work: () => Promise<T>): Promi
  */
 export async function backup(): Promise<number> {
   const stack = defaultEnvironment().name;
-  const access = clusterAccess(stack, await runningOutputs(stack));
+  const access = machineAccess(stack, await runningOutputs(stack));
   const inventory = await readInventory(access);
   const others = inventory.volumes.map(({ name }) => name);
   if (others.includes(volume)) throw new Error(`${stack} already has a volume ${volume}`);

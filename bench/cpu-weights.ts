@@ -1,6 +1,6 @@
 import type { Constraint } from "@drover/lib/marathon/app-types";
 import { poll } from "@drover/lib/poll";
-import { type Cluster, withCluster } from "../cli/cluster/cluster";
+import { type RunningCluster, withCluster } from "../cli/cluster/cluster";
 import { clusterUsage } from "../cli/cluster/usage";
 import { computer } from "./computer";
 import { markdownTable } from "./table";
@@ -23,7 +23,7 @@ const pairs: [light: Kind, heavy: Kind][] = [
 ];
 
 /** The CPUs that two busy tasks get on one core. They stop by themselves if the benchmark is killed. */
-async function shares(cluster: Cluster, pair: readonly Kind[]): Promise<number[]> {
+async function shares(cluster: RunningCluster, pair: readonly Kind[]): Promise<number[]> {
   const slave = cluster.outputs.machines.find(({ role }) => role === "slave")?.address ?? "";
   const apps = pair.map((kind, index) => ({
     id: `/bench-${pair.join("-").toLowerCase()}-${index}`,

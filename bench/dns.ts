@@ -2,7 +2,7 @@ import { createSocket, type Socket } from "node:dgram";
 import type { AppRequest } from "@drover/lib/marathon/types";
 import { mesosDnsPort } from "@drover/lib/ports";
 import { type DecodedPacket, decode, encode } from "dns-packet";
-import { type Cluster, withCluster } from "../cli/cluster/cluster";
+import { type RunningCluster, withCluster } from "../cli/cluster/cluster";
 import { exec, tryExec } from "../cli/host/exec";
 import { installPackages } from "../cli/host/packages";
 import { execAsRoot } from "../cli/host/root";
@@ -54,7 +54,7 @@ interface Tasks {
 }
 
 /** When an executor first reported this state. Marathon reports a task as ended earlier, while proxies drain it. */
-function firstStatusMs(cluster: Cluster, state: RegExp, sinceMs: number): Promise<number> {
+function firstStatusMs(cluster: RunningCluster, state: RegExp, sinceMs: number): Promise<number> {
   return until(`a status ${state}`, async () => {
     const { tasks } = await cluster.request<Tasks>("mesos", "/tasks");
     const statuses = tasks.flatMap(({ name, statuses }) => (`/${name}` === app.id ? statuses : []));
@@ -64,7 +64,7 @@ function firstStatusMs(cluster: Cluster, state: RegExp, sinceMs: number): Promis
 }
 
 /** Moves a task between two slaves repeatedly, and measures how long BIND takes to follow. */
-async function staleness(cluster: Cluster, server: string): Promise<Measured[]> {
+async function staleness(cluster: RunningCluster, server: string): Promise<Measured[]> {
   const { marathon, outputs } = cluster;
   const slaves = outputs.machines.filter(({ role }) => role === "slave").map(({ address }) => address);
   if (slaves.length < 2) throw new Error("a task needs two slaves to move: set drover:slaves");
@@ -131,7 +131,7 @@ async function sendLoad(clientPid: string, server: string, { port, names }: Targ
 }
 
 /** Measures BIND and mesos-dns under the same load, in turns, because the host's speed varies. */
-async function answerTimes({ outputs }: Cluster, server: string): Promise<Measured[]> {
+async function answerTimes({ outputs }: RunningCluster, server: string): Promise<Measured[]> {
   if (!(await tryExec("sh", ["-c", "command -v dnsperf"]))) await installPackages("dnsperf", ["dnsperf"], "only these");
   // Only core machines may query mesos-dns. From another machine, the host's bridge would take much of the CPU time.
   const client = outputs.machines.find(({ address }) => address === server)?.instance ?? "";

@@ -1,6 +1,6 @@
 import { mesosMasterPort } from "@drover/lib/ports";
 import { SshConnection } from "@drover/lib/ssh/connection";
-import { type Cluster, withCluster } from "../cli/cluster/cluster";
+import { type RunningCluster, withCluster } from "../cli/cluster/cluster";
 import { coreTargets } from "../cli/cluster/ssh-targets";
 import { ELECTED_MASTER } from "../templates/haproxy/alias";
 import { computer } from "./computer";
@@ -23,7 +23,10 @@ function answers(address: string, path: string): Promise<boolean> {
 const kill = "sudo kill -9 $(docker inspect --format '{{.State.Pid}}' mesos-master)";
 
 /** Kills the leading master, and returns the time from the next election until the alias follows. */
-async function killMaster(cluster: Cluster, addresses: readonly string[]): Promise<{ ms: number; wrong: number }> {
+async function killMaster(
+  cluster: RunningCluster,
+  addresses: readonly string[],
+): Promise<{ ms: number; wrong: number }> {
   const elected = async (others: readonly string[]) => {
     const each = await Promise.all(others.map((address) => answers(address, ELECTED_MASTER)));
     return others.find((_, i) => each[i]);

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { parseDocument } from "yaml";
-import { type Cluster, withCluster } from "../cli/cluster/cluster";
+import { type RunningCluster, withCluster } from "../cli/cluster/cluster";
 import { configFile, stackExists } from "../cli/pulumi/stack";
 import { renderTable } from "../cli/terminal/format";
 import { run, succeeded } from "../test/cluster/support/cli";
@@ -28,13 +28,13 @@ async function perSecond(ask: () => Promise<unknown>): Promise<number> {
   return (answered * 1000) / roundMs;
 }
 
-async function page(cluster: Cluster): Promise<void> {
+async function page(cluster: RunningCluster): Promise<void> {
   const { status } = await cluster.getPublic(cluster.outputs.endpoints.frontDoor?.replace("//", "//demo-nginx.") ?? "");
   if (status !== 200) throw new Error(`demo-nginx returned HTTP ${status}`);
 }
 
 /** One sample of each figure, through the load balancer of a cluster that runs demo-nginx. */
-const figures: Record<string, (cluster: Cluster, round: number) => Promise<number>> = {
+const figures: Record<string, (cluster: RunningCluster, round: number) => Promise<number>> = {
   "an app's page, requests/s": (cluster) => perSecond(() => page(cluster)),
   "Marathon's apps, requests/s": (cluster) => perSecond(() => cluster.marathon.apps()),
   "Mesos' state, requests/s": (cluster) => perSecond(() => cluster.request("mesos", "/state-summary")),
@@ -45,7 +45,7 @@ const figures: Record<string, (cluster: Cluster, round: number) => Promise<numbe
 const sorted = (values: readonly number[]) => [...values].sort((a, b) => a - b);
 
 /** Alternates between the clusters, so that background load affects both equally. */
-async function compare(off: Cluster, on: Cluster): Promise<string[][]> {
+async function compare(off: RunningCluster, on: RunningCluster): Promise<string[][]> {
   const rows: string[][] = [];
   for (const [what, measure] of Object.entries(figures)) {
     const pairs: [number, number][] = [];

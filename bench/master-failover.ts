@@ -1,6 +1,6 @@
 import { mesosMasterPort } from "@drover/lib/ports";
 import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
-import { type Cluster, withCluster } from "../cli/cluster/cluster";
+import { type RunningCluster, withCluster } from "../cli/cluster/cluster";
 import { coreTargets } from "../cli/cluster/ssh-targets";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
@@ -60,7 +60,7 @@ async function failOver(masters: readonly SshTarget[], command: string): Promise
   }
 }
 
-async function measure({ name, outputs, marathon }: Cluster): Promise<Measured[]> {
+async function measure({ name, outputs, marathon }: RunningCluster): Promise<Measured[]> {
   const running = async () => (await marathon.tasks(app.id)).filter(({ state }) => state === "TASK_RUNNING").length;
   await until("the app", async () => (await running()) === app.instances || undefined);
   const rows: Measured[] = [];

@@ -22,7 +22,7 @@ const services = [
 /** Path of the result files, without the extension. */
 const result = join(root, "docs", "microservices");
 
-const patienceSeconds = 180;
+const timeoutSeconds = 180;
 
 const prefix = "drover-bench";
 const addresses = ["--env", "BROKER_URL=amqp://jobs:jobs@broker:5672", "--env", "MARATHON_URL=http://marathon:8080"];
@@ -60,7 +60,7 @@ async function measure({ name, program, copies }: (typeof services)[number], ima
   for (const copy of numbers(copies)) await start(`service-${copy}`, [], mywebservice, "python3", program);
   const publish = async (events: number, rate: number) => {
     const options = ["--rm", "--name", `${prefix}-load`, "--network", prefix, ...addresses];
-    const load = ["load", String(events), "--rate", String(rate), "--patience", String(patienceSeconds)];
+    const load = ["load", String(events), "--rate", String(rate), "--patience", String(timeoutSeconds)];
     return JSON.parse(await docker("run", ...options, rabbitworker, ...load));
   };
   // Waits for service discovery.

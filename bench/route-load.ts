@@ -6,7 +6,7 @@ import type { AppRequest } from "@drover/lib/marathon/types";
 import { edgePort } from "@drover/lib/ports";
 import { SshConnection } from "@drover/lib/ssh/connection";
 import { waitFor } from "@drover/lib/test/wait";
-import { type Cluster, withCluster } from "../cli/cluster/cluster";
+import { type RunningCluster, withCluster } from "../cli/cluster/cluster";
 import { sshTarget } from "../cli/cluster/ssh-targets";
 import { root } from "../cli/host/paths";
 import { slaveProxyPort } from "../components/machines/slave-services";
@@ -35,7 +35,7 @@ function nginx(id: string, changes: AppRequest): AppRequest {
   return { ...demo, id, healthChecks, ...changes };
 }
 
-function healthy({ marathon }: Cluster, instances: number): Promise<void> {
+function healthy({ marathon }: RunningCluster, instances: number): Promise<void> {
   return until(`${instances} healthy instances`, async () => {
     if ((await marathon.deployments()).some(({ affectedApps }) => affectedApps.includes(appId))) return false;
     const tasks = (await marathon.tryFindApp(appId, ["apps.tasks"]))?.tasks ?? [];
@@ -43,13 +43,13 @@ function healthy({ marathon }: Cluster, instances: number): Promise<void> {
   });
 }
 
-async function change(cluster: Cluster, changes: AppRequest & { instances: number }): Promise<void> {
+async function change(cluster: RunningCluster, changes: AppRequest & { instances: number }): Promise<void> {
   await cluster.marathon.putApp(appId, changes, { replace: false });
   await healthy(cluster, changes.instances);
 }
 
 /** Simulates a crash, and waits until the process has restarted. */
-async function kill({ name, outputs }: Cluster, host: string | undefined, container: string): Promise<void> {
+async function kill({ name, outputs }: RunningCluster, host: string | undefined, container: string): Promise<void> {
   const machine = outputs.machines.find(({ address, hostname }) => host === address || host === hostname);
   if (!machine) throw new Error(`cannot kill ${container}: ${host} is not a machine of the cluster`);
   const connection = await SshConnection.connect(sshTarget(name, outputs, machine));
@@ -71,7 +71,7 @@ async function reloadsAt(slave: string): Promise<number> {
 }
 
 /** The phases run in order. The first starts with 4 instances. */
-function phases(cluster: Cluster, slave: string): Record<string, () => Promise<void>> {
+function phases(cluster: RunningCluster, slave: string): Record<string, () => Promise<void>> {
   const { marathon } = cluster;
   const master = async () =>
     (await cluster.request<{ leader_info: { hostname: string } }>("mesos", "/state")).leader_info.hostname;

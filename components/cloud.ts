@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { PlannedPool, PlannedSlave } from "../stacks/environment";
 import type { ConfigPart } from "../templates/machine/config";
-import type { LocalSetUp } from "./local-setup";
+import type { BuildRecord } from "./build-record";
 import type { Bastion, CloudParts, CoreMachine, Machine } from "./machines/machine";
 import type { PoolGuards } from "./machines/pool-guards";
 import type { UserData } from "./machines/user-data";
@@ -57,7 +57,7 @@ export interface Cloud extends pulumi.Resource {
   /** What must exist before machines pull the published images. Default: the images are copied over SSH. */
   readonly pullAfter?: readonly pulumi.Resource[];
   /** Makes locally built images available to machines, and returns their references there. */
-  publish(local: LocalSetUp, images: readonly string[]): LocalSetUp;
+  publish(build: BuildRecord, images: readonly string[]): BuildRecord;
   bastion(userData: UserData): Bastion | undefined;
   coreMachines(userData: UserData): CoreMachine[];
   /** Creates a declared block volume, which the volume driver finds by name. */

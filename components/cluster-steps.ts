@@ -18,6 +18,7 @@ import type { DeclaredApps } from "./apps/declared-apps";
 import { pushImages } from "./apps/push-images";
 import { Logins } from "./auth/logins";
 import { setZooKeeperAcls } from "./auth/zookeeper";
+import type { BuildRecord } from "./build-record";
 import type { Cloud, PublicEndpoint, Slaves } from "./cloud";
 import { runAppRegistry } from "./core/app-registry";
 import { runChronosOnMarathon } from "./core/chronos-app";
@@ -29,7 +30,6 @@ import { type SecretsKeys, secretsKeys, withKeptKeys } from "./core/secrets-key"
 import { createCoreServices, type PlannedServices, planCoreServices } from "./core/services";
 import type { Declaration } from "./declaration";
 import { builtImages } from "./images";
-import type { LocalSetUp } from "./local-setup";
 import { type Access, type Configured, configureMachine } from "./machines/configure";
 import { type CoreHost, connectToCoreMachine } from "./machines/core-host";
 import type { CoreMachine } from "./machines/machine";
@@ -55,7 +55,7 @@ export interface Foundation {
   prefixes: readonly string[];
   cloud: Cloud;
   /** With the image references that machines use. */
-  local: LocalSetUp;
+  build: BuildRecord;
   size: CoreSize;
   version: CoreVersion;
   identity: Identity;
@@ -89,14 +89,14 @@ export interface Workers extends Slaves {
 
 /** Publishes the images, and creates the cluster's keys and certificates. */
 export function createFoundation(
-  { environment, prefixes, local: built, limitsByDefault }: Declaration,
+  { environment, prefixes, build: built, limitsByDefault }: Declaration,
   cloud: Cloud,
   parent: pulumi.Resource,
 ): Foundation {
   const child = { parent };
-  const local = cloud.publish(built, builtImages(environment, built));
+  const build = cloud.publish(built, builtImages(environment, built));
   const size = coreSize(environment, cloud, child);
-  const version = coreVersion(environment, local, child);
+  const version = coreVersion(environment, build, child);
   const { name, domain, internalAuth, rotation } = environment;
   const identity = new Identity(
     "identity",
@@ -108,14 +108,14 @@ export function createFoundation(
     environment,
     prefixes,
     cloud,
-    local,
+    build,
     size,
     version,
     identity,
     logins,
     keys: secretsKeys(environment, identity),
     userData: new UserData(environment, identity.authorizedKeys),
-    parts: new MachineParts(environment, local, identity, logins, limitsByDefault, child),
+    parts: new MachineParts(environment, build, identity, logins, limitsByDefault, child),
     child,
   };
 }
@@ -157,9 +157,9 @@ function planServices(
 
 /** Starts the core services and the shared volume, and guards their quorum. */
 export function startControlPlane(foundation: Foundation, { hosts, services: planned }: Core): ControlPlane {
-  const { environment, local, identity, child } = foundation;
+  const { environment, build, identity, child } = foundation;
   const resize = planResize(environment, foundation, hosts, child);
-  const services = createCoreServices(planned, environment, local, hosts, { resize, identity }, child);
+  const services = createCoreServices(planned, environment, build, hosts, { resize, identity }, child);
   guardQuorum(environment, identity, hosts, services, child);
   const shared = environment.sharedVolume.enabled ? [createSharedVolume(environment, hosts, resize, child)] : [];
   return { services, settled: resize.after("core", [...services, ...shared]) };
@@ -244,19 +244,19 @@ export function tidyMachines(
  * @returns where apps can now be deployed, the declared apps with the pushed images, and Drover's own apps
  */
 export function prepareForApps(
-  { environment, local, identity, logins, keys, child }: Foundation,
+  { environment, build, identity, logins, keys, child }: Foundation,
   { hosts }: Core,
   { ready, endpoint, declared }: { ready: pulumi.Resource; endpoint: PublicEndpoint; declared: DeclaredApps },
 ): { target: AppTarget; apps: DeclaredApps; ownApps: pulumi.Resource[] } {
   // When the whole cluster is deleted, Marathon may no longer be there to remove its apps.
   const opts = { ...child, deletedWith: identity, dependsOn: ready };
   const chronos =
-    environment.chronos.placement === "marathon" ? [runChronosOnMarathon(environment, local, hosts, keys, opts)] : [];
+    environment.chronos.placement === "marathon" ? [runChronosOnMarathon(environment, build, hosts, keys, opts)] : [];
   const hasRegistry = environment.appRegistry && environment.slaves.length > 0;
   const registry = hasRegistry
-    ? runAppRegistry({ environment, identity, local, hosts, keys, logins }, opts)
+    ? runAppRegistry({ environment, identity, build, hosts, keys, logins }, opts)
     : undefined;
-  const { apps, pushed } = pushImages(declared, { environment, identity, endpoint, local, registry }, child);
+  const { apps, pushed } = pushImages(declared, { environment, identity, endpoint, build, registry }, child);
   return {
     target: { environment, identity, hosts, keys: withKeptKeys(keys), logins, ready: pushed ?? ready },
     apps,

@@ -14,12 +14,12 @@ import { labelPattern } from "../stacks/patterns";
 import { environmentOfSettings, permittedByStack, recordedArgs } from "../stacks/reader";
 import { assertComposeResolved, checkImages, imageFolders } from "./apps/app-images";
 import { type DeclaredApps, declaredApps } from "./apps/declared-apps";
+import { type BuildRecord, readBuildRecord } from "./build-record";
 import { checkCloud } from "./clouds";
 import { type ClusterArgs, validatedArgs } from "./cluster-args";
 import { DataCheck, type PlannedCluster } from "./data-check";
 import { dataPlan } from "./data-plan";
 import { assertImagesBuilt } from "./images";
-import { type LocalSetUp, readLocalSetUp } from "./local-setup";
 import { checkRulesInPreview } from "./preview-rules";
 import { type CertificateFiles, readCertificateFiles } from "./proxy/certificate-files";
 import { qualifiedStack } from "./recorded-cluster";
@@ -32,7 +32,7 @@ export interface Declaration {
   prefixes: readonly string[];
   environment: Environment;
   apps: DeclaredApps;
-  local: LocalSetUp;
+  build: BuildRecord;
   certificateFiles: CertificateFiles;
   /** The data that the update keeps. Apps in code add themselves while the check is open. */
   plan: DataPlan;
@@ -90,14 +90,14 @@ function formerNames([prefix = "", ...former]: readonly string[]): pulumi.Resour
 function readInputs(
   environment: Environment,
   source: string | undefined,
-): Pick<Declaration, "apps" | "local" | "certificateFiles"> {
+): Pick<Declaration, "apps" | "build" | "certificateFiles"> {
   try {
-    const [apps, local] = [declaredApps(environment, (line) => void pulumi.log.warn(line)), readLocalSetUp()];
-    checkImages(apps, environment, local);
-    if (!pulumi.runtime.isDryRun()) assertImagesBuilt(environment, local, imageFolders(apps));
+    const [apps, build] = [declaredApps(environment, (line) => void pulumi.log.warn(line)), readBuildRecord()];
+    checkImages(apps, environment, build);
+    if (!pulumi.runtime.isDryRun()) assertImagesBuilt(environment, build, imageFolders(apps));
     if (!pulumi.runtime.isDryRun()) assertComposeResolved(apps, environment);
     checkCloud(environment);
-    return { apps, local, certificateFiles: readCertificateFiles(environment) };
+    return { apps, build, certificateFiles: readCertificateFiles(environment) };
   } catch (error) {
     throw source && error instanceof ConfigurationError
       ? new ConfigurationError(environment.name, error.problems, source)

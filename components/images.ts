@@ -1,23 +1,23 @@
 import { cloudFacts } from "../stacks/clouds";
 import type { Environment } from "../stacks/environment";
 import { type ImageName, imageNamesOf } from "../stacks/settings/services";
-import type { LocalSetUp } from "./local-setup";
+import type { BuildRecord } from "./build-record";
 
 /**
  * The image from `drover:images`, or else Drover's own.
  * @throws Error when there is none
  */
-export function imageOf(name: ImageName, environment: Environment, local: LocalSetUp): string {
-  const image = environment.images[name] ?? local.images[name];
+export function imageOf(name: ImageName, environment: Environment, build: BuildRecord): string {
+  const image = environment.images[name] ?? build.images[name];
   if (!image) throw new Error(`there is no image ${name}; run \`drover setup\`, or set drover:images.${name}`);
   return image;
 }
 
 /** The environment's images that Drover builds. */
-export function builtImages(environment: Environment, local: LocalSetUp): string[] {
-  const built = new Set(Object.values(local.images));
+export function builtImages(environment: Environment, build: BuildRecord): string[] {
+  const built = new Set(Object.values(build.images));
   return imageNamesOf(environment)
-    .map((name) => imageOf(name, environment, local))
+    .map((name) => imageOf(name, environment, build))
     .filter((image) => built.has(image));
 }
 
@@ -26,13 +26,13 @@ export function builtImages(environment: Environment, local: LocalSetUp): string
  * @param appFolders the folders of apps/ whose images the environment runs
  * @throws Error when set-up has not built an image that the environment needs
  */
-export function assertImagesBuilt(environment: Environment, local: LocalSetUp, appFolders: readonly string[]): void {
+export function assertImagesBuilt(environment: Environment, build: BuildRecord, appFolders: readonly string[]): void {
   const needed = [
-    ...builtImages(environment, local),
-    ...appFolders.map((folder) => local.appImages[folder]),
-    ...(cloudFacts(environment).isSingleHost ? [local.images.machine, local.store] : []),
+    ...builtImages(environment, build),
+    ...appFolders.map((folder) => build.appImages[folder]),
+    ...(cloudFacts(environment).isSingleHost ? [build.images.machine, build.store] : []),
   ];
-  const missing = local.unbuilt?.find((name) => needed.includes(name));
+  const missing = build.unbuilt?.find((name) => needed.includes(name));
   if (missing)
     throw new Error(`${missing} is not built yet, so nothing was changed. Run: drover setup --for ${environment.name}`);
 }

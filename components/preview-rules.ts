@@ -13,7 +13,7 @@ import { recordedResources } from "../stacks/recorded-state";
 // Pulumi loads a policy pack only for `--policy-pack`, which neither a project nor a variable can set. So that plain
 // `pulumi up` stops where `drover up` does, the program checks the mandatory rules itself during the preview.
 
-interface Cluster {
+interface PreviewedCluster {
   environment: Environment;
   prefixes: readonly string[];
   /** The stack's name as the backend knows it. */
@@ -34,7 +34,7 @@ async function resolved({ resource, type, name, props, opts }: pulumi.ResourceTr
 }
 
 async function check(
-  { environment, prefixes, qualifiedStack }: Cluster,
+  { environment, prefixes, qualifiedStack }: PreviewedCluster,
   declared: readonly Promise<Declared>[],
 ): Promise<void> {
   await setImmediate();
@@ -57,7 +57,7 @@ async function check(
  * Fails a preview that violates a mandatory rule, unless the policy pack does that.
  * @returns transformations for the cluster's resources, which only observe them
  */
-export function checkRulesInPreview(cluster: Cluster): pulumi.ResourceTransformation[] {
+export function checkRulesInPreview(cluster: PreviewedCluster): pulumi.ResourceTransformation[] {
   // Under mocks there is no engine, and no state to read.
   if (!cluster.environment.policy.previewFirst || !pulumi.runtime.isDryRun() || !pulumi.runtime.getEngine()) return [];
   if (process.env[internalPreviewVariable] || isPackLoaded()) return [];

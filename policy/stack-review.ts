@@ -23,7 +23,7 @@ export const settingsRule = {
   level: "mandatory",
 } as const;
 
-interface Cluster {
+interface ReviewedCluster {
   environment: Environment;
   prefixes: readonly string[];
   /** Its part of the recorded state. */
@@ -32,7 +32,7 @@ interface Cluster {
 
 /** Applies rules to each cluster of a stack, with the arguments that the program really used. Other resources are ignored. */
 export class StackReview {
-  private readonly clusters = new Map<string, Cluster>();
+  private readonly clusters = new Map<string, ReviewedCluster>();
   /** Stack policies receive outputs, which may lack inputs in a provider's preview. */
   private readonly inputs = new Map<string, Resource["inputs"]>();
 
@@ -85,7 +85,11 @@ export class StackReview {
     return (await Promise.all(found)).flat();
   }
 
-  private async findings(rule: Rule, cluster: Cluster, check: (facts: Facts) => Violation[]): Promise<Finding[]> {
+  private async findings(
+    rule: Rule,
+    cluster: ReviewedCluster,
+    check: (facts: Facts) => Violation[],
+  ): Promise<Finding[]> {
     const { environment } = cluster;
     const level = levelOf(rule, environment);
     if (level === "disabled") return [];

@@ -5,7 +5,7 @@ import type { TaskStatus } from "@drover/lib/mesos/types";
 import type { Cause } from "@drover/lib/verdict/verdict";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { readServices } from "../cli/apps/find";
-import type { Cluster } from "../cli/cluster/cluster";
+import type { RunningCluster } from "../cli/cluster/cluster";
 import { addApps } from "../cli/commands/apps";
 import { addDeploy } from "../cli/commands/deploy";
 import { addJobs } from "../cli/commands/jobs";
@@ -283,7 +283,7 @@ const subject = (kind: Kind, wish: Wish = {}) => ({ id: subjectId, role: wish.ro
 
 /** The findings of `drover status` about workloads, and its last word. */
 async function status(what: "apps" | "jobs") {
-  const findings = (await serviceFindings(cluster.api as Cluster)).filter((finding) => finding.what === what);
+  const findings = (await serviceFindings(cluster.api as RunningCluster)).filter((finding) => finding.what === what);
   expect(findings).toHaveLength(1);
   return { ...findings[0], overall: overallState(findings) };
 }

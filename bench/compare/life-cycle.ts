@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { parseDocument } from "yaml";
-import { Cluster } from "../../cli/cluster/cluster";
+import { RunningCluster } from "../../cli/cluster/cluster";
 import { dockerObjectsOf, runningContainers } from "../../test/cluster/support/engine";
 import type { Checkout } from "../../test/upgrade/support/checkout";
 import { commandStartSeconds } from "../app-start";
@@ -82,7 +82,7 @@ async function measureTaskStarts({ checkout, wants, record }: Turn) {
   const counts = ([1, 20, 100] as const).filter((count) => wants(`start-${count}`));
   if (counts.length === 0) return;
   const outputs = await checkout.pulumi("stack", "output", "--json", "--show-secrets", "-s", stack);
-  const cluster = new Cluster(stack, JSON.parse(outputs));
+  const cluster = new RunningCluster(stack, JSON.parse(outputs));
   for (const count of counts) record(`start-${count}`, await commandStartSeconds(cluster, count));
 }
 

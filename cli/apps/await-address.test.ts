@@ -1,5 +1,5 @@
 import type { MarathonClient } from "@drover/lib/marathon/client";
-import type { Answer } from "@drover/lib/marathon/connection";
+import type { TextResponse } from "@drover/lib/marathon/connection";
 import type { ServedRoutes } from "@drover/lib/marathon/routes";
 import { afterEach, expect, it, vi } from "vitest";
 import { NO_SUCH_HOST } from "../../templates/haproxy/base";
@@ -16,7 +16,7 @@ const url = "https://shop.test:8443/api";
  * Runs `awaitAddress` on a clock that advances a minute with each request.
  * @param reports the route controller's reports in turn; the last one stays. Undefined is an earlier release.
  */
-async function run(reports: (Partial<ServedRoutes> | undefined)[], response: Answer | Error, stepMs = 60_000) {
+async function run(reports: (Partial<ServedRoutes> | undefined)[], response: TextResponse | Error, stepMs = 60_000) {
   vi.useFakeTimers({ toFake: ["Date"] });
   const tryGet = async () => {
     vi.advanceTimersByTime(stepMs);

@@ -4,7 +4,7 @@ import { poll } from "@drover/lib/poll";
 import { NO_SUCH_HOST } from "../../templates/haproxy/base";
 import type { ClusterApi } from "../cluster/api";
 
-type Cluster = Pick<ClusterApi, "endpoints" | "getPublic" | "marathon">;
+type RoutedCluster = Pick<ClusterApi, "endpoints" | "getPublic" | "marathon">;
 
 /** Longer than the 30 s after which a route controller notices a change whose event it missed. */
 const routing = { timeoutMs: 40_000, intervalMs: 250 };
@@ -28,7 +28,7 @@ type ProxyError = keyof typeof proxyErrors;
  * @throws Error that says why it is not served
  */
 export async function awaitAddress(
-  cluster: Cluster,
+  cluster: RoutedCluster,
   workload: Routable,
   warn: (message: string) => void = () => {},
 ): Promise<string | undefined> {
@@ -66,7 +66,7 @@ export function assertServed(name: string, { pending, errors }: WorkloadRoutes):
 }
 
 /** Waits until the route controller knows this version and, if there is an address, a task to serve it. */
-async function awaitRoutes(cluster: Cluster, workload: Routable, isStopped: boolean): Promise<WorkloadRoutes> {
+async function awaitRoutes(cluster: RoutedCluster, workload: Routable, isStopped: boolean): Promise<WorkloadRoutes> {
   const read = async () => (await readRoutes(cluster.marathon, cluster.endpoints.frontDoor))(workload);
   const settled = await poll(async () => {
     const routes = await read();
@@ -77,7 +77,10 @@ async function awaitRoutes(cluster: Cluster, workload: Routable, isStopped: bool
 }
 
 /** Requests a URL once. @returns the proxy's error, unless the app responds */
-export async function proxyErrorAt(cluster: Pick<Cluster, "getPublic">, url: string): Promise<ProxyError | undefined> {
+export async function proxyErrorAt(
+  cluster: Pick<RoutedCluster, "getPublic">,
+  url: string,
+): Promise<ProxyError | undefined> {
   const { status, body } = await cluster.getPublic(url);
   const errors = status < 400 ? [] : (Object.keys(proxyErrors) as ProxyError[]);
   return errors.find((error) => body.includes(proxyErrors[error]));
@@ -85,7 +88,7 @@ export async function proxyErrorAt(cluster: Pick<Cluster, "getPublic">, url: str
 
 /** Requests a URL until the app responds, with any status. @returns the proxy's error if it never does */
 async function probe(
-  cluster: Cluster,
+  cluster: RoutedCluster,
   url: string,
   isReported: boolean,
   warn: (message: string) => void,

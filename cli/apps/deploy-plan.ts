@@ -5,7 +5,7 @@ import type { Submission } from "../../operations/workloads/deployer";
 import type { ClusterApi } from "../cluster/api";
 import { deployerFor, reportWhenUp } from "./apply";
 import { hasParents } from "./complete";
-import type { Plan, Step } from "./plan";
+import type { Plan, PlannedChange } from "./plan";
 import { isInstanceCount } from "./versions";
 
 /** @throws Error with every problem that the plan predicts */
@@ -66,7 +66,7 @@ export function explained(error: Error & { status?: number }, sent: Workload[], 
 }
 
 /** What to do about an app that does not start. A rollback only undoes a change of its configuration. */
-export function adviceFor({ workload, action, differences }: Step): string {
+export function adviceFor({ workload, action, differences }: PlannedChange): string {
   const name = nameOf(workload);
   if (action === "create") return `Deploy a corrected definition, or run: drover remove ${name}`;
   const isScaling = differences.length > 0 && differences.every(({ field }) => isInstanceCount(field));

@@ -16,7 +16,7 @@ import { hasParents, type MarathonRules, predict } from "./complete";
 import { jobSummaries, tryGet } from "./find";
 
 /** What deploying one workload does. */
-export interface Step {
+export interface PlannedChange {
   workload: Workload;
   action: "create" | "update" | "unchanged";
   differences: Difference[];
@@ -26,7 +26,7 @@ export interface Step {
 
 export interface Plan {
   /** Jobs come last, after their parents. */
-  steps: Step[];
+  steps: PlannedChange[];
   /** Apps and pods that are in a deployed group, but in none of the files. They keep running. */
   unlisted: string[];
 }
@@ -201,7 +201,7 @@ export function renderPlan({ steps }: Plan): string {
 }
 
 /** A progress line. It shows only numeric values, because others may be passwords and logs are kept. */
-export function summarizeStep({ workload, action, differences }: Step): string {
+export function summarizeStep({ workload, action, differences }: PlannedChange): string {
   const fields = differences.map(({ field, before, after }) =>
     typeof before === "number" && typeof after === "number" ? `${field} ${before} -> ${after}` : field,
   );

@@ -5,7 +5,7 @@ import { inRegistry } from "../../components/apps/app-folder";
 import { openRegistryProxy } from "../../operations/registry/local-proxy";
 import { pushImage } from "../../operations/registry/push-image";
 import { awaitApp } from "../../operations/workloads/await-app";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { exec } from "../host/exec";
 import { buildImages } from "../images/build";
 import { buildFolder } from "../images/build-folder";
@@ -35,7 +35,7 @@ async function build(path: string): Promise<string> {
 }
 
 /** The registry's public URL, once it is healthy. */
-async function registryAddress(cluster: Cluster): Promise<string> {
+async function registryAddress(cluster: RunningCluster): Promise<string> {
   const found = await cluster.marathon.tryFindApp("/docker", ["apps.lastTaskFailure"]);
   if (!found) {
     throw new Error(
@@ -53,7 +53,7 @@ async function registryAddress(cluster: Cluster): Promise<string> {
  * Pushes a local image, or builds and pushes a folder.
  * @returns its name and digest in the cluster
  */
-export async function pushToRegistry(cluster: Cluster, path: string): Promise<string> {
+export async function pushToRegistry(cluster: RunningCluster, path: string): Promise<string> {
   const address = await registryAddress(cluster);
   const image = isFolder(path) ? await build(path) : path;
   const { frontDoorAddress, caCertificate } = cluster.outputs;

@@ -1,10 +1,10 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
+import type { PreviewStep } from "../cluster/slave-volumes";
 import type { UpOptions } from "../commands/up";
 import { stateDir } from "../host/paths";
 import { autoscale as run } from "./autoscale";
-import type { Step } from "./plan";
 import { forgetScaling, recordScaling } from "./scaling";
 
 /** The environment's file, its stack and its cluster, as far as autoscale sees them. */
@@ -13,7 +13,7 @@ const world = vi.hoisted(() => ({
   inOutputs: 0,
   existing: 0,
   /** Changes that somebody else has prepared. */
-  pending: [] as Step[],
+  pending: [] as PreviewStep[],
   policy: { deleteData: [] as string[], confirmRemoval: false },
   isOverloaded: false,
   problems: [] as string[],

@@ -1,6 +1,6 @@
 import type { Member } from "@drover/lib/http/tunnel";
 import { firstPool } from "../../stacks/pools";
-import { type Cluster, withCluster } from "../cluster/cluster";
+import { type RunningCluster, withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
 import { withStackLock } from "../pulumi/lock";
 import { isSetInCode, listStacks, stackEnvironment } from "../pulumi/stack";
@@ -26,7 +26,7 @@ async function secondsSinceUpdate(stack: string): Promise<number> {
 }
 
 /** The smallest number from `wanted` upwards at which the tasks of all removed slaves can move. */
-async function fewestPossible(cluster: Cluster, slaves: readonly Member[], wanted: number): Promise<number> {
+async function fewestPossible(cluster: RunningCluster, slaves: readonly Member[], wanted: number): Promise<number> {
   for (let number = slaves.length; number > wanted; number--) {
     const problems = await new Evacuation(cluster, slaves.slice(number - 1)).problems();
     if (problems.length === 0) continue;

@@ -1,6 +1,6 @@
 import type { Member } from "@drover/lib/http/tunnel";
 import { MesosOperator } from "@drover/lib/mesos/operator";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
 import { say } from "../terminal/progress";
 import { type Demand, type Resources, waitingFor } from "./wanted-slaves";
@@ -13,7 +13,7 @@ interface MesosState {
  * How many slaves must stay. While any slave is drained or unreachable all stay: its volumes cannot move, and the others
  * may be the only working ones.
  */
-async function minimumSlaveCount({ name, outputs, link }: Cluster, slaves: readonly Member[]): Promise<number> {
+async function minimumSlaveCount({ name, outputs, link }: RunningCluster, slaves: readonly Member[]): Promise<number> {
   const mesos = new MesosOperator(link.dial, coreTargets(name, outputs));
   const active = await mesos.activeAgents();
   const out = slaves.filter(({ address }) => !active.has(address)).map(({ hostname }) => hostname);
@@ -23,7 +23,7 @@ async function minimumSlaveCount({ name, outputs, link }: Cluster, slaves: reado
 }
 
 /** Measures what the slaves offer, what tasks use and what Marathon waits for. */
-export async function demandOf(cluster: Cluster, slaves: readonly Member[]): Promise<Demand> {
+export async function demandOf(cluster: RunningCluster, slaves: readonly Member[]): Promise<Demand> {
   const [queue, state, held] = await Promise.all([
     cluster.marathon.queue(),
     cluster.request<MesosState>("mesos", "/state-summary"),

@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { Evacuation } from "./evacuation";
 
 vi.mock("../cluster/ssh-targets");
@@ -16,7 +16,7 @@ const slave = { hostname: "slave-001", address: "10.0.0.21" };
 function evacuationWith(persistentVolumes: () => Promise<object[]>): Evacuation {
   const marathon = { apps: async () => [], call: async () => [], info: async () => ({}), persistentVolumes };
   const cluster = { link: {}, marathon, request: async () => ({ get_agents: {} }) };
-  return new Evacuation(cluster as unknown as Cluster, [slave]);
+  return new Evacuation(cluster as unknown as RunningCluster, [slave]);
 }
 
 const volumeOn = (host: string) => async () => [{ persistenceIds: ["db#data#1"], host, agentId: "a", attributes: [] }];

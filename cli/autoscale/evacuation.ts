@@ -13,7 +13,7 @@ import {
   workloadsOf,
 } from "../../operations/placement/relocation";
 import { evacuateVolumes, obstacleToMoving } from "../../operations/volumes/evacuate";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { moveContext } from "../cluster/move-volumes";
 import { coreTargets } from "../cluster/ssh-targets";
 import { say } from "../terminal/progress";
@@ -24,7 +24,7 @@ export class Evacuation {
   private readonly addresses: ReadonlySet<string>;
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: RunningCluster,
     private readonly slaves: readonly Member[],
   ) {
     this.mesos = new MesosOperator(cluster.link.dial, coreTargets(cluster.name, cluster.outputs));

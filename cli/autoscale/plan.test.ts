@@ -1,12 +1,13 @@
 import { expect, it } from "vitest";
-import { type Step, unplanned } from "./plan";
+import type { PreviewStep } from "../cluster/slave-volumes";
+import { unplanned } from "./plan";
 
-const plan: Step[] = [
+const plan: PreviewStep[] = [
   { op: "create", urn: "slave-002" },
   { op: "update", urn: "scale-set", diffReasons: ["sku"] },
 ];
 
-it.each<[Step, boolean]>([
+it.each<[PreviewStep, boolean]>([
   [{ op: "create", urn: "slave-002" }, true],
   [{ op: "replace", urn: "slave-002" }, true],
   [{ op: "update", urn: "scale-set", diffReasons: ["sku"] }, true],

@@ -1,20 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseUrn, settingsType } from "../../stacks/cluster-resources";
+import type { PreviewStep } from "../cluster/slave-volumes";
 import { editSettings, environmentText, withSetting } from "../config/edit";
 import { ExecError } from "../host/exec";
 import { withTemporaryFolder } from "../host/files";
 import { previewSteps } from "../pulumi/preview";
 import { summarize } from "../pulumi/recovery";
 import { nameOf } from "../pulumi/state";
-
-/** One change of `pulumi preview --json`. */
-export interface Step {
-  op: string;
-  urn: string;
-  /** The inputs that an update changes. */
-  diffReasons?: string[];
-}
 
 /** Writes the number into the environment's file. */
 export async function setSlaves(stack: string, slaves: number): Promise<void> {
@@ -33,11 +26,11 @@ function errorsIn(output: string): string {
 }
 
 /** What an update would change if the environment's file had this number of slaves. The file is not touched. */
-export async function previewWith(stack: string, slaves: number): Promise<Step[]> {
+export async function previewWith(stack: string, slaves: number): Promise<PreviewStep[]> {
   return withTemporaryFolder("autoscale", async (folder) => {
     const copy = join(folder, `Pulumi.${stack}.yaml`);
     writeFileSync(copy, withSetting(stack, environmentText(stack), ["slaves"], slaves));
-    const steps: Step[] = await previewSteps(stack, ["--config-file", copy]);
+    const steps: PreviewStep[] = await previewSteps(stack, ["--config-file", copy]);
     // The record of a scaling must not hold the resources' inputs. The settings resource only mirrors the file.
     return steps
       .filter(({ urn }) => parseUrn(urn).type !== settingsType)
@@ -52,7 +45,7 @@ export async function previewWith(stack: string, slaves: number): Promise<Step[]
  * The steps that go beyond a plan. A resource that the plan creates or deletes may need any step, since an interrupted
  * update can leave it half done. One that the plan updates may change only the planned inputs.
  */
-export function unplanned(steps: readonly Step[], plan: readonly Step[]): Step[] {
+export function unplanned(steps: readonly PreviewStep[], plan: readonly PreviewStep[]): PreviewStep[] {
   return steps.filter(({ op, urn, diffReasons = [] }) => {
     const planned = plan.find((step) => step.urn === urn);
     if (planned?.op !== "update") return !planned;
@@ -69,7 +62,7 @@ export function pendingChanges(stack: string, changes: readonly string[]): Error
 }
 
 /** @throws Error that names the steps, when there are any */
-export function assertNoSteps(stack: string, steps: readonly Step[]): void {
+export function assertNoSteps(stack: string, steps: readonly PreviewStep[]): void {
   // A replacement is three steps.
   const changes = steps.map(({ op, urn }) => `${op.includes("replace") ? "replace" : op} ${nameOf({ urn })}`);
   if (changes.length > 0) throw pendingChanges(stack, [...new Set(changes)]);

@@ -1,7 +1,7 @@
 import type { Member } from "@drover/lib/http/tunnel";
+import type { PreviewStep } from "../cluster/slave-volumes";
 import { readIfExists, replaceFile } from "../host/files";
 import { operationFiles } from "../pulumi/shared-records";
-import type { Step } from "./plan";
 
 // A smaller number in the environment file may be somebody's unapplied edit, and the stack's outputs change before
 // slaves are removed. So only this record shows that autoscale's own change is unfinished.
@@ -12,7 +12,7 @@ export interface Scaling {
   /** The slaves that a scale-in removes. They may be out of service. */
   leaving: Member[];
   /** What the update may change, from a preview taken while nothing else was pending. None once abandoned. */
-  plan?: Step[];
+  plan?: PreviewStep[];
   /** When the slaves could not be emptied and the change was given up. The cool-down counts from then. */
   abandonedMs?: number;
 }

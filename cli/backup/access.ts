@@ -1,10 +1,10 @@
-import type { ClusterAccess } from "@drover/lib/backup/machine-access";
+import type { MachineAccess } from "@drover/lib/backup/machine-access";
 import { memberInstance } from "@drover/lib/ssh/known-hosts";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import type { Outputs } from "../pulumi/state";
 
 /** SSH access to all machines of a cluster, from the host. */
-export function clusterAccess(stack: string, outputs: Outputs): ClusterAccess {
+export function machineAccess(stack: string, outputs: Outputs): MachineAccess {
   return {
     core: coreTargets(stack, outputs),
     slave({ hostname, address, agentId }) {

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { exec, tryExec } from "../host/exec";
 import { cacheDir } from "../host/paths";
-import type { Step } from "../steps/step";
+import type { SetUpStep } from "../steps/step";
 
 const folder = join(cacheDir, "backup-programs");
 const timeoutMs = 5 * 60_000;
@@ -32,7 +32,7 @@ async function unpack(name: string): Promise<void> {
 }
 
 /** Provides a program to this process. The host's own copy comes first. */
-function programStep(name: string): Step {
+function programStep(name: string): SetUpStep {
   return {
     name,
     limitMinutes: 8,

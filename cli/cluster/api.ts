@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Dial } from "@drover/lib/http/tunnel";
 import { MarathonClient } from "@drover/lib/marathon/client";
-import { type Answer, type ConnectionOptions, exchange, open, readText } from "@drover/lib/marathon/connection";
+import { type ConnectionOptions, exchange, open, readText, type TextResponse } from "@drover/lib/marathon/connection";
 import { wordsOf } from "@drover/lib/marathon/error";
 import type { MesosRole } from "@drover/lib/verdict/verdict";
 
@@ -61,7 +61,7 @@ export class ClusterApi {
   }
 
   /** Requests an app's URL without credentials. */
-  getPublic(url: string): Promise<Answer> {
+  getPublic(url: string): Promise<TextResponse> {
     const { urls, ca, lookup } = this.connection;
     return exchange(new URL(url), { urls, ca, lookup }, { method: "GET", timeoutMs: this.timeoutMs });
   }

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
 import { createCertificateAuthority, issueServerCertificate } from "../../plugins/drover/pki/certificates";
 import type { Outputs } from "../pulumi/state";
-import { Cluster } from "./cluster";
+import { RunningCluster } from "./cluster";
 
 it("connects with the cluster's address, CA and password, without DNS or the system's trust store", async () => {
   const authority = await createCertificateAuthority("test");
@@ -16,7 +16,7 @@ it("connects with the cluster's address, CA and password, without DNS or the sys
   await once(server, "listening");
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
-  const cluster = new Cluster("test", {
+  const cluster = new RunningCluster("test", {
     endpoints: { mesos: `https://mesos.test.invalid:${port}` },
     credentials: { username: "admin", password: "secret" },
     caCertificate: authority.caCertificate,

@@ -7,7 +7,7 @@ import { runningOutputs } from "./outputs";
 import { coreTargets } from "./ssh-targets";
 
 /** A running cluster, reached through its load balancer as the admin, and through SSH for internal services. */
-export class Cluster extends ClusterApi {
+export class RunningCluster extends ClusterApi {
   /** Tunnels into the cluster's network. */
   override readonly link: ClusterLink;
 
@@ -40,8 +40,8 @@ export class Cluster extends ClusterApi {
  * Runs `work` with a connection to an environment's cluster.
  * @throws Error that suggests `drover status` when a service is unavailable
  */
-export async function withCluster<T>(environment: string, work: (cluster: Cluster) => Promise<T>): Promise<T> {
-  const cluster = new Cluster(environment, await runningOutputs(environment));
+export async function withCluster<T>(environment: string, work: (cluster: RunningCluster) => Promise<T>): Promise<T> {
+  const cluster = new RunningCluster(environment, await runningOutputs(environment));
   try {
     return await work(cluster);
   } catch (error) {

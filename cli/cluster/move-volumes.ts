@@ -12,7 +12,7 @@ import {
 import { appId, notFound } from "../apps/find";
 import { stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
-import type { Cluster } from "./cluster";
+import type { RunningCluster } from "./cluster";
 import { findSlave, slaveLogin, slaveLogins } from "./slave";
 import { coreTargets, sshTarget } from "./ssh-targets";
 
@@ -54,7 +54,7 @@ export function selectInstances(all: readonly InstanceVolumes[], { name, from, t
 
 /** What a move from the slave at an address needs. @param mayReceive filters the other slaves by address */
 export async function moveContext(
-  cluster: Cluster,
+  cluster: RunningCluster,
   address: string,
   mayReceive: (address: string) => boolean,
 ): Promise<MoveContext> {
@@ -73,7 +73,7 @@ export async function moveContext(
 }
 
 /** Runs `drover volumes move`. */
-export async function moveRequested(cluster: Cluster, request: MoveRequest): Promise<void> {
+export async function moveRequested(cluster: RunningCluster, request: MoveRequest): Promise<void> {
   const [from, to] = await Promise.all(
     [request.from, request.to].map((slave) => (slave === undefined ? undefined : findSlave(cluster, slave))),
   );

@@ -3,7 +3,7 @@ import { isSkipName, skipForms } from "@drover/lib/backup/skips";
 import { describeResult } from "@drover/lib/backup/summary";
 import { takeBackup } from "@drover/lib/backup/take-backup";
 import { type Command, InvalidArgumentError } from "commander";
-import { clusterAccess } from "../backup/access";
+import { machineAccess } from "../backup/access";
 import { givenPassword } from "../backup/password";
 import {
   addRepositoryOptions,
@@ -73,7 +73,7 @@ async function backUpFromCluster(stack: string, { skip = [] }: BackupOptions): P
 /** The data passes through the host. */
 async function backUpTo(location: string, stack: string, options: BackupOptions): Promise<number> {
   const environment = stackEnvironment(stack);
-  const access = clusterAccess(stack, await runningOutputs(stack));
+  const access = machineAccess(stack, await runningOutputs(stack));
   const isEncrypted = options.encrypt || givenPassword(options.passwordFile) || isRepository(location, stack);
   const repository = isEncrypted && (await connectRepository(location, stack, { ...options, mayCreate: true }));
   const interrupted = new AbortController();

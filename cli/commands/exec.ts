@@ -3,7 +3,7 @@ import { containersOf, type Service, type ServiceContainer } from "@drover/lib/m
 import type { Command } from "commander";
 import { findApp, findInstance } from "../apps/find";
 import { lineInTask } from "../apps/task-shell";
-import { type Cluster, withCluster } from "../cluster/cluster";
+import { type RunningCluster, withCluster } from "../cluster/cluster";
 import { slaveLogin } from "../cluster/slave";
 import { sshInTerminal } from "../cluster/ssh-terminal";
 import { environmentOption, examples, exitsWith } from "../command-line";
@@ -41,7 +41,7 @@ function execute(name: string, command: readonly string[], options: ExecOptions)
 }
 
 /** @throws Error unless the options match a running task */
-function chooseTask(cluster: Cluster, service: Service, { instance, container }: ExecOptions): ServiceContainer {
+function chooseTask(cluster: RunningCluster, service: Service, { instance, container }: ExecOptions): ServiceContainer {
   const name = service.id.slice(1);
   const names = (service.pod?.spec as Pod | undefined)?.containers.map((each) => each.name);
   if (container !== undefined && !names?.includes(container)) {

@@ -5,7 +5,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { DateTime } from "luxon";
 import { findWorkload } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
-import { type Cluster, withCluster, withClusterApi } from "../cluster/cluster";
+import { type RunningCluster, withCluster, withClusterApi } from "../cluster/cluster";
 import { sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { savedLogin } from "../login/saved-login";
@@ -113,7 +113,11 @@ function isInfrastructure(name: string, stack: string, options: LogOptions): boo
 }
 
 /** @returns undefined if the name is not a machine's or a service's */
-async function printMachineLog(cluster: Cluster, name: string, options: LogOptions): Promise<boolean | undefined> {
+async function printMachineLog(
+  cluster: RunningCluster,
+  name: string,
+  options: LogOptions,
+): Promise<boolean | undefined> {
   const service = serviceLog(name, stackEnvironment(cluster.name), options);
   const machines = cluster.outputs.machines.filter(({ hostname, role }) =>
     service ? role === service.role : hostname === name,

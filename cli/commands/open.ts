@@ -7,7 +7,7 @@ import { LOGIN_PATH } from "../../templates/haproxy/access";
 import { assertServed, proxyErrorAt } from "../apps/await-address";
 import { findApp } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
-import { Cluster, withClusterApi } from "../cluster/cluster";
+import { RunningCluster, withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith } from "../command-line";
 import { openBrowser, writePageTo } from "../terminal/browser";
 
@@ -29,7 +29,7 @@ async function find(api: ClusterApi, name: string): Promise<{ address: string; l
   const { frontDoor = "", ...services } = api.endpoints;
   const service = name === "console" ? frontDoor : services[name];
   if (service) {
-    if (!(api instanceof Cluster)) return { address: service };
+    if (!(api instanceof RunningCluster)) return { address: service };
     process.stderr.write(
       `To log in from another browser, run: pulumi stack output credentials --show-secrets -s ${api.name}\n`,
     );

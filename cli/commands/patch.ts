@@ -3,7 +3,7 @@ import type { SshTarget } from "@drover/lib/ssh/connection";
 import { type Command, Option } from "commander";
 import { replicatedVolume } from "../../components/storage/gluster-options";
 import { cloudFacts } from "../../stacks/clouds";
-import { type Cluster, withCluster } from "../cluster/cluster";
+import { type RunningCluster, withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
 import { allSlaves } from "../cluster/slave";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
@@ -91,7 +91,7 @@ async function rollOutImages(stack: string, options: PatchOptions): Promise<numb
   return resumable(code);
 }
 
-async function patchMachines(cluster: Cluster): Promise<void> {
+async function patchMachines(cluster: RunningCluster): Promise<void> {
   const { name, outputs } = cluster;
   const environment = stackEnvironment(name);
   const { readyTimeoutSeconds, drainTimeoutSeconds } = environment;

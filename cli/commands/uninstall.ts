@@ -6,7 +6,7 @@ import { blockVolumesOf } from "../../components/apps/app-settings";
 import { removeAndWait } from "../../operations/workloads/deployer";
 import { persistentPaths } from "../../operations/workloads/members";
 import { type Found, jobPath, tryGet } from "../apps/find";
-import { type Cluster, withCluster } from "../cluster/cluster";
+import { type RunningCluster, withCluster } from "../cluster/cluster";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { currentSettings } from "../install/current-settings";
 import { deleteBlockVolume } from "../install/delete-volumes";
@@ -42,7 +42,7 @@ export function addUninstall(drover: Command): void {
 }
 
 /** The service's apps, pods and jobs in the cluster, including apps that its definitions no longer list. */
-async function membersOf(cluster: Cluster, service: Service): Promise<Found[]> {
+async function membersOf(cluster: RunningCluster, service: Service): Promise<Found[]> {
   const { name, workloads } = service;
   const found = new Map<string, Found>();
   for (const { kind, id } of workloads.filter(({ kind }) => kind !== "group")) {
@@ -56,7 +56,12 @@ async function membersOf(cluster: Cluster, service: Service): Promise<Found[]> {
 }
 
 /** @throws Error if a volume is declared, or another app uses it */
-async function assertDeletable(cluster: Cluster, volumes: string[], members: Found[], stack: string): Promise<void> {
+async function assertDeletable(
+  cluster: RunningCluster,
+  volumes: string[],
+  members: Found[],
+  stack: string,
+): Promise<void> {
   const declared = volumes.find((name) => Object.hasOwn(stackEnvironment(stack).blockVolumes, name));
   if (declared) {
     throw new Error(
@@ -71,7 +76,7 @@ async function assertDeletable(cluster: Cluster, volumes: string[], members: Fou
 }
 
 /** Removes members in reverse order, so that dependents stop first, and then the groups that are empty. */
-async function removeAll(cluster: Cluster, service: Service, members: readonly Found[]): Promise<void> {
+async function removeAll(cluster: RunningCluster, service: Service, members: readonly Found[]): Promise<void> {
   const { marathon } = cluster;
   for (const member of members.toReversed()) {
     const { kind, id } = member;

@@ -2,8 +2,8 @@ import { maxSizeGb, maxVolumeName, volumeNamePattern } from "@drover/lib/block-v
 import { withZooKeeper } from "@drover/lib/remote/zookeeper";
 import { type Command, InvalidArgumentError } from "commander";
 import { notFound } from "../apps/find";
-import { clusterAccess } from "../backup/access";
-import { type Cluster, withCluster, withClusterApi } from "../cluster/cluster";
+import { machineAccess } from "../backup/access";
+import { type RunningCluster, withCluster, withClusterApi } from "../cluster/cluster";
 import { type MoveRequest, moveRequested } from "../cluster/move-volumes";
 import { environmentOption, examples, exitCodes, exitsWith, timeoutOption } from "../command-line";
 import { exportState } from "../pulumi/deployment";
@@ -114,7 +114,7 @@ export function addVolumes(drover: Command): void {
     .action(async (name: string | undefined, { environment, from, to }: Options & MoveRequest) => {
       if (name === undefined && from === undefined) move.error("error: name an app, or a slave with --from");
       if (from !== undefined && from === to) move.error("error: --from and --to must be different slaves");
-      const run = (cluster: Cluster) => moveRequested(cluster, { name, from, to }).then(() => 0);
+      const run = (cluster: RunningCluster) => moveRequested(cluster, { name, from, to }).then(() => 0);
       await exitsWith(() => withCluster(environment, run))();
     });
   add("release <instance>", "Destroy the persistent volumes of an instance that belongs to no app.")
@@ -150,7 +150,7 @@ function release(id: string, options: Options): Promise<number> {
 /** Prints the report of a driver's command. */
 function withStorage({ environment }: Options, work: (storage: BlockStorage) => Promise<string>): Promise<number> {
   return withCluster(environment, async ({ name, outputs }) => {
-    process.stdout.write(await work(new BlockStorage(clusterAccess(name, outputs))));
+    process.stdout.write(await work(new BlockStorage(machineAccess(name, outputs))));
     return 0;
   });
 }
@@ -209,8 +209,8 @@ function grow(volume: string, sizeGb: number, options: Options): Promise<number>
 /** Shows the steps of work on a volume, prompts, and runs it. */
 function perform(options: WorkOptions, plan: (cluster: VolumeCluster) => Promise<VolumeWork>): Promise<number> {
   const { environment, timeout } = options;
-  const run = async (api: Cluster): Promise<number> => {
-    const access = clusterAccess(environment, api.outputs);
+  const run = async (api: RunningCluster): Promise<number> => {
+    const access = machineAccess(environment, api.outputs);
     const journal = zookeeperJournal((use) => withZooKeeper(access.core, use));
     const work = await plan({ api, storage: new BlockStorage(access), journal, timeoutSeconds: timeout });
     process.stdout.write(`In ${environment}, this will:\n${work.steps.map((step) => `  ${step}\n`).join("")}`);

@@ -13,7 +13,7 @@ import { readInventory } from "@drover/lib/volumes/block-inventory";
 import { cloudFacts } from "../../stacks/clouds";
 import { warn, workloadsOf } from "../apps/plan";
 import { pushToRegistry } from "../apps/push";
-import { clusterAccess } from "../backup/access";
+import { machineAccess } from "../backup/access";
 import type { ClusterApi } from "../cluster/api";
 import { withCluster, withClusterApi } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
@@ -100,7 +100,7 @@ async function checkCluster({ marathon, name }: ClusterApi, group: Workload, app
 
 /** The cluster's block volumes and shared folders, which include those of removed projects. */
 async function storedVolumes(environment: string): Promise<Storage[]> {
-  const access = clusterAccess(environment, await runningOutputs(environment));
+  const access = machineAccess(environment, await runningOutputs(environment));
   const { volumes, slaves } = await readInventory(access);
   const script = `[ ! -d ${sharedVolume.mountPoint} ] || ls ${sharedVolume.mountPoint}`;
   const folders = slaves[0] ? await runScript(access.slave(slaves[0]), script, 60_000) : "";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { version } from "../../package.json";
-import { Cluster } from "../cluster/cluster";
+import { RunningCluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { type Login, sshTarget } from "../cluster/ssh-targets";
 import { exec } from "../host/exec";
@@ -45,7 +45,7 @@ export async function collectFromHost(stack: string, diagnostics: Diagnostics): 
 }
 
 /** All slaves, starting with those that are not registered with Mesos. */
-async function slavesByPriority(cluster: Cluster): Promise<Login[]> {
+async function slavesByPriority(cluster: RunningCluster): Promise<Login[]> {
   const registered = await slaveLogins(cluster).catch((): Login[] => []);
   const addresses = new Set(registered.map(({ address }) => address));
   const unregistered = cluster.outputs.machines.filter(
@@ -55,7 +55,7 @@ async function slavesByPriority(cluster: Cluster): Promise<Login[]> {
 }
 
 export async function collectFromCluster(stack: string, outputs: Outputs, diagnostics: Diagnostics): Promise<void> {
-  const cluster = new Cluster(stack, outputs);
+  const cluster = new RunningCluster(stack, outputs);
   const deadline = Date.now() + timeoutMs;
   const collectAs = (role: string) => (login: Login) =>
     collectFromMachine(role, sshTarget(stack, outputs, login), diagnostics, deadline);

@@ -1,7 +1,7 @@
 import { get } from "@drover/lib/http/tunnel";
 import { chronosPort, marathonPort, mesosMasterPort } from "@drover/lib/ports";
 import type { Environment } from "../../stacks/environment";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import type { Diagnostics } from "./diagnostics";
 import { withoutPrivateFields } from "./secrets";
 
@@ -22,7 +22,7 @@ const endpoints: Readonly<Record<string, readonly [number, string]>> = {
 
 /** Queries Mesos, Marathon and Chronos directly, because the load balancer may be broken. The first response wins. */
 export async function collectFromServices(
-  cluster: Cluster,
+  cluster: RunningCluster,
   { core, chronos }: Environment,
   diagnostics: Diagnostics,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import { withDeadline } from "@drover/lib/poll";
 import { withMarathon } from "@drover/lib/remote/marathon";
 import type { ReportedVolume, VolumeReport } from "@drover/lib/volume-report";
 import { describeVolume, readVolumeInventory, type VolumeInventory } from "@drover/lib/volumes/persistent-inventory";
-import { Cluster } from "../cluster/cluster";
+import { RunningCluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
 import type { Outputs } from "../pulumi/state";
 
@@ -29,7 +29,7 @@ export async function findVolumes(stack: string, outputs: Outputs): Promise<Foun
   }
   const [block, persistent] = await Promise.all([
     resultOrError(async () => {
-      const cluster = new Cluster(stack, outputs, timeoutMs);
+      const cluster = new RunningCluster(stack, outputs, timeoutMs);
       const report = await cluster.request<VolumeReport>("frontDoor", "/api/volumes").finally(() => cluster.close());
       return report.volumes;
     }),

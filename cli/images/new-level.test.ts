@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
-import { projectPatchLevel, readLocalSetUp } from "../../components/local-setup";
+import { projectPatchLevel, readBuildRecord } from "../../components/build-record";
 import { imagesFile, root } from "../host/paths";
 import { patchDate } from "../host/versions";
 import { storeStamp } from "../steps/images";
@@ -46,7 +46,7 @@ function patch(rest: (beforeUpdate: () => Promise<void>, writeState: () => void)
 
 it("lets the data check preview the new images before the level is written", async () => {
   await patch(async () => {
-    expect(readLocalSetUp().store).toBe(level);
+    expect(readBuildRecord().store).toBe(level);
     expect(existsSync(patchLevelFile)).toBe(false);
     return 3;
   });
@@ -72,13 +72,13 @@ it("changes no file when Pulumi fails before it writes the state, as after a pol
 it.each([0, 1])("keeps the level when an update that has started exits with %i", async (code) => {
   const result = await patch(async (beforeUpdate, writeState) => {
     await beforeUpdate();
-    expect(readLocalSetUp()).toEqual({ patchLevel: level, store: level });
+    expect(readBuildRecord()).toEqual({ patchLevel: level, store: level });
     writeState();
     return code;
   });
   expect(result).toEqual({ code, isRaised: true });
   expect(projectPatchLevel()).toBe(level);
-  expect(readLocalSetUp().store).toBe(level);
+  expect(readBuildRecord().store).toBe(level);
 });
 
 it("restores the files on Ctrl-C before the update, and then lets the signal end the process", async () => {

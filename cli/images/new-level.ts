@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { projectPatchLevel } from "../../components/local-setup";
+import { projectPatchLevel } from "../../components/build-record";
 import { writeAtomically } from "../compile/stamp";
 import { readIfExists } from "../host/files";
 import { imagesFile, root } from "../host/paths";

@@ -9,7 +9,7 @@ export interface HttpRequest {
   ca?: string;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   status: number;
   headers: Readonly<Record<string, string | string[] | undefined>>;
   body: unknown;
@@ -27,7 +27,10 @@ export function parseBody(text: string): unknown {
 }
 
 /** Sends a request to a JSON API, and accepts any status. @throws Error when there is no response */
-export async function call(url: string, { method = "GET", headers, body, ca }: HttpRequest = {}): Promise<HttpAnswer> {
+export async function call(
+  url: string,
+  { method = "GET", headers, body, ca }: HttpRequest = {},
+): Promise<HttpResponse> {
   const content = typeof body === "string" ? { body } : { json: body };
   const options = { method, ca, headers: { accept: "application/json", ...headers }, ...content, timeoutMs };
   const response = await sendRequest(url, options).catch((error: Error) => {
@@ -37,7 +40,7 @@ export async function call(url: string, { method = "GET", headers, body, ca }: H
 }
 
 /** The body of a successful response. @throws Error that quotes any other response */
-export function bodyOf<Body>({ status, body }: HttpAnswer, url: string, what: string): Body {
+export function bodyOf<Body>({ status, body }: HttpResponse, url: string, what: string): Body {
   if (status >= 200 && status < 300) return body as Body;
   const excerpt = typeof body === "string" ? body.slice(0, 200) : JSON.stringify(body ?? "").slice(0, 300);
   throw new Error(`${what}: ${url} returned ${status}: ${excerpt}`);

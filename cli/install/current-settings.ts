@@ -1,7 +1,7 @@
 import { isSealed } from "@drover/lib/sealed-secret";
 import { type Settings, settingsFor, shortName, volumeSetting, withSettings } from "../../components/apps/app-settings";
 import type { ClusterApi } from "../cluster/api";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { running } from "./existing";
 import { recordedSettings } from "./installed";
 import { secretInUse, variablesOf } from "./secrets";
@@ -27,7 +27,7 @@ export async function currentSettings(cluster: ClusterApi, service: Service, giv
 }
 
 /** The settings with which to declare a service. @throws Error if a new secret would replace one that is in use */
-export async function settingsToDeclare(cluster: Cluster, service: Service, given: Settings): Promise<Settings> {
+export async function settingsToDeclare(cluster: RunningCluster, service: Service, given: Settings): Promise<Settings> {
   const settings = await currentSettings(cluster, service, given);
   for (const [variable, source] of Object.entries(service.secrets)) {
     if (source !== "generate" || Object.hasOwn(settings, variable)) continue;

@@ -3,9 +3,9 @@ import { nameOf, type Workload } from "@drover/lib/definitions/workloads";
 import type { VolumeReport } from "@drover/lib/volume-report";
 import { blockVolumesOf } from "../../components/apps/app-settings";
 import { tryGet } from "../apps/find";
-import { clusterAccess } from "../backup/access";
+import { machineAccess } from "../backup/access";
 import type { ClusterApi } from "../cluster/api";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { usedBlockVolumes } from "../restore/used-volumes";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
@@ -28,11 +28,11 @@ export async function existingVolumes(cluster: ClusterApi, apps: readonly { valu
 }
 
 /** The block volumes of these apps that have files. A declared volume exists before any app has used it. */
-export async function volumesWithData(cluster: Cluster, apps: readonly { value: Fields }[]): Promise<string[]> {
+export async function volumesWithData(cluster: RunningCluster, apps: readonly { value: Fields }[]): Promise<string[]> {
   const names = await existingVolumes(cluster, apps);
   if (names.length === 0) return [];
   say(`checking whether ${names.join(", ")} holds data`);
-  return usedBlockVolumes(clusterAccess(cluster.name, cluster.outputs), names);
+  return usedBlockVolumes(machineAccess(cluster.name, cluster.outputs), names);
 }
 
 /** Whether an app has the id of one of the service's, but was not installed with it. */

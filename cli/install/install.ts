@@ -17,7 +17,7 @@ import { assertValid, awaitPlan, sendPlan } from "../apps/deploy-plan";
 import { tryGet } from "../apps/find";
 import { planDeployment, summarizeStep } from "../apps/plan";
 import { pushToRegistry } from "../apps/push";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { say } from "../terminal/progress";
 import { confirmReplacement, existingVolumes, running } from "./existing";
 import { installedBy, recordedSettings, withRecord } from "./installed";
@@ -25,7 +25,7 @@ import { secretsOf, withSecrets } from "./secrets";
 import { appsOf, type Service, zoneSettings } from "./service";
 
 /** Whether the cluster has all of a service's apps, pods and jobs. */
-export async function isInstalled(cluster: Cluster, { workloads }: Service): Promise<boolean> {
+export async function isInstalled(cluster: RunningCluster, { workloads }: Service): Promise<boolean> {
   return (await Promise.all(workloads.map(({ kind, id }) => tryGet(cluster, kind, id)))).every(Boolean);
 }
 
@@ -60,7 +60,12 @@ function withoutOwnDigest(value: Fields, name: string): Fields {
   );
 }
 
-async function configured(cluster: Cluster, service: Service, zones: Settings, given: Settings): Promise<Workload[]> {
+async function configured(
+  cluster: RunningCluster,
+  service: Service,
+  zones: Settings,
+  given: Settings,
+): Promise<Workload[]> {
   const secrets = await secretsOf(cluster, service, given);
   const workloads: Workload[] = [];
   for (const workload of service.workloads) {
@@ -74,7 +79,7 @@ async function configured(cluster: Cluster, service: Service, zones: Settings, g
 }
 
 /** @throws Error if `volumeGb` names another size for a volume that exists, because only a new volume takes it */
-async function assertSizesApply(cluster: Cluster, service: Service, given: Settings): Promise<void> {
+async function assertSizesApply(cluster: RunningCluster, service: Service, given: Settings): Promise<void> {
   const wanted = appsOf(service).flatMap(({ id, value }) => {
     const { volumeGb } = settingsFor(id, given);
     return volumeGb
@@ -95,7 +100,7 @@ async function assertSizesApply(cluster: Cluster, service: Service, given: Setti
  * volume gets no new pin.
  */
 async function defaultZones(
-  cluster: Cluster,
+  cluster: RunningCluster,
   service: Service,
   environment: Environment,
   given: Settings,
@@ -116,7 +121,7 @@ async function defaultZones(
   return zones;
 }
 
-async function withPushedImages(cluster: Cluster, service: Service, workloads: Workload[]): Promise<Workload[]> {
+async function withPushedImages(cluster: RunningCluster, service: Service, workloads: Workload[]): Promise<Workload[]> {
   const folders = foldersIn(workloads.map(({ value }) => value));
   if (appFolder(service.name) === service.folder && !folders.includes(service.name)) {
     say(`warning: the Dockerfile is not built, because no definition has the image ${inRegistry}${service.name}`);
@@ -130,7 +135,7 @@ async function withPushedImages(cluster: Cluster, service: Service, workloads: W
 
 /** Builds, pushes and deploys a service, waits until it is healthy, and prints how to connect. */
 export async function installService(
-  cluster: Cluster,
+  cluster: RunningCluster,
   service: Service,
   { environment, given, timeoutSeconds }: { environment: Environment; given: Settings; timeoutSeconds: number },
 ): Promise<void> {

@@ -7,7 +7,7 @@ import { type Settings, withSettings } from "../../components/apps/app-settings"
 import { withVariables } from "../../operations/workloads/definition";
 import { type JobDefinition, type Variable, withJobVariables } from "../../operations/workloads/job-definition";
 import type { ClusterApi } from "../cluster/api";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { sealInCluster } from "../secrets/reseal";
 import { say } from "../terminal/progress";
 import { isForeign, running, volumesWithData } from "./existing";
@@ -42,7 +42,7 @@ async function copied(cluster: ClusterApi, variable: string, from: { service: st
 
 /** The value that the service runs with. @throws Error if there is none, but its clients or its data may depend on one */
 export async function secretInUse(
-  cluster: Cluster,
+  cluster: RunningCluster,
   service: Service,
   variable: string,
   given: Settings,
@@ -65,7 +65,12 @@ export async function secretInUse(
   );
 }
 
-async function keptOrGenerated(cluster: Cluster, service: Service, variable: string, given: Settings): Promise<string> {
+async function keptOrGenerated(
+  cluster: RunningCluster,
+  service: Service,
+  variable: string,
+  given: Settings,
+): Promise<string> {
   const value = (await secretInUse(cluster, service, variable, given)) ?? valueIn(service.workloads, variable);
   if (value !== undefined) return value;
   say(`${service.name}: generating ${variable}`);
@@ -73,7 +78,7 @@ async function keptOrGenerated(cluster: Cluster, service: Service, variable: str
 }
 
 /** The service's secrets, sealed. Only a value that is neither given nor in use is generated. */
-export async function secretsOf(cluster: Cluster, service: Service, given: Settings): Promise<Settings> {
+export async function secretsOf(cluster: RunningCluster, service: Service, given: Settings): Promise<Settings> {
   const secrets: Record<string, string> = {};
   for (const [variable, source] of Object.entries(service.secrets)) {
     secrets[variable] =

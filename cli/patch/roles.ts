@@ -1,6 +1,6 @@
 import { assertNotLastActiveSlave, drain } from "@drover/lib/drain/drain";
 import { get, type Member } from "@drover/lib/http/tunnel";
-import type { ClusterAccess } from "@drover/lib/marathon/client";
+import type { MarathonAccess } from "@drover/lib/marathon/client";
 import { MesosOperator } from "@drover/lib/mesos/operator";
 import type { SshTarget } from "@drover/lib/ssh/connection";
 import type { Progress } from "../../operations/progress";
@@ -13,7 +13,7 @@ import { type Maintenance, rootShell } from "./machine";
 
 /** The running cluster whose machines are patched. */
 export interface PatchContext extends Quorum {
-  cluster: ClusterAccess;
+  cluster: MarathonAccess;
   readyTimeoutSeconds: number;
   drainTimeoutSeconds: number;
   progress: Progress;

@@ -23,7 +23,7 @@ export interface Definitions {
 export type Action = "create" | "update" | "replace" | "remove" | "keep" | "unchanged";
 
 /** One line of a plan. */
-export interface Step {
+export interface RestoreStep {
   /** For example `app:/db`, `job:nightly` or `volume:pgdata`. */
   name: string;
   action: Action;
@@ -31,7 +31,7 @@ export interface Step {
 }
 
 /** Whether a step changes the cluster. */
-export function isChange({ action }: Step): boolean {
+export function isChange({ action }: RestoreStep): boolean {
   return action !== "keep" && action !== "unchanged";
 }
 

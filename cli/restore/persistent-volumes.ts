@@ -10,14 +10,14 @@ import { destroyVolumes } from "../../operations/volumes/evacuate";
 import type { Definition } from "../../operations/workloads/definition";
 import type { Deployer } from "../../operations/workloads/deployer";
 import { persistentPaths } from "../../operations/workloads/members";
-import type { Definitions, Step } from "./definitions";
+import type { Definitions, RestoreStep } from "./definitions";
 import type { Journal } from "./journal";
 import type { ServiceStep } from "./plan-services";
 import { type Selection, selectsApp } from "./selection";
 import type { RestoreTarget } from "./types";
 
 /** What happens to the persistent volumes of one app. */
-export interface PersistentStep extends Step {
+export interface PersistentStep extends RestoreStep {
   id: string;
   /** The volumes of each instance. Instances that had a task come first. */
   instances: SavedPersistentVolume[][];
@@ -59,7 +59,7 @@ export function planPersistentVolumes(input: PersistentPlanInput): PersistentSte
     const instances = [...new Set(saved.map(({ instance }) => instance))].map((number) =>
       saved.filter(({ instance }) => instance === number),
     );
-    const step = (action: Step["action"], ...notes: string[]) => ({ name, id, instances, action, notes });
+    const step = (action: RestoreStep["action"], ...notes: string[]) => ({ name, id, instances, action, notes });
     if (saved.length === 0) return step("keep", "NOT restored, because the app no longer defines these volumes");
     const dropped = [...new Set(all.map(({ path }) => path))].filter((path) => !paths.includes(path));
     const notes = [

@@ -8,10 +8,10 @@ import { noActivity } from "@drover/lib/chronos/model/run";
 import { nextRunMs, withoutOverdueStarts, withStartedSchedule } from "@drover/lib/chronos/model/timetable";
 import { dependencyLevels } from "@drover/lib/marathon/model/dependencies";
 import type { JobDefinition } from "../../operations/workloads/job-definition";
-import { changedFields, type PlanInput, type Step } from "./definitions";
+import { changedFields, type PlanInput, type RestoreStep } from "./definitions";
 import { selectsJob } from "./selection";
 
-export interface JobStep extends Step {
+export interface JobStep extends RestoreStep {
   job: string;
   /** The definition to post, before {@link withoutOverdueRuns}. */
   wanted?: JobDefinition;

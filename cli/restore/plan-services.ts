@@ -13,11 +13,11 @@ import { appLoss, type DataLoss } from "../../operations/data/losses";
 import type { Definition } from "../../operations/workloads/definition";
 import { rules } from "../../operations/workloads/marathon-rules";
 import { persistentPaths } from "../../operations/workloads/members";
-import { changedFields, type Definitions, type GroupDefinition, type PlanInput, type Step } from "./definitions";
+import { changedFields, type Definitions, type GroupDefinition, type PlanInput, type RestoreStep } from "./definitions";
 import { isEverything, selectsApp } from "./selection";
 
 /** What happens to an app or a pod, which Marathon calls services. */
-export interface ServiceStep extends Step {
+export interface ServiceStep extends RestoreStep {
   id: string;
   live?: Definition;
   /** The definition to deploy. */
@@ -25,7 +25,7 @@ export interface ServiceStep extends Step {
   loss?: DataLoss;
 }
 
-export interface GroupStep extends Step {
+export interface GroupStep extends RestoreStep {
   wanted: GroupDefinition;
 }
 

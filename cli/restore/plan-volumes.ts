@@ -1,11 +1,11 @@
 import type { Manifest, SavedBlockVolume } from "@drover/lib/backup/contents";
 import { sharedVolume } from "@drover/lib/shared-volume";
 import type { DataLoss } from "../../operations/data/losses";
-import type { Step } from "./definitions";
+import type { RestoreStep } from "./definitions";
 import type { Journal } from "./journal";
 import { isEverything, type Selection } from "./selection";
 
-export interface VolumeStep extends Step {
+export interface VolumeStep extends RestoreStep {
   volume: SavedBlockVolume;
   loss?: DataLoss;
 }
@@ -43,7 +43,7 @@ export function planBlockVolumes(volumes: readonly SavedBlockVolume[], input: Vo
   const { manifest, selection, journal, used, active, isOrigin } = input;
   return volumes.map((volume): VolumeStep => {
     const name = `volume:${volume.name}` as const;
-    const step = (action: Step["action"], ...notes: string[]) => ({ name, volume, action, notes });
+    const step = (action: RestoreStep["action"], ...notes: string[]) => ({ name, volume, action, notes });
     const isNamed = selection.volumes.includes(volume.name);
     const loss = { name, what: `the current files of the block volume ${volume.name}` };
     if (Object.hasOwn(journal.incomplete, volume.name)) {
@@ -64,7 +64,10 @@ export function planBlockVolumes(volumes: readonly SavedBlockVolume[], input: Vo
  * The shared volume also holds the registry's images.
  * @param needsImages whether a selected app or job runs an image from the registry of another cluster
  */
-export function planSharedVolume({ manifest, selection }: VolumePlanInput, needsImages: boolean): Step | undefined {
+export function planSharedVolume(
+  { manifest, selection }: VolumePlanInput,
+  needsImages: boolean,
+): RestoreStep | undefined {
   if (!manifest.sharedVolume || selection.skip.includes(sharedVolumeName)) return undefined;
   if (isEverything(selection) || selection.sharedVolume) {
     return {

@@ -2,7 +2,7 @@ import { nearest } from "@drover/lib/nearest";
 import type { DataLoss } from "../../operations/data/losses";
 import type { Definition } from "../../operations/workloads/definition";
 import { appRegistry } from "../../templates/cloud-init/app-registry";
-import { type Definitions, isChange, type Step } from "./definitions";
+import { type Definitions, isChange, type RestoreStep } from "./definitions";
 import { marathonProblems } from "./dry-run";
 import type { Journal } from "./journal";
 import { readLiveDefinitions } from "./live-definitions";
@@ -36,7 +36,7 @@ import type { RestoreSource, RestoreTarget } from "./types";
 /** Everything that a restore will do. Computing it changes nothing. */
 export interface Plan {
   backupId: string;
-  sharedVolume?: Step;
+  sharedVolume?: RestoreStep;
   blockVolumes: VolumeStep[];
   persistentVolumes: PersistentStep[];
   groups: GroupStep[];
@@ -50,7 +50,14 @@ export interface Plan {
   journal: Journal;
 }
 
-export function stepsOf({ sharedVolume, blockVolumes, persistentVolumes, groups, services, jobs }: Plan): Step[] {
+export function stepsOf({
+  sharedVolume,
+  blockVolumes,
+  persistentVolumes,
+  groups,
+  services,
+  jobs,
+}: Plan): RestoreStep[] {
   return [
     ...(sharedVolume ? [sharedVolume] : []),
     ...blockVolumes,

@@ -1,6 +1,6 @@
 import type { Backup } from "@drover/lib/backup/contents";
 import { formatBytes } from "@drover/lib/backup/format-bytes";
-import { clusterAccess } from "../backup/access";
+import { machineAccess } from "../backup/access";
 import { displayPath, findSavedPath, listSavedFiles } from "../backup/saved-files";
 import { runningOutputs } from "../cluster/outputs";
 import { say } from "../terminal/progress";
@@ -21,7 +21,7 @@ export async function restoreFiles(
     throw new Error(`${whole.name} is a whole volume. Name a path in it, or use --volume, --shared-volume or --app.`);
   }
   const progress = (line: string) => say(`${stack}: ${line}`);
-  const context = { access: clusterAccess(stack, await runningOutputs(stack)), backup, progress };
+  const context = { access: machineAccess(stack, await runningOutputs(stack)), backup, progress };
   const lines: string[] = [];
   for (const saved of wanted) {
     let [count, bytes] = [0, 0];

@@ -5,7 +5,7 @@ import { withMarathon } from "@drover/lib/remote/marathon";
 import { withZooKeeper } from "@drover/lib/remote/zookeeper";
 import { mainSettings } from "../../stacks/cluster-resources";
 import { environmentOfSettings } from "../../stacks/reader";
-import { clusterAccess } from "../backup/access";
+import { machineAccess } from "../backup/access";
 import { runningOutputs } from "../cluster/outputs";
 import { exportState } from "../pulumi/deployment";
 import { stackEnvironment } from "../pulumi/stack";
@@ -24,7 +24,7 @@ export async function withTarget<T>(
   backup: Backup,
   work: (target: RestoreTarget) => Promise<T>,
 ): Promise<T> {
-  const access = clusterAccess(stack, await runningOutputs(stack));
+  const access = machineAccess(stack, await runningOutputs(stack));
   const { core } = access;
   const [state, secretsKey, clusterId] = await Promise.all([
     exportState(stack),

@@ -1,5 +1,5 @@
 import type { Manifest, SavedBlockVolume, SavedPersistentVolume } from "@drover/lib/backup/contents";
-import type { ClusterAccess } from "@drover/lib/marathon/client";
+import type { MarathonAccess } from "@drover/lib/marathon/client";
 import type { InstanceVolumes } from "@drover/lib/marathon/types";
 import type { AskChronos } from "@drover/lib/remote/chronos";
 import type { Definitions } from "./definitions";
@@ -13,7 +13,7 @@ export interface RestoreSource {
 }
 
 /** The cluster that is restored. */
-export interface RestoreTarget extends ClusterAccess {
+export interface RestoreTarget extends MarathonAccess {
   chronos: AskChronos;
   journal: JournalStore;
   secretsKey?: string;

@@ -1,6 +1,6 @@
 import { assertFits } from "@drover/lib/backup/block-volumes";
 import type { SavedBlockVolume } from "@drover/lib/backup/contents";
-import { type ClusterAccess, runScript } from "@drover/lib/backup/machine-access";
+import { type MachineAccess, runScript } from "@drover/lib/backup/machine-access";
 import { poll } from "@drover/lib/poll";
 import { shellWord } from "@drover/lib/ssh/shell";
 import type { ReportedVolume } from "@drover/lib/volume-report";
@@ -21,7 +21,7 @@ file=$(docker run --rm --network none -v "$volume:/volume:ro,nocopy" --entrypoin
 }
 
 /** A volume that cannot be checked counts as used. */
-async function isUsed(access: ClusterAccess, inventory: Inventory, volume: ReportedVolume): Promise<boolean> {
+async function isUsed(access: MachineAccess, inventory: Inventory, volume: ReportedVolume): Promise<boolean> {
   try {
     const slave = access.slave(slaveFor(inventory, volume));
     return (await runScript(slave, probeScript(volume.name), probeTimeoutMs)).trim() !== "empty";
@@ -31,7 +31,7 @@ async function isUsed(access: ClusterAccess, inventory: Inventory, volume: Repor
 }
 
 /** Those of the named block volumes that exist, and have files or a running container. */
-export async function usedBlockVolumes(access: ClusterAccess, names: readonly string[]): Promise<string[]> {
+export async function usedBlockVolumes(access: MachineAccess, names: readonly string[]): Promise<string[]> {
   const inventory = await readInventory(access);
   const used: string[] = [];
   // One at a time, because a cloud machine has few slots for disks.
@@ -45,7 +45,7 @@ export async function usedBlockVolumes(access: ClusterAccess, names: readonly st
 const release = { timeoutMs: 60_000, intervalMs: 2_000 };
 
 /** Why a saved volume cannot be written now; undefined if it can. */
-export async function blockVolumeProblem(access: ClusterAccess, saved: SavedBlockVolume): Promise<string | undefined> {
+export async function blockVolumeProblem(access: MachineAccess, saved: SavedBlockVolume): Promise<string | undefined> {
   const inventory = await readInventory(access);
   const existing = inventory.volumes.find(({ name }) => name === saved.name);
   if (!existing) return undefined;

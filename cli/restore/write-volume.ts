@@ -9,7 +9,7 @@ import {
   type SavedPersistentVolume,
 } from "@drover/lib/backup/contents";
 import { formatBytes } from "@drover/lib/backup/format-bytes";
-import { type ClusterAccess, copyTimeoutMs, runScript } from "@drover/lib/backup/machine-access";
+import { copyTimeoutMs, type MachineAccess, runScript } from "@drover/lib/backup/machine-access";
 import { containerPathOf, describePersistent, persistentFolder } from "@drover/lib/backup/persistent-volumes";
 import { failWithErrors, NeedsTar, type ResticJob } from "@drover/lib/backup/slave-restic";
 import { containerScript, tarOptions, type VolumeFolder } from "@drover/lib/backup/volume-folder";
@@ -20,7 +20,7 @@ import { resticPattern, tarMember } from "../backup/saved-files";
 
 /** What copying from a backup to a cluster needs. */
 export interface CopyContext {
-  access: ClusterAccess;
+  access: MachineAccess;
   backup: Pick<Backup, "read" | "volumes">;
   progress(line: string): void;
 }
@@ -141,7 +141,7 @@ export async function restoreBlockVolume(context: CopyContext, saved: SavedBlock
 }
 
 /** The directory of the instance's volume that corresponds to a saved one. */
-export function folderFor(access: ClusterAccess, saved: SavedPersistentVolume, owner: InstanceVolumes): VolumeFolder {
+export function folderFor(access: MachineAccess, saved: SavedPersistentVolume, owner: InstanceVolumes): VolumeFolder {
   const id = owner.persistenceIds.find((each) => containerPathOf(each) === saved.path);
   if (id === undefined) throw new Error(`${owner.instanceId} has no volume "${saved.path}"`);
   return persistentFolder(access, owner, id);

@@ -1,5 +1,5 @@
 import { cloudFacts } from "../../stacks/clouds";
-import { Cluster } from "../cluster/cluster";
+import { RunningCluster } from "../cluster/cluster";
 import { allSlaves } from "../cluster/slave";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { stackEnvironment } from "../pulumi/stack";
@@ -16,7 +16,7 @@ import { serviceFindings } from "./services";
 import { vitalsFindings } from "./vitals";
 
 /** The patch state of the bastion and the slaves. */
-async function checkOtherMachines(cluster: Cluster, timeoutMs: number) {
+async function checkOtherMachines(cluster: RunningCluster, timeoutMs: number) {
   const until = Date.now() + timeoutMs;
   const { name, outputs } = cluster;
   const slaves = (await allSlaves(cluster).catch(() => [])).map((slave) => sshTarget(name, outputs, slave));
@@ -29,7 +29,7 @@ async function checkOtherMachines(cluster: Cluster, timeoutMs: number) {
  * @param timeoutMs for each machine and service
  */
 export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 2_500): Promise<Finding[]> {
-  const cluster = new Cluster(stack, outputs, timeoutMs);
+  const cluster = new RunningCluster(stack, outputs, timeoutMs);
   const core = coreTargets(stack, outputs);
   const environment = stackEnvironment(stack);
   // Gluster has no heal status for a single replica.

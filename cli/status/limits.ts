@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { SlaveUsage, TaskUsage } from "@drover/lib/mesos/usage";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { clusterUsage } from "../cluster/usage";
 import type { Finding } from "../terminal/format";
 
@@ -71,7 +71,7 @@ export function limitedFinding(slaves: readonly SlaveUsage[], maxThreads: number
 }
 
 /** Closes the cluster's tunnels afterwards. @param maxThreads `drover:taskLimits.processes` */
-export async function limitsFinding(cluster: Cluster, maxThreads: number, timeoutMs: number): Promise<Finding> {
+export async function limitsFinding(cluster: RunningCluster, maxThreads: number, timeoutMs: number): Promise<Finding> {
   const isOn = cluster.outputs.taskLimits;
   const unknown = (why: string) =>
     isOn ? allLimited : warning(`off; cannot check which tasks they would kill: ${why}`);

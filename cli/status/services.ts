@@ -4,7 +4,7 @@ import { describeCanary } from "@drover/lib/marathon/canary";
 import type { Service } from "@drover/lib/marathon/services";
 import { describeVerdict, isProblem, type Verdict, type VerdictContext, verdictOf } from "@drover/lib/verdict/verdict";
 import { readServices } from "../apps/find";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import type { Finding } from "../terminal/format";
 import { formatDuration } from "../terminal/format";
 import { someOf } from "./edge";
@@ -29,7 +29,7 @@ const lasting = (since: number | undefined, now: number) => (since ? `, for ${fo
  */
 export function slavesFinding(
   { slaves }: MesosState,
-  outputs: Cluster["outputs"],
+  outputs: RunningCluster["outputs"],
   lostAt: number | undefined,
   now: number,
 ): Finding {
@@ -85,7 +85,7 @@ export function jobsFinding(jobs: readonly JobStatus[], now: number): Finding {
   return { what: "jobs", ok: true, isWarning: true, text: `warning: ${someOf(problems)}` };
 }
 
-async function mesosFindings(cluster: Cluster): Promise<Finding[]> {
+async function mesosFindings(cluster: RunningCluster): Promise<Finding[]> {
   const [state, registry] = await Promise.all([
     cluster.request<MesosState>("mesos", "/state-summary"),
     cluster.request<Registry>("mesos", "/registrar(1)/registry"),
@@ -98,7 +98,7 @@ async function mesosFindings(cluster: Cluster): Promise<Finding[]> {
   ];
 }
 
-async function marathonFindings(cluster: Cluster): Promise<Finding[]> {
+async function marathonFindings(cluster: RunningCluster): Promise<Finding[]> {
   const [leader = "", { services, context }] = await Promise.all([cluster.marathon.leader(), readServices(cluster)]);
   return [
     {
@@ -111,7 +111,7 @@ async function marathonFindings(cluster: Cluster): Promise<Finding[]> {
   ];
 }
 
-async function chronosFindings(cluster: Cluster): Promise<Finding[]> {
+async function chronosFindings(cluster: RunningCluster): Promise<Finding[]> {
   const [{ leader }, jobs] = await Promise.all([
     cluster.request<{ leader: string }>("chronos", "/v1/scheduler/leader"),
     new ChronosClient((path) => cluster.request("chronos", path)).statuses(),
@@ -124,7 +124,7 @@ async function chronosFindings(cluster: Cluster): Promise<Finding[]> {
 const hostOf = (leader: string) => leader.replace(/:\d+$/, "");
 
 /** Checks Mesos, Marathon and Chronos. A service that does not respond is a failed check. */
-export async function serviceFindings(cluster: Cluster): Promise<Finding[]> {
+export async function serviceFindings(cluster: RunningCluster): Promise<Finding[]> {
   const checks = { mesos: mesosFindings, marathon: marathonFindings, chronos: chronosFindings };
   const found = await Promise.all(
     Object.entries(checks).map(([what, check]) =>

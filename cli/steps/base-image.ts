@@ -1,9 +1,9 @@
 import { baseImages, ensureBaseImage, isCurrent } from "../images/base-image";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 export { baseImage } from "../images/base-image";
 
-export const baseImageStep: Step = {
+export const baseImageStep: SetUpStep = {
   name: "base image",
   limitMinutes: 12,
   check: async () => (await Promise.all(baseImages.map((image) => isCurrent(image)))).every(Boolean),

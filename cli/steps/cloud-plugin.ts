@@ -7,7 +7,7 @@ import type { Environment } from "../../stacks/environment";
 import { exec } from "../host/exec";
 import { binDir, packageRoot, pulumiHome } from "../host/paths";
 import { pulumiEnv } from "../pulumi/pulumi-env";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 const limitMinutes = 15;
 
@@ -37,7 +37,7 @@ export function checkCloudSdk(environment: Environment): void {
  * Installs the Pulumi plugin of an environment's cloud, if it has one. Pulumi's automatic download is turned off,
  * because it would look for the plugins of all clouds at every start.
  */
-export function cloudPlugin(environment: Environment): Step | undefined {
+export function cloudPlugin(environment: Environment): SetUpStep | undefined {
   const { plugin } = cloudFacts(environment);
   if (!plugin) return undefined;
   const { name, version } = plugin;

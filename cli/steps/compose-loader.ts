@@ -5,10 +5,10 @@ import { buildComposeLoader } from "../../offline/go";
 import { exclusively } from "../host/mutex";
 import { cacheDir } from "../host/paths";
 import { buildHost } from "./build-host";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 /** The program that reads Compose files. Only commands that meet such a file install it. */
-export const composeLoader: Step = {
+export const composeLoader: SetUpStep = {
   name: "Compose reader",
   limitMinutes: 15,
   check: async () => existsSync(loaderPath()),

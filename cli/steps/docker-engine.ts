@@ -7,7 +7,7 @@ import { tryExec } from "../host/exec";
 import { installPackages } from "../host/packages";
 import { stateDir } from "../host/paths";
 import { execAsRoot } from "../host/root";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 /** How long a starting dockerd may take to respond. */
 const startTimeoutSeconds = 60;
@@ -60,7 +60,7 @@ async function assertEngineIsOurs(): Promise<void> {
 }
 
 /** A running Docker engine. An existing one is never restarted or reconfigured. */
-export const dockerEngine: Step = {
+export const dockerEngine: SetUpStep = {
   name: "Docker engine",
   limitMinutes: 10,
   check: async () => (await probe()) === "ready",

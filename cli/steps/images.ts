@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { imageFolders } from "../../components/apps/app-images";
 import { declaredApps } from "../../components/apps/declared-apps";
-import { type LocalSetUp, projectPatchLevel } from "../../components/local-setup";
+import { type BuildRecord, projectPatchLevel } from "../../components/build-record";
 import { dockerContext, dockerInfo, isDefaultEndpoint } from "../../operations/docker/host-engine";
 import { version } from "../../package.json";
 import { cloudFacts } from "../../stacks/clouds";
@@ -17,7 +17,7 @@ import { isPatchLevelProposed } from "../images/patch-level";
 import { referencesOf } from "../images/references";
 import { ensureStore, type StoredImage, storeCreatedAt, storeName } from "../images/store";
 import { claimStore, releaseOtherStores } from "../images/store-claims";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 /** Names the store that was last seen complete, so that the check need not start a container. */
 export const storeStamp = join(stateDir, "image-store");
@@ -25,7 +25,7 @@ export const storeStamp = join(stateDir, "image-store");
 /** Whether machines are containers on this host. Without an environment, everything is set up. */
 const runsMachines = (environment?: Environment) => !environment || cloudFacts(environment).isSingleHost === true;
 
-const readRecorded = () => JSON.parse(readIfExists(imagesFile) ?? "{}") as Partial<LocalSetUp>;
+const readRecorded = () => JSON.parse(readIfExists(imagesFile) ?? "{}") as Partial<BuildRecord>;
 
 /** Whether the project's slaves on Docker get this example at every update. */
 export const isRecorded = ({ name }: ImageSpec): boolean => readRecorded().images?.[name] !== undefined;
@@ -66,7 +66,7 @@ function storedImages(references: Readonly<Record<string, string>>): StoredImage
 }
 
 /** What the Pulumi program needs to know. Only machines on Docker make this query the engine. */
-async function describe(environment: Environment | undefined, specs: readonly ImageSpec[]): Promise<LocalSetUp> {
+async function describe(environment: Environment | undefined, specs: readonly ImageSpec[]): Promise<BuildRecord> {
   const previous = readRecorded();
   const images = await referencesOf(specs);
   const cgroupVersion = async () => ((await dockerInfo()).CgroupVersion === "2" ? 2 : 1);
@@ -93,22 +93,22 @@ async function contextEndpoint(): Promise<string | undefined> {
   );
 }
 
-const referencesIn = ({ images, appImages }: Partial<LocalSetUp>) =>
+const referencesIn = ({ images, appImages }: Partial<BuildRecord>) =>
   Object.values({ ...images }).concat(Object.values({ ...appImages }));
 
 /** The images and the store of `setUp` that were neither built now nor recorded as built before. */
-export function unbuiltIn(setUp: LocalSetUp, previous: Partial<LocalSetUp>, built: readonly string[]): string[] {
+export function unbuiltIn(setUp: BuildRecord, previous: Partial<BuildRecord>, built: readonly string[]): string[] {
   const earlier = [...referencesIn(previous), previous.store].filter((name = "") => !previous.unbuilt?.includes(name));
   return [...referencesIn(setUp), setUp.store].filter((name) => !built.includes(name) && !earlier.includes(name));
 }
 
-function record(setUp: LocalSetUp, built: readonly string[]): void {
+function record(setUp: BuildRecord, built: readonly string[]): void {
   const text = `${JSON.stringify({ ...setUp, unbuilt: unbuiltIn(setUp, readRecorded(), built) }, null, 2)}\n`;
   if (readIfExists(imagesFile) !== text) writeAtomically(imagesFile, text);
 }
 
 /** Protects these images from other projects' clean-up, and removes those that have been unused for long. */
-function claimImages(setUp: LocalSetUp): Promise<void> {
+function claimImages(setUp: BuildRecord): Promise<void> {
   const previous = referencesIn(readRecorded());
   return removeOldImages({
     cacheDir,
@@ -134,7 +134,7 @@ export async function recordImages(environment: Environment, requested?: readonl
  * Builds the images of an environment and its apps, and the store that machines on Docker start with.
  * @param requested on-demand examples to add to the project
  */
-export async function imagesStep(environment?: Environment, requested?: readonly ImageSpec[]): Promise<Step> {
+export async function imagesStep(environment?: Environment, requested?: readonly ImageSpec[]): Promise<SetUpStep> {
   const specs = projectImages(environment, requested);
   const setUp = await describe(environment, specs);
   if (environment && cloudFacts(environment).plugin) setUp.engine = await contextEndpoint();

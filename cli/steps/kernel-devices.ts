@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { execAsRoot } from "../host/root";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 /** Devices that machines on Docker need, by kernel module. */
 const devices: Readonly<Record<string, string>> = { loop: "/dev/loop-control", fuse: "/dev/fuse" };
@@ -8,7 +8,7 @@ const devices: Readonly<Record<string, string>> = { loop: "/dev/loop-control", f
 const missing = () => Object.entries(devices).filter(([, device]) => !existsSync(device));
 
 /** Block volumes are loop devices, and the shared volume is mounted through FUSE. */
-export const kernelDevices: Step = {
+export const kernelDevices: SetUpStep = {
   name: "kernel modules",
   limitMinutes: 2,
   check: async () => missing().length === 0,

@@ -4,13 +4,13 @@ import { providerTarget } from "../compile/targets";
 import { root } from "../host/paths";
 import { hasCurrentDockerPlugin, installDockerPlugin } from "./docker-plugin";
 import { pluginScript, writePluginScript } from "./plugin-script";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 /** Pulumi cannot find a plugin in an npm package, so Pulumi.yaml names this folder, whatever the state folder is. */
 const launcherFile = join(root, ".drover", "provider", "pulumi-resource-drover");
 
 /** The provider `drover` and the Docker plugin. */
-export const plugins: Step = {
+export const plugins: SetUpStep = {
   name: "Pulumi plugins",
   limitMinutes: 12,
   async check() {

@@ -11,7 +11,7 @@ import { binDir, cacheDir, packageRoot, root, shellDir } from "../host/paths";
 import { pulumiSha256, pulumiVersion } from "../host/versions";
 import { buildHost } from "./build-host";
 import { pulumiLauncher } from "./pulumi-launcher";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 const cached = join(cacheDir, `pulumi-${pulumiVersion}`);
 const programs = ["pulumi", "pulumi-language-nodejs"];
@@ -95,7 +95,7 @@ async function installPrograms(note: (text: string) => void): Promise<void> {
 const [command, commandLink] = [join(packageRoot, "drover"), join(binDir, "drover")];
 
 /** `drover`, the Pulumi CLI, its Node.js language host and the SDK's launchers, in one folder that goes first on PATH. */
-export const pulumiToolchain: Step = {
+export const pulumiToolchain: SetUpStep = {
   name: "Pulumi toolchain",
   limitMinutes: 20,
   async check() {

@@ -2,10 +2,10 @@ import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { backendDir, passphraseFile, pulumiHome } from "../host/paths";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 /** The project's local Pulumi backend, and the passphrase that encrypts its secrets. */
-export const state: Step = {
+export const state: SetUpStep = {
   name: "state folder",
   limitMinutes: 1,
   async check() {

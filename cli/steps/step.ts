@@ -1,7 +1,7 @@
 import { say } from "../terminal/progress";
 
 /** One idempotent piece of the set-up. */
-export interface Step {
+export interface SetUpStep {
   name: string;
   /** The timeout of `apply`. Every note restarts it. */
   limitMinutes: number;
@@ -15,15 +15,15 @@ export interface Step {
 const reminderSeconds = 15;
 
 /** Steps that this process has completed or checked. */
-const done = new WeakSet<Step>();
+const done = new WeakSet<SetUpStep>();
 
 /** Runs a step if it is needed, with progress lines and a timeout. */
-export async function runStep(step: Step): Promise<void> {
+export async function runStep(step: SetUpStep): Promise<void> {
   if (!done.has(step) && !(await step.check())) await applyStep(step);
   done.add(step);
 }
 
-async function applyStep(step: Step): Promise<void> {
+async function applyStep(step: SetUpStep): Promise<void> {
   let activity = "working";
   let since = Date.now();
   let reportedAt = since;

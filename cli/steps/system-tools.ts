@@ -1,6 +1,6 @@
 import { tryExec } from "../host/exec";
 import { installPackages } from "../host/packages";
-import type { Step } from "./step";
+import type { SetUpStep } from "./step";
 
 async function missing(commands: readonly string[]): Promise<string[]> {
   const script = commands.map((command) => `command -v ${command} >/dev/null || echo ${command}`).join("; ");
@@ -12,7 +12,7 @@ async function missing(commands: readonly string[]): Promise<string[]> {
  * @param packageOf the Debian package of each command
  * @param companions packages that are installed along with any of them
  */
-function commandsStep(name: string, packageOf: Readonly<Record<string, string>>, companions: string[] = []): Step {
+function commandsStep(name: string, packageOf: Readonly<Record<string, string>>, companions: string[] = []): SetUpStep {
   return {
     name,
     limitMinutes: 8,
@@ -27,11 +27,11 @@ function commandsStep(name: string, packageOf: Readonly<Record<string, string>>,
 }
 
 /** Tools that Drover runs, and that a minimal system may lack. */
-export const systemTools: Step = commandsStep(
+export const systemTools: SetUpStep = commandsStep(
   "system tools",
   { ssh: "openssh-client", curl: "curl", openssl: "openssl", tar: "tar" },
   ["ca-certificates"],
 );
 
 /** Needed only by `drover test`. */
-export const linters: Step = commandsStep("linters", { shellcheck: "shellcheck", pyflakes3: "pyflakes3" });
+export const linters: SetUpStep = commandsStep("linters", { shellcheck: "shellcheck", pyflakes3: "pyflakes3" });

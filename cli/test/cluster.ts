@@ -2,14 +2,14 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
-import { Cluster } from "../cluster/cluster";
+import { RunningCluster } from "../cluster/cluster";
 import type { Outputs } from "../pulumi/state";
 
 /** Responses by method and path, such as "GET /v2/apps/web". They are used in order, and the last one repeats. */
 export type Answers = Record<string, { status?: number; body: unknown }[]>;
 
 /** A cluster backed by a small HTTP server. `asked` records every request with its query and body. */
-export async function mockCluster(answers: Answers): Promise<{ cluster: Cluster; asked: string[] }> {
+export async function mockCluster(answers: Answers): Promise<{ cluster: RunningCluster; asked: string[] }> {
   const asked: string[] = [];
   const server = createServer(async (request, response) => {
     let body = "";
@@ -24,7 +24,7 @@ export async function mockCluster(answers: Answers): Promise<{ cluster: Cluster;
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   const url = `http://cluster.invalid:${(server.address() as AddressInfo).port}`;
-  const cluster = new Cluster("test", {
+  const cluster = new RunningCluster("test", {
     endpoints: { frontDoor: url, mesos: url, marathon: url, chronos: url },
     credentials: { username: "admin", password: "secret" },
     frontDoorAddress: "127.0.0.1",

@@ -5,8 +5,8 @@ import { execOn } from "@drover/lib/ssh/connection";
 import { shellCommand } from "@drover/lib/ssh/shell";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { removeAndWait } from "../../operations/workloads/deployer";
-import { clusterAccess } from "../backup/access";
-import type { Cluster } from "../cluster/cluster";
+import { machineAccess } from "../backup/access";
+import type { RunningCluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
 import { allJobs } from "../jobs/jobs";
@@ -20,7 +20,7 @@ const script = `rm -rf ${sharedVolume.mountPoint}/${testName}
 docker volume ls --quiet --filter name=${testName}`;
 
 /** Removes everything that this run, or a killed one, has created. */
-export async function cleanUp(cluster: Cluster): Promise<void> {
+export async function cleanUp(cluster: RunningCluster): Promise<void> {
   for (const id of [`/${testName}`, groupedAppId]) await removeAndWait(cluster, id);
   await cluster.marathon
     .text("DELETE", resourcePath("groups", testName), { query: { force: "true" } })
@@ -34,6 +34,6 @@ export async function cleanUp(cluster: Cluster): Promise<void> {
   if (!slave) return;
   const target = sshTarget(cluster.name, cluster.outputs, slave);
   const volumes = await execOn(target, shellCommand(["sudo", "sh", "-c", script]), machineTimeout(timeoutMs));
-  const storage = new BlockStorage(clusterAccess(cluster.name, cluster.outputs));
+  const storage = new BlockStorage(machineAccess(cluster.name, cluster.outputs));
   for (const volume of volumes.split("\n")) if (volume.startsWith(testName)) await storage.remove(volume);
 }

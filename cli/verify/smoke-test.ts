@@ -4,7 +4,7 @@ import { retry } from "@drover/lib/poll";
 import { execOn } from "@drover/lib/ssh/connection";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { awaitApp } from "../../operations/workloads/await-app";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
 import { allJobs, runJob } from "../jobs/jobs";
@@ -25,7 +25,7 @@ export class SmokeTest {
   private app: App | undefined;
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: RunningCluster,
     private readonly volumes: readonly VolumeKind[],
     private readonly progress: (line: string) => void,
   ) {}

@@ -1,5 +1,5 @@
 import { newBackupId } from "@drover/lib/backup/backup-id";
-import { type ClusterAccess, copyTimeoutMs, type ListedSlave, runScript } from "@drover/lib/backup/machine-access";
+import { copyTimeoutMs, type ListedSlave, type MachineAccess, runScript } from "@drover/lib/backup/machine-access";
 import { temporaryPrefix } from "@drover/lib/backup/service";
 import { shellCommand, shellWord } from "@drover/lib/ssh/shell";
 import type { ReportedSnapshot, ReportedVolume } from "@drover/lib/volume-report";
@@ -40,7 +40,7 @@ export class BlockStorage {
   /** The last slave that held a volume or worked on one. Detached volumes go there, to stay in its zone. */
   private recent: string | undefined;
 
-  constructor(private readonly access: ClusterAccess) {}
+  constructor(private readonly access: MachineAccess) {}
 
   inventory(): Promise<Inventory> {
     return readInventory(this.access);

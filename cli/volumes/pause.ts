@@ -5,7 +5,7 @@ import type { Definition } from "../../operations/workloads/definition";
 import { Deployer } from "../../operations/workloads/deployer";
 import type { JobDefinition } from "../../operations/workloads/job-definition";
 import { ServiceUnavailableError } from "../cluster/api";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import type { Journal, JournalStore } from "../restore/journal";
 import { volumesMountedByJob, withoutOverdueRuns } from "../restore/plan-jobs";
 import { volumesMountedBy } from "../restore/plan-services";
@@ -14,7 +14,7 @@ import type { BlockStorage } from "./block-storage";
 
 /** What work on a volume needs of a cluster. */
 export interface VolumeCluster {
-  api: Pick<Cluster, "name" | "marathon" | "link" | "machineName" | "request">;
+  api: Pick<RunningCluster, "name" | "marathon" | "link" | "machineName" | "request">;
   storage: Omit<BlockStorage, "grow" | "removeSnapshot">;
   /** The journal of `drover restore`. While it exists, no backup saves a stopped app or a half-written volume. */
   journal: JournalStore;
@@ -37,16 +37,16 @@ const intervalMs = 1_000;
 const retrySeconds = 60;
 
 /** Repeats a request across a leader election, which must not leave an app stopped. */
-function patiently<T>(send: () => Promise<T>): Promise<T> {
+function withRetries<T>(send: () => Promise<T>): Promise<T> {
   const retryIf = (error: unknown): boolean => error instanceof ServiceUnavailableError || isTransient(error);
   return retry(send, { timeoutMs: retrySeconds * 1000, intervalMs, retryIf });
 }
 
 const chronos = <T>({ api }: VolumeCluster, method: string, path: string, body?: object): Promise<T> =>
-  patiently(() => api.request<T>("chronos", `/v1/scheduler/${path}`, { method, body }));
+  withRetries(() => api.request<T>("chronos", `/v1/scheduler/${path}`, { method, body }));
 
 const appsAndJobs = (cluster: VolumeCluster): Promise<[App[], JobDefinition[]]> =>
-  Promise.all([patiently(() => cluster.api.marathon.apps()), chronos<JobDefinition[]>(cluster, "GET", "jobs")]);
+  Promise.all([withRetries(() => cluster.api.marathon.apps()), chronos<JobDefinition[]>(cluster, "GET", "jobs")]);
 
 /** The apps and jobs that mount a volume, and none of the `excluded` ones. */
 async function mounting(cluster: VolumeCluster, volume: string, excluded: readonly string[] = []) {

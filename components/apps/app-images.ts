@@ -1,5 +1,5 @@
 import type { Environment } from "../../stacks/environment";
-import type { LocalSetUp } from "../local-setup";
+import type { BuildRecord } from "../build-record";
 import { appFolder, inRegistry } from "./app-folder";
 import type { DeclaredApps } from "./declared-apps";
 
@@ -48,7 +48,7 @@ export function assertComposeResolved({ groups }: DeclaredApps, { name }: Enviro
 }
 
 /** Checks that the apps' images can be pushed, before anything is created. @throws Error that says what is missing */
-export function checkImages(declared: DeclaredApps, { appRegistry }: Environment, { appImages }: LocalSetUp): void {
+export function checkImages(declared: DeclaredApps, { appRegistry }: Environment, { appImages }: BuildRecord): void {
   const folders = imageFolders(declared);
   const pushed = [...folders, ...composeImages(declared)];
   if (pushed.length > 0 && !appRegistry) {

@@ -11,7 +11,7 @@ import { packageRoot, projectRoot } from "@drover/lib/roots";
 import { sharedVolume } from "@drover/lib/shared-volume";
 import type { Environment } from "../../stacks/environment";
 import { invalidSetting } from "../../stacks/invalid-setting";
-import { stateFolder } from "../local-setup";
+import { stateFolder } from "../build-record";
 import { inRegistry } from "./app-folder";
 
 type Entry = Environment["apps"][string];

@@ -2,8 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../plugins/drover/sdk/names";
 import { AppImage, type Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
+import type { BuildRecord } from "../build-record";
 import type { PublicEndpoint } from "../cloud";
-import type { LocalSetUp } from "../local-setup";
 import { endpointAccess } from "../ready";
 import { inRegistry } from "./app-folder";
 import { composeImages, imageFolders, withImages } from "./app-images";
@@ -13,7 +13,7 @@ export interface PushImagesArgs {
   environment: Environment;
   identity: Identity;
   endpoint: PublicEndpoint;
-  local: LocalSetUp;
+  build: BuildRecord;
   /** The cluster's registry app, if it has one. */
   registry: pulumi.Resource | undefined;
 }
@@ -24,13 +24,13 @@ export interface PushImagesArgs {
  */
 export function pushImages(
   declared: DeclaredApps,
-  { environment, identity, endpoint, local, registry }: PushImagesArgs,
+  { environment, identity, endpoint, build, registry }: PushImagesArgs,
   opts: pulumi.ComponentResourceOptions,
 ): { apps: DeclaredApps; pushed: pulumi.Resource | undefined } {
   const folders = imageFolders(declared);
   const built = composeImages(declared);
   if (folders.length + built.length === 0 || !registry) return { apps: declared, pushed: undefined };
-  const imageOf = (folder: string) => local.appImages[folder] ?? "";
+  const imageOf = (folder: string) => build.appImages[folder] ?? "";
   const pushed = new pulumi.ComponentResource("drover:index:AppImages", childName(opts, "app-images"), {}, opts);
   const { username, password } = identity;
   const frontDoor = endpointAccess(environment, identity, endpoint);

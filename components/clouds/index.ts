@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Environment } from "../../stacks/environment";
+import type { BuildRecord } from "../build-record";
 import type { Cloud } from "../cloud";
-import type { LocalSetUp } from "../local-setup";
 import { checkBlockVolumes } from "../storage/declared-volumes";
 import { DockerCloud } from "./docker/docker";
 import { MachinesCloud } from "./machines/machines";
@@ -9,7 +9,7 @@ import { checkPlugin } from "./plugin";
 
 interface CloudArgs {
   environment: Environment;
-  local: LocalSetUp;
+  build: BuildRecord;
   prefixes: readonly string[];
   /** The names in the state of image disks that earlier releases named after their images. */
   imageDisks: Promise<readonly string[]>;
@@ -38,7 +38,7 @@ export function checkCloud(environment: Environment): void {
 
 /** Creates the component that provides a cluster's machines, network and volumes. */
 export function createCloud(
-  { environment, local, imageDisks, prefixes, opts }: CloudArgs & { opts: pulumi.ComponentResourceOptions },
+  { environment, build, imageDisks, prefixes, opts }: CloudArgs & { opts: pulumi.ComponentResourceOptions },
   cluster: pulumi.Resource,
 ): Cloud {
   const [prefix = ""] = prefixes;
@@ -50,7 +50,7 @@ export function createCloud(
   const ChosenCloud = clouds[environment.cloud]();
   return new ChosenCloud(
     `${prefix}${environment.name}-${environment.cloud}`,
-    { environment, local, imageDisks, prefixes },
+    { environment, build, imageDisks, prefixes },
     placed,
   );
 }

@@ -4,7 +4,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { imagePlatform } from "../../operations/docker/host-engine";
 import { childName } from "../../plugins/drover/sdk/names";
-import { type LocalSetUp, stateFolder } from "../local-setup";
+import { type BuildRecord, stateFolder } from "../build-record";
 
 /** A registry and its credentials. */
 export interface PushTarget {
@@ -30,19 +30,19 @@ function retaggingContext(): string {
 /**
  * Pushes the host's images to a registry.
  * @param images their references on the host
- * @returns the set-up with their references in the registry
+ * @returns the record with their references in the registry
  */
 export function publishImages(
-  local: LocalSetUp,
+  build: BuildRecord,
   images: readonly string[],
   target: PushTarget,
   opts: pulumi.CustomResourceOptions,
-): { local: LocalSetUp; pushed: docker.Image[] } {
-  const wanted = Object.entries(local.images).filter(([, image]) => images.includes(image));
+): { build: BuildRecord; pushed: docker.Image[] } {
+  const wanted = Object.entries(build.images).filter(([, image]) => images.includes(image));
   const references = Object.fromEntries(wanted.map(([name, image]) => [name, `${target.server}/${image}`]));
   const context = retaggingContext();
   // The default provider contacts the Docker engine even in a preview.
-  const engine = { host: process.env.DOCKER_HOST || local.engine, disableDockerDaemonCheck: true };
+  const engine = { host: process.env.DOCKER_HOST || build.engine, disableDockerDaemonCheck: true };
   const provider = new docker.Provider(childName(opts, "image-publisher"), engine, opts);
   const pushed = wanted.map(
     ([name, image]) =>
@@ -65,5 +65,5 @@ export function publishImages(
         { ...opts, provider },
       ),
   );
-  return { local: { ...local, images: { ...local.images, ...references } }, pushed };
+  return { build: { ...build, images: { ...build.images, ...references } }, pushed };
 }

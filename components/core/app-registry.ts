@@ -10,9 +10,9 @@ import type { Environment } from "../../stacks/environment";
 import { appRegistry } from "../../templates/cloud-init/app-registry";
 import type { Logins } from "../auth/logins";
 import { deriveMutualTlsCredentials } from "../auth/mutual-tls";
+import type { BuildRecord } from "../build-record";
 import { confinedParameters } from "../confinement";
 import { imageOf } from "../images";
-import type { LocalSetUp } from "../local-setup";
 import type { CoreHost } from "../machines/core-host";
 import type { SecretsKeys } from "./secrets-key";
 
@@ -41,7 +41,7 @@ function registryApp({ limits, internalAuth }: Environment, image: string): Defi
 export interface AppRegistryArgs {
   environment: Environment;
   identity: Identity;
-  local: LocalSetUp;
+  build: BuildRecord;
   hosts: readonly CoreHost[];
   keys: SecretsKeys;
   logins: pulumi.Output<Logins> | undefined;
@@ -49,7 +49,7 @@ export interface AppRegistryArgs {
 
 /** Runs the cluster's image registry on Marathon. The push password is derived from the admin's. */
 export function runAppRegistry(
-  { environment, identity, local, hosts, keys, logins }: AppRegistryArgs,
+  { environment, identity, build, hosts, keys, logins }: AppRegistryArgs,
   opts: pulumi.CustomResourceOptions,
 ): MarathonApp {
   const { caCertificate, caKey, username, password } = identity;
@@ -71,7 +71,7 @@ export function runAppRegistry(
     "app-registry",
     {
       core: pulumi.all(hosts.map(({ ssh }) => ssh)),
-      definition: registryApp(environment, imageOf("registry", environment, local)),
+      definition: registryApp(environment, imageOf("registry", environment, build)),
       secrets,
       secretsKey: keys.marathon,
       timeoutSeconds: environment.readyTimeoutSeconds,

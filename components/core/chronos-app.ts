@@ -6,9 +6,9 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Definition } from "../../operations/workloads/definition";
 import { MarathonApp } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
+import type { BuildRecord } from "../build-record";
 import { confinedParameters, users } from "../confinement";
 import { imageOf } from "../images";
-import type { LocalSetUp } from "../local-setup";
 import type { CoreHost } from "../machines/core-host";
 import { chronosFlags, chronosMailEnv } from "./chronos";
 import type { SecretsKeys } from "./secrets-key";
@@ -40,12 +40,12 @@ function chronosApp(environment: Environment, image: string): Definition {
 /** Runs Chronos on Marathon. */
 export function runChronosOnMarathon(
   environment: Environment,
-  local: LocalSetUp,
+  build: BuildRecord,
   hosts: readonly CoreHost[],
   keys: SecretsKeys,
   opts: pulumi.CustomResourceOptions,
 ): MarathonApp {
-  const definition = chronosApp(environment, imageOf("chronos", environment, local));
+  const definition = chronosApp(environment, imageOf("chronos", environment, build));
   const mailPassword = environment.alerts.email?.password;
   return new MarathonApp(
     "chronos",

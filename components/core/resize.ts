@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CoreHandOver, CoreSettled, CoreSize, CoreVersion } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
+import type { BuildRecord } from "../build-record";
 import type { Cloud } from "../cloud";
 import { imageOf } from "../images";
-import type { LocalSetUp } from "../local-setup";
 import type { CoreHost } from "../machines/core-host";
 import { dataFolder } from "./ports";
 
@@ -16,10 +16,10 @@ export function coreSize({ core }: Environment, cloud: Cloud, opts: pulumi.Custo
 /** The resource that counts the changes that the core must finish before the slaves follow. */
 export function coreVersion(
   environment: Environment,
-  local: LocalSetUp,
+  build: BuildRecord,
   opts: pulumi.CustomResourceOptions,
 ): CoreVersion {
-  const images = (["zookeeper", "mesos"] as const).map((name) => imageOf(name, environment, local));
+  const images = (["zookeeper", "mesos"] as const).map((name) => imageOf(name, environment, build));
   return new CoreVersion(
     "core-version",
     { images, sharedVolume: environment.sharedVolume.enabled, rotation: environment.rotation },

@@ -3,11 +3,11 @@ import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import type { ServiceName } from "../../stacks/settings/services";
 import { withLogins } from "../auth/core-services";
+import type { BuildRecord } from "../build-record";
 import { bind } from "../dns/bind";
 import { configServer } from "../dns/config-server";
 import { kea } from "../dns/kea";
 import { mesosDns } from "../dns/mesos-dns";
-import type { LocalSetUp } from "../local-setup";
 import type { CoreHost } from "../machines/core-host";
 import { alertmanager } from "../monitoring/alertmanager";
 import { prometheus } from "../monitoring/prometheus";
@@ -72,7 +72,7 @@ export function planCoreServices(context: CoreContext, identity: Identity): Plan
 export function createCoreServices(
   planned: PlannedServices,
   environment: Environment,
-  local: LocalSetUp,
+  build: BuildRecord,
   hosts: readonly CoreHost[],
   { resize, identity }: { resize: Resize; identity: Identity },
   opts: pulumi.ComponentResourceOptions,
@@ -88,7 +88,7 @@ export function createCoreServices(
       pairedWith: created.get(pairedWith[name] ?? ""),
       ...(quorumServices.includes(name) ? { quorumUntil: identity } : { startsAfter: lastQuorumMembers() }),
     };
-    created.set(name, new CoreService(name, { environment, local, hosts, members, ...order }, opts));
+    created.set(name, new CoreService(name, { environment, build, hosts, members, ...order }, opts));
     if (name === quorumServices.at(-1)) quorum = resize.after("quorum", [...created.values()]);
   }
   return [...created.values()];

@@ -26,14 +26,14 @@ import { startTimeouts } from "../../templates/machine/start-timeouts";
 import { noUnattendedUpgrades } from "../../templates/machine/unattended-upgrades";
 import { nodeExporter } from "../../templates/monitoring/node-exporter";
 import { expectedSlaves, healMetrics, zooKeeperMetrics } from "../../templates/monitoring/textfiles";
-import { brickGuards } from "../../templates/storage/brick-guards";
+import { brickWatchdogs } from "../../templates/storage/brick-watchdogs";
 import { glusterServer } from "../../templates/storage/glusterd";
 import { cachedFolders, sharedVolumeClient } from "../../templates/storage/shared-volume";
 import { catchUpKeys } from "../auth/catch-up-keys";
 import type { Logins } from "../auth/logins";
 import { coreKeyring, slaveLogins } from "../auth/machines";
+import type { BuildRecord } from "../build-record";
 import { builtImages, imageOf } from "../images";
-import type { LocalSetUp } from "../local-setup";
 import { mirrorsOf } from "../mirrors";
 import { proxyMachinePaths } from "../proxy/edge";
 import { brickFolder, replicasOn, replicatedVolume } from "../storage/gluster-options";
@@ -63,10 +63,10 @@ export class MachineParts {
   readonly fetchKeys: pulumi.Output<ConfigPart>;
   readonly limitsTasks: pulumi.Output<boolean>;
 
-  /** @param local has the image references that machines use */
+  /** @param build has the image references that machines use */
   constructor(
     private readonly environment: Environment,
-    private readonly local: LocalSetUp,
+    private readonly build: BuildRecord,
     private readonly identity: Identity,
     logins: pulumi.Output<Logins> | undefined,
     limitsByDefault: Promise<boolean>,
@@ -99,7 +99,7 @@ export class MachineParts {
 
   /** @param services the files of the core services */
   core(machine: CoreMachine, services: Parts): Parts {
-    const { environment, local } = this;
+    const { environment, build } = this;
     const { core, slaves, sharedVolume: shared } = environment;
     const hasBrick = shared.enabled && core.slice(0, replicasOn(core)).some(({ id }) => id === machine.id);
     const isNamed = !cloudFacts(environment).slavesDrainThemselves;
@@ -111,9 +111,9 @@ export class MachineParts {
     return [
       ...this.common("core", resolvers, machine.added ?? {}),
       // Slaves that catch up copy their images from here, so these are all of them.
-      { name: "images", images: [...builtImages(environment, local), ...earlierImages] },
+      { name: "images", images: [...builtImages(environment, build), ...earlierImages] },
       ...when(shared.enabled, () => [glusterServer(shared.tls)]),
-      ...when(hasBrick, () => brickGuards(sharedVolume.name, brickFolder)),
+      ...when(hasBrick, () => brickWatchdogs(sharedVolume.name, brickFolder)),
       ...when(environment.monitoring, () => [
         expectedSlaves(named, slaves.length - named.length),
         zooKeeperMetrics(machine.address),
@@ -236,6 +236,6 @@ export class MachineParts {
   }
 
   private image(name: ImageName): string {
-    return imageOf(name, this.environment, this.local);
+    return imageOf(name, this.environment, this.build);
   }
 }

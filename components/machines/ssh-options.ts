@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { scaledTimeout } from "@drover/lib/ready-timeout";
 import { hostKeyAlias } from "@drover/lib/ssh/known-hosts";
 import { adminUser } from "../../templates/machine/ssh";
-import { stateFolder } from "../local-setup";
+import { stateFolder } from "../build-record";
 
 /** The SSH files of all stacks. The path is relative, so that no host-specific path gets into the state. */
 export const sshFolder = join(stateFolder, "ssh");

@@ -3,14 +3,14 @@ import { shellWord } from "../ssh/shell";
 import type { ReportedVolume } from "../volume-report";
 import { type Inventory, readInventory, slaveFor } from "../volumes/block-inventory";
 import type { SavedBlockVolume } from "./contents";
-import { type ClusterAccess, copyTimeoutMs, runScript, streamScript } from "./machine-access";
+import { copyTimeoutMs, type MachineAccess, runScript, streamScript } from "./machine-access";
 import type { VolumeSource } from "./save-volume";
 import { temporaryPrefix } from "./service";
 import { tarOptions, type VolumeFolder, withSlowAttach } from "./volume-folder";
 
 const cleanUpTimeoutMs = 600_000;
 
-export async function listBlockVolumes(access: ClusterAccess): Promise<ReportedVolume[]> {
+export async function listBlockVolumes(access: MachineAccess): Promise<ReportedVolume[]> {
   return (await readInventory(access)).volumes;
 }
 
@@ -79,7 +79,7 @@ docker inspect -f '{{.State.Running}}' "$source" | grep -q true || { echo "the c
  * @param label unique to this attempt; starts with the backup's id
  */
 export function blockSource(
-  access: ClusterAccess,
+  access: MachineAccess,
   inventory: Inventory,
   volume: ReportedVolume,
   label: string,
@@ -94,7 +94,7 @@ export function blockSource(
   };
 }
 
-export async function removeLeftovers(access: ClusterAccess, inventory: Inventory): Promise<void> {
+export async function removeLeftovers(access: MachineAccess, inventory: Inventory): Promise<void> {
   if (inventory.leftovers.length === 0) return;
   const script = [preamble, ...inventory.leftovers.map((name) => `discard ${shellWord(name)}`)].join("\n");
   await runScript(access.slave(slaveFor(inventory)), script, cleanUpTimeoutMs);

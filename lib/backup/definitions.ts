@@ -6,7 +6,7 @@ import { withMarathon } from "../remote/marathon";
 import { secretsKeyFile } from "../sealed-secret";
 import type { SshTarget } from "../ssh/connection";
 import { type Definitions, definitionsSchema } from "./contents";
-import { type ClusterAccess, onAnyCore, runScript } from "./machine-access";
+import { type MachineAccess, onAnyCore, runScript } from "./machine-access";
 
 /** Outlasts the election that follows the loss of a core machine. */
 export const election = { timeoutMs: 60_000, intervalMs: 1_000 };
@@ -58,7 +58,7 @@ async function readJobs(core: readonly SshTarget[], placement: ChronosPlacement)
 
 /** The definitions of all apps, pods, groups and jobs, with the key to their secrets. */
 export async function readDefinitions(
-  { core }: Pick<ClusterAccess, "core">,
+  { core }: Pick<MachineAccess, "core">,
   placement: ChronosPlacement,
 ): Promise<Definitions> {
   const [marathon, jobs, secretsKey] = await Promise.all([

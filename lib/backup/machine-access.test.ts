@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { despiteSshHiccups } from "./machine-access";
+import { retryAfterSshTimeouts } from "./machine-access";
 
 /** A step that fails with these messages, and then succeeds. @returns the attempt that succeeded */
 const after = (...messages: string[]) =>
-  despiteSshHiccups(
+  retryAfterSshTimeouts(
     async (attempt) => {
       if (attempt <= messages.length) throw new Error(messages[attempt - 1]);
       return attempt;

@@ -12,7 +12,7 @@ export interface ListedSlave {
 }
 
 /** SSH access to a cluster's machines. */
-export interface ClusterAccess {
+export interface MachineAccess {
   core: readonly SshTarget[];
   slave(slave: ListedSlave): SshTarget;
 }
@@ -103,7 +103,7 @@ export async function reachableFirst(core: readonly SshTarget[]): Promise<SshTar
 }
 
 /** A busy machine, or the network, has dropped or delayed a connection. A rejected key or a refused port is not that. */
-function isSshHiccup({ message }: Error): boolean {
+function isTransientSshError({ message }: Error): boolean {
   return /SSH to .* (was lost|failed: .*(timed out|closed the connection|ECONNRESET|Connection lost))|connection from .* timed out/i.test(
     message,
   );
@@ -112,7 +112,7 @@ function isSshHiccup({ message }: Error): boolean {
 const attempts = 3;
 
 /** Repeats a step that an SSH timeout has failed. A backup takes hours, and must not depend on each of its connections. */
-export async function despiteSshHiccups<T>(
+export async function retryAfterSshTimeouts<T>(
   step: (attempt: number) => Promise<T>,
   { progress, signal, pauseMs = 5_000 }: { progress(line: string): void; signal?: AbortSignal; pauseMs?: number },
 ): Promise<T> {
@@ -120,7 +120,7 @@ export async function despiteSshHiccups<T>(
     try {
       return await step(attempt);
     } catch (error) {
-      if (attempt === attempts || signal?.aborted || !isSshHiccup(error as Error)) throw error;
+      if (attempt === attempts || signal?.aborted || !isTransientSshError(error as Error)) throw error;
       progress(`trying again: ${(error as Error).message.split("\n")[0]}`);
       await delay(pauseMs * attempt, undefined, { signal }).catch(() => signal?.throwIfAborted());
     }

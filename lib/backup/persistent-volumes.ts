@@ -8,7 +8,7 @@ import { folderOf, overSsh } from "../volumes/copy";
 import { describeVolume, readVolumeInventory, type VolumeInventory } from "../volumes/persistent-inventory";
 import type { Manifest, SavedPersistentVolume } from "./contents";
 import { election } from "./definitions";
-import { type ClusterAccess, type ListedSlave, streamScript } from "./machine-access";
+import { type ListedSlave, type MachineAccess, streamScript } from "./machine-access";
 import type { VolumeSource } from "./save-volume";
 import { directoryFolder, tarOptions, type VolumeFolder } from "./volume-folder";
 
@@ -84,12 +84,12 @@ export function selectPersistentVolumes(inventory: VolumeInventory, skippedApps:
 }
 
 /** The directory of one of an instance's volumes. */
-export function persistentFolder(access: ClusterAccess, owner: InstanceVolumes, persistenceId: string): VolumeFolder {
+export function persistentFolder(access: MachineAccess, owner: InstanceVolumes, persistenceId: string): VolumeFolder {
   const machine = access.slave(slaveOf(owner));
   return directoryFolder(machine, folderOf(overSsh(machine), { role: owner.role, persistenceId }));
 }
 
-export function persistentSource(access: ClusterAccess, { owner, persistenceId, facts }: FoundVolume): VolumeSource {
+export function persistentSource(access: MachineAccess, { owner, persistenceId, facts }: FoundVolume): VolumeSource {
   const folder = persistentFolder(access, owner, persistenceId);
   const path = folderOf(overSsh(folder.machine), { role: owner.role, persistenceId });
   // GNU tar exits with 1 when a file changes while it is read.

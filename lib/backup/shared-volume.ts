@@ -3,7 +3,7 @@ import { MesosOperator } from "../mesos/operator";
 import { ClusterLink } from "../remote/link";
 import { sharedVolume } from "../shared-volume";
 import type { SshTarget } from "../ssh/connection";
-import { type ClusterAccess, onAnyCore, runScript, streamScript } from "./machine-access";
+import { type MachineAccess, onAnyCore, runScript, streamScript } from "./machine-access";
 import type { VolumeSource } from "./save-volume";
 import { needsTar } from "./slave-restic";
 import type { VolumeFolder } from "./volume-folder";
@@ -49,7 +49,7 @@ export async function readSharedVolume(core: readonly SshTarget[]): Promise<Read
  * The volume on a slave that works; undefined without one. It is mounted once more, because the slave's own mount caches
  * nothing, and would send many requests for each file.
  */
-export async function sharedFolder(access: ClusterAccess): Promise<VolumeFolder | undefined> {
+export async function sharedFolder(access: MachineAccess): Promise<VolumeFolder | undefined> {
   const link = new ClusterLink(access.core);
   const agents = await new MesosOperator(link.dial, access.core).registeredAgents().finally(() => link.close());
   const connected = agents.flatMap(({ id: agentId, address, attributes, isConnected }) => {
@@ -73,7 +73,7 @@ timeout ${mountTimeoutMs / 1000} glusterfs ${servers} --volfile-id=/${sharedVolu
   };
 }
 
-export async function sharedSource(access: ClusterAccess): Promise<VolumeSource> {
+export async function sharedSource(access: MachineAccess): Promise<VolumeSource> {
   return {
     what: "the shared volume",
     name: "shared-volume",

@@ -10,7 +10,7 @@ import { backupBlocker } from "./blocker";
 import { type Archive, backupFormat, type Contents, type Manifest, type SavedState } from "./contents";
 import { readClusterId, readDefinitions } from "./definitions";
 import type { BackupLabel, Destination } from "./destination";
-import { type ClusterAccess, despiteSshHiccups, reachableFirst } from "./machine-access";
+import { type MachineAccess, reachableFirst, retryAfterSshTimeouts } from "./machine-access";
 import {
   describePersistent,
   isOwned,
@@ -33,7 +33,7 @@ export interface ClusterFacts {
 }
 
 export interface BackupRequest extends ClusterFacts {
-  access: ClusterAccess;
+  access: MachineAccess;
   destination: Destination;
   scheduled: boolean;
   /** Names that `isSkipName` accepts. */
@@ -71,14 +71,14 @@ class BackupRun {
     const { access, destination, environment, scheduled, chronos, hasSharedVolume } = this.request;
     const startedAt = new Date();
     const [, cluster] = await this.together([
-      this.patiently(() => this.assertNotRestoring()),
-      this.patiently(() => readClusterId(access.core)),
+      this.withRetries(() => this.assertNotRestoring()),
+      this.withRetries(() => readClusterId(access.core)),
     ] as const);
     const label = { id: newBackupId(startedAt), environment, cluster, scheduled };
     const prepared = destination.prepare();
     const [definitions, state, blockVolumes, sharedVolume, persistentVolumes] = await this.together([
-      this.patiently(() => readDefinitions(access, chronos)),
-      this.patiently(() => this.request.readState()),
+      this.withRetries(() => readDefinitions(access, chronos)),
+      this.withRetries(() => this.request.readState()),
       this.saveBlockVolumes(label, prepared),
       hasSharedVolume ? this.saveSharedVolume(label, prepared) : Promise.resolve(undefined),
       this.savePersistentVolumes(label, prepared),
@@ -112,8 +112,8 @@ class BackupRun {
     return Promise.all(tasks) as Promise<T>;
   }
 
-  private patiently<T>(step: (attempt: number) => Promise<T>): Promise<T> {
-    return despiteSshHiccups(step, { progress: this.request.progress, signal: this.signal });
+  private withRetries<T>(step: (attempt: number) => Promise<T>): Promise<T> {
+    return retryAfterSshTimeouts(step, { progress: this.request.progress, signal: this.signal });
   }
 
   private async assertNotRestoring(): Promise<void> {
@@ -137,7 +137,7 @@ class BackupRun {
       return undefined;
     }
     try {
-      return await this.patiently(() => readInventory(this.request.access));
+      return await this.withRetries(() => readInventory(this.request.access));
     } catch (error) {
       const isWithoutSlaves = error instanceof NoSlaves && !this.request.hasSlaves;
       if (!isWithoutSlaves && !(error instanceof OutdatedDriver)) {
@@ -155,7 +155,7 @@ class BackupRun {
     const { access } = this.request;
     const inventory = await this.listBlockVolumes();
     if (!inventory) return [];
-    await this.patiently(() => removeLeftovers(access, inventory));
+    await this.withRetries(() => removeLeftovers(access, inventory));
     const saved: Manifest["blockVolumes"] = [];
     const names = inventory.volumes.map(({ name }) => name);
     const skipped = skippedVolumes(this.request.skip ?? [], names);
@@ -165,7 +165,7 @@ class BackupRun {
         this.skip(`block volume ${name}`, "skipped on request");
         continue;
       }
-      await this.patiently(async (attempt) => {
+      await this.withRetries(async (attempt) => {
         // The volume may have moved or been deleted while the earlier ones were copied.
         const current = index === 0 && attempt === 1 ? inventory : await readInventory(access);
         const volume = current.volumes.find((candidate) => candidate.name === name);
@@ -179,7 +179,7 @@ class BackupRun {
   }
 
   private saveSharedVolume(label: BackupLabel, prepared: Promise<void>): Promise<Archive> {
-    return this.patiently(async () => {
+    return this.withRetries(async () => {
       const source = await sharedSource(this.request.access);
       await prepared;
       return this.save(label, source);
@@ -188,7 +188,7 @@ class BackupRun {
 
   private async savePersistentVolumes(label: BackupLabel, prepared: Promise<void>) {
     const { access, skip = [] } = this.request;
-    const list = () => this.patiently(() => readPersistentVolumes(access.core));
+    const list = () => this.withRetries(() => readPersistentVolumes(access.core));
     const inventory = await list();
     const apps = [...new Set(inventory.instances?.filter(isOwned).map(({ appId }) => appId))];
     const { volumes, notSaved, isComplete } = selectPersistentVolumes(inventory, skippedApps(skip, apps));
@@ -198,7 +198,7 @@ class BackupRun {
     const saved: NonNullable<Manifest["persistentVolumes"]> = [];
     for (const volume of volumes) {
       const { facts } = volume;
-      const read = this.patiently(() => this.save(label, persistentSource(access, volume)));
+      const read = this.withRetries(() => this.save(label, persistentSource(access, volume)));
       await read.catch(() => this.signal.throwIfAborted());
       // A volume that was destroyed while it was read would look complete, but lack files.
       const owned = (await list()).instances?.filter((each) => isOwned(each) && each.appId === facts.app) ?? [];
@@ -234,7 +234,7 @@ export async function takeBackup(request: BackupRequest): Promise<BackupResult> 
   const timer = setTimeout(() => stop.abort(timeout), backupTimeoutMs);
   const signal = request.signal ? AbortSignal.any([request.signal, stop.signal]) : stop.signal;
   try {
-    const core = await despiteSshHiccups(() => reachableFirst(request.access.core), { ...request, signal });
+    const core = await retryAfterSshTimeouts(() => reachableFirst(request.access.core), { ...request, signal });
     const access = { ...request.access, core };
     return await new BackupRun({ ...request, access }, signal).run();
   } catch (error) {

@@ -1,5 +1,5 @@
 import type { Member } from "../http/tunnel";
-import type { ClusterAccess, MarathonClient } from "../marathon/client";
+import type { MarathonAccess, MarathonClient } from "../marathon/client";
 import type { Task } from "../marathon/types";
 import { MesosOperator, MesosRejection } from "../mesos/operator";
 import { poll } from "../poll";
@@ -7,7 +7,7 @@ import { AgentWatch } from "./agent-watch";
 import { failingElsewhere, moveApps, withReasons } from "./tasks";
 
 export interface DrainArgs {
-  cluster: ClusterAccess;
+  cluster: MarathonAccess;
   core: readonly Member[];
   slave: Member;
   /** How long tasks may take to become healthy elsewhere, or to finish. */

@@ -3,7 +3,7 @@ import { type LogSource, type LogSources, readLogs } from "../mesos/logs/read-lo
 import { agentSandbox, type TaskLocation, taskDirectory } from "../mesos/sandbox";
 import { taskName } from "../mesos/task-owner";
 import { isSettled, verdictOf } from "../verdict/verdict";
-import type { ClusterAccess } from "./client";
+import type { MarathonAccess } from "./client";
 import { isTransient } from "./error";
 import type { Pod } from "./pod-types";
 import { findService } from "./read-services";
@@ -22,7 +22,7 @@ const containerPart = /\.[^.]+(\.\d+)$/;
  * @throws Error if `options.container` is not one of the pod's
  */
 export async function readAppLog(
-  cluster: ClusterAccess,
+  cluster: MarathonAccess,
   id: string,
   options: LogOptions,
   output: LogOutput,

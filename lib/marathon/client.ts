@@ -1,6 +1,6 @@
 import type { Dial } from "../http/tunnel";
 import type { MesosRole } from "../verdict/service-verdict";
-import { type Answer, type ConnectionOptions, exchange, type Request } from "./connection";
+import { type ConnectionOptions, exchange, type Request, type TextResponse } from "./connection";
 import { MarathonError, MarathonUnreachable, parseErrorBody } from "./error";
 import type { App, AppRequest, Deployment, DeploymentResult, Info, InstanceVolumes, QueueEntry, Task } from "./types";
 
@@ -19,7 +19,7 @@ export interface MarathonClientOptions extends ConnectionOptions {
   /** The timeout for each address. Default: 10,000 ms. */
   timeoutMs?: number;
   /** Replaces the HTTP transport, for example with a tunnel. */
-  exchange?: (url: URL, request: Request) => Promise<Answer>;
+  exchange?: (url: URL, request: Request) => Promise<TextResponse>;
 }
 
 interface CallOptions {
@@ -202,7 +202,7 @@ function urlOf(base: string, path: string, query: CallOptions["query"] = {}): UR
 }
 
 /** The access to a cluster that operations on apps need. */
-export interface ClusterAccess {
+export interface MarathonAccess {
   marathon: MarathonClient;
   /** Opens connections into the cluster's network. */
   link: { dial: Dial };

@@ -43,13 +43,13 @@ export function open(url: URL, options: ConnectionOptions, request: Request): Pr
 }
 
 /** A complete response. */
-export interface Answer {
+export interface TextResponse {
   status: number;
   body: string;
 }
 
 /** Sends a request and reads the whole response. */
-export async function exchange(url: URL, options: ConnectionOptions, request: Request): Promise<Answer> {
+export async function exchange(url: URL, options: ConnectionOptions, request: Request): Promise<TextResponse> {
   const response = await open(url, options, request);
   return { status: response.statusCode ?? 0, body: await readText(response) };
 }

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { get, tunnelRequest } from "../http/tunnel";
-import type { ClusterAccess } from "../marathon/client";
+import type { MarathonAccess } from "../marathon/client";
 import { MarathonClient } from "../marathon/client";
-import type { Answer } from "../marathon/connection";
+import type { TextResponse } from "../marathon/connection";
 import { findLeader } from "../mesos/operator";
 import { marathonPort, mesosMasterPort } from "../ports";
 import type { SshTarget } from "../ssh/connection";
@@ -12,7 +12,7 @@ const electionTimeoutMs = 30_000;
 const pollMs = 250;
 
 /** Repeats a request while a new leader loads its state, as after every update of the core. That is safe for any method. */
-async function retryDuringElection(send: () => Promise<Answer>): Promise<Answer> {
+async function retryDuringElection(send: () => Promise<TextResponse>): Promise<TextResponse> {
   const deadline = Date.now() + electionTimeoutMs;
   for (;;) {
     const answer = await send();
@@ -29,7 +29,7 @@ async function retryDuringElection(send: () => Promise<Answer>): Promise<Answer>
 export function connectToMarathon(
   core: readonly SshTarget[],
   routes?: () => readonly SshTarget[],
-): ClusterAccess & { link: ClusterLink } {
+): MarathonAccess & { link: ClusterLink } {
   const link = new ClusterLink(routes ?? core);
   const marathon = new MarathonClient({
     urls: core.map(({ address }) => `http://${address}:${marathonPort}`),
@@ -54,7 +54,7 @@ export function connectToMarathon(
 /** Connects to Marathon for as long as `work` takes. */
 export async function withMarathon<T>(
   core: readonly SshTarget[],
-  work: (clusterAccess: ClusterAccess) => Promise<T>,
+  work: (access: MarathonAccess) => Promise<T>,
   routes?: () => readonly SshTarget[],
 ): Promise<T> {
   const cluster = connectToMarathon(core, routes);

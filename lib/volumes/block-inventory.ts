@@ -1,5 +1,5 @@
 import { isExpired } from "../backup/backup-id";
-import { type ClusterAccess, type ListedSlave, runScript } from "../backup/machine-access";
+import { type ListedSlave, type MachineAccess, runScript } from "../backup/machine-access";
 import { temporaryPrefix } from "../backup/service";
 import { type Dial, get } from "../http/tunnel";
 import { MesosOperator } from "../mesos/operator";
@@ -70,7 +70,7 @@ function toInventory({ volumes, snapshots }: VolumeReport, slaves: ListedSlave[]
 }
 
 /** Queries the first volume driver that answers. Each one knows all volumes. */
-export async function readInventory(access: ClusterAccess): Promise<Inventory> {
+export async function readInventory(access: MachineAccess): Promise<Inventory> {
   const link = new ClusterLink(access.core);
   try {
     const slaves = await listSlaves(link, access.core);

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { diskReserve } from "../../components/storage/gluster-options";
 import { type GlusterVolumeInputs, glusterVolume } from "../../plugins/drover/resources/gluster-volume";
 import { environmentOf } from "../../stacks/environment";
-import { blockingReserve, inodeGuardScript } from "../../templates/storage/inode-guard";
+import { blockingReserve, inodeWatchdog } from "../../templates/storage/brick-watchdogs";
 import { type Disk, storageReserve } from "./reserve";
 
 const GB = 1024 ** 3;
@@ -56,37 +56,37 @@ describe("storage.reserve", () => {
   });
 });
 
-describe("the inode guard", () => {
+describe("the inode watchdog", () => {
   /** Returns a function that runs one check and returns the volume's `storage.reserve` after it. */
-  function guard(initial: string): (total: number, free: number) => string {
-    const dir = mkdtempSync(join(tmpdir(), "inode-guard-"));
+  function watchdog(initial: string): (total: number, free: number) => string {
+    const dir = mkdtempSync(join(tmpdir(), "inode-watchdog-"));
     onTestFinished(() => rmSync(dir, { recursive: true }));
     const info = join(dir, "vols/gv0/info");
     mkdirSync(join(dir, "vols/gv0"), { recursive: true });
     writeFileSync(info, `storage.reserve=${initial}\n`);
     const program = (name: string, text: string) => writeFileSync(join(dir, name), text, { mode: 0o755 });
-    program("guard", inodeGuardScript);
+    program("watchdog", inodeWatchdog.script);
     program("stat", '#!/bin/sh\n[ "$3" = %c ] && echo "$TOTAL" || echo "$FREE"\n');
     program("gluster", `#!/bin/sh\necho "$5=$6" > ${info}\n`);
     return (total, free) => {
       const env = { PATH: `${dir}:${process.env.PATH}`, TOTAL: String(total), FREE: String(free) };
-      execFileSync(join(dir, "guard"), ["gv0", dir, dir], { env });
+      execFileSync(join(dir, "watchdog"), ["gv0", dir, dir], { env });
       return readFileSync(info, "utf8").trim().replace("storage.reserve=", "");
     };
   }
 
   it("blocks the volume while few inodes are free", () => {
-    const check = guard("100MB");
+    const check = watchdog("100MB");
     expect(check(8_000_000, 200_000)).toBe("100MB");
     expect(check(8_000_000, 199_999)).toBe(blockingReserve);
     expect(check(8_000_000, 300_000)).toBe("100MB");
   });
 
   it("does not block a file system without an inode limit", () => {
-    expect(guard("100MB")(0, 0)).toBe("100MB");
+    expect(watchdog("100MB")(0, 0)).toBe("100MB");
   });
 
   it("does not unblock a volume that another server has blocked", () => {
-    expect(guard(blockingReserve)(8_000_000, 7_000_000)).toBe(blockingReserve);
+    expect(watchdog(blockingReserve)(8_000_000, 7_000_000)).toBe(blockingReserve);
   });
 });

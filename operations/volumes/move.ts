@@ -1,5 +1,5 @@
 import { tasksOn } from "@drover/lib/drain/tasks";
-import type { ClusterAccess, MarathonClient } from "@drover/lib/marathon/client";
+import type { MarathonAccess, MarathonClient } from "@drover/lib/marathon/client";
 import { isTransient, MarathonError } from "@drover/lib/marathon/error";
 import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { InstanceVolumes, VolumeMove } from "@drover/lib/marathon/types";
@@ -10,7 +10,7 @@ import { describeReasons } from "../placement/relocation";
 import type { Progress } from "../progress";
 
 export interface MoveContext {
-  cluster: Pick<ClusterAccess, "marathon" | "link">;
+  cluster: Pick<MarathonAccess, "marathon" | "link">;
   mesos: MesosOperator;
   source: VolumeHost;
   /** The slaves that may receive the volumes. Called repeatedly, because an update adds and removes slaves. */

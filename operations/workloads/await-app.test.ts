@@ -1,7 +1,7 @@
 import { modelAgent } from "@drover/lib/mesos/test/model-agent";
 import { ModelSandbox } from "@drover/lib/mesos/test/model-sandbox";
 import { expect, it, vi } from "vitest";
-import type { Cluster } from "../../cli/cluster/cluster";
+import type { RunningCluster } from "../../cli/cluster/cluster";
 import { anApp, aQueueEntry } from "../../cli/test/app";
 import { mockCluster } from "../../cli/test/cluster";
 import { awaitApp } from "./await-app";
@@ -9,7 +9,7 @@ import { awaitApp } from "./await-app";
 vi.mock("node:timers/promises", () => import("@drover/lib/test/instant-delay"));
 
 /** A mock agent that serves the `stderr` of the task web.3. */
-async function agentWith(cluster: Cluster, log: string): Promise<void> {
+async function agentWith(cluster: RunningCluster, log: string): Promise<void> {
   const sandbox = new ModelSandbox();
   sandbox.write("stderr", log);
   Object.assign(cluster.link, { dial: await modelAgent(new Map([["web.3", sandbox]])) });

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { withoutState } from "@drover/lib/definitions/exported";
-import type { ClusterAccess } from "@drover/lib/marathon/client";
+import type { MarathonAccess } from "@drover/lib/marathon/client";
 import { isTransient } from "@drover/lib/marathon/error";
 import type { Pod } from "@drover/lib/marathon/pod-types";
 import { findServices } from "@drover/lib/marathon/read-services";
@@ -27,7 +27,7 @@ const reminderMs = 30_000;
 const shownLines = 10;
 
 /** The tail of a task's log, formatted for an error. Empty if there is no log. */
-export async function logTail(cluster: ClusterAccess, location: TaskLocation): Promise<string> {
+export async function logTail(cluster: MarathonAccess, location: TaskLocation): Promise<string> {
   const { frameworkId = "" } = await cluster.marathon.info();
   const sandbox = agentSandbox(cluster.link.dial, location.host, taskDirectory(frameworkId, location.taskId));
   const lines = (await lastLines(sandbox, shownLines)).filter((line) => line !== "");
@@ -36,7 +36,7 @@ export async function logTail(cluster: ClusterAccess, location: TaskLocation): P
 }
 
 /** The log of the task that explains a verdict: the last one that failed, or else one that fails its health check. */
-async function evidence(cluster: ClusterAccess, service: Service, verdict: Verdict): Promise<string> {
+async function evidence(cluster: MarathonAccess, service: Service, verdict: Verdict): Promise<string> {
   const failure = verdict.reasons.some(({ isExit }) => isExit) ? currentFailure(service) : undefined;
   const unhealthy = service.tasks?.find(({ healthCheckResults = [] }) =>
     healthCheckResults.some(({ alive }) => !alive),
@@ -99,7 +99,7 @@ class Watch {
 
   constructor(
     readonly id: string,
-    private readonly cluster: ClusterAccess,
+    private readonly cluster: MarathonAccess,
     private readonly options: WaitOptions,
   ) {}
 
@@ -187,7 +187,7 @@ class Watch {
  * @returns an outcome for each id
  */
 export async function awaitServices(
-  cluster: ClusterAccess,
+  cluster: MarathonAccess,
   ids: readonly string[],
   options: WaitOptions,
 ): Promise<Outcome[]> {
@@ -214,7 +214,7 @@ export async function awaitServices(
 
 /** Waits for one app. @throws Error with the reason if it does not work in time */
 export async function awaitApp(
-  cluster: ClusterAccess,
+  cluster: MarathonAccess,
   id: string,
   { timeoutSeconds }: { timeoutSeconds: number },
   progress: (line: string) => void,

@@ -1,4 +1,4 @@
-import type { ClusterAccess } from "@drover/lib/marathon/client";
+import type { MarathonAccess } from "@drover/lib/marathon/client";
 import { afterEach, expect, it, vi } from "vitest";
 import { removeAndWait } from "./deployer";
 
@@ -12,7 +12,7 @@ it("waits for an app's kill grace period in addition to the usual time", async (
     deleteApp: async () => ({ deploymentId: "removal" }),
     deployments: async () => [{ currentStep: 1, steps: [{ actions: [{ action: "StopApplication", app: "/db" }] }] }],
   };
-  await expect(removeAndWait({ marathon } as unknown as ClusterAccess, "/db")).rejects.toThrow(
+  await expect(removeAndWait({ marathon } as unknown as MarathonAccess, "/db")).rejects.toThrow(
     "the tasks of db have not stopped after 120 s",
   );
 });

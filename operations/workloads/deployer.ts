@@ -1,6 +1,6 @@
 import { changeApp } from "@drover/lib/marathon/change-app";
 import { removeService, restartService, scaleService } from "@drover/lib/marathon/change-service";
-import { type ClusterAccess, resourcePath } from "@drover/lib/marathon/client";
+import { type MarathonAccess, resourcePath } from "@drover/lib/marathon/client";
 import { isTransient } from "@drover/lib/marathon/error";
 import { findService } from "@drover/lib/marathon/read-services";
 import { isOutdated, type Service } from "@drover/lib/marathon/services";
@@ -34,7 +34,7 @@ const stopSeconds = 60;
 /** Changes apps, pods and groups, and waits for the result. It serves the commands, declared apps and restores. */
 export class Deployer {
   constructor(
-    readonly cluster: ClusterAccess,
+    readonly cluster: MarathonAccess,
     readonly options: DeployerOptions,
   ) {}
 
@@ -185,7 +185,7 @@ function unfinished({ steps, currentStep }: Deployment): string[] {
 }
 
 /** Removes an app or a pod, if it exists, and waits until its tasks have stopped. */
-export async function removeAndWait(cluster: ClusterAccess, id: string): Promise<void> {
+export async function removeAndWait(cluster: MarathonAccess, id: string): Promise<void> {
   const deployer = new Deployer(cluster, { timeoutSeconds: stopSeconds, progress() {} });
   await deployer.awaitStop(await deployer.remove([id]));
 }

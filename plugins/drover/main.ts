@@ -9,13 +9,13 @@ import { chronosJob } from "./resources/chronos-job";
 import { clusterReady } from "./resources/cluster-ready";
 import { coreHandOver, coreSettled, coreSize } from "./resources/core-size";
 import { glusterVolume } from "./resources/gluster-volume";
-import { createGuards } from "./resources/guards";
 import { holdable } from "./resources/held";
 import { identity } from "./resources/identity";
 import { machinesTidy } from "./resources/machine-config";
 import { marathonApp, marathonGroup } from "./resources/marathon-workload";
 import { ownMachine } from "./resources/own-machine";
 import { coreVersion, retired, rollingUpdate, rotationDone } from "./resources/records";
+import { rollingResources } from "./resources/rolling";
 import { zooKeeperRights } from "./resources/zookeeper-rights";
 import { type CheckDataArgs, checkData } from "./server/check-data";
 import { Explainer } from "./server/explainer";
@@ -52,7 +52,7 @@ const engine = process.argv.slice(2).find((word) => !word.startsWith("-")) ?? ""
 const explainer = new Explainer(new EngineLog(engine));
 
 function implement(): Implementation {
-  const guards = createGuards();
+  const guards = rollingResources();
   return {
     handlers: { ...guards.handlers, ...handlers },
     functions: { ...guards.functions, "drover:index:checkData": (args) => checkData(args as CheckDataArgs, explainer) },

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ClusterAccess } from "@drover/lib/backup/machine-access";
+import type { MachineAccess } from "@drover/lib/backup/machine-access";
 import { Repository, type Retention } from "@drover/lib/backup/repository";
 import { type BackupServiceSettings, isRemoteLocation } from "@drover/lib/backup/service";
 import { readStateCopy } from "@drover/lib/backup/state-copy";
@@ -10,7 +10,7 @@ import { type BackupResult, takeBackup } from "@drover/lib/backup/take-backup";
 import type { Job } from "./scheduler";
 
 /** Host keys are pinned for one backup only: the service is not told when a machine is replaced. */
-function accessTo({ core, ssh, environment }: BackupServiceSettings, knownHostsFile: string): ClusterAccess {
+function accessTo({ core, ssh, environment }: BackupServiceSettings, knownHostsFile: string): MachineAccess {
   const target = ({ hostname, address }: { hostname: string; address: string }) => ({
     ...ssh,
     hostname,

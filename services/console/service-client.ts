@@ -1,6 +1,6 @@
 import { ChronosClient } from "@drover/lib/chronos/client";
 import { HttpError } from "@drover/lib/http/reply";
-import { type Answer, exchange, type Request } from "@drover/lib/marathon/connection";
+import { exchange, type Request, type TextResponse } from "@drover/lib/marathon/connection";
 import { credentialsFor } from "./credentials";
 
 const timeoutMs = 5_000;
@@ -52,12 +52,12 @@ export function jobClient(chronos: ServiceClient): ChronosClient {
 }
 
 /** Sends one request, with the credentials for that host. */
-export function httpRequest(url: URL, request: Partial<Request> = {}): Promise<Answer> {
+export function httpRequest(url: URL, request: Partial<Request> = {}): Promise<TextResponse> {
   return exchange(url, { urls: [], credentials: credentialsFor(url) }, { method: "GET", timeoutMs, ...request });
 }
 
 /** The `message` of a JSON error body, or the whole body. */
-function errorMessage({ status, body }: Answer): string {
+function errorMessage({ status, body }: TextResponse): string {
   try {
     return String(JSON.parse(body).message ?? body);
   } catch {

@@ -19,7 +19,7 @@ export interface DriverArgs {
 }
 
 /** Added to the grace period, for a holder that is stopping its container gracefully. */
-const patienceMs = 15_000;
+const stopAllowanceMs = 15_000;
 
 /** Added too while the holder waits for its cloud. An attach and a detach may each take five minutes. */
 const busyHolderMs = 600_000;
@@ -279,7 +279,7 @@ export class Driver {
   ): Promise<T> {
     const { backend, leases, graceMs, local: open, log } = this.args;
     const startedMs = Date.now();
-    await leases.acquire(name, graceMs + patienceMs, busyHolderMs);
+    await leases.acquire(name, graceMs + stopAllowanceMs, busyHolderMs);
     const leasedMs = Date.now();
     let local: LocalVolume | undefined;
     try {
@@ -394,7 +394,7 @@ export class Driver {
   private async underLease<T>(name: string, work: () => Promise<T>): Promise<T> {
     const { leases, graceMs } = this.args;
     const wasHeld = leases.holds(name);
-    await leases.acquire(name, graceMs + patienceMs, busyHolderMs);
+    await leases.acquire(name, graceMs + stopAllowanceMs, busyHolderMs);
     try {
       return await work();
     } finally {

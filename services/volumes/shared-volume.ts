@@ -13,7 +13,7 @@ const probeScript = `timeout 2 stat --file-system --format='%S %b %f' ${mountPoi
 timeout 2 grep -h '^connected' ${mountPoint}/.meta/graphs/active/${sharedVolume.name}-client-*/private`;
 
 /** A volume without servers blocks its callers, so the query runs in a child process with a timeout. */
-const answerTimeoutMs = 5_000;
+const responseTimeoutMs = 5_000;
 
 const gb = 1024 ** 3;
 
@@ -30,6 +30,6 @@ export function parseProbe(text: string): SharedVolumeState | undefined {
 /** The shared volume as this slave sees it; undefined if there is none, or it does not respond. */
 export async function probeSharedVolume(): Promise<SharedVolumeState | undefined> {
   // Without the client there is no such folder, and grep fails.
-  const seen = await command("sh", ["-c", probeScript], { timeoutMs: answerTimeoutMs }).catch(() => undefined);
+  const seen = await command("sh", ["-c", probeScript], { timeoutMs: responseTimeoutMs }).catch(() => undefined);
   return seen && parseProbe(seen.stdout);
 }

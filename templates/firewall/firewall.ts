@@ -14,7 +14,7 @@ const rulesFolder = "/etc/drover/firewall";
 
 /** One chain of rules that drops everything it does not accept. */
 function renderRules(passes: readonly string[]): string {
-  const both = [
+  const commonRules = [
     // Replies to the machine's own connections.
     "-m conntrack --ctstate ESTABLISHED,RELATED",
     "-i lo",
@@ -23,7 +23,7 @@ function renderRules(passes: readonly string[]): string {
     "-i br-+",
     "-p tcp --dport 22",
   ];
-  const lines = [...both, ...passes].map((rule) => `-A DROVER ${rule} -j RETURN\n`);
+  const lines = [...commonRules, ...passes].map((rule) => `-A DROVER ${rule} -j RETURN\n`);
   return `*mangle\n:DROVER - [0:0]\n${lines.join("")}-A DROVER -j DROP\nCOMMIT\n`;
 }
 
@@ -64,20 +64,20 @@ WantedBy=multi-user.target
  * the services, and nobody does over IPv6.
  */
 export function firewall({ inside, open, from }: FirewallArgs): ConfigPart {
-  const four = [
+  const ipv4Rules = [
     `-s ${inside}`,
     "-p icmp",
     "-p udp --dport 68",
     ...from.flatMap((cidr) => open.map((port) => `-s ${cidr} -p tcp --dport ${port}`)),
   ];
-  const six = ["-p ipv6-icmp", "-p udp --dport 546"];
+  const ipv6Rules = ["-p ipv6-icmp", "-p udp --dport 546"];
   return {
     name: "firewall",
     packages: ["iptables"],
     files: [
       { path: script, content: controlScript, permissions: "0755" },
-      { path: `${rulesFolder}/iptables.rules`, content: renderRules(four) },
-      { path: `${rulesFolder}/ip6tables.rules`, content: renderRules(six) },
+      { path: `${rulesFolder}/iptables.rules`, content: renderRules(ipv4Rules) },
+      { path: `${rulesFolder}/ip6tables.rules`, content: renderRules(ipv6Rules) },
     ],
     units: { "drover-firewall.service": unit },
     onChange: reload("drover-firewall.service"),

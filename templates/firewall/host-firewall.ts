@@ -94,18 +94,18 @@ function fromTasks(args: HostFirewallArgs, version: 4 | 6): string[] {
   const kept = (machine: OpenPort["machine"], match: string) => drop(portsOf(machine, "machines", "core"), match);
   // A master cannot tell a task's connection from its agent's.
   const agentOnly = internalAuth && !hasFrameworks ? portsOf("core", "frameworks") : [];
-  const four = [
+  const ipv4Rules = [
     `-d ${cloud.metadata} -j DROP`,
     `-d ${cloud.platform} -p tcp -m multiport --dports 80,32526 -j DROP`,
     ...core.flatMap((place) => [...kept("core", to(place)), ...drop(agentOnly, to(place))]),
     ...kept("slave", to(inside)),
   ];
   // Neighbours and the metadata service have link-local addresses even where IPv6 is not configured.
-  const six = ["-d fe80::/10 -j DROP"];
+  const ipv6Rules = ["-d fe80::/10 -j DROP"];
   const tasks = chain(
     "DROVER-TASKS",
     ["PREROUTING -i docker+", "PREROUTING -i br-+"],
-    [...(version === 4 ? four : six), ...kept("slave", toItself)],
+    [...(version === 4 ? ipv4Rules : ipv6Rules), ...kept("slave", toItself)],
   );
   const own = [
     // A task without a container could enter these cgroups through cron or a user instance of systemd.

@@ -40,7 +40,7 @@ const uncached = [
  * uncache: removes those mounts. Tasks keep theirs, and the client exits after the last of them.
  * Further mount points are below /mnt too, which is hidden from tasks without a container.
  */
-const guardScript = `#!/bin/sh
+const helperScript = `#!/bin/sh
 set -euf
 at=${sharedVolume.mountPoint}
 cached=$at-cached
@@ -176,7 +176,7 @@ export function sharedVolumeClient(servers: readonly string[], tls: boolean): Co
     name: "shared-volume",
     packages: ["glusterfs-client"],
     files: [
-      { path: script, content: guardScript, permissions: "0755", onChange: reload(unitName) },
+      { path: script, content: helperScript, permissions: "0755", onChange: reload(unitName) },
       ...(tls ? [secureAccess] : []),
     ],
     units: { [unitName]: unit(volumeArguments(servers, tls)) },

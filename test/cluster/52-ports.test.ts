@@ -1,6 +1,6 @@
 import { shellCommand } from "@drover/lib/ssh/shell";
 import { beforeAll, expect, it } from "vitest";
-import { readLocalSetUp } from "../../components/local-setup";
+import { readBuildRecord } from "../../components/build-record";
 import { relayPort } from "../../lib/ports";
 import { testNetwork } from "../../lib/test/image";
 import { openPorts, rowOf } from "../../templates/firewall/open-ports";
@@ -72,7 +72,7 @@ it("only the load balancer is reachable from outside", async () => {
     outside.map(({ port }) => port).sort(),
   );
   const { name } = await testNetwork();
-  const machine = readLocalSetUp().images.machine ?? "";
+  const machine = readBuildRecord().images.machine ?? "";
   expect(words(await docker("run", "--rm", `--network=${name}`, machine, "python3", "-c", scan, ...places()))).toEqual(
     [],
   );

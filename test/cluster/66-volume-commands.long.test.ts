@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { runScript } from "@drover/lib/backup/machine-access";
 import type { ReportedSnapshot, ReportedVolume } from "@drover/lib/volume-report";
 import { afterAll, expect, it } from "vitest";
-import { clusterAccess } from "../../cli/backup/access";
+import { machineAccess } from "../../cli/backup/access";
 import { runningOutputs } from "../../cli/cluster/outputs";
 import { BlockStorage } from "../../cli/volumes/block-storage";
 import { run, succeeded } from "./support/cli";
@@ -13,7 +13,7 @@ import { stack } from "./support/environment";
 const folder = mkdtempSync(join(tmpdir(), "drover-volumes-"));
 const drover = async (...words: string[]) => (await succeeded(run("./drover", words))).stdout;
 const inApp = async (script: string) => (await drover("exec", "ledger", "--", "sh", "-c", script)).trim();
-const access = async () => clusterAccess(stack, await runningOutputs(stack));
+const access = async () => machineAccess(stack, await runningOutputs(stack));
 
 async function own(): Promise<{ volumes: ReportedVolume[]; snapshots: ReportedSnapshot[]; temporary: string[] }> {
   const { volumes, snapshots, temporaryVolumes } = await new BlockStorage(await access()).inventory();

@@ -8,7 +8,7 @@ import { FolderDestination, openFolder } from "@drover/lib/backup/folder";
 import { takeBackup } from "@drover/lib/backup/take-backup";
 import { secretsKeyFile, unseal } from "@drover/lib/sealed-secret";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { clusterAccess } from "../../cli/backup/access";
+import { machineAccess } from "../../cli/backup/access";
 import { queryBackupService } from "../../cli/backup/service";
 import { configFile } from "../../cli/pulumi/stack";
 import { restoreBlockVolume } from "../../cli/restore/write-volume";
@@ -29,7 +29,7 @@ let cluster: LocalCluster;
 const drover = (args: string[], options?: RunOptions) => run("./drover", args, { timeoutSeconds: 540, ...options });
 const on = (hostname: string, command: string) =>
   onMachine(stack, cluster.outputs, hostname, command, { timeoutSeconds: 180 });
-const access = () => clusterAccess(stack, cluster.outputs);
+const access = () => machineAccess(stack, cluster.outputs);
 const slave = () => cluster.slaves().at(-1) ?? "";
 
 /** Runs a script in the volume `notes`. */

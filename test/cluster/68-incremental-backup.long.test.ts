@@ -11,7 +11,7 @@ import type { InstanceVolumes } from "@drover/lib/marathon/types";
 import { condaProgram } from "@drover/lib/test/programs";
 import { folderOf, overSsh } from "@drover/lib/volumes/copy";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { clusterAccess } from "../../cli/backup/access";
+import { machineAccess } from "../../cli/backup/access";
 import { copySavedPath, findSavedPath } from "../../cli/backup/saved-files";
 import { removeVolume } from "./support/block-volume";
 import { run, succeeded } from "./support/cli";
@@ -39,7 +39,7 @@ const app = {
 
 let cluster: LocalCluster;
 
-const access = () => clusterAccess(stack, cluster.outputs);
+const access = () => machineAccess(stack, cluster.outputs);
 const drover = (...args: string[]) =>
   run("./drover", args, { timeoutSeconds: 400, env: { DROVER_BACKUP_PASSWORD: password } });
 const onSlave = (command: string) =>

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { agentFolder } from "@drover/lib/volumes/copy";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { readLocalSetUp } from "../../components/local-setup";
+import { readBuildRecord } from "../../components/build-record";
 import { npm, pulumi, run, succeeded } from "./support/cli";
 import { demoNginxFile, type Task } from "./support/local";
 import { ExistingServersCluster } from "./support/own-cluster";
@@ -24,7 +24,7 @@ beforeAll(async () => {
   await Promise.all(cluster.hostnames.map((_, number) => cluster.machines.run(number, smallMtu)));
   await Promise.all(cluster.hostnames.map((_, number) => cluster.seedImages(number)));
   // One machine lacks an image, as a real server would.
-  const { edge = "" } = readLocalSetUp().images;
+  const { edge = "" } = readBuildRecord().images;
   await cluster.machines.run(4, `systemctl start docker; docker rmi ${edge}; systemctl stop docker docker.socket`);
 }, 1_200_000);
 afterAll(() => cluster?.remove());
@@ -117,7 +117,7 @@ it("`drover down` leaves the machines as they were, also with a mounted persiste
     upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
   };
   const endpoint = await cluster.frontDoor();
-  const docker = { image: readLocalSetUp().images.haproxy };
+  const docker = { image: readBuildRecord().images.haproxy };
   await endpoint.marathon("/v2/apps/keep/in-docker", {
     method: "PUT",
     body: { ...app, container: { type: "DOCKER", docker, volumes } },

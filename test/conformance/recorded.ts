@@ -1,4 +1,4 @@
-import type { Answer, Json } from "@drover/lib/framework/test/call-json";
+import type { Json, JsonResponse } from "@drover/lib/framework/test/call-json";
 import { expect } from "vitest";
 import { compare } from "./compare";
 
@@ -25,7 +25,7 @@ export interface Deliberate {
 /** Lists every field in which a response differs from the recorded one. */
 export function differences(
   { name, status, json, text = "" }: Recorded,
-  response: Pick<Answer, "status" | "body">,
+  response: Pick<JsonResponse, "status" | "body">,
 ): string[] {
   if (status === undefined) return [];
   const found =

@@ -1,12 +1,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { it } from "vitest";
 import { until } from "../cluster/support/until";
-import type { Cluster, ElectedService } from "./support/cluster";
+import type { ElectedService, FaultCluster } from "./support/cluster";
 import { underFault } from "./support/under-fault";
 
 /** Drops a machine's packets that match iptables rules, while `meanwhile` runs. */
 async function withPacketsDropped(
-  cluster: Cluster,
+  cluster: FaultCluster,
   hostname: string,
   rules: readonly string[],
   meanwhile: () => Promise<unknown>,

@@ -3,13 +3,13 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { run, succeeded } from "../cluster/support/cli";
 import { ensure, until } from "../cluster/support/until";
 import { BusyDatabase, type Deployment, databaseName, type Placement } from "./support/busy-database";
-import { Cluster, stack } from "./support/cluster";
+import { FaultCluster, stack } from "./support/cluster";
 import { ContainerHistory } from "./support/container-history";
 import { isSoak } from "./support/soak";
 
 const seed = Number(process.env.DROVER_TEST_SEED ?? 1);
 
-let cluster: Cluster;
+let cluster: FaultCluster;
 let database: BusyDatabase;
 let history: ContainerHistory;
 let pinnedTo: string | undefined;
@@ -68,7 +68,7 @@ async function allAgentsActive(): Promise<void> {
 }
 
 beforeAll(async () => {
-  cluster = await Cluster.running();
+  cluster = await FaultCluster.running();
   database = new BusyDatabase(cluster);
   history = new ContainerHistory(cluster, databaseName);
   await database.deploy({});

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { ensure, until } from "../cluster/support/until";
-import { type Cluster, electedServices } from "./support/cluster";
+import { electedServices, type FaultCluster } from "./support/cluster";
 import { Ledger } from "./support/ledger";
 import { underFault } from "./support/under-fault";
 
 /** The zone of each running instance of an app. */
-async function zonesOf({ frontDoor, outputs }: Cluster, app: string): Promise<(string | undefined)[]> {
+async function zonesOf({ frontDoor, outputs }: FaultCluster, app: string): Promise<(string | undefined)[]> {
   const { tasks } = await frontDoor.marathon<{ tasks: { host: string; state: string }[] }>(`/v2/apps/${app}/tasks`);
   const running = tasks.filter(({ state }) => state === "TASK_RUNNING");
   return running.map(({ host }) => outputs.machines.find(({ address }) => address === host)?.zone);

@@ -3,7 +3,7 @@ import { afterAll, expect, it } from "vitest";
 import { configFile } from "../../cli/pulumi/stack";
 import { type CommandResult, pulumi, succeeded } from "../cluster/support/cli";
 import { ensure, until } from "../cluster/support/until";
-import { Cluster, stack } from "./support/cluster";
+import { FaultCluster, stack } from "./support/cluster";
 import { Ledger } from "./support/ledger";
 import { underFault } from "./support/under-fault";
 
@@ -19,7 +19,7 @@ async function scaleSlaves(count: number): Promise<CommandResult> {
 
 it("eleven slaves are added at once, and all register", async () => {
   await scaleSlaves(13);
-  const { frontDoor } = await Cluster.running();
+  const { frontDoor } = await FaultCluster.running();
   expect(await frontDoor.mesos("/state")).toMatchObject({ activated_slaves: 13 });
   await scaleSlaves(5);
 });

@@ -5,7 +5,7 @@ import { parseDocument } from "yaml";
 import { configFile, outputs } from "../../cli/pulumi/stack";
 import { type CommandResult, run, succeeded } from "../cluster/support/cli";
 import { ensure, until } from "../cluster/support/until";
-import { Cluster, stack } from "./support/cluster";
+import { FaultCluster, stack } from "./support/cluster";
 import { underFault } from "./support/under-fault";
 
 /** A running job keeps its slave, and the ledger's job runs every few seconds. So this repeats, as a timer would. */
@@ -46,7 +46,7 @@ it("`autoscale` adds a slave for a pending task, and removes it when the task is
 const tryAutoscale = (...options: string[]) => autoscaleBetweenJobs(["--cool-down=0", ...options]);
 
 /** Deploys an app for the duration of a test, and waits until it is up. @returns a function that lists its task ids */
-async function deploy({ frontDoor }: Cluster, id: string, definition: object): Promise<() => Promise<string[]>> {
+async function deploy({ frontDoor }: FaultCluster, id: string, definition: object): Promise<() => Promise<string[]>> {
   const path = `/v2/apps/${id}?force=true`;
   const current = async () => (await frontDoor.marathon<{ app: App }>(path)).app;
   await frontDoor.marathon(path, { method: "PUT", body: { cmd: "sleep 3600", cpus: 0.1, mem: 32, ...definition } });
@@ -56,7 +56,7 @@ async function deploy({ frontDoor }: Cluster, id: string, definition: object): P
 }
 
 it("`autoscale` applies nothing while the environment's file has another edit", async () => {
-  const { slaves } = (await Cluster.running()).outputs;
+  const { slaves } = (await FaultCluster.running()).outputs;
   const original = readFileSync(configFile(stack), "utf8");
   onTestFinished(() => writeFileSync(configFile(stack), original));
   const edited = parseDocument(original);
@@ -70,7 +70,7 @@ it("`autoscale` applies nothing while the environment's file has another edit", 
 });
 
 it("`autoscale` keeps a slave that a constraint needs", async () => {
-  const cluster = await Cluster.running();
+  const cluster = await FaultCluster.running();
   const { slaves } = cluster.outputs;
   const tasks = await deploy(cluster, "everywhere", { instances: slaves, constraints: [["hostname", "UNIQUE"]] });
   const before = await tasks();
@@ -82,7 +82,7 @@ it("`autoscale` keeps a slave that a constraint needs", async () => {
 });
 
 it("`autoscale` cancels a scale-in when an app is not healthy elsewhere, and its task keeps running", async () => {
-  const cluster = await Cluster.running();
+  const cluster = await FaultCluster.running();
   const { slaves } = cluster.outputs;
   const last = cluster.names("slave").at(-1) ?? "";
   const command = { value: `test "$HOST" = ${cluster.address(last)}` };

@@ -3,7 +3,7 @@ import { afterAll, expect, it } from "vitest";
 import { configFile } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "../cluster/support/cli";
 import { runningContainers } from "../cluster/support/engine";
-import { type Cluster, stack } from "./support/cluster";
+import { type FaultCluster, stack } from "./support/cluster";
 import { killAt } from "./support/kill-at";
 import { underFault } from "./support/under-fault";
 
@@ -21,7 +21,7 @@ const set = (path: string, value: string) =>
   succeeded(pulumi(["config", "set", "--path", `drover:${path}`, value, "-s", stack]));
 
 /** The attribute `changed` of each active agent. */
-async function changedAttributes({ frontDoor }: Cluster): Promise<unknown[]> {
+async function changedAttributes({ frontDoor }: FaultCluster): Promise<unknown[]> {
   const { slaves } = await frontDoor.mesos<{ slaves: { active: boolean; attributes: { changed?: string } }[] }>(
     "/slaves",
   );

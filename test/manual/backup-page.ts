@@ -1,13 +1,13 @@
 import { expect } from "vitest";
 import { backupPassword, loseCluster, type Reader, stack } from "./reader";
-import type { Section, Step } from "./script";
+import type { ManualStep, Section } from "./script";
 import { exportCredentials } from "./teams-page";
 
 const page = "docs/backup.md";
 const recover = "drover recover s3:s3.example.org/backups";
 const exportBackupCredentials = "export DROVER_BACKUP_AWS_ACCESS_KEY_ID=… DROVER_BACKUP_AWS_SECRET_ACCESS_KEY=…";
 
-const typing = (value: (reader: Reader) => string): Step => ({
+const typing = (value: (reader: Reader) => string): ManualStep => ({
   answers: (reader) => [[/\(hidden\): $/, value(reader)]],
 });
 

@@ -1,11 +1,11 @@
 import { expect } from "vitest";
 import { leftovers } from "./reader";
-import type { Section, Step } from "./script";
+import type { ManualStep, Section } from "./script";
 
 const page = "docs/getting-started.md";
 
 /** Runs a command in an interactive shell, and leaves it. */
-const inShell = (command: string, prints: RegExp): Step => ({
+const inShell = (command: string, prints: RegExp): ManualStep => ({
   answers: () => [[/[#$] $/, `${command}; exit`]],
   prints,
 });

@@ -3,7 +3,7 @@ import type { Reader } from "./reader";
 import type { Answers } from "./terminal";
 
 /** How the test runs one command of the manual. Every command that runs must exit with 0. */
-export interface Step {
+export interface ManualStep {
   /** Why it cannot run here. */
   notRun?: string;
   /** What the page expects the reader to have done. */
@@ -21,7 +21,7 @@ export interface Section {
   heading: string;
   before?(reader: Reader): Promise<unknown>;
   /** By the first line of each command. */
-  steps: Record<string, Step>;
+  steps: Record<string, ManualStep>;
   after?(reader: Reader): Promise<unknown>;
 }
 

@@ -40,7 +40,7 @@ async function makeServer(name: string, zone: string): Promise<string> {
 }
 
 async function driverOn(server: string, { id, secret }: Credential): Promise<CinderBackend> {
-  const http = new CloudHttp("slave-000", { answerTimeoutMs: 30_000, changeTimeoutMs: 45_000, firstPauseMs: 200 });
+  const http = new CloudHttp("slave-000", { responseTimeoutMs: 30_000, changeTimeoutMs: 45_000, firstPauseMs: 200 });
   const login = { credentialId: id, credentialSecret: secret, region: account.OS_REGION_NAME };
   const keystone = new Keystone(http, { authUrl: account.OS_AUTH_URL, ...login });
   // These servers have no kernel, so no disk appears.

@@ -10,7 +10,7 @@ import { replace } from "@drover/lib/pulumi/patch";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, vi } from "vitest";
 import { parse } from "yaml";
-import type { LocalSetUp } from "../../components/local-setup";
+import type { BuildRecord } from "../../components/build-record";
 import { imageNames, optionalImageNames } from "../../stacks/settings/services";
 import { type ConfigPart, filesOf, mountedFolder, unitsOf } from "../../templates/machine/config";
 import { configOutputs } from "../mocks/cloud";
@@ -91,7 +91,7 @@ speedUpStructs(require("google-protobuf/google/protobuf/struct_pb"));
 replace(require("@pulumi/pulumi/runtime/debuggable"), "debuggablePromise", (promise: Promise<unknown>) => promise);
 
 /** The result of set-up. `digest` is the images' tag. */
-function setUp(digest: string): LocalSetUp {
+function setUp(digest: string): BuildRecord {
   const images = Object.fromEntries(
     [...imageNames, ...optionalImageNames].map((name) => [name, `drover/${name}:${digest}`]),
   );

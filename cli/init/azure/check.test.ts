@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { environmentIn } from "../../config/environment";
 import { azureAt, login, principal } from "../test/azure";
 import { initApi } from "../test/azure-api";
-import { type Answer, testServer } from "../test/server";
+import { type MockResponse, testServer } from "../test/server";
 import { checkAzure } from "./check";
 import { openSubscription } from "./credentials";
 
@@ -31,7 +31,7 @@ const usage = (value: string, currentValue: number, limit: number) => ({
   currentValue,
   limit,
 });
-const imageVersions = (...names: string[]): Answer => ({
+const imageVersions = (...names: string[]): MockResponse => ({
   body: names.map((name) => ({ name, location: "westeurope" })),
 });
 const sizes = [
@@ -46,7 +46,7 @@ const providers = (...names: string[]) => ({
   value: names.map((name) => ({ namespace: `Microsoft.${name}`, registrationState: "Registered" })),
 });
 
-const azure: Record<string, Answer> = {
+const azure: Record<string, MockResponse> = {
   [validate]: { body: { properties: { provisioningState: "Succeeded" } } },
   [permissions]: { body: { value: [{ actions: ["*"], notActions: [] }] } },
   "GET /subscriptions/s1/providers": { body: providers("Compute", "Network", "ManagedIdentity", "ContainerRegistry") },
@@ -72,7 +72,7 @@ const azure: Record<string, Answer> = {
 };
 
 /** Runs the checks, and validates every request and response against Microsoft's API models. */
-async function checked(answers: Record<string, Answer>, wanted = environment) {
+async function checked(answers: Record<string, MockResponse>, wanted = environment) {
   const server = await testServer(answers);
   const findings = await checkAzure(wanted, await openSubscription(azureAt(server.url), principal));
   const asked = server.asked.filter(({ path }) => !path.startsWith("/t1/"));
@@ -83,18 +83,18 @@ async function checked(answers: Record<string, Answer>, wanted = environment) {
   return { findings, asked };
 }
 
-async function failures(answers: Record<string, Answer>, wanted = environment): Promise<string[]> {
+async function failures(answers: Record<string, MockResponse>, wanted = environment): Promise<string[]> {
   const { findings } = await checked({ ...azure, ...answers }, wanted);
   return findings.filter(({ ok }) => !ok).map(({ what, text }) => `${what}: ${text}`);
 }
 
-const deployFailure = (code: string, message: string): Answer => ({
+const deployFailure = (code: string, message: string): MockResponse => ({
   status: 400,
   body: { error: { code: "InvalidTemplateDeployment", message: "See details.", details: [{ code, message }] } },
 });
 const closedRegion = deployFailure("RequestDisallowedByAzure", "The region is not accepting new customers.");
 
-it.each<[string, Record<string, Answer>]>([
+it.each<[string, Record<string, MockResponse>]>([
   ["at once", { [validate]: closedRegion }],
   [
     "asynchronously",

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { azureAt, login, principal, tokenRequest } from "../test/azure";
-import { type Answer, testServer } from "../test/server";
+import { type MockResponse, testServer } from "../test/server";
 import { openSubscription } from "./credentials";
 
 let folder: string;
@@ -19,7 +19,7 @@ afterEach(() => {
 });
 
 /** Logs in and sends one request. @returns the token request's form, and that request */
-async function logIn(env: NodeJS.ProcessEnv, answers: Record<string, Answer> = login) {
+async function logIn(env: NodeJS.ProcessEnv, answers: Record<string, MockResponse> = login) {
   const { url, asked } = await testServer(answers);
   await (await openSubscription(azureAt(url), env)).call("GET", "", "1");
   const form = Object.fromEntries(new URLSearchParams(asked.find(({ method }) => method === "POST")?.body));

@@ -1,5 +1,5 @@
 import { poll } from "@drover/lib/poll";
-import { bodyOf, type HttpAnswer, parseBody } from "../http";
+import { bodyOf, type HttpResponse, parseBody } from "../http";
 import type { Send } from "./sdk";
 
 /** The API versions of the `@azure/arm-*` packages that the tests validate requests and responses with. */
@@ -44,12 +44,12 @@ export class Subscription {
   }
 
   /** Sends a request and accepts any status. */
-  call(method: "GET" | "POST", path: string, version: string, body?: unknown): Promise<HttpAnswer> {
+  call(method: "GET" | "POST", path: string, version: string, body?: unknown): Promise<HttpResponse> {
     return this.request(method, this.url(path, version), body);
   }
 
   /** Follows a 202 response to its result. @returns undefined if there is none within a minute */
-  async resultOf(response: HttpAnswer): Promise<HttpAnswer | undefined> {
+  async resultOf(response: HttpResponse): Promise<HttpResponse | undefined> {
     if (response.status !== 202) return response;
     const check = async () => {
       const result = await this.request("GET", pathOf(String(response.headers.location)));
@@ -62,7 +62,7 @@ export class Subscription {
     return bodyOf<Body>(await this.request("GET", url), url, what);
   }
 
-  private async request(method: "GET" | "POST", url: string, body?: unknown): Promise<HttpAnswer> {
+  private async request(method: "GET" | "POST", url: string, body?: unknown): Promise<HttpResponse> {
     const { status, location, text } = await this.send(method, url, body);
     return { status, headers: { location }, body: parseBody(text) };
   }

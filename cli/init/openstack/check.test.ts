@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { environmentIn } from "../../config/environment";
-import { type Answer, testServer } from "../test/server";
+import { type MockResponse, testServer } from "../test/server";
 import { checkOpenStack } from "./check";
 import { findOpenStackCredentials } from "./credentials";
 
@@ -20,7 +20,7 @@ const services = {
 
 const zones = (...names: string[]) => ({ availabilityZoneInfo: names.map((zoneName) => ({ zoneName })) });
 
-const token = (catalog: Record<string, string>): Answer => ({
+const token = (catalog: Record<string, string>): MockResponse => ({
   status: 201,
   headers: { "x-subject-token": "token-1" },
   body: {
@@ -37,11 +37,11 @@ const token = (catalog: Record<string, string>): Answer => ({
     },
   },
 });
-const providers = (...names: string[]): Answer => ({ body: { providers: names.map((name) => ({ name })) } });
+const providers = (...names: string[]): MockResponse => ({ body: { providers: names.map((name) => ({ name })) } });
 const trialVolume = "/volume/v3/p1/volumes/v1";
 
 /** A project with enough quota for the shipped environment. */
-const cloud: Record<string, Answer> = {
+const cloud: Record<string, MockResponse> = {
   "POST /v3/auth/tokens": token(services),
   "GET /lb/v2/lbaas/providers": providers("amphora", "octavia"),
   "POST /volume/v3/p1/volumes": { status: 202, body: { volume: { id: "v1" } } },
@@ -106,11 +106,11 @@ const password = {
 };
 
 async function checked(
-  responses: Record<string, Answer>,
+  responses: Record<string, MockResponse>,
   variables: Record<string, string> = password,
   wanted = environment,
 ) {
-  const answers: Record<string, Answer> = {
+  const answers: Record<string, MockResponse> = {
     ...responses,
     get [`DELETE ${trialVolume}`]() {
       delete answers[`GET ${trialVolume}`];
@@ -149,7 +149,7 @@ it.each([
   expect(failures).toEqual(expected.map((text) => expect.stringContaining(text)));
 });
 
-it.each<[Record<string, Answer>, string, boolean]>([
+it.each<[Record<string, MockResponse>, string, boolean]>([
   [{ "POST /volume/v3/p1/volumes": { status: 400, body: "Key manager error" } }, "Key manager error", false],
   [{ [`GET ${trialVolume}`]: { body: { volume: { status: "error" } } } }, "ended in state error", true],
 ])("fails when the slaves' credential cannot create an encrypted volume (%#)", async (responses, text, exists) => {

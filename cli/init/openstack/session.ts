@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { call, get, type HttpAnswer, type HttpRequest } from "../http";
+import { call, get, type HttpRequest, type HttpResponse } from "../http";
 import type { OpenStackCredentials } from "./credentials";
 
 /** Keystone's token response. */
@@ -36,7 +36,7 @@ export class Session {
   }
 
   /** Sends a request and accepts any status. */
-  call(method: HttpRequest["method"], url: string, body?: unknown): Promise<HttpAnswer> {
+  call(method: HttpRequest["method"], url: string, body?: unknown): Promise<HttpResponse> {
     return call(url, { method, body, headers: { "x-auth-token": this.token }, ca: this.ca });
   }
 

@@ -1,6 +1,6 @@
 import { createDefaultHttpClient } from "@azure/core-rest-pipeline";
 import type { AzureEndpoints } from "../azure/sdk";
-import type { Answer } from "./server";
+import type { MockResponse } from "./server";
 
 const authorityHost = "https://login.invalid";
 
@@ -33,7 +33,7 @@ export const principal = {
 export const tokenRequest = "POST /t1/oauth2/v2.0/token";
 
 /** The responses of Microsoft Entra ID that log the principal in. */
-export const login: Record<string, Answer> = {
+export const login: Record<string, MockResponse> = {
   "GET /t1/v2.0/.well-known/openid-configuration": {
     body: {
       issuer: `${authorityHost}/t1/v2.0`,

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 
-export interface Answer {
+export interface MockResponse {
   status?: number;
   headers?: Record<string, string>;
   body?: unknown;
@@ -15,17 +15,17 @@ export interface Question {
   path: string;
   headers: Record<string, string | string[] | undefined>;
   body: string;
-  answer: Answer;
+  answer: MockResponse;
 }
 
-const notFound: Answer = { status: 404, body: { error: { code: "NotFound", message: "no such path" } } };
+const notFound: MockResponse = { status: 404, body: { error: { code: "NotFound", message: "no such path" } } };
 
 /**
  * Mocks a cloud's HTTP API for one test. `{url}` in a response becomes the server's own URL.
  * @param answers by "METHOD /path", without the query
  */
 export async function testServer(
-  answers: Readonly<Record<string, Answer>>,
+  answers: Readonly<Record<string, MockResponse>>,
 ): Promise<{ url: string; asked: Question[] }> {
   const asked: Question[] = [];
   const server = createServer((request, response) => {

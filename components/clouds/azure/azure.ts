@@ -11,8 +11,8 @@ import { terminationNotice } from "../../../templates/azure/termination-notice";
 import { proxyVariables } from "../../../templates/cloud-init/mirrors";
 import type { ConfigPart } from "../../../templates/machine/config";
 import { bypassResolved } from "../../../templates/machine/resolver";
+import type { BuildRecord } from "../../build-record";
 import type { Cloud, PublicEndpoint, ScaleSetSupport, Slaves } from "../../cloud";
-import type { LocalSetUp } from "../../local-setup";
 import type { Bastion, CoreMachine } from "../../machines/machine";
 import type { UserData } from "../../machines/user-data";
 import { mirrorsOf } from "../../mirrors";
@@ -76,12 +76,12 @@ export class AzureCloud extends pulumi.ComponentResource implements Cloud {
     this.registry = environment.registry ? undefined : ownRegistry(this.scope, this.identities);
   }
 
-  publish(local: LocalSetUp, needed: readonly string[]): LocalSetUp {
+  publish(build: BuildRecord, needed: readonly string[]): BuildRecord {
     const { server = "", username, password } = this.environment.registry ?? {};
     const login = username && password ? { username, password } : undefined;
-    const published = publishImages(local, needed, this.registry ?? { server, login }, { parent: this });
+    const published = publishImages(build, needed, this.registry ?? { server, login }, { parent: this });
     this.pullAfter = [...published.pushed, ...(this.registry?.grants ?? [])];
-    return published.local;
+    return published.build;
   }
 
   bastion(userData: UserData): Bastion {

@@ -14,10 +14,10 @@ import { repositoryFolder } from "../../../stacks/settings/backup";
 import { renderMetaData } from "../../../templates/cloud-init/user-data";
 import { renderLoadBalancer } from "../../../templates/haproxy/load-balancer";
 import type { ConfigPart } from "../../../templates/machine/config";
+import type { BuildRecord } from "../../build-record";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import { engineLimits } from "../../confinement";
 import { imageOf } from "../../images";
-import type { LocalSetUp } from "../../local-setup";
 import type { CloudParts, CoreMachine } from "../../machines/machine";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
@@ -29,7 +29,7 @@ import { layersFolder, seedMachineScript } from "./seed-script";
 
 export interface DockerCloudArgs {
   environment: Environment;
-  local: LocalSetUp;
+  build: BuildRecord;
   /** The names in the state of image disks that earlier releases named after their images. */
   imageDisks: Promise<readonly string[]>;
 }
@@ -78,16 +78,16 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   /** The block volumes that slaves use, and their order. */
   private readonly beforeSlaves: pulumi.Resource[] = [];
   private readonly environment: Environment;
-  private readonly local: LocalSetUp;
+  private readonly build: BuildRecord;
   private readonly imageDisks: DockerCloudArgs["imageDisks"];
   private readonly added: CloudParts;
 
   constructor(name: string, args: DockerCloudArgs, opts?: pulumi.ComponentResourceOptions) {
     super("drover:clouds:DockerCloud", name, {}, opts);
     this.environment = args.environment;
-    this.local = args.local;
+    this.build = args.build;
     this.imageDisks = args.imageDisks;
-    const tags = args.local.examples ?? {};
+    const tags = args.build.examples ?? {};
     this.added = { parts: [{ name: "examples", images: Object.keys(tags), tags }, dockerLauncher()] };
     const { subnet } = args.environment;
     this.network = new docker.Network(
@@ -112,8 +112,8 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   }
 
   /** Nothing to push: machines start with the images in their store. */
-  publish(local: LocalSetUp): LocalSetUp {
-    return local;
+  publish(build: BuildRecord): BuildRecord {
+    return build;
   }
 
   /** Machines are reached directly. */
@@ -153,7 +153,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       {
         name: this.nameOf("front-door"),
         hostname: "front-door",
-        image: imageOf("haproxy", this.environment, this.local),
+        image: imageOf("haproxy", this.environment, this.build),
         user: "root",
         restart: "always",
         ...engineLimits(loadBalancerMemoryMb, 1),
@@ -180,7 +180,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   }
 
   blockVolume(volume: PlannedVolume): void {
-    const image = imageOf("volumes", this.environment, this.local);
+    const image = imageOf("volumes", this.environment, this.build);
     const store = this.blockStore.name.apply((name) => ({ volume: name, image }));
     this.beforeSlaves.push(declaredVolume(volume, { parent: this }, store));
   }
@@ -201,14 +201,14 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
         image: this.machineImage(),
         capabilities: { adds: machineCapabilities },
         securityOpts: ["seccomp=unconfined", "apparmor=unconfined"],
-        cgroupnsMode: this.local.cgroupVersion === 1 ? "host" : "private",
+        cgroupnsMode: this.build.cgroupVersion === 1 ? "host" : "private",
         volumes: [
           { volumeName: images.name, containerPath: "/var/lib/docker" },
           { volumeName: data.name, containerPath: "/disk/ssd" },
           ...(planned.role === "slave" ? [{ volumeName: this.blockStore.name, containerPath: blockStoreFolder }] : []),
           ...(backups ? [{ hostPath: backups, containerPath: hostRepositoryMount }] : []),
           // cgroup v2 delegates a subtree to the container; v1 needs the host's hierarchy.
-          ...(this.local.cgroupVersion === 1 ? [{ hostPath: "/sys/fs/cgroup", containerPath: "/sys/fs/cgroup" }] : []),
+          ...(this.build.cgroupVersion === 1 ? [{ hostPath: "/sys/fs/cgroup", containerPath: "/sys/fs/cgroup" }] : []),
         ],
         mounts: [{ type: "volume", source: this.layers.name, target: layersFolder, readOnly: true }],
         tmpfs: { "/run": "exec", "/run/lock": "" },
@@ -267,7 +267,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
       {
         name: this.nameOf(`${hostname}-images-seed`),
         image: this.machineImage(),
-        command: ["sh", "-c", seedMachineScript, "seed", this.local.store, disk.name, this.layers.name],
+        command: ["sh", "-c", seedMachineScript, "seed", this.build.store, disk.name, this.layers.name],
         networkMode: "none",
         volumes: [{ hostPath: volumes, containerPath: "/volumes" }],
         mustRun: false,
@@ -285,7 +285,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   }
 
   private machineImage(): string {
-    const image = this.local.images.machine;
+    const image = this.build.images.machine;
     if (!image) throw new Error("the image machine is missing. Run: drover setup");
     return image;
   }
@@ -298,7 +298,7 @@ export class DockerCloud extends pulumi.ComponentResource implements Cloud {
   private labels(part: string): { label: string; value: string }[] {
     return [
       { label: "drover.stack", value: this.environment.name },
-      { label: "drover.clone", value: this.local.clone },
+      { label: "drover.clone", value: this.build.clone },
       { label: "drover.part", value: part },
     ];
   }

@@ -8,8 +8,8 @@ import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { firewall } from "../../../templates/firewall/firewall";
 import { loadBalancerPolicy } from "../../../templates/haproxy/settings";
 import { bypassResolved } from "../../../templates/machine/resolver";
+import type { BuildRecord } from "../../build-record";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
-import type { LocalSetUp } from "../../local-setup";
 import type { CloudParts, CoreMachine } from "../../machines/machine";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
@@ -39,8 +39,8 @@ export class MachinesCloud extends pulumi.ComponentResource implements Cloud {
   }
 
   /** Nothing to push: images are copied over SSH. */
-  publish(local: LocalSetUp): LocalSetUp {
-    return local;
+  publish(build: BuildRecord): BuildRecord {
+    return build;
   }
 
   /** Machines are reached directly. */

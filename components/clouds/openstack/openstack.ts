@@ -12,8 +12,8 @@ import { invalidSetting } from "../../../stacks/invalid-setting";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
 import { type ConfigPart, restart, secretFiles } from "../../../templates/machine/config";
 import { bypassResolved } from "../../../templates/machine/resolver";
+import type { BuildRecord } from "../../build-record";
 import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
-import type { LocalSetUp } from "../../local-setup";
 import type { Bastion, CloudParts, CoreMachine } from "../../machines/machine";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
@@ -86,12 +86,12 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     if (settings.loadBalancer === "keepalived") this.virtual = virtualAddress(this.scope, this.network);
   }
 
-  publish(local: LocalSetUp, needed: readonly string[]): LocalSetUp {
+  publish(build: BuildRecord, needed: readonly string[]): BuildRecord {
     const { server = "", username, password } = this.environment.registry ?? {};
     const login = username && password ? { username, password } : undefined;
-    const published = publishImages(local, needed, { server, login }, { parent: this });
+    const published = publishImages(build, needed, { server, login }, { parent: this });
     this.pullAfter = published.pushed;
-    return published.local;
+    return published.build;
   }
 
   bastion(userData: UserData): Bastion {

@@ -1,7 +1,7 @@
 // biome-ignore lint/suspicious/noExplicitAny: tests read arbitrary API responses
 export type Json = any;
 
-export interface Answer {
+export interface JsonResponse {
   status: number;
   headers: Headers;
   /** The raw text if it is not JSON. */
@@ -14,7 +14,7 @@ export async function callJson(
   url: string,
   body?: unknown,
   headers: Record<string, string> = {},
-): Promise<Answer> {
+): Promise<JsonResponse> {
   const response = await fetch(url, {
     method,
     redirect: "manual",

@@ -1,6 +1,6 @@
 import { assertNotLastActiveSlave, drain, markAllGone, markUnreachableAgentsGone } from "@drover/lib/drain/drain";
 import type { Member } from "@drover/lib/http/tunnel";
-import type { ClusterAccess } from "@drover/lib/marathon/client";
+import type { MarathonAccess } from "@drover/lib/marathon/client";
 import { MesosOperator } from "@drover/lib/mesos/operator";
 import { retry } from "@drover/lib/poll";
 import { withMarathon } from "@drover/lib/remote/marathon";
@@ -50,7 +50,7 @@ export function removeSlave(
 ): Promise<void> {
   // The same run may replace core machines, which changes their host keys.
   const routes = () => run.routes.outages.remaining(run.routes.with(recorded.core));
-  const remove = (cluster: ClusterAccess) => new SlaveRemoval(run, recorded, cluster, progress, operation).run();
+  const remove = (cluster: MarathonAccess) => new SlaveRemoval(run, recorded, cluster, progress, operation).run();
   if (run.rolling?.has(recorded.slave)) run.targets.setWaiting(recorded.slave);
   return withMarathon(run.routes.with(recorded.core), remove, routes).catch((error) => {
     run.rolling?.abortAt(recorded.slave);
@@ -66,7 +66,7 @@ class SlaveRemoval {
   constructor(
     private readonly update: UpdateState,
     private readonly recorded: RecordedSlave,
-    private readonly cluster: ClusterAccess,
+    private readonly cluster: MarathonAccess,
     private readonly progress: Progress,
     private readonly operation: Operation | undefined,
   ) {

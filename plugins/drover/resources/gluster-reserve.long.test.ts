@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { users } from "../../../components/confinement";
 import { diskReserve } from "../../../components/storage/gluster-options";
 import { environmentOf } from "../../../stacks/environment";
-import { brickGuards } from "../../../templates/storage/brick-guards";
+import { brickWatchdogs } from "../../../templates/storage/brick-watchdogs";
 import { glusterServer } from "../../../templates/storage/glusterd";
 import { Machines } from "../test/machines";
 import { type GlusterVolumeInputs, glusterVolume } from "./gluster-volume";
@@ -54,7 +54,7 @@ const fill = "dd if=/dev/zero of=/mnt/client/fill bs=1M conv=fsync";
 
 beforeAll(async () => {
   machines = await Machines.make("reserve");
-  const parts = [glusterServer(false), ...brickGuards("gv0", brickFolder)];
+  const parts = [glusterServer(false), ...brickWatchdogs("gv0", brickFolder)];
   await machines.boot(1, parts, [`--device=${loopControl}`, `--device-cgroup-rule=${loopDeviceRule}`]);
   await waitFor("SSH and glusterd", () => run("systemctl is-active ssh && systemctl is-active glusterd"), 240_000, 500);
   // A data disk as the boot script formats it. A container has no device nodes for loop devices.
@@ -109,7 +109,7 @@ it("rejects writes before the disk is full, which also protects disks that Drove
 
 it("rejects new files while few inodes are free, until files are deleted", async () => {
   const freeInodes = async () => Number(await run("stat -f -c %d /small"));
-  // The guard's limit is 10% of about 2000 inodes. Files on the disk itself are quicker to create than on the volume.
+  // The watchdog's limit is 10% of about 2000 inodes. Files on the disk itself are quicker to create than on the volume.
   await run(`mkdir /small/other; cd /small/other; seq ${(await freeInodes()) - 220} | xargs touch`);
   await failure("cd /mnt/client; seq 30 | xargs touch");
   const isBlocked = () => isFull("rm -f /mnt/client/probe; touch /mnt/client/probe");

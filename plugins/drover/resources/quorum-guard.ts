@@ -73,14 +73,14 @@ async function hasLeftQuorum({ core, hostname }: QuorumGuardInputs, operation?: 
   return sizes.every((size) => size === staying.length);
 }
 
-type Guard = ResourceHandler<QuorumGuardInputs, object>;
+type GuardHandler = ResourceHandler<QuorumGuardInputs, object>;
 
 /** The two guards of core machines. They share a lock, so that only one machine is down at a time. */
-export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard: Guard } {
+export function coreGuards(routes: CoreRoutes): { quorumGuard: GuardHandler; earlyGuard: GuardHandler } {
   const order = new ReplacementLock();
 
   /** Lets a core machine be replaced only while the others are healthy without it. */
-  const quorumGuard: Guard = {
+  const quorumGuard: GuardHandler = {
     changed: (olds, news) => {
       const wanted = ({ core, members, machineId, volume, timeoutSeconds }: QuorumGuardInputs) => [
         ...[core, members, machineId, volume, timeoutSeconds],
@@ -122,7 +122,7 @@ export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard
    * The same guard with a route to its own machine only, so it exists as soon as that machine does. The other guard
    * returns only after all machines and services: after an interrupted update it is missing, or has stale host keys.
    */
-  const earlyGuard: Guard = {
+  const earlyGuard: GuardHandler = {
     ...quorumGuard,
     check(_olds, { core: [machine] }) {
       // Unknown in a preview.

@@ -1,6 +1,6 @@
 import { brickFolder, diskReserve, poolOptions, volumeOptions } from "../../../components/storage/gluster-options";
 import { environmentOf } from "../../../stacks/environment";
-import { brickGuards } from "../../../templates/storage/brick-guards";
+import { brickWatchdogs } from "../../../templates/storage/brick-watchdogs";
 import { glusterServer } from "../../../templates/storage/glusterd";
 import { sharedVolumeClient } from "../../../templates/storage/shared-volume";
 import { until } from "../../../test/cluster/support/until";
@@ -12,7 +12,7 @@ export const servers = [1, 2, 3];
 export const client = 4;
 
 /** The configuration of a server with a brick. */
-export const serverParts = [glusterServer(false), ...brickGuards("gv0", brickFolder)];
+export const serverParts = [glusterServer(false), ...brickWatchdogs("gv0", brickFolder)];
 
 /** Boots the machines. @returns the inputs of a shared volume on them */
 export async function bootServersAndClient(machines: Machines): Promise<GlusterVolumeInputs> {

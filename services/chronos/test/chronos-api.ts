@@ -1,4 +1,4 @@
-import { type Answer, callJson, type Json } from "@drover/lib/framework/test/call-json";
+import { callJson, type Json, type JsonResponse } from "@drover/lib/framework/test/call-json";
 import { waitFor } from "@drover/lib/test/wait";
 
 /** A Chronos API client for tests. */
@@ -8,12 +8,12 @@ export class ChronosApi {
     private readonly authorization?: string,
   ) {}
 
-  get(path: string): Promise<Answer> {
+  get(path: string): Promise<JsonResponse> {
     return this.call("GET", path);
   }
 
   /** @param path relative to `/v1/scheduler/`, or absolute */
-  call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> {
+  call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<JsonResponse> {
     const full = path.startsWith("/") ? path : `/v1/scheduler/${path}`;
     const password: Record<string, string> = this.authorization ? { Authorization: this.authorization } : {};
     return callJson(method, this.url + full, body, { ...password, ...headers });

@@ -1,4 +1,4 @@
-import { type Answer, callJson, type Json } from "@drover/lib/framework/test/call-json";
+import { callJson, type Json, type JsonResponse } from "@drover/lib/framework/test/call-json";
 import { freePort } from "@drover/lib/test/port";
 import { ServerProcess } from "@drover/lib/test/server-process";
 import { waitFor } from "@drover/lib/test/wait";
@@ -24,11 +24,11 @@ export class MarathonProcess extends ServerProcess {
     await waitFor("this Marathon to lead", async () => (await this.get("/v2/info")).body.frameworkId, 60_000);
   }
 
-  get(path: string, headers: Record<string, string> = {}): Promise<Answer> {
+  get(path: string, headers: Record<string, string> = {}): Promise<JsonResponse> {
     return this.call("GET", path, undefined, headers);
   }
 
-  call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> {
+  call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<JsonResponse> {
     return callJson(method, this.url + path, body, headers);
   }
 

@@ -2,9 +2,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import { CloudError } from "./cloud-error";
 
 /** Timeouts and intervals in milliseconds. The defaults suit real clouds. */
-export interface Pace {
+export interface Timings {
   /** For one response. */
-  answerTimeoutMs: number;
+  responseTimeoutMs: number;
   /** For an operation to finish, such as creating, attaching or detaching. */
   changeTimeoutMs: number;
   /** Between polls or retries. It grows by a fifth each time: up to tenfold, or a twentieth of a longer wait. */
@@ -12,7 +12,7 @@ export interface Pace {
 }
 
 /** A detach is the slowest change: azuredisk-csi-driver allows it 240 s, and Nova tries for 160 s (conf/libvirt.py). */
-export const usualPace: Pace = { answerTimeoutMs: 30_000, changeTimeoutMs: 300_000, firstPauseMs: 1_000 };
+export const defaultTimings: Timings = { responseTimeoutMs: 30_000, changeTimeoutMs: 300_000, firstPauseMs: 1_000 };
 
 /**
  * For an operation that may copy or overwrite all of a volume's data. azuredisk-csi-driver allows this for a background
@@ -23,7 +23,7 @@ export const copyTimeoutMs = 10 * 3_600_000;
 const tries = 6;
 const growth = 1.2;
 
-export interface Answer {
+export interface CloudResponse {
   status: number;
   headers: Headers;
   /** Parsed JSON; undefined when there is none. */
@@ -41,7 +41,7 @@ export interface Call {
   body?: unknown;
   /** Statuses that count as success in addition to 2xx. */
   accept?: readonly number[];
-  /** For the response. Default: the pace's. */
+  /** For the response. Default: `responseTimeoutMs`. */
   timeoutMs?: number;
 }
 
@@ -49,7 +49,7 @@ export interface Call {
 export class CloudHttp {
   constructor(
     readonly slave: string,
-    readonly pace: Pace = usualPace,
+    readonly timings: Timings = defaultTimings,
   ) {}
 
   /**
@@ -57,8 +57,8 @@ export class CloudHttp {
    * retried after other 5xx and connection errors. It honours Retry-After.
    * @throws CloudError with the cloud's message
    */
-  async call(call: Call): Promise<Answer> {
-    let pauseMs = this.pace.firstPauseMs;
+  async call(call: Call): Promise<CloudResponse> {
+    let pauseMs = this.timings.firstPauseMs;
     for (let left = tries - 1; ; left--) {
       const outcome = await this.once(call);
       const again =
@@ -70,7 +70,7 @@ export class CloudHttp {
       }
       if (!again || left === 0) throw outcome instanceof CloudError ? outcome : this.refusal(call, outcome);
       const asked = outcome instanceof CloudError ? 0 : Number(outcome.headers.get("retry-after")) * 1000;
-      await delay(asked > 0 ? Math.min(asked, this.pace.changeTimeoutMs) : pauseMs);
+      await delay(asked > 0 ? Math.min(asked, this.timings.changeTimeoutMs) : pauseMs);
       pauseMs *= 2;
     }
   }
@@ -81,10 +81,10 @@ export class CloudHttp {
     what: string,
     check: () => Promise<T | undefined>,
     seen: () => string,
-    timeoutMs: number = this.pace.changeTimeoutMs,
+    timeoutMs: number = this.timings.changeTimeoutMs,
   ): Promise<T> {
     const startedMs = Date.now();
-    let pauseMs = this.pace.firstPauseMs;
+    let pauseMs = this.timings.firstPauseMs;
     for (;;) {
       const found = await check();
       if (found !== undefined) return found;
@@ -94,7 +94,7 @@ export class CloudHttp {
         throw new CloudError({ volume, slave: this.slave, call: `wait for ${what}` }, detail);
       }
       await delay(Math.min(pauseMs, timeoutMs - waitedMs));
-      pauseMs = Math.min(pauseMs * growth, Math.max(10 * this.pace.firstPauseMs, waitedMs / 20));
+      pauseMs = Math.min(pauseMs * growth, Math.max(10 * this.timings.firstPauseMs, waitedMs / 20));
     }
   }
 
@@ -102,7 +102,7 @@ export class CloudHttp {
     return new CloudError({ volume, slave: this.slave, call }, detail);
   }
 
-  private async once(call: Call): Promise<Answer | CloudError> {
+  private async once(call: Call): Promise<CloudResponse | CloudError> {
     try {
       const response = await fetch(call.url, {
         method: call.method,
@@ -112,7 +112,7 @@ export class CloudHttp {
           ...call.headers,
         },
         body: call.body === undefined ? undefined : JSON.stringify(call.body),
-        signal: AbortSignal.timeout(call.timeoutMs ?? this.pace.answerTimeoutMs),
+        signal: AbortSignal.timeout(call.timeoutMs ?? this.timings.responseTimeoutMs),
         redirect: "error",
       });
       const text = await response.text();
@@ -125,7 +125,7 @@ export class CloudHttp {
     }
   }
 
-  private refusal(call: Call, { status, body, requestId }: Answer): CloudError {
+  private refusal(call: Call, { status, body, requestId }: CloudResponse): CloudError {
     return new CloudError(this.context(call), JSON.stringify(body)?.slice(0, 500) ?? "no body", status, requestId);
   }
 

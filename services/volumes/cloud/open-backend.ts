@@ -7,7 +7,7 @@ import { CinderBackend } from "./cinder/cinder-backend";
 import { diskBySerial } from "./cinder/disk-by-serial";
 import { Keystone } from "./cinder/keystone";
 import { ownServerId } from "./cinder/own-server";
-import { CloudHttp, usualPace } from "./http-call";
+import { CloudHttp, defaultTimings } from "./http-call";
 import { LoopBackend } from "./loop/loop-backend";
 import { NoBackend } from "./no-backend";
 
@@ -47,7 +47,7 @@ export async function openBackend(settings: Settings): Promise<Backend> {
     credentialId: needed(cinder.credentialId, "VOLUMES_CINDER_CREDENTIAL_ID"),
     credentialSecret: needed(cinder.credentialSecret, "VOLUMES_CINDER_CREDENTIAL_SECRET"),
   });
-  const server = await ownServerId(new CloudHttp(slave, { ...usualPace, answerTimeoutMs: nearbyTimeoutMs }));
+  const server = await ownServerId(new CloudHttp(slave, { ...defaultTimings, responseTimeoutMs: nearbyTimeoutMs }));
   return new CinderBackend({
     http,
     keystone,

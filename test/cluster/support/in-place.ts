@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { exec } from "../../../cli/host/exec";
 import { imagesFile } from "../../../cli/host/paths";
-import type { LocalSetUp } from "../../../components/local-setup";
+import type { BuildRecord } from "../../../components/build-record";
 import { derivedTag, docker } from "./engine";
 import type { PublicEndpoint } from "./public-endpoint";
 import { ensure, until } from "./until";
@@ -157,8 +157,8 @@ export class ImageEdits {
   private readonly original = readFileSync(imagesFile, "utf8");
   private built = 0;
 
-  get current(): LocalSetUp["images"] {
-    return (JSON.parse(readFileSync(imagesFile, "utf8")) as LocalSetUp).images;
+  get current(): BuildRecord["images"] {
+    return (JSON.parse(readFileSync(imagesFile, "utf8")) as BuildRecord).images;
   }
 
   /** Builds on top of the present image. @param command a shell command that changes it */
@@ -174,7 +174,7 @@ export class ImageEdits {
     return reference;
   }
 
-  use(images: LocalSetUp["images"]): void {
+  use(images: BuildRecord["images"]): void {
     writeFileSync(imagesFile, JSON.stringify({ ...JSON.parse(this.original), images: { ...this.current, ...images } }));
   }
 

@@ -2,8 +2,8 @@ import { rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
 import { configFile, outputs } from "../../../cli/pulumi/stack";
+import { readBuildRecord } from "../../../components/build-record";
 import { seedScript } from "../../../components/clouds/docker/seed-script";
-import { readLocalSetUp } from "../../../components/local-setup";
 import { buildDebian12Machine } from "../../../images/machine/test/debian-12";
 import { Machines, owner } from "../../../plugins/drover/test/machines";
 import { slaveName } from "../../../stacks/addresses";
@@ -74,7 +74,7 @@ export class ExistingServersCluster {
 
   /** Seeds a machine from the host's image store. Copying the images over SSH takes about a minute. */
   async seedImages(number: number): Promise<void> {
-    const { store, images } = readLocalSetUp();
+    const { store, images } = readBuildRecord();
     const format = '{{range .Mounts}}{{if eq .Destination "/var/lib/docker"}}{{.Name}} {{.Source}}{{end}}{{end}}';
     const mount = await docker("inspect", "--format", format, this.machines.name(number));
     const [name = "", source = ""] = mount.trim().split(" ");

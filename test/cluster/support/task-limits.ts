@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import type { TaskUsage } from "@drover/lib/mesos/usage";
 import { expect } from "vitest";
-import { Cluster } from "../../../cli/cluster/cluster";
+import { RunningCluster } from "../../../cli/cluster/cluster";
 import { clusterUsage } from "../../../cli/cluster/usage";
 import { outputs } from "../../../cli/pulumi/stack";
 import { Load } from "./load";
@@ -43,7 +43,7 @@ export class LimitsTrial {
   private agent = "";
 
   private constructor(
-    readonly cluster: Cluster,
+    readonly cluster: RunningCluster,
     readonly onSlave: LimitsTarget["onSlave"],
     timeoutSeconds = 90,
   ) {
@@ -52,7 +52,7 @@ export class LimitsTrial {
   }
 
   static async open({ stack, onSlave, timeoutSeconds }: LimitsTarget): Promise<LimitsTrial> {
-    return new LimitsTrial(new Cluster(stack, await outputs(stack)), onSlave, timeoutSeconds);
+    return new LimitsTrial(new RunningCluster(stack, await outputs(stack)), onSlave, timeoutSeconds);
   }
 
   /** Starts the neighbouring app, and requests it until {@link expectUndisturbed}. */

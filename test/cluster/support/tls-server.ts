@@ -1,5 +1,5 @@
 import { onTestFinished } from "vitest";
-import { readLocalSetUp } from "../../../components/local-setup";
+import { readBuildRecord } from "../../../components/build-record";
 import type { Machines } from "../../../plugins/drover/test/machines";
 import { docker } from "./engine";
 import { until } from "./until";
@@ -26,7 +26,7 @@ export async function startTlsServer(machines: Machines): Promise<TlsServer> {
   onTestFinished(async () => void (await docker("rm", "--force", "--volumes", name)));
   await docker(
     ...["run", "--detach", "--name", name, "--label", "drover.test.machines=cluster", "--cap-add=NET_ADMIN"],
-    ...["--network", network.trim(), "--ip", address, readLocalSetUp().images.machine ?? "", "sh", "-ec", script],
+    ...["--network", network.trim(), "--ip", address, readBuildRecord().images.machine ?? "", "sh", "-ec", script],
   );
   const checksum = await until("the TLS server", 120, () =>
     machines.run(90, "ss -ltn | grep -q :443; sha256sum </tmp/file"),

@@ -1,4 +1,4 @@
-import { type Answer, callJson, type Json } from "@drover/lib/framework/test/call-json";
+import { callJson, type Json, type JsonResponse } from "@drover/lib/framework/test/call-json";
 import { waitFor } from "@drover/lib/test/wait";
 import { expect } from "vitest";
 
@@ -17,11 +17,11 @@ export class MarathonApi {
     private readonly password?: string,
   ) {}
 
-  get(path: string, headers: Record<string, string> = {}): Promise<Answer> {
+  get(path: string, headers: Record<string, string> = {}): Promise<JsonResponse> {
     return this.call("GET", path, undefined, headers);
   }
 
-  call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> {
+  call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<JsonResponse> {
     const all = { "Content-Type": "application/json", ...this.authorization, ...headers };
     return callJson(method, this.url + path, body, all);
   }

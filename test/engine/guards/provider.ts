@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
 import { SshConnection } from "@drover/lib/ssh/connection";
-import { createGuards } from "../../../plugins/drover/resources/guards";
+import { rollingResources } from "../../../plugins/drover/resources/rolling";
 import {
   type AnyHandler,
   type Implementation,
@@ -33,7 +33,7 @@ function impatient(handler: AnyHandler): AnyHandler {
 }
 
 function implement(): Implementation {
-  const guards = createGuards();
+  const guards = rollingResources();
   return {
     handlers: new Proxy(guards.handlers, {
       get: (real, type: string): AnyHandler => (real[type] ? impatient(real[type]) : mockHandler(type)),

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import type { App } from "@drover/lib/marathon/types";
-import { readLocalSetUp } from "../../../components/local-setup";
+import { readBuildRecord } from "../../../components/build-record";
 import { docker } from "../../cluster/support/engine";
 import { ensure, until } from "../../cluster/support/until";
-import type { Cluster } from "./cluster";
+import type { FaultCluster } from "./cluster";
 
 /** The app, its volume, and the label of its containers. */
 export const databaseName = "one-writer";
@@ -47,7 +47,7 @@ export class BusyDatabase {
   private readonly clients: string[] = [];
   private revision = 0;
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(private readonly cluster: FaultCluster) {}
 
   /** Deploys a new revision of the app. */
   async deploy({ upgradeStrategy, pinnedTo }: Deployment): Promise<void> {
@@ -91,7 +91,7 @@ export class BusyDatabase {
         PGCONNECT_TIMEOUT: 5,
       };
       const options = Object.entries(variables).map(([name, value]) => `--env=${name}=${value}`);
-      const image = readLocalSetUp().images.postgis ?? "";
+      const image = readBuildRecord().images.postgis ?? "";
       const id = await docker("run", "--detach", "--network=host", ...options, image, "sh", "-c", inserts);
       this.clients.push(id.trim());
     }

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Load } from "../../cluster/support/load";
-import { type Cluster, type ElectedService, electedServices } from "./cluster";
+import { type ElectedService, electedServices, type FaultCluster } from "./cluster";
 import { Ledger } from "./ledger";
 
 const timeoutSeconds = 3_600;
@@ -24,7 +24,7 @@ export class ClientTraffic {
   private isStopped = false;
   private readonly running: Promise<unknown>;
 
-  constructor(private readonly cluster: Cluster) {
+  constructor(private readonly cluster: FaultCluster) {
     this.pages = new Load({ request: (...args) => cluster.frontDoor.request(...args) }, Ledger.app, timeoutSeconds);
     this.running = Promise.all([
       this.write(),

@@ -30,17 +30,17 @@ const leaderEndpoints: Record<
 const statusTimeoutMs = 10_000;
 
 /** A local cluster, with methods that inject faults. */
-export class Cluster {
+export class FaultCluster {
   private constructor(
     readonly outputs: Outputs,
     /** Replaced when the password or the CA changes. */
     public frontDoor: PublicEndpoint,
   ) {}
 
-  static async running(): Promise<Cluster> {
+  static async running(): Promise<FaultCluster> {
     if (!(await stackExists(stack))) await succeeded(npm("up", [stack], { timeoutSeconds: 900 }));
     const values = await outputs(stack);
-    return new Cluster(values, new PublicEndpoint(values));
+    return new FaultCluster(values, new PublicEndpoint(values));
   }
 
   names(role: "core" | "slave"): string[] {

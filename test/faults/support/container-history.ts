@@ -1,4 +1,4 @@
-import type { Cluster } from "./cluster";
+import type { FaultCluster } from "./cluster";
 
 /** One run of a container, in nanoseconds of the clock that all local machines share. */
 export interface Run {
@@ -14,7 +14,7 @@ export class ContainerHistory {
   private readonly sinceSeconds = Math.floor(Date.now() / 1000);
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: FaultCluster,
     private readonly label: string,
   ) {}
 

@@ -6,7 +6,7 @@ import { retry } from "@drover/lib/poll";
 import { root } from "../../../cli/host/paths";
 import type { Outputs } from "../../../cli/pulumi/state";
 import { ensure, until } from "../../cluster/support/until";
-import type { Cluster } from "./cluster";
+import type { FaultCluster } from "./cluster";
 
 /** Service ports on the slaves' proxies. */
 export const [databasePort, pagePort] = [10432, 10081];
@@ -34,10 +34,10 @@ const watchedMs = 30_000;
 export class Ledger {
   static readonly app = "ledger";
 
-  private constructor(private readonly cluster: Cluster) {}
+  private constructor(private readonly cluster: FaultCluster) {}
 
   /** Creates the ledger unless an earlier test file has. */
-  static async open(cluster: Cluster): Promise<Ledger> {
+  static async open(cluster: FaultCluster): Promise<Ledger> {
     const ledger = new Ledger(cluster);
     const { status } = await cluster.frontDoor.request("marathon", `/v2/apps/${Ledger.app}`, { password: true });
     if (status === 404) await ledger.create();

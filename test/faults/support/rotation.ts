@@ -8,7 +8,7 @@ import { appRegistry } from "../../../templates/cloud-init/app-registry";
 import { npm, succeeded } from "../../cluster/support/cli";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";
 import { until } from "../../cluster/support/until";
-import { type Cluster, stack } from "./cluster";
+import { type FaultCluster, stack } from "./cluster";
 import { killAt } from "./kill-at";
 
 const limit = { timeoutSeconds: 900 };
@@ -39,7 +39,7 @@ async function tryCredentials({ credentials, ssh }: Outputs, now: Outputs) {
 }
 
 /** Runs a rotation step, and switches the test's clients to the new credentials. */
-async function runStep(step: number, cluster: Cluster): Promise<Outputs> {
+async function runStep(step: number, cluster: FaultCluster): Promise<Outputs> {
   expect((await succeeded(npm("rotate", [stack], limit))).output).toContain(`step ${step} of 3 is done`);
   const now = await outputs(stack);
   cluster.frontDoor = new PublicEndpoint(now);
@@ -54,7 +54,7 @@ async function runStep(step: number, cluster: Cluster): Promise<Outputs> {
 }
 
 /** Runs a whole rotation, and checks which credentials work after each step. */
-export async function rotateAll(cluster: Cluster): Promise<void> {
+export async function rotateAll(cluster: FaultCluster): Promise<void> {
   const seal = () =>
     cluster.frontDoor.marathon<{ source: string }>("/v2/secrets", { method: "POST", body: { value: "v" } });
   const deploy = ({ source }: { source: string }) =>

@@ -3,12 +3,12 @@ import { expect, TestRunner } from "vitest";
 import { outputs } from "../../../cli/pulumi/stack";
 import { ensure, until } from "../../cluster/support/until";
 import { ClientTraffic } from "./client-traffic";
-import { Cluster, electedServices, stack } from "./cluster";
+import { electedServices, FaultCluster, stack } from "./cluster";
 import { Ledger } from "./ledger";
 
 export interface Fault {
   /** Injects the fault, and removes it. */
-  inject: (cluster: Cluster, waitUntilHealthy: () => Promise<unknown>) => Promise<unknown>;
+  inject: (cluster: FaultCluster, waitUntilHealthy: () => Promise<unknown>) => Promise<unknown>;
   /** How long the cluster may take to recover. Default 120. */
   timeoutSeconds?: number;
   /** Target for the time without a leader, in seconds. The report marks a miss; the test passes. Default 40. */
@@ -30,7 +30,7 @@ const checkIntervalMs = 1_000;
  * @returns the tasks' containers
  */
 async function waitForRecovery(
-  cluster: Cluster,
+  cluster: FaultCluster,
   traffic: ClientTraffic,
   ledger: Ledger,
   timeoutSeconds: number,
@@ -64,7 +64,7 @@ const duplicates = (ids: readonly string[]) => ids.filter((id, i) => ids.indexOf
 /** Injects a fault under load, checks that nothing was lost or duplicated, and records the impact. */
 export async function underFault(fault: Fault): Promise<void> {
   const { inject, timeoutSeconds = 120, leaderlessSeconds = 40, allowedFailures = 0 } = fault;
-  const cluster = await Cluster.running();
+  const cluster = await FaultCluster.running();
   const ledger = await Ledger.open(cluster);
   await until("a healthy cluster", 180, async () => {
     const problems = await cluster.problems();

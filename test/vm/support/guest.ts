@@ -3,7 +3,7 @@ import { execOn, type SshTarget } from "@drover/lib/ssh/connection";
 import { shellCommand } from "@drover/lib/ssh/shell";
 import { docker } from "@drover/lib/test/image";
 import { exec } from "../../../cli/host/exec";
-import { readLocalSetUp } from "../../../components/local-setup";
+import { readBuildRecord } from "../../../components/build-record";
 import { type Machines, owner } from "../../../plugins/drover/test/machines";
 import { until } from "../../cluster/support/until";
 
@@ -58,7 +58,7 @@ export class Guest {
       // SYS_ADMIN lets mkfs read the overlay attributes in the image store.
       ...["NET_ADMIN", "SYS_ADMIN", "SYS_PTRACE"].map((capability) => `--cap-add=${capability}`),
       ...["seccomp", "apparmor"].map((profile) => `--security-opt=${profile}=unconfined`),
-      ...[`--volume=${disk}:/disk:ro`, `--volume=${readLocalSetUp().store}:/store:ro`],
+      ...[`--volume=${disk}:/disk:ro`, `--volume=${readBuildRecord().store}:/store:ro`],
       ...[hypervisor, "boot-guest", machines.address(number), "2G", machines.publicKey],
     );
     const guest = new Guest(machines.target(number, owner), machines.address(outer));

@@ -6,7 +6,7 @@ import { rescan } from "../../kernel/rescan";
 import { driverApi, exchangesOf } from "../../test/azure-api";
 import { endpoint, group, MockAzure } from "../../test/mock-azure";
 import type { VolumeSpec } from "../backend";
-import { CloudHttp, usualPace } from "../http-call";
+import { CloudHttp, defaultTimings } from "../http-call";
 import { AzureDiskBackend } from "./azuredisk-backend";
 import { Management } from "./management";
 
@@ -25,7 +25,7 @@ let sizesGb: number[] = [];
 
 function on(id: string, cluster = "test", zone = "2"): AzureDiskBackend {
   cloud.machines.set(id.toLowerCase(), new Map());
-  const http = new CloudHttp("slave-000", { ...usualPace, answerTimeoutMs: 3_000 });
+  const http = new CloudHttp("slave-000", { ...defaultTimings, responseTimeoutMs: 3_000 });
   const credential = { getToken: async () => ({ token: "for me", expiresOnTimestamp: Date.now() + 3_600_000 }) };
   const management = new Management(http, {
     url: endpoint,

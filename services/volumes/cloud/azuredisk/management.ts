@@ -34,9 +34,9 @@ export class Management {
     private readonly http: CloudHttp,
     { url, subscription, clientId, credential, httpClient: inner = createDefaultHttpClient() }: ManagementArgs,
   ) {
-    const httpClient = withTimeout(inner, http.pace.answerTimeoutMs);
+    const httpClient = withTimeout(inner, http.timings.responseTimeoutMs);
     const identity = credential ?? new ManagedIdentityCredential({ clientId, httpClient });
-    const retryOptions = { maxRetries: 5, retryDelayInMs: http.pace.firstPauseMs };
+    const retryOptions = { maxRetries: 5, retryDelayInMs: http.timings.firstPauseMs };
     this.client = new ComputeManagementClient(identity, subscription, { endpoint: url, httpClient, retryOptions });
   }
 

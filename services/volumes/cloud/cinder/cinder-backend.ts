@@ -8,7 +8,7 @@ import {
   parseFormatRecord,
   type VolumeSpec,
 } from "../backend";
-import { type Answer, type Call, type CloudHttp, copyTimeoutMs } from "../http-call";
+import { type Call, type CloudHttp, type CloudResponse, copyTimeoutMs } from "../http-call";
 import type { Keystone } from "./keystone";
 
 /** The first microversion that can extend an attached volume. */
@@ -131,7 +131,7 @@ export class CinderBackend implements Backend {
     if (!here(ready)) {
       const path = `/servers/${this.server}/os-volume_attachments`;
       // Nova responds only when the server's other attachments and detachments have finished.
-      const timeoutMs = this.args.http.pace.changeTimeoutMs;
+      const timeoutMs = this.args.http.timings.changeTimeoutMs;
       await this.compute(name, "POST", path, { body: { volumeAttachment: { volumeId: id } }, timeoutMs });
       await this.waitFor(name, id, "in use by this server", (volume) => {
         // The volume is reserved by now, so this means that Nova has given up.
@@ -170,7 +170,7 @@ export class CinderBackend implements Backend {
   async forceDetach(volume: CloudVolume, server: string, mustHold: () => void): Promise<void> {
     const { name, id } = volume;
     try {
-      await this.detach(volume, server, Math.min(normalDetachMs, this.args.http.pace.changeTimeoutMs));
+      await this.detach(volume, server, Math.min(normalDetachMs, this.args.http.timings.changeTimeoutMs));
     } catch (error) {
       const { attachments } = await this.get(name, id);
       const left = attachments.find(({ server_id }) => server_id === server);
@@ -304,11 +304,21 @@ export class CinderBackend implements Backend {
     await this.args.http.until(name, `${what} to be removed`, isDeleted, () => "status deleting", copyTimeoutMs);
   }
 
-  private volume(volume: string, method: Call["method"], path: string, more: Partial<Call> = {}): Promise<Answer> {
+  private volume(
+    volume: string,
+    method: Call["method"],
+    path: string,
+    more: Partial<Call> = {},
+  ): Promise<CloudResponse> {
     return this.args.keystone.call("volume", path, { volume, method, ...more });
   }
 
-  private compute(volume: string, method: Call["method"], path: string, more: Partial<Call> = {}): Promise<Answer> {
+  private compute(
+    volume: string,
+    method: Call["method"],
+    path: string,
+    more: Partial<Call> = {},
+  ): Promise<CloudResponse> {
     return this.args.keystone.call("compute", path, { volume, method, ...more });
   }
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MockOpenStack } from "../../test/mock-openstack";
 import type { VolumeSpec } from "../backend";
-import { CloudHttp, usualPace } from "../http-call";
+import { CloudHttp, defaultTimings } from "../http-call";
 import { CinderBackend } from "./cinder-backend";
 import { diskBySerial } from "./disk-by-serial";
 import { Keystone } from "./keystone";
@@ -20,7 +20,7 @@ const leaseHeld = () => {};
 beforeEach(async () => {
   cloud = await MockOpenStack.open();
   cloud.servers.set("server-a", true).set("server-b", true);
-  const http = new CloudHttp("slave-000", { ...usualPace, answerTimeoutMs: 3_000 });
+  const http = new CloudHttp("slave-000", { ...defaultTimings, responseTimeoutMs: 3_000 });
   const credential = { credentialId: "id", credentialSecret: "hush", region: "one" };
   const keystone = new Keystone(http, { authUrl: `${cloud.http.url}/v3`, ...credential });
   const deviceOf = async (id: string) => `/dev/disk/by-id/virtio-${id.slice(0, 20)}`;
@@ -239,7 +239,7 @@ test("finds a disk by its serial number, in udev's links or in sysfs", async () 
 
 test("reads the server id from the firmware when there is no metadata service", async () => {
   const root = mkdtempSync(join(tmpdir(), "firmware-"));
-  const http = new CloudHttp("slave-000", { answerTimeoutMs: 3_000, changeTimeoutMs: 5_000, firstPauseMs: 1 });
+  const http = new CloudHttp("slave-000", { responseTimeoutMs: 3_000, changeTimeoutMs: 5_000, firstPauseMs: 1 });
   const ask = () => ownServerId(http, `${cloud.http.url}/v3/auth/tokens`, root);
   try {
     cloud.http.fault(/^GET/, { status: 200, body: { uuid: "from-metadata" } });

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { Answer, Call, CloudHttp } from "../http-call";
+import type { Call, CloudHttp, CloudResponse } from "../http-call";
 
 export interface KeystoneArgs {
   /** For instance https://keystone.example:5000/v3. */
@@ -40,14 +40,14 @@ export class Keystone {
   ) {}
 
   /** Sends a request, and renews a rejected token once. @param path relative to the service's endpoint */
-  async call(service: Service, path: string, call: Omit<Call, "url">): Promise<Answer> {
+  async call(service: Service, path: string, call: Omit<Call, "url">): Promise<CloudResponse> {
     const answer = await this.send(service, path, { ...call, accept: [...(call.accept ?? []), 401] });
     if (answer.status !== 401) return answer;
     this.current = undefined;
     return this.send(service, path, call);
   }
 
-  private async send(service: Service, path: string, call: Omit<Call, "url">): Promise<Answer> {
+  private async send(service: Service, path: string, call: Omit<Call, "url">): Promise<CloudResponse> {
     const { id, endpoints } = await this.token(call.volume);
     // Pagination links are full URLs.
     const url = path.startsWith("http") ? path : endpoints[service] + path;

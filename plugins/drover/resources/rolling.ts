@@ -7,7 +7,7 @@ import { type CheckPoolsArgs, checkPools, poolGuard } from "./pool-guard";
 import { coreGuards } from "./quorum-guard";
 
 /** The resources that change machines in turns, for one Pulumi run. */
-export function createGuards(): Implementation {
+export function rollingResources(): Implementation {
   const routes = new CoreRoutes();
   const { quorumGuard, earlyGuard } = coreGuards(routes);
   const { machineConfig, poolConfig } = configHandlers(routes);

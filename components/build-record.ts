@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { version } from "../package.json";
 
 /** The facts about images and the host that set-up records for the program. cli/steps/images.ts writes them. */
-export interface LocalSetUp {
+export interface BuildRecord {
   /** The release of Drover that wrote the file. Releases up to 0.2.0 omit it. */
   release?: string;
   /** The content of stacks/patch-level that the tags depend on; empty without that file. */
@@ -36,10 +36,10 @@ export function projectPatchLevel(project = "."): string {
 }
 
 /** @throws Error when set-up has not run for this release and patch level */
-export function readLocalSetUp(): LocalSetUp {
+export function readBuildRecord(): BuildRecord {
   const file = join(stateFolder, "images.json");
   if (!existsSync(file)) throw new Error(`${file} is missing. Run: drover setup`);
-  const setUp = JSON.parse(readFileSync(file, "utf8")) as LocalSetUp;
+  const setUp = JSON.parse(readFileSync(file, "utf8")) as BuildRecord;
   if (setUp.release !== undefined && setUp.release !== version) {
     throw new Error(
       `${file} lists the images of Drover ${setUp.release}, but ${version} is installed. Run: drover setup`,
