@@ -7,6 +7,7 @@ import {
   type MachineConfig,
   MachinesTidy,
   PoolConfig,
+  RotationDone,
 } from "../plugins/drover/sdk/resources";
 import type { Environment } from "../stacks/environment";
 import { recordedClusterName, stateFormat } from "../stacks/state-format";
@@ -296,4 +297,21 @@ export function clusterOutputs(
     caCertificate: identity.authorities,
     ssh: pulumi.secret({ user: adminUser, privateKey: identity.sshPrivateKey, ...(bastion && { bastion }) }),
   };
+}
+
+/**
+ * Records the rotation step once everything has applied it. The resource waits for the cluster, so it is not its child.
+ * @param everything the cluster and its apps; called once the program has declared them all
+ */
+export function finishRotationStep(
+  { environment, prefix, check }: Declaration,
+  everything: () => pulumi.Resource[],
+): void {
+  const { rotation } = environment;
+  if (rotation > 0)
+    new RotationDone(
+      `${prefix}rotation`,
+      { rotation },
+      { dependsOn: check.passed.then<pulumi.Resource[], never>(everything) },
+    );
 }

@@ -8,6 +8,7 @@ import {
   createCoreMachines,
   createFoundation,
   createSlaves,
+  finishRotationStep,
   prepareForApps,
   startControlPlane,
   tidyMachines,
@@ -15,7 +16,6 @@ import {
 } from "./cluster-steps";
 import { declareCluster } from "./declaration";
 import type { ClusterOutputs } from "./outputs";
-import { finishRotationStep } from "./rotation";
 
 /**
  * A Mesos cluster: core machines with ZooKeeper, the masters, Marathon, Chronos and DNS, a load balancer, and slaves.

@@ -1,12 +1,20 @@
 import { projectRoot } from "@drover/lib/roots";
-import { type Policies, PolicyPack, type ReportViolation } from "@pulumi/policy";
+import { type Policies, PolicyPack, type ReportViolation, UnknownValueError } from "@pulumi/policy";
 import * as pulumi from "@pulumi/pulumi";
+import { parseUrn } from "../stacks/cluster-resources";
 import { recordedResources } from "../stacks/recorded-state";
-import { fromPulumi } from "./from-pulumi";
-import { fromState, type RecordedResource, type Resource } from "./resource";
+import { fromState, type RecordedResource, type Resource, unknown } from "./resource";
 import type { Rule } from "./rule";
 import { rules } from "./rules";
 import { type Finding, StackReview, settingsRule } from "./stack-review";
+
+/** A resource as Pulumi passes it to a policy. */
+interface PolicyResource {
+  type: string;
+  urn: string;
+  props: Record<string, unknown>;
+  opts: { protect: boolean };
+}
 
 export type { Environment } from "../stacks/environment";
 export { type Container, containersOf } from "./model/container";
@@ -74,4 +82,28 @@ export function policyPack(name: string, extraRules: readonly Rule[] = []): void
     },
   });
   new PolicyPack(name, { policies });
+}
+
+/** Pulumi's proxies throw when an unknown value is read. The copy has {@link unknown} instead. */
+function plain(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.keys(value).map((key): [string, unknown] => {
+    try {
+      return [key, plain((value as Record<string, unknown>)[key])];
+    } catch (error) {
+      if (error instanceof UnknownValueError) return [key, unknown];
+      throw error;
+    }
+  });
+  return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
+}
+
+function fromPulumi({ type, urn, props, opts }: PolicyResource): Resource {
+  return {
+    type,
+    name: parseUrn(urn).name,
+    urn,
+    inputs: plain(props) as Record<string, unknown>,
+    protect: opts.protect,
+  };
 }

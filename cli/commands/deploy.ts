@@ -1,6 +1,11 @@
+import { basename, dirname, resolve } from "node:path";
+import { isCompose } from "@drover/lib/compose/sources";
+import { readDefinitionFile, readFileBytes } from "@drover/lib/definitions/read-file";
 import { nameOf, type Workload } from "@drover/lib/definitions/workloads";
 import { isWithin } from "@drover/lib/marathon/model/path-id";
 import type { Command } from "commander";
+import { readInstallFile } from "../../components/apps/install-file";
+import { cloudFacts } from "../../stacks/clouds";
 import { assertValid } from "../apps/deploy-plan";
 import { provideExamples } from "../apps/example-images";
 import { planDeployment, renderPlan, summarizeStep } from "../apps/plan";
@@ -9,7 +14,8 @@ import { withClusterApi } from "../cluster/cluster";
 import { environmentOption, examples, exitsWith, timeoutOption } from "../command-line";
 import { readDeployed } from "../compose/deploy";
 import { addComposeOptions } from "../compose/project";
-import { installHints } from "../install/hints";
+import { serviceFolders } from "../install/service";
+import { stackEnvironment } from "../pulumi/stack";
 import { say } from "../terminal/progress";
 
 export function addDeploy(drover: Command): void {
@@ -76,4 +82,17 @@ function reportUnlisted(ids: readonly string[], workloads: readonly Workload[]):
     say(`${name} is not in the group's file, and is kept. To remove it, run: drover remove ${name}`);
   }
   if (members.length < ids.length) say("The file defines the root group. The apps and pods that it omits are kept.");
+}
+
+/** Warnings for definitions in apps/ that name an image that only the machines on Docker start with. */
+function installHints(paths: readonly string[], environment: string): string[] {
+  return paths.flatMap((path) => {
+    const folder = dirname(resolve(path));
+    if (path === "-" || serviceFolders().get(basename(folder)) !== folder) return [];
+    if (isCompose(path, readFileBytes(path).toString())) return [];
+    const text = JSON.stringify(readDefinitionFile(path).definitions);
+    const image = Object.keys(readInstallFile(folder).images).find((name) => text.includes(JSON.stringify(name)));
+    if (!image || cloudFacts(stackEnvironment(environment)).isSingleHost) return [];
+    return `${path}: the slaves of ${environment} do not have Drover's ${image}, and look for it on Docker Hub. To use the cluster's registry, run: drover install ${basename(folder)} -e ${environment}`;
+  });
 }

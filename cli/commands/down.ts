@@ -6,7 +6,6 @@ import { cloudFacts } from "../../stacks/clouds";
 import { environmentArgument, examples, exitCodes } from "../command-line";
 import { asRecorded, dataRetention } from "../down/data-retention";
 import { forgetRecords } from "../down/forget-records";
-import { removalList } from "../down/removal-list";
 import { findVolumes, volumeList } from "../down/volume-list";
 import { root } from "../host/paths";
 import { missingStateHint } from "../pulumi/conflicts";
@@ -21,15 +20,22 @@ import {
   noDifferences,
   removeUnrecorded,
   repairBeforeDestroy,
+  summarize,
 } from "../pulumi/recovery";
 import { deleteRecords } from "../pulumi/shared-records";
 import { dropEncryptionSalt, pulumi, stackEnvironment, stackExists } from "../pulumi/stack";
-import { outputsIn, protectedIn, resourcesIn, type State } from "../pulumi/state";
+import { nameOf, outputsIn, protectedIn, resourcesIn, type State, type StateResource } from "../pulumi/state";
 import { runUpdate } from "../pulumi/update";
 import { keepKeysOfProjectFiles } from "../secrets/sealing-keys";
 import { setUpDocker, setUpPulumi } from "../setup";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
+
+/** Resources that exist only in the state, such as providers and health gates. */
+const onlyInState = /^(pulumi:|drover:)/;
+
+/** "docker:index/container:Container" -> "Container" */
+const kindOf = ({ type }: StateResource) => type.split(":").pop() ?? type;
 
 /** npm swallows flags before `--`. A user who passes one of these does not mean to destroy the default environment. */
 const keptByNpm = ["dry-run", "preview", "stack", "env", "environment"];
@@ -112,4 +118,21 @@ function assertUnprotected(stack: string, state: State): void {
   throw new Error(
     `${stack} has protected resources, so nothing was removed: ${names.join(", ")}.\nTo destroy it anyway, first run: pulumi state unprotect --all -s ${stack}\nIts data volumes are kept in any case.`,
   );
+}
+
+/**
+ * What `down` deletes, one line for each type.
+ * @param unrecorded objects on the host that are not in the state
+ */
+export function removalList(resources: readonly StateResource[], unrecorded: readonly DockerObject[]): string[] {
+  const names = new Map<string, string[]>();
+  const add = (kind: string, name: string) => names.set(kind, [...(names.get(kind) ?? []), name]);
+  for (const resource of resources) {
+    const { id, type, inputs, deletedWith, retainOnDelete } = resource;
+    // A one-off container has already exited.
+    const isNothing = onlyInState.test(type) || inputs?.mustRun === false;
+    if (id && !isNothing && !deletedWith && !retainOnDelete) add(kindOf(resource), nameOf(resource));
+  }
+  for (const { kind, name } of unrecorded) add(`${kind} not in the state`, name);
+  return [...names].map(([kind, found]) => `${kind}: ${summarize(found.sort(), 12)}`);
 }

@@ -6,10 +6,10 @@ import { blockVolumesOf } from "../../components/apps/app-settings";
 import { removeAndWait } from "../../operations/workloads/deployer";
 import { persistentPaths } from "../../operations/workloads/members";
 import { type Found, jobPath, tryGet } from "../apps/find";
+import { machineAccess } from "../backup/access";
 import { type RunningCluster, withCluster } from "../cluster/cluster";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { currentSettings } from "../install/current-settings";
-import { deleteBlockVolume } from "../install/delete-volumes";
 import { existingVolumes, isForeign } from "../install/existing";
 import { assertUndeclared, installedBy } from "../install/installed";
 import { readService, type Service } from "../install/service";
@@ -17,6 +17,7 @@ import { stackEnvironment } from "../pulumi/stack";
 import { clusterSealingKeys, keepKeysFor, warnOfLostKey } from "../secrets/sealing-keys";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
+import { BlockStorage } from "../volumes/block-storage";
 
 interface UninstallOptions {
   environment: string;
@@ -132,4 +133,9 @@ function uninstall(name: string, { environment, yes, deleteData }: UninstallOpti
     }
     return 0;
   });
+}
+
+/** Deletes a block volume. */
+function deleteBlockVolume({ name, outputs }: RunningCluster, volume: string): Promise<void> {
+  return new BlockStorage(machineAccess(name, outputs)).remove(volume);
 }

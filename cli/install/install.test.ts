@@ -21,6 +21,7 @@ import { exportState } from "../pulumi/deployment";
 import { configFile, stackEnvironment } from "../pulumi/stack";
 import { keepKeysOfBackup, keepKeysOfProjectFiles, keepSealingKeys, keptSealingKeys } from "../secrets/sealing-keys";
 import { SimulatedCluster, secretsKey } from "../test/simulated-cluster";
+import { BlockStorage } from "../volumes/block-storage";
 import { variablesOf } from "./secrets";
 import { serviceFolders } from "./service";
 
@@ -56,7 +57,6 @@ vi.mock("../restore/used-volumes", () => ({
   usedBlockVolumes: async (_: unknown, names: string[]) => names.filter((name) => !emptyVolumes.includes(name)),
 }));
 vi.mock("../terminal/ask", () => ({ isConfirmed: async () => true, readValue: async () => "typed" }));
-vi.mock("./delete-volumes", () => ({ deleteBlockVolume: async (_: unknown, name: string) => deleted.push(name) }));
 // The simulated agents would not pass the examples' health checks.
 vi.mock("../../operations/workloads/await-app", () => ({
   awaitServices: ({ marathon }: SimulatedCluster["api"], ids: string[]) =>
@@ -135,6 +135,7 @@ beforeEach(async () => {
   vi.stubEnv("PULUMI_CONFIG_PASSPHRASE", "of this test");
   vi.stubEnv("PULUMI_BACKEND_URL", localBackendUrl);
   [pushed, deleted, build] = [[], [], 1];
+  vi.spyOn(BlockStorage.prototype, "remove").mockImplementation(async (name) => void deleted.push(name));
   vi.stubEnv("DROVER_ENV", "local");
   rmSync(join(projectRoot, "apps"), { recursive: true, force: true });
   write("stacks/Pulumi.local.yaml", local);

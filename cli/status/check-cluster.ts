@@ -1,11 +1,13 @@
+import { backupWarnings, summarizeBackups } from "@drover/lib/backup/status";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import { cloudFacts } from "../../stacks/clouds";
+import { queryBackupService } from "../backup/service";
 import { RunningCluster } from "../cluster/cluster";
 import { allSlaves } from "../cluster/slave";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { stackEnvironment } from "../pulumi/stack";
 import type { Outputs } from "../pulumi/state";
 import type { Finding } from "../terminal/format";
-import { backupFinding } from "./backups";
 import { configurationFindings, slavesBehind } from "./configurations";
 import { checkCoreMachines, coreFindings, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";
@@ -59,4 +61,20 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     ...(backup ? [backup] : []),
     ...patchFindings(stack, [...machines, ...others], new Date()),
   ];
+}
+
+/** The last successful backup. Fails if the next one is overdue or failed, or the service does not respond. */
+async function backupFinding(core: readonly SshTarget[], timeoutMs: number): Promise<Finding> {
+  const what = "backups";
+  try {
+    const { status } = await queryBackupService(core, timeoutMs);
+    const warnings = backupWarnings(status);
+    return {
+      what,
+      ok: warnings.length === 0,
+      text: [`${summarizeBackups(status)}${warnings.length ? "." : ""}`, ...warnings].join(" "),
+    };
+  } catch (error) {
+    return { what, ok: false, text: (error as Error).message };
+  }
 }

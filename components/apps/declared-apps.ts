@@ -1,6 +1,9 @@
 import { dirname, join } from "node:path";
 import type { Kind } from "@drover/lib/definitions/exported";
-import type { Fields } from "@drover/lib/definitions/problem";
+import { warningsIn } from "@drover/lib/definitions/lint/lint";
+import { DefinitionError, type Fields, formatProblem } from "@drover/lib/definitions/problem";
+import type { DefinitionFile } from "@drover/lib/definitions/read";
+import { readDefinitionFile } from "@drover/lib/definitions/read-file";
 import { projectRoot } from "@drover/lib/roots";
 import { type Definition, withVariables } from "../../operations/workloads/definition";
 import { type JobDefinition, withJobVariables } from "../../operations/workloads/job-definition";
@@ -10,9 +13,13 @@ import type { Environment } from "../../stacks/environment";
 import { invalidSetting } from "../../stacks/invalid-setting";
 import { assertValidSettings, settingsSchema, withSettings } from "./app-settings";
 import { type ComposeExtras, forEveryApp, isComposeEntry, readComposeEntry } from "./declared-compose";
-import { readDefinition } from "./definition-file";
 import { readInstallFile, withRegistryImages } from "./install-file";
-import { afterParents } from "./job-order";
+
+interface Job {
+  /** Its key in `drover:apps`. */
+  name: string;
+  definition: { readonly name: string; readonly parents?: unknown };
+}
 
 /** An entry of `drover:apps`. */
 export interface Declared<D> {
@@ -96,4 +103,45 @@ function assertDeclaredOnce<D>(entries: readonly Declared<D>[], namesIn: (defini
       keys.set(declared, name);
     }
   }
+}
+
+/** Reads the file of an entry in `drover:apps`. @throws Error that names the key, file, line and field */
+function readDefinition(key: string, file: string, warn: (line: string) => void): { kind: Kind; value: Fields } {
+  const line = (reason: string): string => invalidSetting(`apps.${key}.definition`, file, reason);
+  let content: DefinitionFile;
+  try {
+    content = readDefinitionFile(join(projectRoot, file), { name: file });
+  } catch (error) {
+    if (!(error instanceof DefinitionError)) throw error;
+    const reasons = error.problems.map((each) => (each.line ? formatProblem(file, each) : each.message));
+    throw new Error(reasons.map(line).join("\n"));
+  }
+  const [definition, ...others] = content.definitions;
+  if (!definition || others.length > 0) {
+    throw new Error(line("the file must hold one app, group or job. Give each its own key, or put apps in a group"));
+  }
+  for (const warning of warningsIn([content])) warn(warning);
+  return definition;
+}
+
+/**
+ * Groups jobs into levels, so that each job's declared parents are in earlier levels.
+ * @throws Error for a cycle
+ */
+export function afterParents<T extends Job>(jobs: readonly T[]): T[][] {
+  const levels: T[][] = [];
+  let left = [...jobs];
+  while (left.length > 0) {
+    const names = new Set(left.map(({ definition }) => definition.name));
+    const isFree = ({ definition }: T) =>
+      ![definition.parents ?? []].flat().some((parent) => names.has(String(parent)));
+    const level = left.filter(isFree);
+    if (level.length === 0) {
+      const cycle = left.map(({ name }) => name);
+      throw new Error(invalidSetting("apps", cycle.join(", "), "these jobs' parents form a cycle"));
+    }
+    levels.push(level);
+    left = left.filter((job) => !level.includes(job));
+  }
+  return levels;
 }

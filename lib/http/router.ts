@@ -1,8 +1,11 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { parseJson, readBody } from "./body";
-import { checkJsonSize } from "./json-size";
-import { compilePattern } from "./pattern";
 import { empty, HttpError, type Reply, text } from "./reply";
+
+/** Far deeper than any real definition, and far below what overflows the stack of recursive code. */
+const MAX_DEPTH = 200;
+
+const [quote, backslash, comma, openList, closeList, openObject, closeObject] = Buffer.from('"\\,[]{}');
 
 /** A handler's argument. */
 export interface Context {
@@ -144,4 +147,56 @@ function send(response: ServerResponse, reply: Reply | undefined): void {
   const mayHaveBody = reply.status !== 204 && reply.status !== 304;
   response.writeHead(reply.status, { ...(mayHaveBody ? { "Content-Length": length } : {}), ...reply.headers });
   response.end(mayHaveBody ? reply.body : undefined);
+}
+
+/**
+ * Compiles a path pattern: `:name` matches one segment, `*name` one or more, and everything else is literal.
+ * `/v2/apps/*app/tasks` matches `/v2/apps/shop/web/tasks` with app = `shop/web`.
+ */
+function compilePattern(pattern: string): (path: string) => Record<string, string> | undefined {
+  const source = pattern
+    .split("/")
+    .map((segment) => {
+      const name = /^[:*]([A-Za-z]\w*)$/.exec(segment)?.[1];
+      if (name === undefined) {
+        return segment.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
+      }
+      return segment.startsWith(":") ? `(?<${name}>[^/]+)` : `(?<${name}>.+)`;
+    })
+    .join("/");
+  const expression = new RegExp(`^${source}$`);
+  return (path) => {
+    const match = expression.exec(path);
+    return match ? decodeAll(match.groups ?? {}) : undefined;
+  };
+}
+
+function decodeAll(groups: Record<string, string>): Record<string, string> | undefined {
+  try {
+    return Object.fromEntries(Object.entries(groups).map(([name, value]) => [name, decodeURIComponent(value)]));
+  } catch {
+    return undefined; // invalid percent-encoding matches no route
+  }
+}
+
+/**
+ * Checks the size of JSON before parsing. Parsed, `[{},{},…]` takes 20 times its length in memory, and its schema
+ * errors 100 times. Syntax errors are left to the parser.
+ * @throws HttpError 413 for too many values, 400 for too deep nesting
+ */
+function checkJsonSize(body: Buffer, maxValues: number): void {
+  let [values, level, inString] = [0, 0, false];
+  for (let at = 0; at < body.length; at++) {
+    const byte = body[at];
+    if (byte === backslash) at++;
+    else if (byte === quote) inString = !inString;
+    else if (inString) continue;
+    else if (byte === comma) values++;
+    else if (byte === closeList || byte === closeObject) level--;
+    else if (byte === openList || byte === openObject) {
+      values++;
+      if (++level > MAX_DEPTH) throw new HttpError(400, `the body is nested more than ${MAX_DEPTH} deep`);
+    }
+  }
+  if (values > maxValues) throw new HttpError(413, `the body has ${values} values, at most ${maxValues} are accepted`);
 }

@@ -1,6 +1,9 @@
-import { billed } from "../cost/billed";
-import { costOf } from "../cost/estimate";
+import type { Environment } from "../../stacks/environment";
+import { modelOf } from "../clouds";
+import { type Billed, costOf } from "../cost/estimate";
 import { priceBasis } from "../cost/prices";
+import { machineOf } from "../model/machine";
+import type { Resource } from "../resource";
 import type { StackRule } from "../rule";
 
 export const budget: StackRule = {
@@ -26,3 +29,11 @@ export const budget: StackRule = {
     return messages.map((message) => ({ urn: "", message }));
   },
 };
+
+/** A cluster's billed items. Spot machines count at the regular price, because theirs varies. */
+function billed(resources: readonly Resource[], environment: Environment): Billed[] {
+  return resources.flatMap((resource) => {
+    const { size, count = 0 } = machineOf(resource, environment) ?? {};
+    return [...(size === undefined ? [] : [{ what: size, count }]), ...(modelOf(resource)?.billed(resource) ?? [])];
+  });
+}

@@ -1,7 +1,7 @@
 import type { ServerProcess } from "@drover/lib/test/server-process";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { uiPage } from "../marathon/api/ui";
+import { uiPage } from "../marathon/api/system-routes";
 import { appOf, startBigCluster } from "./test/big-cluster";
 import { visit } from "./test/browser";
 import type { ConsoleFixture } from "./test/console-process";

@@ -11,7 +11,7 @@ declare module "*.svg" {
   const text: string;
   export default text;
 }
-/** A bundled browser script: see cli/images/browser-program.ts. */
+/** A bundled browser script: see cli/images/bundle.ts. */
 declare module "*?browser" {
   const text: string;
   export default text;

@@ -21,11 +21,11 @@ import { addRemove } from "../../cli/commands/remove";
 import { bundle } from "../../cli/images/bundle";
 import { anApp } from "../../cli/test/app";
 import { createCertificateAuthority, issueServerCertificate } from "../../plugins/drover/pki/certificates";
-import { oidc } from "../../stacks/oidc-schema";
+import { oidc } from "../../stacks/settings/security";
 import { PING } from "../../templates/haproxy/alias";
 import { startBrowser, visit } from "../console/test/browser";
 import { startConsole } from "../console/test/console-process";
-import { commandCode } from "./login/command-code";
+import { commandCode } from "./login/routes";
 import { IngressMachine } from "./test/ingress-machine";
 import { client, startProvider } from "./test/oidc-provider";
 

@@ -1,6 +1,7 @@
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { lookup } from "node:dns";
-import { isIPv6, type Server } from "node:net";
+import { createServer, isIPv6, type Server, type Socket } from "node:net";
+import { FairShare } from "@drover/lib/fair-share";
 import type { Logger } from "@drover/lib/log";
 import { type DecodedPacket, decode, encode, type Packet } from "dns-packet";
 import { absolute, answerFromZone, emptyAnswer, isInDomain, RCODE, type Zone } from "./answer";
@@ -8,8 +9,11 @@ import type { Config } from "./config";
 import { EncodedResponse, MAX_TCP_BYTES, udpLimit } from "./encoded-response";
 import { forward, resolversFor, type Transport } from "./forward";
 import { ResponseCache } from "./response-cache";
-import { tcpServer } from "./tcp-server";
+import { framed, messagesIn } from "./tcp-messages";
 import { VirtualNames } from "./virtual-names";
+
+/** `queryTimeoutMs` covers sending a response and receiving the whole next query. */
+const defaultLimits = { connections: 200, queryTimeoutMs: 30_000 };
 
 const HEADER_BYTES = 12;
 const RESPONSE_BIT = 0x80;
@@ -155,4 +159,30 @@ export class DnsServer {
 /** A FORMERR response with only a header. */
 function formatError(message: Buffer): Buffer {
   return encode({ type: "response", id: message.readUInt16BE(0), flags: RCODE.formatError });
+}
+
+/**
+ * DNS over TCP. The next query is read only after the previous response is written, so a client that does not read
+ * holds at most one response.
+ * @param answer returns undefined to send no response
+ */
+export function tcpServer(
+  answer: (query: Buffer, client: string) => Promise<Buffer | undefined>,
+  limits = defaultLimits,
+): Server {
+  const connections = new FairShare(limits.connections, ([oldest]) => oldest?.[0]);
+  const serve = async (socket: Socket) => {
+    const timer = setTimeout(() => socket.destroy(), limits.queryTimeoutMs);
+    socket.once("close", () => clearTimeout(timer));
+    for await (const query of messagesIn(socket)) {
+      if (socket.destroyed) return;
+      timer.refresh();
+      const message = await answer(query, socket.remoteAddress ?? "");
+      if (message) await new Promise((resolve) => socket.write(framed(message), resolve));
+    }
+  };
+  return createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+    serve(socket).catch(() => socket.destroy());
+    connections.hold(socket, 1);
+  });
 }

@@ -1,8 +1,7 @@
 import { expect, it } from "vitest";
 import { parseConfig } from "./config";
-import { generate } from "./generate";
-import { domainFragment, rfc952, rfc1123, taskHash } from "./label";
-import { withRecovered } from "./recovered";
+import { domainFragment, generate, rfc952, rfc1123, taskHash } from "./generate";
+import { withRecovered } from "./mesos-dns";
 import type { State, Task } from "./state";
 
 const config = parseConfig({ masters: ["10.0.0.1:5050"], resolvers: ["10.9.9.9"] });

@@ -1,9 +1,20 @@
+import { createHash } from "node:crypto";
 import { isIP } from "node:net";
 import type { Config } from "./config";
-import { domainFragment, type LabelRule, rfc952, rfc1123, taskHash } from "./label";
 import { RecordSet, type TaskRecord } from "./record-set";
 import { type Framework, parsePid, parsePorts, type State, type Task } from "./state";
 import { taskAddresses } from "./task-addresses";
+
+/** Converts any text to a DNS label; empty if no usable characters remain. */
+type LabelRule = (text: string) => string;
+
+/** RFC 1123: up to 63 letters, digits and inner dashes. The default. */
+export const rfc1123: LabelRule = (text) => label(text, 63, /^-+/);
+
+/** RFC 952, with `enforceRFC952`: up to 24 characters, starting with a letter. */
+export const rfc952: LabelRule = (text) => label(text, 24, /^[-0-9]+/);
+
+const ZBASE32 = "ybndrfg8ejkmcpqxot1uwisza345h769";
 
 export interface Enumeration {
   frameworks: { name: string; tasks: { name: string; id: string; records: TaskRecord[] }[] }[];
@@ -132,4 +143,29 @@ function addTaskName(records: RecordSet, name: string, task: Task, agent: string
     }
   }
   return added.filter((record) => record !== undefined);
+}
+
+/** Converts each dot-separated part to a label and drops the empty ones. */
+export function domainFragment(text: string, rule: LabelRule): string {
+  return text.split(".").map(rule).filter(Boolean).join(".");
+}
+
+/** Lower-cases, maps `.` and `_` to `-`, and drops other characters. Truncation never leaves a trailing dash. */
+function label(text: string, limit: number, unwantedStart: RegExp): string {
+  const mapped = text
+    .toLowerCase()
+    .replace(/[._]/g, "-")
+    .replace(/[^a-z0-9-]/g, "")
+    .replace(unwantedStart, "");
+  const head = mapped.slice(0, limit).replace(/-+$/, "");
+  const tail = mapped.slice(limit).replace(/^-+/, "");
+  const isCutAtDashes = head.length < Math.min(limit, mapped.length);
+  return isCutAtDashes ? head + tail.slice(0, limit - head.length) : head;
+}
+
+/** The first five characters of zbase32(SHA-1(task id)). Distinguishes tasks with the same name. */
+export function taskHash(taskId: string): string {
+  const digest = createHash("sha1").update(taskId).digest();
+  const bits = [...digest.subarray(0, 4)].map((byte) => byte.toString(2).padStart(8, "0")).join("");
+  return Array.from({ length: 5 }, (_, n) => ZBASE32[Number.parseInt(bits.slice(n * 5, n * 5 + 5), 2)]).join("");
 }

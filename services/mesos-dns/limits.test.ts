@@ -7,9 +7,8 @@ import { rawClient, trickle } from "@drover/lib/test/raw-client";
 import { encode } from "dns-packet";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { parseConfig } from "./config";
-import { DnsServer } from "./dns-server";
+import { DnsServer, tcpServer } from "./dns-server";
 import { framed } from "./tcp-messages";
-import { tcpServer } from "./tcp-server";
 
 const [greedy, other] = ["127.0.0.2", "127.0.0.3"];
 const query = encode({ type: "query", questions: [{ name: "example.org", type: "A" }] });

@@ -12,9 +12,15 @@ import {
   ROUTE_VARIABLES,
   UNKNOWN_HOST,
 } from "./base";
-import { type ClientLimits, clientRules } from "./client-limits";
 import { DRAIN_PATH, HEALTH_PATH, httpsClientTimeout, ingressProxyTimeouts, SERVING_PATH } from "./settings";
-import { base64Url, host, port } from "./syntax";
+import { base64Url, host, network, port } from "./syntax";
+
+interface ClientLimits {
+  /** The cluster's network. It is exempt, because a load balancer there may hide all clients behind its address. */
+  inside: string;
+  connections: number;
+  requestsPerSecond: number;
+}
 
 export interface IngressProxyOptions extends EdgePaths {
   /** The CPU limit of the container. Default: none. */
@@ -118,4 +124,15 @@ function acmeRule(thumbprint: string | undefined): string {
   const response = `"%[path,field(-1,/)].${base64Url(thumbprint, "acmeThumbprint")}"`;
   const isChallenge = "path_reg ^/\\.well-known/acme-challenge/[A-Za-z0-9_-]+$";
   return `  http-request return status 200 content-type text/plain lf-string ${response} if { ${isChallenge} }\n`;
+}
+
+/**
+ * Frontend rules that enforce per-address limits. Excess connections are closed before the TLS handshake.
+ * @param monitor the frontend's `monitor` lines, which HAProxy requires between the connection and request rules
+ */
+function clientRules({ inside, connections, requestsPerSecond }: ClientLimits, monitor: string): string {
+  const isOutside = `!{ src ${network(inside, "inside")} }`;
+  return `  tcp-request connection reject if { sc0_conn_cur gt ${connections} } ${isOutside}
+${monitor}  http-request deny deny_status 429 if { sc0_http_req_rate gt ${requestsPerSecond} } ${isOutside}
+`;
 }

@@ -1,7 +1,7 @@
 import { buffer } from "node:stream/consumers";
 import { openFolder } from "@drover/lib/backup/folder";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { readSource } from "../../cli/restore/source";
+import { readSource } from "../../cli/restore/restore-backup";
 import { changesIn, SimulatedCluster } from "../../cli/restore/test/simulated-cluster";
 import { releases } from "../upgrade/support/releases";
 import { expectedToday, type Get, readDefinitions, restorable, unsealed } from "../upgrade/support/snapshot";

@@ -1,7 +1,7 @@
 import { openFolder } from "@drover/lib/backup/folder";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SavedNode } from "../../cli/restore/legacy-definitions";
-import { readSource } from "../../cli/restore/source";
+import { readSource } from "../../cli/restore/restore-backup";
 import { releases } from "../upgrade/support/releases";
 import { expectedToday, readDefinitions, unsealed } from "../upgrade/support/snapshot";
 import { databasePassword } from "../upgrade/support/workloads";

@@ -1,16 +1,16 @@
 import * as z from "zod";
-import { assertValid, invalidObject } from "./api-error";
+import type { ErrorDetail } from "../types";
+import { assertValid, invalidObject, unsupported } from "./api-error";
 import { type AppDefaults, completeApp, mergeUpdate } from "./app-definition";
 import { migrateNetworking, type NetworkedApp } from "./app-networking";
 import { appSchema, newAppSchema, type RawApp } from "./app-schema";
 import { missingFeatures } from "./features";
-import { checkShape } from "./json-shape";
+import { checkShape, isEmpty } from "./json-shape";
 import { absoluteId } from "./path-id";
 import { rolesFor } from "./roles";
 import { appOf, type Root } from "./root";
 import type { UnversionedApp } from "./run-spec";
 import { secretProblems } from "./secrets";
-import { unsupportedFields } from "./unsupported-fields";
 
 export interface AppRequestRules extends AppDefaults {
   /** `--default_network_name` */
@@ -72,4 +72,25 @@ export function toRequest(raw: RawApp, base: string, rules: AppRequestRules): Ap
     ...(raw.id === undefined ? {} : { id: absoluteId(raw.id, base) }),
     app: migrateNetworking(raw, rules.defaultNetworkName),
   };
+}
+
+/** Upstream fields that Drover does not implement. Each is rejected by name rather than silently ignored. */
+function unsupportedFields(app: RawApp): ErrorDetail[] {
+  const details: ErrorDetail[] = [];
+  const reject = (given: boolean, path: string, what: string) => {
+    if (given) details.push(unsupported(path, what));
+  };
+  reject(app.check !== undefined, "/check", "general checks are");
+  reject(!["", "//cmd"].includes(app.executor ?? ""), "/executor", "custom executors are");
+  reject(!isEmpty(app.container?.linuxInfo), "/container/linuxInfo", "Linux settings of a container are");
+  for (const [index, volume] of (app.container?.volumes ?? []).entries()) {
+    const path = `/container/volumes(${index})`;
+    reject(volume.persistent?.profileName !== undefined, `${path}/persistent/profileName`, "storage profiles are");
+    reject(
+      volume.external !== undefined && volume.external.provider !== "dvdi",
+      `${path}/external/provider`,
+      `volume providers other than dvdi are`,
+    );
+  }
+  return details;
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Member } from "@drover/lib/http/tunnel";
+import type { Dial, Member } from "@drover/lib/http/tunnel";
 import { retry } from "@drover/lib/poll";
 import { ClusterLink } from "@drover/lib/remote/link";
 import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
@@ -7,13 +7,24 @@ import { shellCommand } from "@drover/lib/ssh/shell";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
+import { masterProblem } from "../../../operations/quorum/health";
 import { waitUntilStable } from "../../../operations/quorum/stability";
+import { chronosLeader, marathonLeader } from "../../../operations/ready/checks";
 import type { CoreRoutes } from "../quorum/core-routes";
-import { inSync } from "../quorum/in-sync";
 import { isInQuorum, peerProblems, peersAreListening } from "../quorum/peers";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
 import { coreLogCommand } from "../ssh/log-command";
+
+/**
+ * Extra readiness checks, by container. They are not container health checks, because they may need a password and fail
+ * during every election.
+ */
+const inSync: Partial<Record<string, (dial: Dial, member: Member) => Promise<void>>> = {
+  "mesos-master": masterInSync,
+  marathon: (dial, member) => marathonLeader(dial, [member]),
+  chronos: (dial, member) => chronosLeader(dial, [member]),
+};
 
 export interface GateInputs {
   machine: SshTarget;
@@ -158,4 +169,9 @@ export function gate(routes: CoreRoutes): ResourceHandler<GateInputs, Record<str
       if (olds.voters !== undefined) await guardQuorum(olds, routes, progress, operation);
     },
   };
+}
+
+async function masterInSync(dial: Dial, member: Member): Promise<void> {
+  const problem = await masterProblem(dial, member);
+  if (problem) throw new Error(problem);
 }

@@ -4,6 +4,7 @@ import { csvGraph, dotGraph } from "@drover/lib/chronos/model/graph";
 import { currentState } from "@drover/lib/chronos/model/run";
 import { LeaderProxy } from "@drover/lib/framework/leader-proxy";
 import { type Leadership, leadershipSettled } from "@drover/lib/framework/leadership";
+import { listPage } from "@drover/lib/framework/list-page";
 import { isAuthenticated, sendUnauthorized } from "@drover/lib/http/basic-auth";
 import { metricsHandler } from "@drover/lib/http/metrics";
 import { HttpError, json, text } from "@drover/lib/http/reply";
@@ -17,7 +18,19 @@ import { metrics } from "./metrics";
 import { prometheusMetrics } from "./prometheus";
 import { done, errorReply } from "./replies";
 import { allStatistics } from "./statistics-view";
-import { uiPage } from "./ui";
+
+const uiPage = listPage({
+  service: "Chronos",
+  items: "jobs",
+  path: "/v1/scheduler/jobs/summary",
+  field: "jobs",
+  columns: [
+    { heading: "Name", value: "item.name" },
+    { heading: "Next run or parents", value: 'item.schedule || "after " + item.parents.join(", ")' },
+    { heading: "Last run", value: "item.status" },
+    { heading: "Now", value: 'item.disabled ? "disabled" : item.state' },
+  ],
+});
 
 export interface ApiOptions {
   settings: Settings;

@@ -1,9 +1,24 @@
+import type { Job } from "@drover/lib/chronos/model/job";
+import { sendRequest } from "@drover/lib/http/client";
 import type { Logger } from "@drover/lib/log";
 import { retry } from "@drover/lib/poll";
 import type { Settings } from "../settings";
-import { httpChannel } from "./http-channel";
-import { mailChannel } from "./mail-channel";
-import { type Channel, type JobFailure, notificationsOf } from "./notification";
+import { type Channel, deliveryTimeoutMs, type JobFailure, notificationsOf, ownersOf } from "./notification";
+
+/** `a@example.com` or `Name <a@example.com>` */
+const addressPattern = /^(?:[^<>]*<([^\s<>@]+@[^\s<>@]+)>|([^\s<>@]+@[^\s<>@]+))$/;
+
+/** The job's fields in upstream's payload, which has them all as strings. */
+const jobFields = [
+  ...["command", "cpus", "mem", "retries", "softError", "executor", "executorFlags"],
+  ...["successCount", "errorCount", "errorsSinceLastSuccess", "lastSuccess", "lastError"],
+] as (keyof Job)[];
+
+class StatusError extends Error {
+  constructor(readonly status: number) {
+    super(`the endpoint returned HTTP ${status}`);
+  }
+}
 
 export interface DeliveryLimits {
   /** A message is retried until it is this old. */
@@ -72,4 +87,58 @@ export class Notifier {
       .catch((error: Error) => drop(error.message))
       .finally(() => queue.length--);
   }
+}
+
+/** Posts JSON once for each owner, or once for a job without any. Undefined without `--http_notification_url`. */
+function httpChannel(settings: Settings): Channel | undefined {
+  const { http_notification_url: url, http_notification_credentials: auth } = settings;
+  if (!url) return undefined;
+  return {
+    name: "http",
+    deliveries: ({ job, subject, message }) => {
+      const owners = ownersOf(job);
+      const fields = Object.fromEntries(jobFields.map((name) => [name, String(job[name])]));
+      const uris = [...job.fetch.map(({ uri }) => uri), ...job.uris].join(",");
+      return (owners.length > 0 ? owners : [undefined]).map((to) => async () => {
+        const json = { subject, message, to, job: job.name, ...fields, uris };
+        const options = { method: "POST", json, timeoutMs: deliveryTimeoutMs, ...(auth && { auth }) };
+        const { status } = await sendRequest(url, options);
+        if (status >= 300) throw new StatusError(status);
+      });
+    },
+    isTransient: (error) => !(error instanceof StatusError) || error.status >= 500 || error.status === 429,
+  };
+}
+
+/** Mails a job's owners. Undefined without `--mail_server`. */
+function mailChannel(settings: Settings): Channel | undefined {
+  const { mail_server: server, mail_from: from, mail_user: user, mail_password: pass } = settings;
+  if (!server) return undefined;
+  const secure = settings.mail_ssl || server.port === 465;
+  const requireTLS = settings.mail_require_tls ?? user !== undefined;
+  const options = {
+    ...{ ...server, secure, requireTLS },
+    auth: user === undefined ? undefined : { user, pass },
+    // Where plain text is acceptable, so is a relay's self-signed certificate.
+    tls: { rejectUnauthorized: secure || requireTLS },
+    connectionTimeout: deliveryTimeoutMs,
+    greetingTimeout: deliveryTimeoutMs,
+    socketTimeout: deliveryTimeoutMs,
+    dnsTimeout: deliveryTimeoutMs,
+  };
+  return {
+    name: "mail",
+    deliveries: ({ job, subject, message }) =>
+      ownersOf(job).flatMap((owner) => {
+        const [, bracketed, address = bracketed] = addressPattern.exec(owner) ?? [];
+        // An owner may also be a team's name.
+        if (address === undefined) return [];
+        return async () => {
+          // Loaded on use, because most clusters send no mail.
+          const { createTransport } = await import("nodemailer");
+          await createTransport(options).sendMail({ from, to: { name: "", address }, subject, text: message });
+        };
+      }),
+    isTransient: (error) => ((error as { responseCode?: number }).responseCode ?? 0) < 500,
+  };
 }

@@ -1,10 +1,14 @@
 import { type JobStatus, stateOf } from "@drover/lib/chronos/job-status";
+import type { Pod } from "@drover/lib/marathon/pod-types";
 import type { Routes } from "@drover/lib/marathon/routes";
 import { imagesOf, type Service, upOf } from "@drover/lib/marathon/services";
 import type { Deployment, DeploymentAction } from "@drover/lib/marathon/types";
+import { sharedVolume } from "@drover/lib/shared-volume";
 import { describeVerdict, isProblem, type Verdict, type VerdictContext, verdictOf } from "@drover/lib/verdict/verdict";
-import { appVolumes } from "./app-volumes";
 import type { AppRow, DeploymentRow, JobRow, VerdictFields } from "./rows";
+
+const sharedAt = (hostPath: string) =>
+  `${hostPath}/`.startsWith(`${sharedVolume.mountPoint}/`) ? sharedVolume.name : [];
 
 /** The row of an app or a pod. */
 export function appRow(
@@ -88,4 +92,17 @@ export function deploymentRow(deployment: Deployment): DeploymentRow {
     step: currentStep,
     steps: totalSteps,
   };
+}
+
+/** The names of an app's block volumes, and of the shared volume if the app or pod mounts part of it. */
+export function appVolumes({ container, pod }: Pick<Service, "container" | "pod">): string[] {
+  const ofApp = (container?.volumes ?? []).flatMap((volume) => {
+    // The driver lower-cases names.
+    if ("external" in volume) return volume.external.name.toLowerCase();
+    return "hostPath" in volume ? sharedAt(volume.hostPath) : [];
+  });
+  const ofPod = ((pod?.spec as Partial<Pod> | undefined)?.volumes ?? []).flatMap((volume) =>
+    "host" in volume ? sharedAt(volume.host) : [],
+  );
+  return [...new Set([...ofApp, ...ofPod])];
 }

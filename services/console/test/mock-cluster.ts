@@ -14,8 +14,7 @@ import type { App, Deployment, InstanceVolumes, QueueEntry } from "@drover/lib/m
 import { volumesPort } from "@drover/lib/ports";
 import type { VolumeReport } from "@drover/lib/volume-report";
 import type { ChronosJob } from "../live/jobs-watch";
-import type { Registry } from "../live/lost-slaves";
-import type { Agent } from "../live/slaves-watch";
+import type { Agent, Registry } from "../live/slaves-watch";
 import type { JobRun } from "../tasks/task-row";
 import { agentApi, frameworkId, type MockTask, masterView } from "./mock-agent";
 import { addMonitoring, type MockMonitoring } from "./mock-monitoring";

@@ -1,6 +1,6 @@
 import { json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
-import type { AlertmanagerAlert } from "../monitoring/alerts";
+import type { AlertmanagerAlert } from "../monitoring/routes";
 
 export interface MockMonitoring {
   alerts: AlertmanagerAlert[];

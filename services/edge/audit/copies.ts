@@ -9,7 +9,9 @@ import { HttpError, json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
 import { type AuditFiles, isLogName } from "./audit-files";
-import { trimAuditLog } from "./retention";
+
+/** The log exceeds its limit by at most one file, which is this fraction of it. */
+const filesPerLimit = 16;
 
 /** The replication interval. For up to this long, a new entry exists on only one machine. */
 const intervalMs = 2_000;
@@ -102,4 +104,28 @@ export class AuditCopies {
     if (response.statusCode !== 200) throw new Error(`the peer returned ${response.statusCode}`);
     return body;
   }
+}
+
+/**
+ * Starts a new file when this machine's is full, and deletes the oldest files for as long as `keptBytes` remain.
+ * @returns the names of the deleted files
+ */
+export async function trimAuditLog(files: AuditFiles, keptBytes: number): Promise<string[]> {
+  const sizes = await files.sizes();
+  if ((sizes.get(files.own) ?? 0) >= keptBytes / filesPerLimit) await files.rotate();
+  let totalBytes = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+  if (totalBytes <= keptBytes) return [];
+  const others = [...sizes].filter(([name, size]) => name !== files.own && size > 0);
+  // A replica's modification time is that of the copy, so the entries decide.
+  const dated = await Promise.all(
+    others.map(async ([name, size]) => ({ name, size, ms: await files.lastEntryMs(name, size) })),
+  );
+  const deleted: string[] = [];
+  for (const { name, size } of dated.sort((a, b) => a.ms - b.ms)) {
+    if (totalBytes - size < keptBytes) break;
+    await files.delete(name, size);
+    deleted.push(name);
+    totalBytes -= size;
+  }
+  return deleted;
 }

@@ -1,11 +1,16 @@
-import { sessionCookie, sessionToken } from "@drover/lib/access";
+import { createHmac, timingSafeEqual } from "node:crypto";
+import { pkceChallenge, sessionCookie, sessionToken, type User } from "@drover/lib/access";
 import { type AuthApiSettings, oidcPath, proofHeader } from "@drover/lib/auth-api";
 import { empty, HttpError, json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
-import { commandCode, userOfCode } from "./command-code";
 import { Provider } from "./provider";
 import { userOf } from "./user";
+
+const lifetimeMs = 60_000;
+
+const signed = (key: string, body: string, challenge: string) =>
+  `${body}.${createHmac("sha256", key).update(`code ${body} ${challenge}`).digest("base64url")}`;
 
 /** The `__Host-` prefix stops other hosts, such as apps under the domain, from setting or reading the cookie. */
 const attemptCookie = "__Host-drover-login";
@@ -80,4 +85,25 @@ export function addLoginRoutes(router: Router, settings: NonNullable<AuthApiSett
       if (!user) throw new HttpError(401, "This code has expired or belongs to another login.\n");
       return json({ ...user, token: sessionToken(sessionKey, user) }, 200, noStore);
     });
+}
+
+/**
+ * The code that the browser passes to the CLI that started the login. Any edge can verify it, and it is useless without
+ * the verifier, which only that CLI has.
+ */
+export function commandCode(key: string, user: User, challenge: string): string {
+  return signed(
+    key,
+    Buffer.from(JSON.stringify({ user, end: Date.now() + lifetimeMs })).toString("base64url"),
+    challenge,
+  );
+}
+
+/** The user that a code was issued to; undefined if it is forged, expired or from another login. */
+function userOfCode(key: string, code: string, verifier: string): User | undefined {
+  const [body = ""] = code.split(".");
+  const [given, expected] = [Buffer.from(code), Buffer.from(signed(key, body, pkceChallenge(verifier)))];
+  if (given.length !== expected.length || !timingSafeEqual(given, expected)) return undefined;
+  const { user, end } = JSON.parse(Buffer.from(body, "base64url").toString()) as { user: User; end: number };
+  return Date.now() < end ? user : undefined;
 }

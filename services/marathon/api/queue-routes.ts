@@ -4,10 +4,10 @@ import { unknown } from "@drover/lib/marathon/model/api-error";
 import { definitionView, podView } from "@drover/lib/marathon/model/definition-view";
 import { isPod } from "@drover/lib/marathon/model/run-spec";
 import type { VolumeHolder } from "@drover/lib/marathon/types";
-import type { QueueItem } from "../leader/launch-queue";
+import type { Attribute, Resource } from "@drover/lib/mesos/types";
+import type { QueueItem, UnusedOffer } from "../leader/launch-queue";
 import type { Leader } from "../leader/leader";
 import { pathAppId } from "./app-routes";
-import { unusedOfferView } from "./unused-offer-view";
 
 /** `/v2/queue`: the pending launches, and why they are waiting. */
 export function addQueueRoutes(router: Router, leaderOf: () => Leader): void {
@@ -40,5 +40,36 @@ function itemView(
     ...rest,
     processedOffersSummary: { ...rest.processedOffersSummary, ...(holder ? { waitingForVolume: holder } : {}) },
     ...(withOffers ? { lastUnusedOffers: lastUnusedOffers.map(unusedOfferView) } : {}),
+  };
+}
+
+/** A rejected offer in `GET /v2/queue?embed=lastUnusedOffers`. */
+function unusedOfferView({ offer, reason, timestamp }: UnusedOffer) {
+  const { id, hostname, agent_id, resources, attributes = [] } = offer;
+  return {
+    offer: {
+      id: id.value,
+      hostname,
+      agentId: agent_id.value,
+      resources: resources.map(resourceView),
+      attributes: attributes.map(valueView),
+    },
+    reason: [reason],
+    timestamp,
+  };
+}
+
+function resourceView(resource: Resource) {
+  return { ...valueView(resource), role: resource.reservations?.at(-1)?.role ?? resource.role ?? "*" };
+}
+
+function valueView({ name, scalar, ranges, set, ...rest }: Resource | Attribute) {
+  const text = "text" in rest ? rest.text?.value : undefined;
+  return {
+    name,
+    ...(text === undefined ? {} : { text }),
+    ...(scalar ? { scalar: scalar.value } : {}),
+    ...(ranges ? { ranges: ranges.range } : {}),
+    ...(set ? { set: set.item } : {}),
   };
 }

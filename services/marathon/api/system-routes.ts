@@ -1,3 +1,4 @@
+import { listPage } from "@drover/lib/framework/list-page";
 import { empty, json } from "@drover/lib/http/reply";
 import type { Router } from "@drover/lib/http/router";
 import { ApiError } from "@drover/lib/marathon/model/api-error";
@@ -5,7 +6,23 @@ import type { Leader } from "../leader/leader";
 import type { Settings } from "../settings";
 import { streamEvents } from "./event-stream";
 import { infoView } from "./info-view";
-import { uiPage } from "./ui";
+
+export const uiPage = listPage({
+  service: "Marathon",
+  items: "applications",
+  path: "/v2/apps",
+  field: "apps",
+  columns: [
+    { heading: "ID", value: "item.id" },
+    { heading: "Memory (MB)", value: "item.mem", isNumber: true },
+    { heading: "CPUs", value: "item.cpus", isNumber: true },
+    { heading: "Running", value: 'item.tasksRunning + " of " + item.instances', isNumber: true },
+    { heading: "Staged", value: "item.tasksStaged", isNumber: true },
+    { heading: "Healthy", value: "item.tasksHealthy", isNumber: true },
+    { heading: "Unhealthy", value: "item.tasksUnhealthy", isNumber: true },
+    { heading: "Deployments", value: 'item.deployments.length > 0 ? "deploying" : ""' },
+  ],
+});
 
 export interface SystemRoutesOptions {
   leaderOf: () => Leader;

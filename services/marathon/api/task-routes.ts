@@ -4,14 +4,16 @@ import { ApiError, unknown } from "@drover/lib/marathon/model/api-error";
 import type { Draft } from "@drover/lib/marathon/model/change-preparation";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { checkShape, parseJsonBody } from "@drover/lib/marathon/model/json-shape";
+import { underscored } from "@drover/lib/marathon/model/path-id";
+import { appPorts } from "@drover/lib/marathon/model/ports";
 import { appsOf, type Root } from "@drover/lib/marathon/model/root";
 import { type RunSpec, type Unversioned, unversioned } from "@drover/lib/marathon/model/run-spec";
+import type { AppDefinition } from "@drover/lib/marathon/types";
 import * as z from "zod";
 import type { Leader } from "../leader/leader";
 import { findApp, findApps, pathAppId, pathGroup } from "./app-routes";
 import { deploymentReply, queryFlag } from "./replies";
 import { taskView, taskViews } from "./task-view";
-import { tasksAsText } from "./tasks-text";
 
 const idsSchema = z.object({ ids: z.array(z.string()) });
 
@@ -109,4 +111,36 @@ async function scaleDown(leader: Leader, targets: readonly Instance[], force: bo
 
 function wantsText(accept = ""): boolean {
   return accept.includes("text/plain") && !accept.includes("application/json");
+}
+
+/**
+ * The running tasks in the format of haproxy-marathon-bridge, one line per app port:
+ * `<app_id>\t<servicePort>\t<host:port>\t…`. An app without ports gets one line with a blank port and its hosts.
+ */
+function tasksAsText(leader: Leader, apps: readonly AppDefinition[]): string {
+  return apps.flatMap((app) => linesOf(leader, app)).join("");
+}
+
+function linesOf(leader: Leader, app: AppDefinition): string[] {
+  const running = leader.instances
+    .ofApp(app.id)
+    .filter(({ state, goal }) => state === "TASK_RUNNING" && goal === "run")
+    .sort((a, b) => a.id.localeCompare(b.id));
+  const line = (port: string, addresses: string[]) => `${[underscored(app.id), port, ...addresses].join("\t")}\t\n`;
+  const ports = appPorts(app);
+  if (ports.length === 0)
+    return [
+      line(
+        " ",
+        running.map(({ host }) => host),
+      ),
+    ];
+  return ports.map(({ servicePort }, index) =>
+    line(
+      String(servicePort),
+      running.flatMap(({ host, hostPorts }) =>
+        typeof hostPorts[index] === "number" ? `${host}:${hostPorts[index]}` : [],
+      ),
+    ),
+  );
 }

@@ -1,15 +1,39 @@
+import { BadRequest } from "../bad-request";
 import { rescan } from "../kernel/rescan";
 import type { Settings } from "../settings";
 import { AzureDiskBackend } from "./azuredisk/azuredisk-backend";
 import { diskAtLun } from "./azuredisk/disk-at-lun";
-import type { Backend } from "./backend";
+import type { Backend, CloudSnapshot, CloudVolume } from "./backend";
 import { CinderBackend } from "./cinder/cinder-backend";
 import { diskBySerial } from "./cinder/disk-by-serial";
 import { Keystone } from "./cinder/keystone";
 import { ownServerId } from "./cinder/own-server";
 import { CloudHttp, defaultTimings } from "./http-call";
 import { LoopBackend } from "./loop/loop-backend";
-import { NoBackend } from "./no-backend";
+
+/** For clusters without block storage. It has no volumes, and rejects creating one. */
+class NoBackend implements Backend {
+  constructor(readonly server: string) {}
+
+  check(): never {
+    throw new BadRequest(
+      "this cluster has no block storage, and so no volumes: keep the data on the shared volume, /mnt/gv0",
+    );
+  }
+
+  find = async (): Promise<undefined> => undefined;
+  list = async (): Promise<CloudVolume[]> => [];
+  snapshots = async (): Promise<CloudSnapshot[]> => [];
+  create = async (): Promise<never> => this.check();
+  remove = this.create;
+  attach = this.create;
+  recordFormat = this.create;
+  detach = this.create;
+  forceDetach = this.create;
+  grow = this.create;
+  snapshot = this.create;
+  removeSnapshot = this.create;
+}
 
 /** The metadata service is on the local network, so it answers quickly or not at all. */
 const nearbyTimeoutMs = 5_000;

@@ -9,7 +9,7 @@ import { startZookeeper } from "@drover/lib/test/zookeeper";
 import { afterAll } from "vitest";
 import { TestMarathon } from "../../../services/edge/test/marathon";
 import { client, startProvider } from "../../../services/edge/test/oidc-provider";
-import { oidc } from "../../../stacks/oidc-schema";
+import { oidc } from "../../../stacks/settings/security";
 import { directory, Service } from "./service";
 
 // The fuzzed services, each started on first use. There is no Mesos, because generated commands must never run.

@@ -3,7 +3,6 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { apiUrl } from "../api";
 import { count } from "../components/format";
 import { highlight, parseAnsi, type Segment } from "./segments";
-import { StyledText } from "./styled-text";
 
 /** The page keeps this many lines. The download has all. */
 export const maxLines = 1_000;
@@ -113,5 +112,19 @@ function search(rows: readonly Row[], query: string, searchesSources: boolean): 
     const segments = highlight(row.segments, query);
     if (segments) return { ...row, segments };
     return searchesSources && row.source.includes(query) ? row : [];
+  });
+}
+
+/** Renders log segments as text nodes. */
+function StyledText({ segments }: { segments: readonly Segment[] }) {
+  return segments.map(({ text, classes, isMatch }, index) => {
+    if (isMatch) return <mark key={index}>{text}</mark>;
+    return classes ? (
+      <span key={index} class={classes}>
+        {text}
+      </span>
+    ) : (
+      text
+    );
   });
 }

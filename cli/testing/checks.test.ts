@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { findScripts } from "./scripts";
+import { findScripts } from "./checks";
 
 it("finds scripts by extension or interpreter, except ignored and deleted ones", async () => {
   const folder = mkdtempSync(join(tmpdir(), "scripts-"));

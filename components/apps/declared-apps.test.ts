@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { afterParents } from "./job-order";
+import { afterParents } from "./declared-apps";
 
 const job = (name: string, ...parents: string[]) => ({
   name,

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
+import { program } from "../program";
 import { completionScript } from "./completion";
-import { program } from "./program";
 
 /** What bash offers for the last word of a line. */
 function completed(...words: string[]): string[] {

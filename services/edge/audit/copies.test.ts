@@ -6,9 +6,8 @@ import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { AuditFiles } from "./audit-files";
-import { AuditCopies } from "./copies";
+import { AuditCopies, trimAuditLog } from "./copies";
 import { lastEntries } from "./entries";
-import { trimAuditLog } from "./retention";
 
 // Only root may give a file to HAProxy's group.
 vi.mock("../haproxy/worker-access", () => ({ letWorkersWrite: async () => {} }));

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { StateResource } from "../pulumi/state";
-import { removalList } from "./removal-list";
+import { removalList } from "./down";
 
 const resource = (type: string, name: string, more: Partial<StateResource> = {}): StateResource => ({
   urn: `urn:pulumi:ci::drover::${type}::${name}`,

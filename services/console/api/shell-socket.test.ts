@@ -1,6 +1,6 @@
 import { EventEmitter } from "node:events";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { enforceTimeouts, idleMinutes, lifeHours } from "./timeouts";
+import { enforceTimeouts, idleMinutes, lifeHours } from "./shell-socket";
 
 const minute = 60_000;
 

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { lineInTask } from "./task-shell";
+import { lineInTask } from "./exec";
 
 /** The arguments that reach `docker exec` on a mock slave. */
 function givenToDocker(command: readonly string[], hasTerminal: boolean): string[] {

@@ -1,7 +1,7 @@
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import { expect, it } from "vitest";
 import { testApp } from "../../edge/test/marathon";
-import { appVolumes } from "./app-volumes";
+import { appVolumes } from "./workload-rows";
 
 it("lists each volume in an app's definition once", () => {
   const at = { containerPath: "/data", mode: "RW" as const };

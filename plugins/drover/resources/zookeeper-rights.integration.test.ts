@@ -1,7 +1,7 @@
 import type { Credentials } from "@drover/lib/credentials";
 import { startZookeeper } from "@drover/lib/test/zookeeper";
 import { expect, onTestFinished, test } from "vitest";
-import { setAcls } from "./acls";
+import { setAcls } from "./zookeeper-rights";
 
 const login = (user: string) => ({ user, password: `of ${user}` });
 const [former, present, slave] = [login("core-0"), login("core-1"), login("slave-0")];
