@@ -1,7 +1,7 @@
 import type { Pod } from "@drover/lib/marathon/pod-types";
 import { containersOf, type Service, type ServiceContainer } from "@drover/lib/marathon/services";
 import { anyShell, findContainer } from "@drover/lib/mesos/task-shell";
-import { shellCommand } from "@drover/lib/ssh/shell";
+import { sudoScript } from "@drover/lib/ssh/shell";
 import type { Command } from "commander";
 import { agentFolder } from "../../components/core/ports";
 import { findApp, findInstance } from "../apps/find";
@@ -77,5 +77,5 @@ function chooseTask(cluster: RunningCluster, service: Service, { instance, conta
  */
 export function lineInTask(taskId: string, command: readonly string[], hasTerminal: boolean): string {
   const words = command.length > 1 ? command : ["sh", "-c", command[0] ?? anyShell];
-  return shellCommand(["sudo", "sh", "-c", script, "sh", taskId, String(hasTerminal), ...words]);
+  return sudoScript(script, "", [taskId, String(hasTerminal), ...words]);
 }

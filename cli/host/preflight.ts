@@ -1,5 +1,5 @@
 import { chmodSync, existsSync, statfsSync, statSync } from "node:fs";
-import { createServer } from "node:net";
+import { isPortFree } from "@drover/lib/free-port";
 import { dockerInfo, isEngineOnHost } from "../../operations/docker/host-engine";
 import { tryExec } from "./exec";
 import { cacheDir, passphraseFile, root, stateDir } from "./paths";
@@ -55,15 +55,6 @@ export function checkPrivateFiles(key: string): void {
   );
 }
 
-/** Whether a port on the loopback interface is unused. */
-export function portIsFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once("error", () => resolve(false));
-    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
-  });
-}
-
 /** The host ports that a container publishes. A missing or stopped container has none. */
 async function portsOf(container: string): Promise<number[]> {
   const lines = await tryExec("docker", ["port", container]);
@@ -74,7 +65,7 @@ async function portsOf(container: string): Promise<number[]> {
 export async function checkPorts(stack: string, ports: Readonly<Record<string, number>>): Promise<void> {
   const own = await portsOf(`drover-${stack}-front-door`);
   for (const [key, port] of Object.entries(ports)) {
-    if (own.includes(port) || (await portIsFree(port))) continue;
+    if (own.includes(port) || (await isPortFree(port, "127.0.0.1"))) continue;
     throw new Error(
       `port ${port} on 127.0.0.1 is taken. \`ss -ltnp 'sport = :${port}'\` shows the process. Stop it, or choose another port: drover config set frontDoor.${key} <port> -e ${stack}`,
     );

@@ -1,8 +1,8 @@
 import { networkInterfaces } from "node:os";
+import { isPortFree } from "@drover/lib/free-port";
 import { localPorts } from "../../components/clouds/docker/names";
 import { formatAddress, parseAddress, parseSubnet } from "../../stacks/addresses";
 import type { Environment } from "../../stacks/environment";
-import { portIsFree } from "../host/preflight";
 import { overlapping } from "../host/subnet";
 
 /** The subnet and ports of a cluster on Docker. */
@@ -34,7 +34,7 @@ const candidates = Array.from({ length: 100 }, (_, i) => i);
 export async function findFreeNetwork(
   environments: readonly Environment[],
   networks = hostNetworks(),
-  isFree = portIsFree,
+  isFree = (port: number) => isPortFree(port, "127.0.0.1"),
 ): Promise<DockerNetwork> {
   const taken = [{ name: "", subnets: [...networks, ...environments.map(({ subnet }) => subnet.cidr)] }];
   const subnet = candidates

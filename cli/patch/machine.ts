@@ -1,6 +1,6 @@
 import { poll } from "@drover/lib/poll";
 import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
-import { shellCommand } from "@drover/lib/ssh/shell";
+import { shellCommand, sudoScript } from "@drover/lib/ssh/shell";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Progress } from "../../operations/progress";
 import { waitUntilStable } from "../../operations/quorum/stability";
@@ -29,7 +29,7 @@ export function rootShell(target: SshTarget): RootShell {
   return async (script, timeoutMs) => {
     const connection = await SshConnection.connect(target);
     try {
-      return await connection.exec(shellCommand(["sudo", "sh", "-ec", script]), timeoutMs);
+      return await connection.exec(sudoScript(script, "e"), timeoutMs);
     } catch (error) {
       // Omit the script, which would bury the cause.
       const cause = /(?:exited with code \d+: |(?=timed out after \d+ s$))(.+)$/s.exec((error as Error).message)?.[1];

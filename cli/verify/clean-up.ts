@@ -2,7 +2,7 @@ import { resourcePath } from "@drover/lib/marathon/client";
 import type { MarathonError } from "@drover/lib/marathon/error";
 import { sharedVolume } from "@drover/lib/shared-volume";
 import { execOn } from "@drover/lib/ssh/connection";
-import { shellCommand } from "@drover/lib/ssh/shell";
+import { sudoScript } from "@drover/lib/ssh/shell";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { removeAndWait } from "../../operations/workloads/deployer";
 import { machineAccess } from "../backup/access";
@@ -33,7 +33,7 @@ export async function cleanUp(cluster: RunningCluster): Promise<void> {
   const [slave] = await slaveLogins(cluster);
   if (!slave) return;
   const target = sshTarget(cluster.name, cluster.outputs, slave);
-  const volumes = await execOn(target, shellCommand(["sudo", "sh", "-c", script]), machineTimeout(timeoutMs));
+  const volumes = await execOn(target, sudoScript(script, ""), machineTimeout(timeoutMs));
   const storage = new BlockStorage(machineAccess(cluster.name, cluster.outputs));
   for (const volume of volumes.split("\n")) if (volume.startsWith(testName)) await storage.remove(volume);
 }

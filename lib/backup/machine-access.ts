@@ -2,7 +2,7 @@ import { PassThrough, type Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { SshConnection, type SshTarget } from "../ssh/connection";
-import { shellCommand } from "../ssh/shell";
+import { sudoScript } from "../ssh/shell";
 
 /** A slave as Mesos lists it. Members of scale sets are known in no other way. */
 export interface ListedSlave {
@@ -27,7 +27,7 @@ interface Streams {
 
 /** Errors name the machine and the script's own message, and leave out its source. */
 export async function execScript(connection: SshConnection, script: string, timeoutMs: number, streams: Streams) {
-  const command = shellCommand(["sudo", "sh", "-euc", script]);
+  const command = sudoScript(script);
   try {
     return await connection.exec(command, timeoutMs, streams.input, streams.output);
   } catch (error) {

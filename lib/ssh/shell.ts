@@ -7,3 +7,11 @@ export function shellWord(word: string): string {
 export function shellCommand(args: readonly string[]): string {
   return args.map(shellWord).join(" ");
 }
+
+/**
+ * A command line that runs a script as root.
+ * @param flags the shell's options; by default it stops at a failed command and at an unset variable
+ */
+export function sudoScript(script: string, flags: "" | "e" | "eu" = "eu", args: readonly string[] = []): string {
+  return shellCommand(["sudo", "sh", `-${flags}c`, script, ...(args.length > 0 ? ["sh", ...args] : [])]);
+}

@@ -1,6 +1,6 @@
 import { poll, retry } from "@drover/lib/poll";
 import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
-import { shellCommand } from "@drover/lib/ssh/shell";
+import { shellCommand, sudoScript } from "@drover/lib/ssh/shell";
 import { type Peer, parsePool, parseVolumeInfo, type VolumeInfo } from "./parse";
 
 /** Slightly longer than the gluster CLI's own 120 s timeout, so that its error message is reported. */
@@ -38,7 +38,7 @@ export class GlusterServer {
   /** Runs a shell script as root. @throws Error with the script's stderr */
   async root(script: string): Promise<string> {
     try {
-      return await this.connection.exec(shellCommand(["sudo", "sh", "-euc", script]), commandTimeoutMs);
+      return await this.connection.exec(sudoScript(script), commandTimeoutMs);
     } catch (error) {
       // Omit the script, which would bury the error message.
       const stderr = /exited with code \d+: (.+)$/s.exec((error as Error).message)?.[1];

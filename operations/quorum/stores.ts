@@ -2,7 +2,7 @@ import { PassThrough } from "node:stream";
 import type { Dial, Member } from "@drover/lib/http/tunnel";
 import { MesosOperator } from "@drover/lib/mesos/operator";
 import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
-import { shellCommand } from "@drover/lib/ssh/shell";
+import { sudoScript } from "@drover/lib/ssh/shell";
 import { electedMaster, zooKeeperMode } from "../ready/checks";
 
 /** A quorum-based service whose members each keep a copy of its data. */
@@ -42,7 +42,7 @@ const commandTimeoutMs = 10 * 60_000;
 
 async function asRoot(machine: SshTarget, script: string, input?: PassThrough, output?: PassThrough): Promise<string> {
   const connection = await SshConnection.connect(machine);
-  const command = shellCommand(["sudo", "sh", "-euc", script]);
+  const command = sudoScript(script);
   return connection.exec(command, commandTimeoutMs, input, output).finally(() => connection.close());
 }
 

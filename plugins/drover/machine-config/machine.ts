@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { PassThrough, Readable } from "node:stream";
 import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
-import { shellCommand } from "@drover/lib/ssh/shell";
+import { sudoScript } from "@drover/lib/ssh/shell";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Progress } from "../../../operations/progress";
 import { copyImages } from "../../../operations/ssh/copy-images";
@@ -105,7 +105,7 @@ if [ -e /etc/drover/resolv.conf ] && systemctl is-active --quiet docker; then ec
   async root(script: string, input?: Readable, output?: PassThrough): Promise<string> {
     const connection = await this.connect();
     return connection
-      .exec(shellCommand(["sudo", "sh", "-ec", script]), machineTimeout(commandTimeoutMs), input, output)
+      .exec(sudoScript(script, "e"), machineTimeout(commandTimeoutMs), input, output)
       .catch((error: Error) => {
         // Omit the command, which would bury the cause.
         const [, code, cause] = /exited with code (\d+): (.+)$/s.exec(error.message) ?? [];

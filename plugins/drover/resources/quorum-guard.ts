@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { execOn, type SshTarget } from "@drover/lib/ssh/connection";
+import { sudoScript } from "@drover/lib/ssh/shell";
 import type { Operation } from "../../../operations/operation";
 import { type Quorum, quorumProblems } from "../../../operations/quorum/health";
 import { waitUntilStable } from "../../../operations/quorum/stability";
@@ -51,25 +52,25 @@ export interface QuorumGuardInputs extends Quorum {
 const boundContainers = "docker ps -aq --filter label=drover.machine 2>/dev/null";
 
 /** Stops the core services gracefully, so that leaders step down, and erases the disk if that was requested. */
-const stopScript = `sudo sh -euc '
+const stopScript = `
 bound=$(${boundContainers} || true)
 if [ -n "$bound" ]; then docker stop -t 30 $bound; else systemctl stop docker.socket docker; fi
 systemctl stop glusterd 2>/dev/null || true
 pkill -x glusterfsd || true
 pkill -x glusterfs || true
 [ ! -e ${eraseMarkerFile} ] || find /disk/ssd -mindepth 1 -maxdepth 1 ! -path ${eraseMarkerFile} -exec rm -rf {} +
-rm -f ${eraseMarkerFile}'`;
+rm -f ${eraseMarkerFile}`;
 
 /** Without a shared volume, glusterd may be installed but is not enabled. */
-const startScript = `sudo sh -euc '
+const startScript = `
 systemctl start --no-block docker
 ${boundContainers} | xargs -r docker start
-! systemctl is-enabled --quiet glusterd || systemctl start --no-block glusterd'`;
+! systemctl is-enabled --quiet glusterd || systemctl start --no-block glusterd`;
 const commandTimeoutMs = 10 * 60_000;
 
 async function onMachine({ core, hostname }: QuorumGuardInputs, script: string): Promise<void> {
   const machine = core.find((target) => target.hostname === hostname);
-  if (machine) await execOn(machine, script, commandTimeoutMs);
+  if (machine) await execOn(machine, sudoScript(script), commandTimeoutMs);
 }
 
 function withRoutes(inputs: QuorumGuardInputs, routes: CoreRoutes): QuorumGuardInputs {

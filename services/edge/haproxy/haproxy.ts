@@ -1,10 +1,10 @@
+import { isPortFree } from "@drover/lib/free-port";
 import { frontendName } from "../routes/render";
 import type { AppRoutes, PortRoute, Problem } from "../routes/types";
 import { problemsOf } from "../routes/types";
 import { virtualListeners } from "../routes/virtual-frontends";
 import { type Acceptable, AppFilter, type CheckApps } from "./app-filter";
 import type { ConfigCheck } from "./config-check";
-import { isPortFree } from "./free-ports";
 import type { MasterSocket } from "./master-socket";
 import type { RouteFiles } from "./route-files";
 import { addCommands, type RuntimeChanges, runtimeChanges } from "./runtime-changes";

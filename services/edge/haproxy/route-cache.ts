@@ -1,6 +1,6 @@
+import { isPortFree } from "@drover/lib/free-port";
 import type { Logger } from "@drover/lib/log";
 import type { ConfigCheck } from "./config-check";
-import { isPortFree } from "./free-ports";
 import type { MasterSocket } from "./master-socket";
 import type { RouteFiles } from "./route-files";
 
